@@ -103,7 +103,8 @@ impl Explanation {
         let store = Store::of(trace, verdict);
         let harm = store.as_ref().and_then(|it| Some((it, it.harm.as_ref()?)));
         let beats = Beat::judged(trace, verdict, store.as_ref());
-        let cause::Account { statements, marks, focus } = cause::of(trace, verdict, &beats, store.as_ref());
+        let cause::Account { statements, marks, focus } =
+            cause::of(trace, verdict, &beats, store.as_ref());
         Self {
             result: Ending::of(trace, verdict),
             outcome: outcome::sentence(trace, verdict),

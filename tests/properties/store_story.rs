@@ -26,8 +26,12 @@ fn transaction(choices: &[(u8, usize)]) -> String {
         match (kind, earlier.iter().any(|it| it.1 == *key), other) {
             (0, ..) => format!("r({name} for update)"),
             (1..=3, ..) | (4, false, _) => format!("r({name})"),
-            (4..=5, true, Some(other)) => format!("w({name} = {name} - 150 if {name} + {other} >= 150)"),
-            (_, true, _) => format!("w({name} = {name} + {})", i32::from(*kind) * 10 - 50).replace("+ -", "- "),
+            (4..=5, true, Some(other)) => {
+                format!("w({name} = {name} - 150 if {name} + {other} >= 150)")
+            }
+            (_, true, _) => {
+                format!("w({name} = {name} + {})", i32::from(*kind) * 10 - 50).replace("+ -", "- ")
+            }
             _ => format!("w({name} = {kind})"),
         }
     };
@@ -40,13 +44,19 @@ fn drafts() -> impl Strategy<Value = Draft> {
         let turns = (1..).zip(&all).flat_map(|(n, it)| vec![format!("T{n}"); it.len() + 1]);
         (Just(turns.collect::<Vec<_>>()).prop_shuffle(), Just(all))
     });
-    (transactions, select(&Level::ALL[..]), 1..=2, 0..5).prop_map(|((order, all), level, shards, dice)| {
-        let all: Vec<_> = (1..).zip(&all).map(|(n, it)| format!("T{n}: {}", transaction(it))).collect();
-        let order = if dice > 0 { format!("; order: {}", order.join(" ")) } else { String::new() };
-        let script = format!("checking = $100; savings = $100; count = 0; {}{order}", all.join("; "));
-        let text = format!("protocol: {}\nparticipants: {shards}\nscript: {script}", level.variant());
-        Scenario::from_text(&text).unwrap_or_else(|why| panic!("{text}: {why}")).draft()
-    })
+    (transactions, select(&Level::ALL[..]), 1..=2, 0..5).prop_map(
+        |((order, all), level, shards, dice)| {
+            let all: Vec<_> =
+                (1..).zip(&all).map(|(n, it)| format!("T{n}: {}", transaction(it))).collect();
+            let order =
+                if dice > 0 { format!("; order: {}", order.join(" ")) } else { String::new() };
+            let script =
+                format!("checking = $100; savings = $100; count = 0; {}{order}", all.join("; "));
+            let text =
+                format!("protocol: {}\nparticipants: {shards}\nscript: {script}", level.variant());
+            Scenario::from_text(&text).unwrap_or_else(|why| panic!("{text}: {why}")).draft()
+        },
+    )
 }
 
 fn runs() -> impl Strategy<Value = Scenario> {
@@ -72,7 +82,11 @@ fn assert_well_told(trace: &Trace) {
     // Correct commits violate nothing else, so whatever is wrong is a failure of isolation.
     assert_eq!(anomaly.is_some(), is_wrong(trace), "{context}");
     assert_eq!(allowed.is_some(), anomaly.is_some(), "{context}");
-    assert_eq!(cause.iter().filter(|it| it.is_harmful()).count(), usize::from(anomaly.is_some()), "{context}");
+    assert_eq!(
+        cause.iter().filter(|it| it.is_harmful()).count(),
+        usize::from(anomaly.is_some()),
+        "{context}"
+    );
     let marked = beats.iter().filter(|it| it.kind() == BeatKind::Violation).count();
     assert_eq!(marked, usize::from(anomaly.is_some()), "{context}");
     if let Some(name) = anomaly.as_ref().map(|it| it.to_lowercase()) {
@@ -98,7 +112,8 @@ fn assert_agrees_with_its_link(row: &Alternative, original: &Trace) {
     }
     let history = History::at(&replay, replay.len()).expect("it is a store");
     for it in &history.transactions {
-        let is_named = row.summary.contains(replay.setup.name(it.client)) || summary.starts_with("both");
+        let is_named =
+            row.summary.contains(replay.setup.name(it.client)) || summary.starts_with("both");
         if is_named && summary.contains("must retry") {
             assert_eq!(it.outcome, Some(Decision::Abort), "{context}");
         } else if is_named && summary.contains(" wait") {

@@ -125,7 +125,12 @@ fn store_explanations() -> Result<(), Failed> {
         for beat in &explanation.beats {
             let mark = if beat.kind() == BeatKind::Violation { "!" } else { "-" };
             let remark = beat.remark().filter(|it| !it.is_empty()).map(|it| format!(" ({it})"));
-            lines.push(format!("{mark} {}: {}{}", beat.title, beat.caption, remark.unwrap_or_default()));
+            lines.push(format!(
+                "{mark} {}: {}{}",
+                beat.title,
+                beat.caption,
+                remark.unwrap_or_default()
+            ));
         }
         Some(lines.join("\n") + "\n")
     };

@@ -27,7 +27,11 @@ pub struct Advice {
 impl Advice {
     /// Finds the fix and the safeguards of a run, with a bounded number of replays.
     pub fn of(trace: &Trace) -> Self {
-        Self { fix: Fix::of(trace), safeguards: Safeguard::all(trace), alternatives: Alternatives::of(trace) }
+        Self {
+            fix: Fix::of(trace),
+            safeguards: Safeguard::all(trace),
+            alternatives: Alternatives::of(trace),
+        }
     }
 
     /// Returns the links, which are fragments such as `#/play/…`, so that the address of a site can be added to them.

@@ -77,10 +77,12 @@ impl Alternatives {
             Level::ShardSnapshot if trace.setup.participants == 1 => Level::Snapshot,
             _ => level,
         };
-        let levels = Level::ALL.into_iter().filter(|it| plain(*it) == *it && *it != plain(run.level));
+        let levels =
+            Level::ALL.into_iter().filter(|it| plain(*it) == *it && *it != plain(run.level));
         let levels = levels.filter_map(|it| Some((Some(it), at_level(trace, it)?.draft)));
         let drafts = with_locking_reads(&run).map(|it| (None, it)).into_iter().chain(levels);
-        let mut rows: Vec<_> = drafts.filter_map(|(level, it)| Alternative::of(&run, level, it)).collect();
+        let mut rows: Vec<_> =
+            drafts.filter_map(|(level, it)| Alternative::of(&run, level, it)).collect();
         if run.harm.is_none() {
             return Some(Self { heading: "The same order under other rules".into(), rows });
         }
@@ -108,13 +110,16 @@ fn with_locking_reads(run: &Store<'_>) -> Option<Draft> {
 
 impl Alternative {
     fn of(run: &Store<'_>, level: Option<Level>, draft: Draft) -> Option<Self> {
-        let trace = without_idle_interventions(simulate_to_end(&draft.build().ok()?).0)?.named_like(run.trace);
+        let trace = without_idle_interventions(simulate_to_end(&draft.build().ok()?).0)?
+            .named_like(run.trace);
         let verdict = Verdict::at(&trace, trace.len());
         let (replay, result) = (Store::of(&trace, &verdict)?, Ending::of(&trace, &verdict));
         let victims = victims(run, &replay);
         let summary = match (&replay.harm, result) {
             (Some(harm), _) => {
-                let anomaly = harm.flaw.anomaly().filter(|it| run.harm.as_ref().is_some_and(|own| own.flaw.anomaly() == Some(*it)));
+                let anomaly = harm.flaw.anomaly().filter(|it| {
+                    run.harm.as_ref().is_some_and(|own| own.flaw.anomaly() == Some(*it))
+                });
                 anomaly.map_or_else(|| harm.flaw.label(), |it| format!("Same {}", it.name()))
             }
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
@@ -157,7 +162,10 @@ impl Alternative {
 }
 
 fn faults(trace: &Trace) -> usize {
-    (0..trace.len()).filter_map(|step| fault(trace, step)).filter(|it| it.nature() == Nature::Fault).count()
+    (0..trace.len())
+        .filter_map(|step| fault(trace, step))
+        .filter(|it| it.nature() == Nature::Fault)
+        .count()
 }
 
 /// Returns the clients that abort in a replay, except those that a fault aborts in both runs.
@@ -178,7 +186,9 @@ fn success(run: &Store<'_>, replay: &Store<'_>) -> String {
     let measure = run.harm.as_ref().map_or(only_key, |it| it.measure.clone());
     let value = measure.as_ref().and_then(|it| it.text(replay));
     let lead = match (&measure, &value) {
-        _ if !waiters.is_empty() => format!("{} wait{}", replay.clients(waiters), agree(waiters, "s", "")),
+        _ if !waiters.is_empty() => {
+            format!("{} wait{}", replay.clients(waiters), agree(waiters, "s", ""))
+        }
         (Some(Measure::Seen(reads)), Some(value)) => {
             return format!("{} sees {value}", replay.trace.setup.display_name(reads[0].0));
         }

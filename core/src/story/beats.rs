@@ -72,7 +72,8 @@ impl Beat {
     /// Returns the beats of a run that has this verdict at its end.
     pub(super) fn judged(trace: &Trace, verdict: &Verdict, store: Option<&Store<'_>>) -> Vec<Self> {
         // An anomaly marks a statement, rather than the step that completes the violation.
-        let breach = store.is_none_or(|it| it.harm.is_none()).then(|| Breach::of(trace, verdict)).flatten();
+        let breach =
+            store.is_none_or(|it| it.harm.is_none()).then(|| Breach::of(trace, verdict)).flatten();
         let remains = remains::sentence(trace, verdict, store);
         match store {
             Some(store) => store::all(store, breach.as_ref(), &remains),

@@ -111,7 +111,13 @@ impl<'a> Placed<'a> {
     fn cause(&self, trace: &Trace) -> Cause {
         let is_counterfactual = matches!(self.statement, Statement::Compared(_));
         let sentence = self.statement.sentence(trace);
-        Cause { sentence, step: self.step + 1, line: self.line, is_counterfactual, is_harmful: self.is_harmful() }
+        Cause {
+            sentence,
+            step: self.step + 1,
+            line: self.line,
+            is_counterfactual,
+            is_harmful: self.is_harmful(),
+        }
     }
 }
 
@@ -123,7 +129,12 @@ enum Subject {
     Other,
 }
 
-pub(super) fn of(trace: &Trace, verdict: &Verdict, beats: &[Beat], store: Option<&Store<'_>>) -> Account {
+pub(super) fn of(
+    trace: &Trace,
+    verdict: &Verdict,
+    beats: &[Beat],
+    store: Option<&Store<'_>>,
+) -> Account {
     if trace.is_empty() {
         return Account::default();
     }

@@ -248,7 +248,9 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
             format!("{} {did}, and {databases} {ended}.", setup.display_names(leaders))
         }
         Outcome::Held => format!("The {clause}, but locks or reservations are still held."),
-        Outcome::Plain => store.filter(|_| has_ended).map_or_else(|| format!("The {clause}."), |it| it.outcome()),
+        Outcome::Plain => {
+            store.filter(|_| has_ended).map_or_else(|| format!("The {clause}."), |it| it.outcome())
+        }
     }
 }
 

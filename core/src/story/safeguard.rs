@@ -79,7 +79,11 @@ impl Safeguard {
             && trace.steps.iter().any(|it| it.intervention.is_some())
             && !matches!(
                 Ending::of_run(trace),
-                Ending::Violated | Ending::Anomaly | Ending::Blocked | Ending::Undecided | Ending::Unknown
+                Ending::Violated
+                    | Ending::Anomaly
+                    | Ending::Blocked
+                    | Ending::Undecided
+                    | Ending::Unknown
             )
     }
 

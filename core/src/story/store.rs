@@ -42,7 +42,8 @@ impl<'a> Store<'a> {
     /// Returns `None` for other protocols, including users' stores, whose story follows their source.
     pub(super) fn of(trace: &'a Trace, verdict: &Verdict) -> Option<Self> {
         let level = Level::of(&trace.setup)?;
-        let mut store = Self { trace, level, history: History::at(trace, trace.len())?, harm: None };
+        let mut store =
+            Self { trace, level, history: History::at(trace, trace.len())?, harm: None };
         store.harm = Flaw::of(trace, verdict).and_then(|flaw| Harm::of(&store, flaw));
         Some(store)
     }
@@ -92,7 +93,9 @@ impl<'a> Store<'a> {
     /// Returns the keys that have a committed write.
     pub(super) fn changed(&self) -> Vec<u8> {
         let committed = self.history.committed();
-        let is_changed = |row: &&Row| row.versions.iter().filter_map(|it| it.writer).any(|it| committed.contains(it));
+        let is_changed = |row: &&Row| {
+            row.versions.iter().filter_map(|it| it.writer).any(|it| committed.contains(it))
+        };
         self.history.rows.iter().filter(is_changed).map(|it| it.key).collect()
     }
 
@@ -127,7 +130,9 @@ impl<'a> Store<'a> {
 
     /// Formats the committed values of some keys, as in `x = 1 and y = 2`.
     fn values(&self, keys: &[u8]) -> String {
-        let equation = |key: &u8| format!("{} = {}", self.key(*key), self.amount(*key, self.history.final_value(*key)));
+        let equation = |key: &u8| {
+            format!("{} = {}", self.key(*key), self.amount(*key, self.history.final_value(*key)))
+        };
         few(keys.iter().map(equation).collect())
     }
 
@@ -153,13 +158,26 @@ impl<'a> Store<'a> {
     pub(super) fn outcome(&self) -> String {
         let (committed, aborted) = (self.history.committed(), self.aborted());
         if !aborted.is_empty() {
-            let retry = format!("{} abort{} and must retry.", self.clients(aborted), agree(aborted, "s", ""));
-            return if committed.is_empty() { retry } else { format!("{}. {retry}", self.commits()) };
+            let retry = format!(
+                "{} abort{} and must retry.",
+                self.clients(aborted),
+                agree(aborted, "s", "")
+            );
+            return if committed.is_empty() {
+                retry
+            } else {
+                format!("{}. {retry}", self.commits())
+            };
         }
         match self.history.equivalent_serial_run().filter(|_| committed.len() > 1) {
             Some(serial) => {
                 let names: Vec<_> = serial.order.iter().map(|id| self.name(*id)).collect();
-                format!("{}, as if {} ran first, then {}.", self.commits(), names[0], names[1..].join(", then "))
+                format!(
+                    "{}, as if {} ran first, then {}.",
+                    self.commits(),
+                    names[0],
+                    names[1..].join(", then ")
+                )
             }
             None => format!("{}.", self.commits()),
         }

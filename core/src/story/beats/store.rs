@@ -97,7 +97,8 @@ fn spans(trace: &Trace, acts: &[&[Act]], stops: &[u32]) -> Vec<Range<u32>> {
     let mut earliest = 0;
     for Act { step, place, .. } in acts.iter().map(|it| it[0]) {
         let stop = stops.iter().filter(|it| (earliest..step).contains(it)).max();
-        let is_request = |it: &u32| sends(trace, *it, place.0).is_some_and(|it| it != Phase::Decision);
+        let is_request =
+            |it: &u32| sends(trace, *it, place.0).is_some_and(|it| it != Phase::Decision);
         let start = match stop {
             None if spans.is_empty() => 0,
             None => (earliest..step).find(is_request).unwrap_or(step),

@@ -99,7 +99,8 @@ impl<'a> Selection<'a> {
         let reserved = needed + usize::from(early.is_some()) + usize::from(was_blocked);
         // The chain of a saga or a store names the work that failed.
         let is_told = |step: &u32| {
-            (saga::is_built_in(trace) || Level::of(&trace.setup).is_some()) && matches!(fault(trace, *step), Some(Fault::Fail { .. }))
+            (saga::is_built_in(trace) || Level::of(&trace.setup).is_some())
+                && matches!(fault(trace, *step), Some(Fault::Fail { .. }))
         };
         let faults: Vec<u32> = faults.iter().copied().filter(|it| !is_told(it)).collect();
         self.add_faults(&faults, lines, self.room().saturating_sub(reserved).min(MAX_FAULTS));

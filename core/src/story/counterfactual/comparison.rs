@@ -68,7 +68,9 @@ impl<'a> Comparison<'a> {
             (Ending::Violated, _, true) => Difference::SameViolation,
             (.., true) => Difference::SameOutcome,
             (ending, Ending::Violated, _) if ending != Ending::Violated => Difference::Violation,
-            (_, Ending::Violated | Ending::Anomaly | Ending::Blocked, _) => Difference::OtherOutcome,
+            (_, Ending::Violated | Ending::Anomaly | Ending::Blocked, _) => {
+                Difference::OtherOutcome
+            }
             (Ending::Violated | Ending::Anomaly, ..) if decides_alike => Difference::NoViolation,
             _ if ends_alike
                 && here.ending != Ending::Undecided

@@ -6,11 +6,11 @@ use super::order::{Count, GOODS, Order, Stock, is_order, times};
 use crate::{
     analysis::verdict::{AtomicCommitReason, Reason, Verdict},
     event::Event,
-    protocol::{
-        Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily,
-        WorkOutcome,
+    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
+    story::{
+        store::Store,
+        words::{agree, group, list},
     },
-    story::{store::Store, words::{agree, group, list}},
     trace::{End, Trace},
 };
 
@@ -18,14 +18,20 @@ use crate::{
 pub(in crate::story) const MAX_STEPS: usize = 3;
 
 /// Returns the last sentence of a run.
-pub(in crate::story) fn sentence(trace: &Trace, verdict: &Verdict, store: Option<&Store<'_>>) -> String {
+pub(in crate::story) fn sentence(
+    trace: &Trace,
+    verdict: &Verdict,
+    store: Option<&Store<'_>>,
+) -> String {
     match trace.scenario.info().family {
         _ if trace.end == End::StepLimit => {
             "The run is cut off here, so its result is unknown.".into()
         }
         ProtocolFamily::AtomicCommit => of_commit(trace, lost_work(verdict)),
         ProtocolFamily::Saga => of_sagas(trace),
-        ProtocolFamily::Transactions => store.map_or_else(|| of_users_store(trace, verdict), Store::consequence),
+        ProtocolFamily::Transactions => {
+            store.map_or_else(|| of_users_store(trace, verdict), Store::consequence)
+        }
     }
 }
 
@@ -158,6 +164,7 @@ fn steps_left(trace: &Trace, saga: u8) -> String {
 fn of_users_store(trace: &Trace, verdict: &Verdict) -> String {
     let has_committed = |id: &ProcessId| verdict.decisions[id.index()] == Some(Decision::Commit);
     let committed: ProcessSet = trace.setup.leaders().into_iter().filter(has_committed).collect();
-    let who = if committed.is_empty() { "no transaction".into() } else { group(&trace.setup, committed) };
+    let who =
+        if committed.is_empty() { "no transaction".into() } else { group(&trace.setup, committed) };
     format!("The store is left with the committed work of {who}.")
 }

@@ -22,7 +22,10 @@ pub(in crate::story) struct Act {
 pub(super) enum Kind {
     /// A shard executes a read or a write, or the client decides to commit.
     Runs,
-    Waits { blockers: ProcessSet, is_deadlock: bool },
+    Waits {
+        blockers: ProcessSet,
+        is_deadlock: bool,
+    },
     Fails(Failure),
 }
 
@@ -60,17 +63,21 @@ impl Act {
     fn wait(store: &Store<'_>, place: Place) -> Option<Self> {
         let step = store.statement(place).waited_in?;
         let then = History::at(store.trace, step + 1)?;
-        let State::Waiting(blockers) = then.transaction(place.0)?.statements[place.1].state else { return None };
+        let State::Waiting(blockers) = then.transaction(place.0)?.statements[place.1].state else {
+            return None;
+        };
         let is_deadlock = then.deadlock().iter().any(|it| it.waiter == place.0);
         Some(Self { step, place, kind: Kind::Waits { blockers, is_deadlock } })
     }
 
     pub(in crate::story) fn is_harmful(self, store: &Store<'_>) -> bool {
-        self.kind == Kind::Runs && store.harm.as_ref().is_some_and(|it| it.culprit(store) == self.place)
+        self.kind == Kind::Runs
+            && store.harm.as_ref().is_some_and(|it| it.culprit(store) == self.place)
     }
 
     pub(in crate::story) fn title(self, store: &Store<'_>) -> String {
-        let overwrites = self.is_harmful(store) && store.harm.as_ref().is_some_and(|it| matches!(it.shape, Shape::LostUpdate { .. }));
+        let overwrites = self.is_harmful(store)
+            && store.harm.as_ref().is_some_and(|it| matches!(it.shape, Shape::LostUpdate { .. }));
         let verb = match (self.kind, store.statement(self.place).verb) {
             (Kind::Waits { is_deadlock: true, .. }, _) => return "Deadlock".into(),
             (Kind::Runs, Verb::Commit) => return "Commit".into(),
@@ -89,7 +96,8 @@ impl Act {
         let (statement, value) = (store.statement(self.place), store.value_of(self.place));
         let mut snapshots = store.transaction(self.place.0).snapshots.iter();
         let taken = snapshots.find(|it| {
-            let is_after = |place: Place| place.1 < self.place.1 && store.step(place) >= it.taken_in;
+            let is_after =
+                |place: Place| place.1 < self.place.1 && store.step(place) >= it.taken_in;
             it.taken_in <= self.step && !store.places(self.place.0).any(is_after)
         });
         let first = match taken {
@@ -119,13 +127,23 @@ impl Act {
     /// Returns a sentence that explains the act, or an empty string.
     pub(in crate::story) fn remark(self, store: &Store<'_>) -> String {
         match (self.kind, store.statement(self.place).verb) {
-            (Kind::Waits { is_deadlock: true, .. }, _) => "They wait for each other, so none can continue until one times out.".into(),
-            (Kind::Waits { .. }, _) if waits_for_commit(store, self.place) => {
-                "That commit may belong in the snapshot, so the reader must learn its outcome.".into()
+            (Kind::Waits { is_deadlock: true, .. }, _) => {
+                "They wait for each other, so none can continue until one times out.".into()
             }
-            (Kind::Waits { .. }, _) => "A lock is held until its transaction commits or aborts.".into(),
-            (Kind::Fails(Failure::WaitDie), _) => "Only an older transaction may wait for a younger one, so no deadlock can form.".into(),
-            (Kind::Fails(_), _) => "Its writes are undone, and it must retry from the start.".into(),
+            (Kind::Waits { .. }, _) if waits_for_commit(store, self.place) => {
+                "That commit may belong in the snapshot, so the reader must learn its outcome."
+                    .into()
+            }
+            (Kind::Waits { .. }, _) => {
+                "A lock is held until its transaction commits or aborts.".into()
+            }
+            (Kind::Fails(Failure::WaitDie), _) => {
+                "Only an older transaction may wait for a younger one, so no deadlock can form."
+                    .into()
+            }
+            (Kind::Fails(_), _) => {
+                "Its writes are undone, and it must retry from the start.".into()
+            }
             (_, Verb::Commit) => String::new(),
             (_, Verb::Write) => self.computation(store).unwrap_or_default(),
             (_, verb) => self.source(store, verb).unwrap_or_default(),
@@ -134,29 +152,47 @@ impl Act {
 
     /// Says how a write got its value.
     fn computation(self, store: &Store<'_>) -> Option<String> {
-        if let Some(Shape::LostUpdate { read, lost, .. }) = store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|it| it.shape) {
+        if let Some(Shape::LostUpdate { read, lost, .. }) =
+            store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|it| it.shape)
+        {
             let (old, other) = (store.value_of(read), store.name(lost.0));
-            return Some(format!("It read {old}, so it overwrites {other}'s {} without having seen it.", store.value_of(lost)));
+            return Some(format!(
+                "It read {old}, so it overwrites {other}'s {} without having seen it.",
+                store.value_of(lost)
+            ));
         }
         let (formula, statement) = (store.formula(self.place)?, store.statement(self.place));
         let value = |key| statement.inputs.iter().find(|it| it.0 == key).map_or(0, |it| it.1);
         let workload = &store.history.workload;
         if let Some(condition) = formula.condition() {
             let verb = if statement.condition_held? { "holds" } else { "fails" };
-            let (named, seen) = (workload.condition_text(condition, None), workload.condition_text(condition, Some(&value)));
+            let (named, seen) = (
+                workload.condition_text(condition, None),
+                workload.condition_text(condition, Some(&value)),
+            );
             return Some(format!("Its check {named} {verb} for the values that it read: {seen}."));
         }
-        (formula.sum().terms().len() > 1).then(|| format!("That is {}.", workload.sum_text(formula, Some(&value))))
+        (formula.sum().terms().len() > 1)
+            .then(|| format!("That is {}.", workload.sum_text(formula, Some(&value))))
     }
 
     /// Says where a read got its value, if that is not obvious.
     fn source(self, store: &Store<'_>, verb: Verb) -> Option<String> {
         let writer = store.statement(self.place).read_from.filter(|it| *it != self.place.0);
-        if let Some(writer) = writer.filter(|it| store.commit_step(*it).is_none_or(|it| it > self.step)) {
-            return Some(format!("{} wrote that value, and has not committed.", store.name(writer)));
+        if let Some(writer) =
+            writer.filter(|it| store.commit_step(*it).is_none_or(|it| it > self.step))
+        {
+            return Some(format!(
+                "{} wrote that value, and has not committed.",
+                store.name(writer)
+            ));
         }
         if let Some(newer) = hidden_write(store, self.place) {
-            return Some(format!("Its snapshot is older than {}'s commit of {}.", store.name(newer.0), store.value_of(newer)));
+            return Some(format!(
+                "Its snapshot is older than {}'s commit of {}.",
+                store.name(newer.0),
+                store.value_of(newer)
+            ));
         }
         match store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|it| it.shape) {
             Some(Shape::ReadSkew { old, new, writer }) => Some(format!(
@@ -175,9 +211,11 @@ impl Act {
 pub(super) fn hidden_write(store: &Store<'_>, read: Place) -> Option<Place> {
     let statement = store.statement(read);
     let is_plain = statement.verb == Verb::Read && statement.read_from != Some(read.0);
-    let row = store.history.row(statement.key.filter(|_| is_plain && store.level.has_snapshots())?)?;
+    let row =
+        store.history.row(statement.key.filter(|_| is_plain && store.level.has_snapshots())?)?;
     let newer = row.versions.iter().rev().take_while(|it| it.writer != statement.read_from);
-    let is_earlier = |it: &ProcessId| store.commit_step(*it).is_some_and(|it| Some(it) < statement.executed_in);
+    let is_earlier =
+        |it: &ProcessId| store.commit_step(*it).is_some_and(|it| Some(it) < statement.executed_in);
     store.accesses(newer.filter_map(|it| it.writer).find(is_earlier)?, row.key, true).pop()
 }
 
@@ -193,7 +231,10 @@ pub(super) fn wait(store: &Store<'_>, place: Place, blockers: ProcessSet, tense:
     match blockers.len() {
         0 => format!("{who} {waits} for the lock on {key}"),
         _ if waits_for_commit(store, place) => {
-            format!("{who} {waits} to read {key}, which {others} {} committing", tense.of(agree(blockers, "is", "are"), agree(blockers, "was", "were")))
+            format!(
+                "{who} {waits} to read {key}, which {others} {} committing",
+                tense.of(agree(blockers, "is", "are"), agree(blockers, "was", "were"))
+            )
         }
         1 => format!("{who} {waits} for {others}'s lock on {key}"),
         _ => format!("{who} {waits} behind {others} for the lock on {key}"),
@@ -202,24 +243,56 @@ pub(super) fn wait(store: &Store<'_>, place: Place, blockers: ProcessSet, tense:
 
 /// Says why a transaction aborts at a statement.
 pub(super) fn abort(store: &Store<'_>, place: Place, failure: Failure, tense: Tense) -> String {
-    let (who, key, aborts) = (store.name(place.0), store.key_of(place), tense.of("aborts", "aborted"));
+    let (who, key, aborts) =
+        (store.name(place.0), store.key_of(place), tense.of("aborts", "aborted"));
     let is_commit = store.statement(place).verb == Verb::Commit;
     let timed_out = tense.of("times out", "timed out");
     match failure {
-        Failure::WaitDie => format!("{who} {aborts} rather than wait for an older transaction's lock on {key} (wait-die)"),
+        Failure::WaitDie => format!(
+            "{who} {aborts} rather than wait for an older transaction's lock on {key} (wait-die)"
+        ),
         Failure::ConcurrentUpdate => {
-            let versions = store.statement(place).key.and_then(|it| store.history.row(it)).into_iter().flat_map(|it| &it.versions);
-            let is_earlier = |it: &ProcessId| store.commit_step(*it).is_some_and(|it| it <= store.step(place));
-            let winner = versions.filter_map(|it| it.writer).rfind(is_earlier).map_or("another client", |it| store.name(it));
-            format!("{who} {aborts}, because {winner} {} changed {key} since its snapshot: the first updater wins", tense.of("has", "had"))
+            let versions = store
+                .statement(place)
+                .key
+                .and_then(|it| store.history.row(it))
+                .into_iter()
+                .flat_map(|it| &it.versions);
+            let is_earlier =
+                |it: &ProcessId| store.commit_step(*it).is_some_and(|it| it <= store.step(place));
+            let winner = versions
+                .filter_map(|it| it.writer)
+                .rfind(is_earlier)
+                .map_or("another client", |it| store.name(it));
+            format!(
+                "{who} {aborts}, because {winner} {} changed {key} since its snapshot: the first updater wins",
+                tense.of("has", "had")
+            )
         }
-        Failure::Deadlock => format!("{who} {timed_out} and {aborts}, which {} the deadlock", tense.of("ends", "ended")),
-        Failure::Timeout if is_commit => format!("{who} {timed_out} waiting for the votes, and {aborts}"),
+        Failure::Deadlock => format!(
+            "{who} {timed_out} and {aborts}, which {} the deadlock",
+            tense.of("ends", "ended")
+        ),
+        Failure::Timeout if is_commit => {
+            format!("{who} {timed_out} waiting for the votes, and {aborts}")
+        }
         Failure::Timeout => format!("{who} {timed_out} waiting for {key}, and {aborts}"),
-        Failure::Refused(shard) if is_commit => format!("{} {} NO, so {who} {aborts}", store.name(shard), tense.of("votes", "voted")),
-        Failure::Refused(shard) => format!("{} {} given up {who}'s work, so {who} {aborts}", store.name(shard), tense.of("has", "had")),
-        Failure::Crash(id) if id == place.0 => format!("{who} {} its transaction in the crash", tense.of("loses", "lost")),
-        Failure::Crash(id) => format!("{} {} {who}'s work in a crash, so {who} {aborts}", store.name(id), tense.of("has lost", "had lost")),
+        Failure::Refused(shard) if is_commit => {
+            format!("{} {} NO, so {who} {aborts}", store.name(shard), tense.of("votes", "voted"))
+        }
+        Failure::Refused(shard) => format!(
+            "{} {} given up {who}'s work, so {who} {aborts}",
+            store.name(shard),
+            tense.of("has", "had")
+        ),
+        Failure::Crash(id) if id == place.0 => {
+            format!("{who} {} its transaction in the crash", tense.of("loses", "lost"))
+        }
+        Failure::Crash(id) => format!(
+            "{} {} {who}'s work in a crash, so {who} {aborts}",
+            store.name(id),
+            tense.of("has lost", "had lost")
+        ),
         Failure::Unknown => format!("{who} {aborts}"),
     }
 }

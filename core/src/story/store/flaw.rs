@@ -37,7 +37,10 @@ impl Flaw {
         match (Anomaly::named(property.id), &property.reason) {
             (Some(anomaly), _) => first(&|it| it.anomaly == anomaly),
             (_, Reason::Transactions(TransactionReason::Cycle(_))) => among_committed(),
-            (_, &Reason::Transactions(TransactionReason::DirtyRead { reader, key, writer, .. })) => {
+            (
+                _,
+                &Reason::Transactions(TransactionReason::DirtyRead { reader, key, writer, .. }),
+            ) => {
                 first(&|it| is_dirty(it) && (it.reader, it.key, it.writer) == (reader, key, writer))
             }
             _ => None,
@@ -46,7 +49,9 @@ impl Flaw {
 
     fn cycle(trace: &Trace) -> Option<Self> {
         match &Verdict::asking(trace, trace.len(), &["SER"]).property("SER")?.reason {
-            Reason::Transactions(TransactionReason::Cycle(cycle)) => Some(Self::Cycle(cycle.clone())),
+            Reason::Transactions(TransactionReason::Cycle(cycle)) => {
+                Some(Self::Cycle(cycle.clone()))
+            }
             _ => None,
         }
     }

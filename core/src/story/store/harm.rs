@@ -8,7 +8,10 @@ use crate::{
         history::SerialRun,
         verdict::{Anomaly, Occurrence},
     },
-    protocol::{Level, ProcessId, workload::{Operand, Sum}},
+    protocol::{
+        Level, ProcessId,
+        workload::{Operand, Sum},
+    },
 };
 
 /// A flaw, the statements that make it up, and its effect on the values.
@@ -25,11 +28,22 @@ pub(in crate::story) struct Harm {
 /// The statements of a flaw.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shape {
-    DirtyRead { write: Place, read: Place },
+    DirtyRead {
+        write: Place,
+        read: Place,
+    },
     /// The client of `read` and `overwrite` never saw `lost`.
-    LostUpdate { read: Place, lost: Place, overwrite: Place },
+    LostUpdate {
+        read: Place,
+        lost: Place,
+        overwrite: Place,
+    },
     /// One read missed a write of `writer`, and the other did not.
-    ReadSkew { old: Place, new: Place, writer: ProcessId },
+    ReadSkew {
+        old: Place,
+        new: Place,
+        writer: ProcessId,
+    },
     /// Each transaction's read of the other's key and its own write, the earlier write first.
     WriteSkew([(Place, Place); 2]),
     /// The commit that closes the cycle.
@@ -54,7 +68,8 @@ impl Measure {
     }
 
     fn in_serial(&self, run: &SerialRun) -> Option<i64> {
-        let seen = |Place(client, index): &Place| run.values.get(client.index())?.get(*index).copied();
+        let seen =
+            |Place(client, index): &Place| run.values.get(client.index())?.get(*index).copied();
         match self {
             Self::Final(keys) => total(keys.iter().map(|key| run.value(*key))),
             Self::Seen(reads) => total(reads.iter().map(seen)),
@@ -99,7 +114,8 @@ impl Shape {
         let Occurrence { anomaly, reader, writer, key, other_key, step, .. } = match flaw {
             Flaw::Named(occurrence) => *occurrence,
             Flaw::Cycle(cycle) => {
-                let last = cycle.iter().map(|it| it.before).max_by_key(|it| store.commit_step(*it))?;
+                let last =
+                    cycle.iter().map(|it| it.before).max_by_key(|it| store.commit_step(*it))?;
                 return Some(Self::Cycle(store.places(last).next_back()?));
             }
         };
@@ -111,7 +127,10 @@ impl Shape {
                 // A read whose reply was lost is executed again, and may then return another version.
                 let is_sent = |it: &Place| store.statement(*it).sent_in <= Some(step);
                 let read = reads(reader, key).into_iter().rfind(is_sent)?;
-                let write = store.accesses(writer, key, true).into_iter().rfind(|it| store.step(*it) <= step)?;
+                let write = store
+                    .accesses(writer, key, true)
+                    .into_iter()
+                    .rfind(|it| store.step(*it) <= step)?;
                 Self::DirtyRead { write, read }
             }
             Anomaly::LostUpdate => {
@@ -127,7 +146,8 @@ impl Shape {
                 Self::ReadSkew { old, new, writer }
             }
             Anomaly::WriteSkew => {
-                let side = |who, read, written| Some((*reads(who, read).first()?, write(who, written)?));
+                let side =
+                    |who, read, written| Some((*reads(who, read).first()?, write(who, written)?));
                 let mut sides = [side(reader, key, other)?, side(writer, other, key)?];
                 sides.sort_by_key(|(_, write)| store.step(*write));
                 Self::WriteSkew(sides)
@@ -143,8 +163,10 @@ impl Shape {
             // A total means something only if the transactions keep it.
             Self::ReadSkew { old, new, .. } => {
                 let [one, other] = [key(old)?, key(new)?].map(|it| store.history.workload.key(it));
-                let (one, other) = one.zip(other).filter(|(a, b)| a != b && a.is_money() == b.is_money())?;
-                let (seen, kept) = (Measure::Seen(vec![old, new]), Some(one.initial() + other.initial()));
+                let (one, other) =
+                    one.zip(other).filter(|(a, b)| a != b && a.is_money() == b.is_money())?;
+                let (seen, kept) =
+                    (Measure::Seen(vec![old, new]), Some(one.initial() + other.initial()));
                 let last = Measure::Final(vec![one.index(), other.index()]).of(store);
                 (seen.expected(store) == kept && last == kept).then_some(seen)
             }
@@ -153,7 +175,8 @@ impl Shape {
                 let mut keys = vec![key(first)?, key(second)?];
                 keys.sort_unstable();
                 let condition = store.formula(second)?.condition()?;
-                (adds(&condition.left, &keys) || adds(&condition.right, &keys)).then_some(Measure::Final(keys))
+                (adds(&condition.left, &keys) || adds(&condition.right, &keys))
+                    .then_some(Measure::Final(keys))
             }
             Self::Cycle(_) => None,
         }
@@ -161,7 +184,8 @@ impl Shape {
 }
 
 fn adds(sum: &Sum, keys: &[u8]) -> bool {
-    keys.iter().all(|key| sum.terms().iter().any(|it| !it.is_negative && it.operand == Operand::Key(*key)))
+    keys.iter()
+        .all(|key| sum.terms().iter().any(|it| !it.is_negative && it.operand == Operand::Key(*key)))
 }
 
 impl Harm {
@@ -237,27 +261,47 @@ impl Harm {
         let commits = store.commits();
         match (self.shape, self.amounts(store)) {
             (Shape::DirtyRead { write, read }, _) => {
-                let was = if store.aborted().contains(write.0) { "was rolled back" } else { "was not committed" };
-                format!("{} has read {}, a value that {was}.", store.name(read.0), store.value_of(write))
+                let was = if store.aborted().contains(write.0) {
+                    "was rolled back"
+                } else {
+                    "was not committed"
+                };
+                format!(
+                    "{} has read {}, a value that {was}.",
+                    store.name(read.0),
+                    store.value_of(write)
+                )
             }
             (Shape::LostUpdate { lost, .. }, _) => {
                 let money = store.statement(lost).key.and_then(|it| store.history.workload.key(it));
                 let missing = self.error.and_then(|(actual, right)| right.checked_sub(actual));
                 match (money.filter(|it| it.is_money()), missing) {
-                    (Some(key), Some(missing @ 1..)) => format!("{commits}, and {} is missing.", key.format(missing)),
-                    _ => format!("{commits}, and {}'s update of {} is lost.", store.name(lost.0), store.key_of(lost)),
+                    (Some(key), Some(missing @ 1..)) => {
+                        format!("{commits}, and {} is missing.", key.format(missing))
+                    }
+                    _ => format!(
+                        "{commits}, and {}'s update of {} is lost.",
+                        store.name(lost.0),
+                        store.key_of(lost)
+                    ),
                 }
             }
             (Shape::ReadSkew { old, .. }, Some((actual, right))) => {
                 format!("{} counts {actual}, but the total was always {right}.", store.name(old.0))
             }
             (Shape::ReadSkew { old, writer, .. }, None) => {
-                format!("{} has seen only part of {}'s transaction.", store.name(old.0), store.name(writer))
+                format!(
+                    "{} has seen only part of {}'s transaction.",
+                    store.name(old.0),
+                    store.name(writer)
+                )
             }
             (Shape::WriteSkew(_), Some((actual, right))) => {
                 format!("{commits}, and the total is {actual} instead of {right}.")
             }
-            (Shape::WriteSkew(_) | Shape::Cycle(_), _) => format!("{commits}, and the run is not serialisable."),
+            (Shape::WriteSkew(_) | Shape::Cycle(_), _) => {
+                format!("{commits}, and the run is not serialisable.")
+            }
         }
     }
 
@@ -267,7 +311,8 @@ impl Harm {
         let is_prevented = self.flaw.anomaly().is_some_and(|it| it.is_prevented_by(level, shards));
         match level {
             Level::NoIsolation => Some("With no isolation, nothing prevents this.".into()),
-            _ => (level != Level::Serialisable && !is_prevented).then(|| format!("{} allows this.", level.name())),
+            _ => (level != Level::Serialisable && !is_prevented)
+                .then(|| format!("{} allows this.", level.name())),
         }
     }
 
@@ -279,8 +324,12 @@ impl Harm {
             (Level::ReadCommitted, Shape::ReadSkew { .. }) => {
                 "At read committed, each read sees the latest commit, so two reads can disagree."
             }
-            (Level::ReadCommitted, _) => "At read committed, a read takes no lock, so its value can go stale.",
-            (_, Shape::ReadSkew { .. }) => "Each shard took its snapshot at a different time. Two-phase commit does not align them.",
+            (Level::ReadCommitted, _) => {
+                "At read committed, a read takes no lock, so its value can go stale."
+            }
+            (_, Shape::ReadSkew { .. }) => {
+                "Each shard took its snapshot at a different time. Two-phase commit does not align them."
+            }
             _ => "A snapshot stops two writes of the same row, but not writes of different rows.",
         })
     }
@@ -289,9 +338,16 @@ impl Harm {
 /// States the final values, if no serial order ends with them.
 fn impossible_result(store: &Store<'_>) -> Option<String> {
     let keys = store.changed();
-    let actual: Vec<(u8, i64)> = keys.iter().map(|key| Some((*key, store.history.final_value(*key)?))).collect::<Option<_>>()?;
+    let actual: Vec<(u8, i64)> = keys
+        .iter()
+        .map(|key| Some((*key, store.history.final_value(*key)?)))
+        .collect::<Option<_>>()?;
     let is_possible = |run: &SerialRun| actual.iter().all(|it| run.rows.contains(it));
     (!store.history.serial_runs().iter().any(is_possible)).then(|| {
-        format!("{} and leave {}, which running them one at a time cannot give.", store.commits(), store.values(&keys))
+        format!(
+            "{} and leave {}, which running them one at a time cannot give.",
+            store.commits(),
+            store.values(&keys)
+        )
     })
 }

@@ -36,17 +36,30 @@ enum Reason {
     Read(Place, ProcessSet),
     /// A write, and whether its transaction committed before the harm.
     Wrote(Place, bool),
-    Overwrote { read: Place, overwrite: Place },
-    ReadUncommitted { write: Place, read: Place },
+    Overwrote {
+        read: Place,
+        overwrite: Place,
+    },
+    ReadUncommitted {
+        write: Place,
+        read: Place,
+    },
     /// A read that is before or after a transaction's write.
-    ReadAround { read: Place, writer: ProcessId, is_after: bool },
+    ReadAround {
+        read: Place,
+        writer: ProcessId,
+        is_after: bool,
+    },
     /// A read, and the write of another key that relies on it.
     Relied(Place, Place),
     /// Two transactions wrote different keys, unseen by each other.
     Crossed,
     Edge(Conflict),
     /// A snapshot hid a committed write from a read.
-    Hidden { read: Place, write: Place },
+    Hidden {
+        read: Place,
+        write: Place,
+    },
     /// A wait or an abort.
     Act(Act),
     /// A transaction's writes, or else its reads, and its commit.
@@ -79,12 +92,19 @@ impl<'a> Store<'a> {
     fn reasons(&self, harm: &Harm) -> Vec<(u32, Reason, bool)> {
         let culprit = harm.culprit(self);
         let at = |place, reason| (self.step(place), reason, place == culprit);
-        let is_settled = |it: Place| self.commit_step(it.0).is_some_and(|it| it < self.step(culprit));
+        let is_settled =
+            |it: Place| self.commit_step(it.0).is_some_and(|it| it < self.step(culprit));
         match (harm.shape, &harm.flaw) {
             (Shape::DirtyRead { write, read }, _) => {
                 let is_end = |it: &Act| it.place.0 == write.0 && matches!(it.kind, Kind::Fails(_));
-                let end = Act::all(self).into_iter().find(is_end).map(|it| (it.step, Reason::Act(it), false));
-                let start = [at(write, Reason::Wrote(write, false)), at(read, Reason::ReadUncommitted { write, read })];
+                let end = Act::all(self)
+                    .into_iter()
+                    .find(is_end)
+                    .map(|it| (it.step, Reason::Act(it), false));
+                let start = [
+                    at(write, Reason::Wrote(write, false)),
+                    at(read, Reason::ReadUncommitted { write, read }),
+                ];
                 start.into_iter().chain(end).collect()
             }
             (Shape::LostUpdate { read, lost, overwrite }, _) => {
@@ -107,13 +127,20 @@ impl<'a> Store<'a> {
             ],
             (Shape::WriteSkew(sides), _) => {
                 let last = sides.iter().filter_map(|(read, _)| self.commit_step(read.0)).max();
-                let relied = sides.map(|(read, write)| (self.step(write), Reason::Relied(read, write), false));
+                let relied = sides
+                    .map(|(read, write)| (self.step(write), Reason::Relied(read, write), false));
                 relied.into_iter().chain(last.map(|step| (step, Reason::Crossed, true))).collect()
             }
             (Shape::Cycle(_), Flaw::Cycle(cycle)) => {
-                let step = |who, key, writes| self.accesses(who, key, writes).first().map(|it| self.step(*it));
+                let step = |who, key, writes| {
+                    self.accesses(who, key, writes).first().map(|it| self.step(*it))
+                };
                 let edge = |it: &Conflict| {
-                    let later = step(it.before, it.key, it.wrote_before).max(step(it.after, it.key, it.wrote_after));
+                    let later = step(it.before, it.key, it.wrote_before).max(step(
+                        it.after,
+                        it.key,
+                        it.wrote_after,
+                    ));
                     (later.unwrap_or_default(), Reason::Edge(*it), false)
                 };
                 let mut edges: Vec<_> = cycle.iter().map(edge).collect();
@@ -147,32 +174,66 @@ impl Fact<'_> {
         let store = self.store;
         let name = |id| store.name(id);
         match self.reason {
-            Reason::Read(read, who) => format!("{} read {}", store.clients(who), store.equation(read)),
+            Reason::Read(read, who) => {
+                format!("{} read {}", store.clients(who), store.equation(read))
+            }
             Reason::Wrote(write, is_settled) => {
                 let then = if is_settled { " and committed" } else { "" };
                 format!("{} wrote {}{then}", name(write.0), store.equation(write))
             }
             Reason::Overwrote { read, overwrite } => {
                 let Statement { key, inputs, .. } = store.statement(overwrite);
-                let basis = inputs.iter().any(|it| (Some(it.0), Some(it.1)) == (*key, store.statement(read).value));
-                let basis = if basis { format!("computed from its old {}", store.value_of(read)) } else { "without reading it".into() };
-                format!("{} overwrote that with {}, {basis}", name(overwrite.0), store.value_of(overwrite))
+                let basis = inputs
+                    .iter()
+                    .any(|it| (Some(it.0), Some(it.1)) == (*key, store.statement(read).value));
+                let basis = if basis {
+                    format!("computed from its old {}", store.value_of(read))
+                } else {
+                    "without reading it".into()
+                };
+                format!(
+                    "{} overwrote that with {}, {basis}",
+                    name(overwrite.0),
+                    store.value_of(overwrite)
+                )
             }
             Reason::ReadUncommitted { write, read } => {
-                format!("{} read that {}, although {} had not committed", name(read.0), store.value_of(write), name(write.0))
+                format!(
+                    "{} read that {}, although {} had not committed",
+                    name(read.0),
+                    store.value_of(write),
+                    name(write.0)
+                )
             }
             Reason::ReadAround { read, writer, is_after } => {
-                let (when, source) = (if is_after { "after" } else { "before" }, snapshot(store, read).unwrap_or_default());
-                format!("{} read {}{source} from {when} {}'s write", name(read.0), store.equation(read), name(writer))
+                let (when, source) = (
+                    if is_after { "after" } else { "before" },
+                    snapshot(store, read).unwrap_or_default(),
+                );
+                format!(
+                    "{} read {}{source} from {when} {}'s write",
+                    name(read.0),
+                    store.equation(read),
+                    name(writer)
+                )
             }
             Reason::Relied(read, write) => relied(store, read, write),
-            Reason::Crossed => "Neither saw the other's write, and they wrote different rows, so both committed".into(),
+            Reason::Crossed => {
+                "Neither saw the other's write, and they wrote different rows, so both committed"
+                    .into()
+            }
             Reason::Edge(Conflict { before, after, key, wrote_before, wrote_after }) => {
                 let (before, after, key) = (name(before), name(after), store.key(key));
                 match (wrote_before, wrote_after) {
-                    (false, _) => format!("{before} must come before {after}, whose write of {key} it did not see"),
-                    (_, false) => format!("{before} must come before {after}, which saw its write of {key}"),
-                    _ => format!("{before} must come before {after}, which overwrote its write of {key}"),
+                    (false, _) => format!(
+                        "{before} must come before {after}, whose write of {key} it did not see"
+                    ),
+                    (_, false) => {
+                        format!("{before} must come before {after}, which saw its write of {key}")
+                    }
+                    _ => format!(
+                        "{before} must come before {after}, which overwrote its write of {key}"
+                    ),
                 }
             }
             Reason::Hidden { read, write } => format!(
@@ -182,10 +243,17 @@ impl Fact<'_> {
                 name(write.0),
                 store.value_of(write)
             ),
-            Reason::Act(Act { place, kind: Kind::Fails(failure), .. }) => act::abort(store, place, failure, Tense::Past),
+            Reason::Act(Act { place, kind: Kind::Fails(failure), .. }) => {
+                act::abort(store, place, failure, Tense::Past)
+            }
             Reason::Act(Act { place, kind, .. }) => {
-                let blockers = if let Kind::Waits { blockers, .. } = kind { blockers } else { ProcessSet::EMPTY };
-                let (wait, statement) = (act::wait(store, place, blockers, Tense::Past), store.statement(place));
+                let blockers = if let Kind::Waits { blockers, .. } = kind {
+                    blockers
+                } else {
+                    ProcessSet::EMPTY
+                };
+                let (wait, statement) =
+                    (act::wait(store, place, blockers, Tense::Past), store.statement(place));
                 match statement.value.filter(|_| statement.verb != Verb::Write) {
                     Some(_) => format!("{wait}, and then read {}", store.value_of(place)),
                     None => wait,
@@ -199,13 +267,17 @@ impl Fact<'_> {
 /// Names the snapshot that a read used, if each shard has its own.
 fn snapshot(store: &Store<'_>, read: Place) -> Option<String> {
     let row = store.history.row(store.statement(read).key?)?;
-    (store.level == Level::ShardSnapshot).then(|| format!(" in {}'s snapshot,", store.name(row.shard)))
+    (store.level == Level::ShardSnapshot)
+        .then(|| format!(" in {}'s snapshot,", store.name(row.shard)))
 }
 
 fn relied(store: &Store<'_>, read: Place, write: Place) -> String {
     let (who, statement) = (store.name(write.0), store.statement(write));
     let condition = store.formula(write).and_then(|it| it.condition());
-    let condition = condition.filter(|it| statement.condition_held == Some(true) && it.keys().any(|key| Some(key) == store.statement(read).key));
+    let condition = condition.filter(|it| {
+        statement.condition_held == Some(true)
+            && it.keys().any(|key| Some(key) == store.statement(read).key)
+    });
     match condition {
         Some(condition) => {
             let check = store.history.workload.condition_text(condition, None);
@@ -217,7 +289,11 @@ fn relied(store: &Store<'_>, read: Place, write: Place) -> String {
 
 fn committed(store: &Store<'_>, client: ProcessId) -> String {
     let last = |writes| {
-        let places = store.history.rows.iter().filter_map(|row| store.accesses(client, row.key, writes).pop());
+        let places = store
+            .history
+            .rows
+            .iter()
+            .filter_map(|row| store.accesses(client, row.key, writes).pop());
         places.map(|it| store.equation(it)).collect::<Vec<_>>()
     };
     let writes = last(true);

@@ -29,7 +29,10 @@ impl Caption {
             None => (at.sentence().into(), String::new()),
             Some(beat) if beat.last_step == at.cursor => match beat.consequence() {
                 Some(consequence) => (consequence.into(), last_remark(at, beat)),
-                None => (beat.caption.clone(), beat.remark().map_or_else(|| remark(at, beat), Into::into)),
+                None => (
+                    beat.caption.clone(),
+                    beat.remark().map_or_else(|| remark(at, beat), Into::into),
+                ),
             },
             Some(beat) if playing && !beat.description().is_empty() => {
                 (beat.description().into(), String::new())

@@ -12,7 +12,8 @@ use crate::{platform::page, run::model::run::Run};
 /// Renders a link to each replay, and the meaning of the levels.
 pub(super) fn section(props: &ConclusionProps, all: &Alternatives) -> Html {
     let own = Level::of(&props.run.trace.setup);
-    let mut levels: Vec<Level> = all.rows.iter().filter_map(Alternative::level).chain(own).collect();
+    let mut levels: Vec<Level> =
+        all.rows.iter().filter_map(Alternative::level).chain(own).collect();
     levels.sort_unstable();
     let has_locking_reads = all.rows.iter().any(|it| it.level().is_none());
     html! {

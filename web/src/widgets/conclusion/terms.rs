@@ -2,7 +2,10 @@
 
 use std::cell::RefCell;
 
-use coordinator_core::protocol::{Level, ProtocolFamily::{self, AtomicCommit, Saga, Transactions}};
+use coordinator_core::protocol::{
+    Level,
+    ProtocolFamily::{self, AtomicCommit, Saga, Transactions},
+};
 use yew::prelude::*;
 
 use crate::{platform::page, routes, run::model::run::Run};
@@ -76,7 +79,12 @@ const TERMS: &[Term] = &[
         "snapshot-isolation",
         "The committed data as it was at one moment. Later commits stay invisible to its transaction.",
     ),
-    new(Transactions, "deadlock", "deadlock", "Transactions that wait for each other, so that none can continue."),
+    new(
+        Transactions,
+        "deadlock",
+        "deadlock",
+        "Transactions that wait for each other, so that none can continue.",
+    ),
     new(
         Transactions,
         "wait-die",
