@@ -52,7 +52,7 @@ impl Locks {
 
     /// Returns the transactions that a request must wait for: conflicting holders and earlier requesters. An upgrade
     /// bypasses the queue, because all queued requests already wait for its holder. Requests that wait without
-    /// needing a lock delay nobody.
+    /// needing a lock do not delay others.
     pub(super) fn in_the_way(&self, wish: Wish, needs_lock: impl Fn(Wish) -> bool) -> ProcessSet {
         let held = self.held[usize::from(wish.key())];
         let holders =

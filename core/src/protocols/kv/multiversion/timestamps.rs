@@ -2,10 +2,7 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::super::{
-    Out, Wait,
-    wire::{Entry, Packet},
-};
+use super::{Entry, Out, Packet, Wait};
 use crate::{
     num::bounded,
     protocol::{
