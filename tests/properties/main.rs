@@ -9,6 +9,7 @@ mod batch;
 mod causal_past;
 mod causes;
 mod history;
+mod isolation;
 mod kv;
 mod paxos_commit;
 mod readers;
