@@ -70,6 +70,16 @@ fn commit_timestamps_survive_a_restart() {
 }
 
 #[test]
+fn a_reader_waits_for_a_prepared_writer_after_a_restart() {
+    let text = "protocol: kv-snapshot\nparticipants: 2\nscript: T1: w(x) w(y); T2: r(x) r(y); order: T1 T1 T1 T2\n\
+        once the 1st COMMIT from T1 to s1 is in flight: crash T1\n\
+        just after T1's 1st crash: crash s2\njust after s2's 1st crash: recover s2";
+    let trace = simulate(&Scenario::from_text(text).expect("it is a scenario"));
+    assert!(trace.refused.is_empty() && has_sent(&trace, "VALUE x by T1"));
+    assert!(has_sent(&trace, "READ y") && !has_sent(&trace, "VALUE y"));
+}
+
+#[test]
 fn every_transaction_ends_whichever_process_restarts_at_whichever_step() {
     for variant in LEVELS {
         let script = "T1: r(x for update) w(y); T2: r(y) w(x)";

@@ -28,7 +28,7 @@ pub(super) fn runs(stores: Vec<Draft>) -> impl Iterator<Item = Trace> {
         .boxed();
     let scenarios = prop_oneof![Just(FaultClass::None), select(&FaultClass::ALL[..])]
         .prop_flat_map(move |class| faulted(drafts.clone(), class));
-    let cases = (scenarios, vec((0..20u8, any::<Index>(), 1..300u32), 0..=4));
+    let cases = (scenarios, vec((0..22u8, any::<Index>(), 1..300u32), 0..=4));
     let mut runner = TestRunner::deterministic();
     std::iter::repeat_with(move || {
         let (scenario, faults) = cases.new_tree(&mut runner).expect("it has no filter").current();
@@ -113,6 +113,11 @@ fn with_fault(trace: Trace, (kind, place, ticks): (u8, Index, u32)) -> Trace {
         8 | 9 => restart(from),
         10 | 11 | 14 => restart(to),
         15 => [vec![late(message)], restart(to)].concat(),
+        // With its client down, a restarted shard stays in doubt.
+        16 | 17 => {
+            let lost = [Fault::Drop(message), Fault::Crash(from)].map(when_sent);
+            [lost.into(), restart(to)].concat()
+        }
         _ => vec![late(message)],
     });
     draft.build().map_or(trace, |scenario| simulate(&scenario))
