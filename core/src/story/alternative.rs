@@ -66,11 +66,12 @@ pub struct Alternative {
 }
 
 impl Alternatives {
-    /// Replays a run of a built-in store. Returns `None` for other runs, and for a store with a mistake other than
-    /// taking no locks, whose fix is to remove the mistake.
+    /// Replays a run of a built-in store. Returns `None` for other runs, for a single transaction, and for a store with
+    /// a mistake other than taking no locks, whose fix is to remove the mistake.
     pub fn of(trace: &Trace) -> Option<Self> {
         let run = Store::of(trace, &Verdict::at(trace, trace.len()))?;
-        if run.level != Level::NoIsolation && mistake::enabled(&trace.scenario).next().is_some() {
+        let has_mistake = mistake::enabled(&trace.scenario).next().is_some();
+        if run.history.transactions.len() < 2 || has_mistake && run.level != Level::NoIsolation {
             return None;
         }
         let plain = |level| match level {

@@ -300,7 +300,8 @@ fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> Str
             format!("{unit}s {}", state("are", Some(*first)))
         }
         _ => {
-            let of = if info.family == ProtocolFamily::Saga { " of" } else { "" };
+            // A client's display name does not name its transaction, as `T1` does.
+            let is_client = |id| trace.setup.display_name(id) != trace.setup.name(id);
             let part = |(id, decision)| {
                 let ProcessId(number) = id;
                 let owner = if is_order {
@@ -308,6 +309,8 @@ fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> Str
                 } else {
                     trace.setup.display_name(id).into()
                 };
+                let is_owner = info.family == ProtocolFamily::Saga || is_client(id);
+                let of = if is_owner { " of" } else { "" };
                 format!("{unit}{of} {owner} {}", state("is", decision))
             };
             let parts: Vec<_> =

@@ -170,7 +170,9 @@ impl Act {
                 workload.condition_text(condition, None),
                 workload.condition_text(condition, Some(&value)),
             );
-            return Some(format!("Its check {named} {verb} for the values that it read: {seen}."));
+            return Some(format!(
+                "The condition {named} {verb} for the values that it read: {seen}."
+            ));
         }
         (formula.sum().terms().len() > 1)
             .then(|| format!("That is {}.", workload.sum_text(formula, Some(&value))))

@@ -131,26 +131,25 @@ impl<'a> Store<'a> {
                     .map(|(read, write)| (self.step(write), Reason::Relied(read, write), false));
                 relied.into_iter().chain(last.map(|step| (step, Reason::Crossed, true))).collect()
             }
-            (Shape::Cycle(_), Flaw::Cycle(cycle)) => {
-                let step = |who, key, writes| {
-                    self.accesses(who, key, writes).first().map(|it| self.step(*it))
-                };
-                let edge = |it: &Conflict| {
-                    let later = step(it.before, it.key, it.wrote_before).max(step(
-                        it.after,
-                        it.key,
-                        it.wrote_after,
-                    ));
-                    (later.unwrap_or_default(), Reason::Edge(*it), false)
-                };
-                let mut edges: Vec<_> = cycle.iter().map(edge).collect();
-                if let Some(last) = edges.iter_mut().max_by_key(|it| it.0) {
-                    last.2 = true;
-                }
-                edges
-            }
+            (Shape::Cycle(_), Flaw::Cycle(cycle)) => self.edges(cycle),
             (Shape::Cycle(_), Flaw::Named(_)) => vec![],
         }
+    }
+
+    /// Returns a reason for each conflict of a cycle. The latest one closes the cycle, so it is the harmful one.
+    fn edges(&self, cycle: &[Conflict]) -> Vec<(u32, Reason, bool)> {
+        let step =
+            |who, key, writes| self.accesses(who, key, writes).first().map(|it| self.step(*it));
+        let edge = |it: &Conflict| {
+            let before = step(it.before, it.key, it.wrote_before);
+            let later = before.max(step(it.after, it.key, it.wrote_after));
+            (later.unwrap_or_default(), Reason::Edge(*it), false)
+        };
+        let mut edges: Vec<_> = cycle.iter().map(edge).collect();
+        if let Some(last) = edges.iter_mut().max_by_key(|it| it.0) {
+            last.2 = true;
+        }
+        edges
     }
 
     /// Returns the aborts, the waits and the reads from a snapshot, in that order.
