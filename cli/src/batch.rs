@@ -3,6 +3,7 @@
 use std::{borrow::Cow, collections::BTreeSet, num::NonZero, ops::Range, thread};
 
 use coordinator_core::{
+    analysis::verdict::Promise,
     batch::{Batch, Ending, FaultRates, Group, Quantity, Tally},
     compare::MOST_RUNS,
     explore::{Query, Timing},
@@ -50,6 +51,9 @@ struct Summary {
     violated: Vec<Share>,
     costs: Vec<Cost>,
     search: Option<check::Report>,
+    /// The anomalies that a store's level allows, which do not count as violations.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    isolation: Option<String>,
     #[serde(skip)]
     family: ProtocolFamily,
     #[serde(skip)]
@@ -179,6 +183,7 @@ impl Summary {
                 })
                 .collect(),
             search,
+            isolation: Promise::of(&scenario.setup()).map(Promise::sentence),
             family: scenario.info().family,
             ended: scenario.info().ended(),
             tally,
@@ -261,6 +266,9 @@ impl Report {
         }));
         lines.push("\nCosts: median / 99th percentile (minimum to maximum).".into());
         for (number, runs) in (1..).zip(&self.runs) {
+            lines.extend(runs.isolation.iter().map(|it| {
+                format!("{number}. {it} Allowed anomalies are not counted as violations.")
+            }));
             lines.extend(runs.to_open().map(|(what, it)| {
                 format!("{number}. {}, {what}, seed {}: {}", runs.protocol, it.seed, it.link)
             }));

@@ -37,7 +37,8 @@ pub(crate) fn crash_map(args: &args::CrashMap) -> Result<Answer, Problem> {
 /// Returns the outcome and cause of a run that a search found, unless they are beside the point: a goal that holds only
 /// at one step has little to do with how a correct run ends.
 pub(crate) fn summary(explanation: &Explanation, cursor: Option<u32>) -> Option<String> {
-    let is_wrong = matches!(explanation.result, Ending::Violated | Ending::Blocked);
+    let is_wrong = matches!(explanation.result, Ending::Violated | Ending::Blocked)
+        || explanation.anomaly.is_some();
     (is_wrong || cursor.is_none()).then(|| explanation.summary())
 }
 

@@ -4,9 +4,9 @@ use coordinator_core::{
     analysis::{
         formulas::expected,
         narrate,
-        verdict::{Ruling, has_part},
+        verdict::{Occurrence, Ruling, has_part},
     },
-    protocol::{OptionKind, Program},
+    protocol::{Level, OptionKind, Program},
     report::{self, IsolationReport, Measured, Played, Unplayable},
     scenario::{Link, Scenario, entry_of},
 };
@@ -214,6 +214,13 @@ impl Words<'_> {
             lines.push(format!("  {ruling:14}  {name} ({id}): {why}"));
         }
         lines.push(self.0.verdict.blocked_why.clone());
+        let Played { trace, cursor, .. } = self.0;
+        // `DIRTY` holds if the writer commits later, but the reader has still seen uncommitted data.
+        if Level::of(&trace.setup) == Some(Level::NoIsolation) {
+            let line =
+                |it: &Occurrence| format!("Anomaly ({}): {}", it.anomaly.id(), it.sentence(trace));
+            lines.extend(Occurrence::all(trace, *cursor).iter().map(line));
+        }
         if let Some(isolation) = IsolationReport::of(self.0) {
             lines.push(format!("{} Not promised:", isolation.promise));
             lines.extend(isolation.unpromised.iter().map(|it| {

@@ -29,7 +29,7 @@ use interventions::Interventions;
 pub(crate) use random::Random;
 pub use recording::{is_recorded, recorded};
 pub(crate) use reorder::without_order;
-pub use reorder::{Turn, Turns, at_level, in_order, statement_order};
+pub use reorder::{Turn, Turns, at_level, in_order};
 pub use repairs::{Repair, repairs};
 use scheduler::{Due, Scheduler};
 pub use to_interventions::steer;

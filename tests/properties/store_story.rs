@@ -78,9 +78,13 @@ fn assert_well_told(trace: &Trace) {
         assert!(beat.caption.ends_with('.') && !beat.caption.contains('?'), "{context}");
     }
     assert!((1..=6).contains(&cause.len()), "{context}");
-    assert_eq!(is_wrong(trace), matches!(result, Ending::Violated | Ending::Anomaly), "{context}");
+    // The store without locks keeps its released results, and a blocked run is about its blocking.
+    let is_told = is_wrong(trace) && *result != Ending::Blocked;
+    if Level::of(&trace.setup) != Some(Level::NoIsolation) {
+        assert_eq!(is_told, matches!(result, Ending::Violated | Ending::Anomaly), "{context}");
+    }
     // Correct commits violate nothing else, so whatever is wrong is a failure of isolation.
-    assert_eq!(anomaly.is_some(), is_wrong(trace), "{context}");
+    assert_eq!(anomaly.is_some(), is_told, "{context}");
     assert_eq!(allowed.is_some(), anomaly.is_some(), "{context}");
     assert_eq!(
         cause.iter().filter(|it| it.is_harmful()).count(),
@@ -103,7 +107,9 @@ fn assert_well_told(trace: &Trace) {
 fn assert_agrees_with_its_link(row: &Alternative, original: &Trace) {
     let replay = simulate(&Link::parse(&row.link).expect("it is a link").scenario);
     let context = format!("{}: {}\n{}", row.name, row.summary, original.scenario.to_text());
-    assert_eq!((Ending::of_run(&replay), &replay.refused[..]), (row.result, &[][..]), "{context}");
+    let is_unlocked = row.level() == Some(Level::NoIsolation) && row.result == Ending::Anomaly;
+    assert!(Ending::of_run(&replay) == row.result || is_unlocked && is_wrong(&replay), "{context}");
+    assert!(replay.refused.is_empty() && (!row.is_fix || FINE.contains(&row.result)), "{context}");
     assert_eq!(Level::of(&replay.setup), row.level().or(Level::of(&original.setup)), "{context}");
     assert!(!(FINE.contains(&row.result) && is_wrong(&replay)), "{context}");
     let summary = row.summary.to_lowercase();
@@ -148,7 +154,85 @@ fn a_crash_map_calls_no_run_with_an_anomaly_fine() {
     let map = CrashMap::of(&trace, "T1", true).expect("it is a process");
     for moment in &map.moments {
         let replay = simulate(&map.scenario(&trace, moment.step).expect("it has the crash"));
-        assert_eq!(moment.result == Ending::Anomaly, is_wrong(&replay), "{moment:?}");
+        let is_told = is_wrong(&replay) && moment.result != Ending::Blocked;
+        assert_eq!(moment.result == Ending::Anomaly, is_told, "{moment:?}");
     }
     assert_eq!(map.moments.last().map(|it| it.result), Some(Ending::Anomaly));
+}
+
+fn scripted(protocol: &str, shards: u8, script: &str) -> Trace {
+    let text = format!("protocol: {protocol}\nparticipants: {shards}\nscript: {script}");
+    simulate(&Scenario::from_text(&text).expect("it is a valid script"))
+}
+
+#[test]
+fn the_sentences_fit_unusual_forms_of_an_anomaly() {
+    let deposit = "r(n) w(n = n + 10)";
+    let cases = [
+        (
+            "kv-no-locks",
+            "T1: w(n = 7); T2: r(n) r(n); order: T2 T1 T2 T1 T2".to_owned(),
+            "T2 has read n twice, and got two values",
+            "T1's commit",
+        ),
+        (
+            "kv-read-committed",
+            format!("T1: {deposit}; T2: r(n) w(n = n - 80 if n >= 200); order: T1 T2 T1 T1 T2 T2"),
+            "writes back",
+            "leaves n",
+        ),
+        (
+            "kv-read-committed",
+            "T1: r(b) w(a = b + 1) w(n = 1); T2: r(a) w(b = a + 1) w(n = 2); order: T1 T2 T1 T1 T1 T2 T2 T2".into(),
+            "Neither saw the other's write",
+            "different rows",
+        ),
+        (
+            "kv-read-committed",
+            format!("T1: {deposit}; T2: {deposit} r(n) w(n = n + 5); order: T1 T2 T1 T1 T2"),
+            "overwrote that with $110, computed from its old $100",
+            "without reading it",
+        ),
+        (
+            "kv-read-committed",
+            format!("T1: {deposit}; T2: {deposit}; T3: r(n) w(n = n - 30); order: T1 T2 T3 T1 T1 T2 T2 T3"),
+            "T3 overwrote that with $70",
+            "T2 overwrote",
+        ),
+    ];
+    let is_untrue = |(protocol, script, right, wrong): &&(&str, String, &str, &str)| {
+        let text =
+            Explanation::of(&scripted(protocol, 1, &format!("n = $100; {script}"))).to_string();
+        !text.contains(right) || text.contains(wrong)
+    };
+    assert_eq!(cases.iter().filter(is_untrue).collect::<Vec<_>>(), Vec::<&(_, _, _, _)>::new());
+}
+
+#[test]
+fn a_stale_read_is_listed_before_the_commit_that_it_missed() {
+    let script = "n = $100; T1: w(n = 35); T2: r(n) w(n = n + 10); order: T1 T2 T1 T2 T2";
+    let cause = Explanation::of(&scripted("kv-read-committed", 1, script)).cause;
+    assert!(cause[0].sentence.starts_with("T2 read"), "{cause:?}");
+}
+
+#[test]
+fn a_level_that_allows_the_anomaly_is_not_offered_as_its_fix() {
+    let script = "a = $100; b = $100; T1: r(a) w(a = a - 50) r(b) w(b = b + 50); T2: r(a) r(b); \
+        order: T1 T1 T2 T2 T1 T1 T1 T2";
+    let text = Alternatives::of(&scripted("kv-no-locks", 2, script)).expect("a store").to_string();
+    let (fixes, others) = text.split_once("Not a fix").expect("some rows are not fixes");
+    assert!(fixes.contains("Global snapshot") && fixes.contains("Serialisable"), "{text}");
+    assert!(others.contains("Read committed") && others.contains("Snapshot per shard"), "{text}");
+}
+
+#[test]
+fn an_anomaly_changes_no_result_of_a_released_store_and_hides_no_blocking() {
+    let trace = scripted("kv-no-locks", 1, "T1: w(x); T2: r(x)");
+    let Explanation { result, anomaly, .. } = Explanation::of(&trace);
+    assert_eq!((result, anomaly.as_deref()), (Ending::Committed, Some("Dirty read")));
+
+    let script = "T1: r(x) w(x); T2: r(x) w(x); T3: w(y); order: T1 T2 T1 T1 T2 T2 T3 T3";
+    let map =
+        CrashMap::of(&scripted("kv-read-committed", 1, script), "T3", true).expect("a process");
+    assert!(map.moments.iter().any(|it| it.result == Ending::Blocked));
 }

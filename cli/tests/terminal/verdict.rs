@@ -1,6 +1,6 @@
 //! The verdict table, its bounds, and the exit status of a search.
 
-use crate::heard::{command, say_with};
+use crate::heard::{command, say, say_with};
 
 #[test]
 fn the_verdict_names_each_property_and_then_the_bounds() {
@@ -109,4 +109,18 @@ fn a_weak_level_reports_what_it_allows() {
     assert!(check.contains("Note: The given run has a lost update"), "{check}");
     assert!(check.contains("`--goal 'violated(WRITE-SKEW)'`"), "{check}");
     command("check kv-lost-update --crashes 0 --goal violated(SER)").exits(1);
+}
+
+#[test]
+fn transactions_without_an_anomaly_do_not_make_their_level_look_safe() {
+    for goal in ["violated(WRITE-SKEW)", "violated(SER)", "violated(READ-SKEW) and holds(AC1)"] {
+        let out = say(&["check", "kv-for-update", "--crashes", "0", "--goal", goal]).exits(0).out;
+        let headline = out.lines().next().unwrap();
+        assert!(headline.contains("only for these transactions: read committed allows"), "{out}");
+        assert!(out.contains("T1: r(balance for update)"), "{out}");
+    }
+    let batch = command("batch kv-lost-update --seeds 0..2").exits(0).out;
+    assert!(batch.contains("Read committed is not serialisable"), "{batch}");
+    let run = say(&["run", "kv-no-locks", "--participants", "1", "--script", "T1: w(x); T2: r(x)"]);
+    assert!(run.exits(0).out.contains("Anomaly (DIRTY-READ): "));
 }

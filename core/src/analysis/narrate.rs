@@ -350,7 +350,7 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
     let (setup, info) = (before.setup(), after.info());
     let which = left_out.iter().take(MOST_NAMED).map(|it| {
         let what = fault(&setup, before.info(), &it.intervention.fault);
-        if it.why == NoPlace::Timer && before.user_program().and(after.user_program()).is_some() {
+        if it.why == NoPlace::Timer && before.user_program().zip(after.user_program()).is_some() {
             return format!("{what} (the program no longer has that timer)");
         }
         format!("{what} ({})", no_place(&setup, info, &it.why))

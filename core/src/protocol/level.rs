@@ -57,6 +57,11 @@ impl Level {
         }
     }
 
+    /// Returns the display name in a store with this number of shards. It tells the two snapshots apart if there are several.
+    pub const fn name_with(self, shards: u8) -> &'static str {
+        if matches!(self, Self::Snapshot) && shards > 1 { "Global snapshot" } else { self.name() }
+    }
+
     /// Describes the level in a sentence.
     pub const fn about(self) -> &'static str {
         match self {

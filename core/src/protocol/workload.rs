@@ -121,7 +121,7 @@ impl Workload {
     ///
     /// # Errors
     /// If the order names a transaction that does not exist, or gives one more turns than its statements and its commit.
-    pub fn with_order(&self, order: &[u8]) -> Result<Self, WorkloadError> {
+    pub(crate) fn with_order(&self, order: &[u8]) -> Result<Self, WorkloadError> {
         let transactions = self.transactions.len();
         let mut turns = [0; Self::MAX_TRANSACTIONS];
         for transaction in order.iter().copied().map(usize::from) {
@@ -139,7 +139,10 @@ impl Workload {
     /// Returns a copy in which some reads are `FOR UPDATE`. `is_chosen` receives the transaction, the position and the
     /// key of each plain read.
     #[must_use]
-    pub fn with_reads_for_update(&self, is_chosen: impl Fn(usize, usize, u8) -> bool) -> Self {
+    pub(crate) fn with_reads_for_update(
+        &self,
+        is_chosen: impl Fn(usize, usize, u8) -> bool,
+    ) -> Self {
         let mut copy = self.clone();
         for (transaction, statements) in copy.transactions.iter_mut().enumerate() {
             for (place, statement) in statements.iter_mut().enumerate() {

@@ -17,7 +17,9 @@ use crate::{
         QueryResult, Timing,
     },
     fault::BUDGET_KINDS,
-    protocol::{MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome},
+    protocol::{
+        MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome, Workload,
+    },
     scenario::Scenario,
 };
 
@@ -40,6 +42,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         ("Protocol", Some(protocol(scenario))),
         ("Mistake", mistake(scenario).map(|it| format!("{}: {}", it.id, it.about))),
         ("Isolation", Promise::of(&scenario.setup()).map(Promise::sentence)),
+        ("Transactions", transactions(scenario)),
         ("Size", Some(size(scenario))),
         ("Votes", Some(searched_votes(check))),
         ("Refusals", refusals(scenario)),
@@ -68,6 +71,12 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         .into_iter()
         .filter_map(|(name, value)| Some(BoundReport { name: name.into(), value: value? }))
         .collect()
+}
+
+/// Returns the script of a store, without the order of statements that a search ignores.
+fn transactions(scenario: &Scenario) -> Option<String> {
+    let workload = Workload::of(&scenario.setup())?.with_order(&[]).ok()?;
+    Some(format!("only {workload}"))
 }
 
 /// Explains why the search did not find a violation that the scenario's own run has.

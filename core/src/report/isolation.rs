@@ -43,7 +43,7 @@ impl IsolationReport {
             let holds = it.ruling != Ruling::Violated;
             UnpromisedProperty { id: it.id, name: it.name, holds, why: it.why }
         });
-        let level = promise.level().name();
+        let level = promise.name();
         Some(Self { level, promise: promise.sentence(), unpromised: unpromised.collect() })
     }
 }

@@ -13,7 +13,10 @@ use super::{
     interventions, ordering,
 };
 use crate::{
-    analysis::{narrate::capitalized, verdict::Promise},
+    analysis::{
+        narrate::capitalized,
+        verdict::{Anomaly, Promise},
+    },
     checker::{Progress, SearchOutcome},
     explore::{
         Condition, Goal, Query, QueryError, QueryLimit, QueryResult, Target, Witness,
@@ -205,13 +208,26 @@ fn sentence(
         Target::Reached(_) | Target::Expression(_) => {
             let words = goal_in_words(query).expect("a search for it was begun");
             let scope = if is_found { String::new() } else { scope(query, is_found) };
-            return format!(
-                "{}{scope}: {words}.",
-                if is_found { "Reachable" } else { "Unreachable" }
-            );
+            let lead = if is_found { "Reachable" } else { "Unreachable" };
+            return format!("{lead}{scope}: {words}.{}", caveat(query, promise));
         }
     };
-    format!("{claim}{}.", scope(query, is_found))
+    format!("{claim}{}.{}", scope(query, is_found), caveat(query, promise))
+}
+
+/// Returns a sentence that keeps a search of one script from clearing its level, unless the level promises the result.
+fn caveat(query: &Query, promise: Option<Promise>) -> String {
+    let is_open = |promise: &Promise| match query.target() {
+        Ok(Target::Properties(ids)) => ids
+            .iter()
+            .any(|id| *id == "SER" || Anomaly::named(id).is_some_and(|it| !promise.prevents(it))),
+        Ok(Target::Expression(_)) => true,
+        _ => false,
+    };
+    promise.filter(is_open).map_or_else(String::new, |it| {
+        let (level, allowed) = (it.name().to_lowercase(), it.allowed_in_words());
+        format!(" That holds only for these transactions: {level} allows {allowed}.")
+    })
 }
 
 /// Returns the headline of a pass at a level that allows anomalies, which must not read as "safe".
@@ -219,7 +235,7 @@ fn weak_pass(query: &Query, target: &Target, promise: Promise) -> String {
     format!(
         "No {}property that {} promises can be violated{}, but the level allows {}.",
         if *target == Target::Safety { "safety " } else { "" },
-        promise.level().name().to_lowercase(),
+        promise.name().to_lowercase(),
         scope(query, false),
         promise.allowed_in_words()
     )

@@ -282,7 +282,7 @@ pub(super) fn decode(fields: Vec<Field>, language: Option<&Language>) -> Result<
                 draft.interventions.push(intervention_of(&plain, (first, second))?);
             }
             Field::Program(packed) => {
-                read_program(&mut draft, &packed, language).ok_or(Wrong::Newer)?
+                read_program(&mut draft, &packed, language).ok_or(Wrong::Newer)?;
             }
             Field::Script(transactions) => draft.script = script_of(transactions),
             Field::Title(title) => draft.notes.title = title,

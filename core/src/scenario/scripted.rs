@@ -88,7 +88,7 @@ impl Draft {
     }
 
     fn script_info(&self) -> Result<ScriptInfo, ScriptError> {
-        self.info().script.ok_or(ScriptError::Unscripted(self.info().name))
+        self.info().script.ok_or_else(|| ScriptError::Unscripted(self.info().name))
     }
 
     pub(super) fn check_script(&self) -> Result<(), Invalid> {

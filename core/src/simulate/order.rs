@@ -34,7 +34,7 @@ impl Order {
     pub(super) fn new(script: &Script, order: &[u8]) -> Self {
         let mut turns = order.to_vec();
         for (transaction, operations) in (0..).zip(&script.transactions) {
-            let listed = order.iter().filter(|it| **it == transaction).count();
+            let listed: usize = order.iter().map(|it| usize::from(*it == transaction)).sum();
             turns
                 .extend(iter::repeat_n(transaction, (operations.len() + 1).saturating_sub(listed)));
         }

@@ -66,7 +66,7 @@ impl Statement {
 ///
 /// A read or a write runs when its first request arrives, even if it then waits. A commit runs when the transaction
 /// first ends at a shard. Statements that never began are omitted.
-pub fn statement_order(trace: &Trace) -> Vec<u8> {
+fn statement_order(trace: &Trace) -> Vec<u8> {
     let mut all = statements(trace);
     all.sort_by_cached_key(|it| it.ran_in(trace));
     all.iter().map(|it| it.client.0).collect()
@@ -76,7 +76,7 @@ pub fn statement_order(trace: &Trace) -> Vec<u8> {
 /// of a built-in store.
 ///
 /// That is the run's own scenario if it requests an order and no intervention overrides the scheduler. Otherwise the
-/// [order in which they ran](statement_order) replaces the interventions that only reorder events.
+/// order in which they ran replaces the interventions that only reorder events.
 pub fn in_order(trace: &Trace) -> Option<Scenario> {
     Level::of(&trace.setup)?;
     let is_reordering = |it: &Intervention| {

@@ -10,7 +10,7 @@ use super::{
     beats::fault,
     fix::link,
     mistake,
-    store::{Measure, Store},
+    store::{Harm, Measure, Store},
     variation::without_idle_interventions,
     words::agree,
 };
@@ -55,14 +55,15 @@ pub struct Alternative {
     pub summary: String,
     /// A link to the replay.
     pub link: String,
+    /// Whether the original run has an anomaly that these rules prevent, in this order and in every other.
+    #[serde(rename = "fixes")]
+    pub is_fix: bool,
     #[serde(skip)]
     level: Option<Level>,
     #[serde(skip)]
     scenario: Scenario,
     #[serde(skip)]
     needs_retry: bool,
-    #[serde(skip)]
-    has_all_faults: bool,
 }
 
 impl Alternatives {
@@ -87,10 +88,10 @@ impl Alternatives {
         if run.harm.is_none() {
             return Some(Self { heading: "The same order under other rules".into(), rows });
         }
-        rows.sort_by_key(|it| !it.is_fix());
-        let levels = || rows.iter().filter(|it| it.is_fix() && it.level.is_some());
+        rows.sort_by_key(|it| !it.is_fix);
+        let levels = || rows.iter().filter(|it| it.is_fix && it.level.is_some());
         let retry = if levels().all(|it| it.needs_retry) { " and retry" } else { "" };
-        let locks = rows.iter().any(|it| it.is_fix() && it.level.is_none());
+        let locks = rows.iter().any(|it| it.is_fix && it.level.is_none());
         let heading = match (locks, levels().any(|it| it.level > Some(run.level))) {
             (true, true) => format!("The fix: lock the reads, or raise the level{retry}"),
             (true, false) => "The fix: lock the reads".into(),
@@ -98,6 +99,12 @@ impl Alternatives {
             (false, false) => "The same order under other rules".into(),
         };
         Some(Self { heading, rows })
+    }
+
+    /// Returns the rows under the heading, and then those that are not the fix that it names.
+    pub fn parts(&self) -> (&[Alternative], &[Alternative]) {
+        let fixes = self.rows.iter().take_while(|it| it.is_fix).count();
+        self.rows.split_at(if fixes == 0 { self.rows.len() } else { fixes })
     }
 }
 
@@ -115,7 +122,15 @@ impl Alternative {
             .named_like(run.trace);
         let verdict = Verdict::at(&trace, trace.len());
         let (replay, result) = (Store::of(&trace, &verdict)?, Ending::of(&trace, &verdict));
-        let victims = victims(run, &replay);
+        let is_anomaly = replay.harm.is_some() && result != Ending::Violated;
+        let result = if is_anomaly { Ending::Anomaly } else { result };
+        let (victims, shards) = (victims(run, &replay), trace.setup.participants);
+        // One order that ends well does not show that a level is enough. Locking every read is as strong as any level.
+        let is_enough = |harm: &Harm| match (level, harm.flaw.anomaly()) {
+            (Some(level), Some(anomaly)) => anomaly.is_prevented_by(level, shards),
+            (level, _) => level.is_none_or(|it| it == Level::Serialisable),
+        };
+        let is_luck = result.is_settled() && run.harm.as_ref().is_some_and(|it| !is_enough(it));
         let summary = match (&replay.harm, result) {
             (Some(harm), _) => {
                 let anomaly = harm.flaw.anomaly().filter(|it| {
@@ -125,20 +140,21 @@ impl Alternative {
             }
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
             (_, Ending::Blocked) => "Blocks".into(),
+            _ if is_luck => "Can occur in another order".into(),
             _ if result.is_settled() && victims.is_empty() => success(run, &replay),
-            _ if result.is_settled() => format!("{} must retry", replay.clients(victims)),
+            _ if result.is_settled() => retry(run, &replay, victims),
             _ => "Does not finish".into(),
         };
         let has_all_faults = faults(&trace) >= faults(run.trace);
         Some(Self {
-            name: level.map_or("Read FOR UPDATE", Level::name).into(),
+            name: level.map_or("Read FOR UPDATE", |it| it.name_with(shards)).into(),
             result,
             summary: if has_all_faults { summary } else { summary + " (fewer faults)" },
             link: link(&trace.scenario, &trace),
+            is_fix: run.harm.is_some() && has_all_faults && result.is_settled() && !is_luck,
             level,
             scenario: trace.scenario.clone(),
             needs_retry: !victims.is_empty(),
-            has_all_faults,
         })
     }
 
@@ -156,10 +172,6 @@ impl Alternative {
     pub const fn needs_retry(&self) -> bool {
         self.needs_retry
     }
-
-    const fn is_fix(&self) -> bool {
-        self.has_all_faults && self.result.is_settled()
-    }
 }
 
 fn faults(trace: &Trace) -> usize {
@@ -176,6 +188,15 @@ fn victims(run: &Store<'_>, replay: &Store<'_>) -> ProcessSet {
     let doomed = all.filter(|it| it.failure().is_some_and(|(_, why)| is_fault(why)));
     let doomed: ProcessSet = doomed.map(|it| it.client).collect();
     replay.aborted().without(doomed.intersection(run.aborted()))
+}
+
+/// Says who must retry in a replay, and gives the correct value if every serial order agrees on it.
+fn retry(run: &Store<'_>, replay: &Store<'_>, victims: ProcessSet) -> String {
+    let retried: ProcessSet = replay.history.committed().into_iter().chain(victims).collect();
+    let harm = run.harm.as_ref().filter(|_| retried == run.history.committed());
+    let right = harm.and_then(|it| it.measure.as_ref()?.expected_text(run));
+    let then = right.map(|it| format!("; then {it}")).unwrap_or_default();
+    format!("{} must retry{then}", replay.clients(victims))
 }
 
 /// Says who waits in a replay without harm, and gives the number that the original run is about.
@@ -201,10 +222,15 @@ fn success(run: &Store<'_>, replay: &Store<'_>) -> String {
 /// Formats the heading, and each row with its link.
 impl fmt::Display for Alternatives {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}:", self.heading)?;
         let width = self.rows.iter().map(|it| it.name.len()).max().unwrap_or_default();
-        for Alternative { name, summary, link, .. } in &self.rows {
-            writeln!(f, "  {name:<width$}  {summary}\n  {:width$}  {link}", "")?;
+        let (first, others) = self.parts();
+        for (heading, rows) in [(&*self.heading, first), ("Not a fix", others)] {
+            if !rows.is_empty() {
+                writeln!(f, "{heading}:")?;
+            }
+            for Alternative { name, summary, link, .. } in rows {
+                writeln!(f, "  {name:<width$}  {summary}\n  {:width$}  {link}", "")?;
+            }
         }
         Ok(())
     }

@@ -151,8 +151,10 @@ fn moment(
         let verdict = Verdict::at(&replay, replay.len());
         let outcome = outcome::sentence(&replay, &verdict);
         let violated = outcome::violation(&verdict).and_then(|it| harm(it.id)).map(String::from);
-        let harm = Flaw::of(&replay, &verdict).map(|it| it.label()).or(violated);
-        Moment { step, result: Ending::of(&replay, &verdict), outcome, harm }
+        let result = Ending::of(&replay, &verdict);
+        let flaw = Flaw::of(&replay, &verdict)
+            .filter(|_| matches!(result, Ending::Violated | Ending::Anomaly));
+        Moment { step, result, outcome, harm: flaw.map(|it| it.label()).or(violated) }
     }))
 }
 

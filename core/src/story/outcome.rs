@@ -14,7 +14,7 @@ use super::{
     words::{agree, group},
 };
 use crate::{
-    analysis::verdict::{Blocking, Property, Ruling, Verdict, has_part},
+    analysis::verdict::{Blocking, Promise, Property, Ruling, Verdict, has_part},
     event::Event,
     protocol::{
         Decision, Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome,
@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// The kind of outcome of a run. If several apply, it is the first of them in this list, except that an anomaly ranks
-/// just below a violation.
+/// just below blocking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
@@ -49,7 +49,7 @@ pub enum Ending {
     Aborted,
     /// Some transactions or sagas committed, and the others aborted.
     Mixed,
-    /// A built-in store's run has an anomaly or is not serialisable, but violates no property that its level promises.
+    /// A run at a level with a [`Promise`] of its own has an anomaly or is not serialisable, but keeps that promise.
     Anomaly,
 }
 
@@ -87,8 +87,10 @@ impl Ending {
         let has = |decision| decisions.contains(&decision);
         match (has(Some(Decision::Commit)), has(Some(Decision::Abort))) {
             _ if verdict.violated().is_some() => Self::Violated,
-            _ if Flaw::of(trace, verdict).is_some() => Self::Anomaly,
             _ if !verdict.blocked.is_empty() => Self::Blocked,
+            _ if Promise::of(&trace.setup).and_then(|_| Flaw::of(trace, verdict)).is_some() => {
+                Self::Anomaly
+            }
             _ if trace.end == End::StepLimit || verdict.blocking == Blocking::Unknown => {
                 Self::Unknown
             }

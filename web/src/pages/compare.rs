@@ -161,7 +161,7 @@ fn tabs(state: &UseReducerHandle<State>) -> Html {
         let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Front(place)));
         let pressed = (place == state.front).to_string();
         let run = &pane.state.run;
-        let Look { class, word, .. } = Look::of(run, run.explanation().result);
+        let Look { class, word, .. } = Look::of_run(run);
         html! {
             <button key={place} type="button" aria-pressed={pressed} {onclick}>
                 { name_of(pane) }{ " " }<span class={classes!("tag", class)}>{ word }</span>

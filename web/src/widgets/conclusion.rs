@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     protocol::Decision,
-    story::{Alternatives, Cause, Ending, Fix},
+    story::{Alternatives, Cause, Ending, Explanation, Fix},
 };
 use yew::prelude::*;
 
@@ -36,6 +36,13 @@ pub(crate) struct Look {
 }
 
 impl Look {
+    /// Returns the look of a run's own outcome. A store without locks can have an anomaly and still commit.
+    pub(crate) fn of_run(run: &Run) -> Self {
+        let Explanation { result, anomaly, .. } = run.explanation();
+        let is_anomaly = anomaly.is_some() && *result != Ending::Violated;
+        Self::of(run, if is_anomaly { Ending::Anomaly } else { *result })
+    }
+
     pub(crate) fn of(run: &Run, ending: Ending) -> Self {
         let info = run.scenario().info();
         let saga = info.family.info().has_steps;
@@ -54,7 +61,7 @@ impl Look {
             ),
             Ending::Blocked => ("blocked", "blocked", "Would block", "!"),
             Ending::Violated => ("violation", "went wrong", "Would go wrong", "✕"),
-            Ending::Anomaly => ("violation", "anomaly", "Anomaly", "✕"),
+            Ending::Anomaly => ("violation", "anomaly", "Would go wrong", "✕"),
             Ending::Parked => ("doubt", "parked", "Would park", "?"),
             Ending::Undecided => ("doubt", "unfinished", "Would not finish", "?"),
             Ending::ReadOnly => ("abort", "read-only", "Read-only", "–"),
@@ -108,14 +115,16 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
         _ => ((*fix).as_ref().filter(|_| alternatives.is_none()), None),
     };
     let explanation = run.explanation();
-    let Look { class, word, .. } = Look::of(run, explanation.result);
+    let Look { class, word, .. } = Look::of_run(run);
     let word = explanation.anomaly.clone().unwrap_or_else(|| labels::capitalized(word));
     let tag = html! { <span class={classes!("tag", class)}>{ word }</span> };
     let terms = Terms::new(run, *offer == Offer::Fix);
     let (asides, events): (Vec<_>, Vec<_>) =
         explanation.cause.iter().partition(|it| it.is_counterfactual());
     // One replay is enough to think about, and that of a mistake's fix says more.
-    let asides = asides.into_iter().filter(|_| fix.is_none_or(|it| it.variant().is_some()));
+    let has_levels = explanation.anomaly.is_some() && alternatives.is_some();
+    let asides =
+        asides.into_iter().filter(|_| !has_levels && fix.is_none_or(|it| it.variant().is_some()));
     let causes: Html = events.into_iter().map(|it| cause(it, props, &terms)).collect();
     let reasons = html! {
         <>

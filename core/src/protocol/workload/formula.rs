@@ -85,11 +85,6 @@ impl Formula {
         self.condition.as_ref()
     }
 
-    /// Returns whether the script gives no formula, so that this one is a default.
-    pub const fn is_derived(&self) -> bool {
-        self.is_derived
-    }
-
     /// Returns the value that the write stores. `value_of` gives the value that the transaction last saw in a key.
     pub fn evaluate(&self, value_of: &dyn Fn(u8) -> i64) -> i64 {
         if self.condition.as_ref().is_none_or(|it| it.holds(value_of)) {

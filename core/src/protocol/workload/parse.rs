@@ -25,7 +25,7 @@ enum Line<'a> {
 }
 
 fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
-    let lines = text.trim_start_matches('\u{feff}').split([';', '\n']).map(str::trim);
+    let lines = text.trim_start_matches('\u{feff}').split([';', '\n', '\r']).map(str::trim);
     lines.filter(|line| !line.is_empty()).map(|line| {
         // The first of these characters tells the kinds of lines apart.
         match line.find([':', '=', '(']).map(|at| (line[..at].trim(), line.split_at(at + 1))) {

@@ -41,7 +41,7 @@ impl Sum {
 
 impl Workload {
     /// Formats the sum of a formula for display: `balance + $10`, or `$100 + $10` if `values` is given.
-    pub fn sum_text(&self, formula: &Formula, values: Option<&dyn Fn(u8) -> i64>) -> String {
+    pub(crate) fn sum_text(&self, formula: &Formula, values: Option<&dyn Fn(u8) -> i64>) -> String {
         self.shown(&formula.sum, self.is_money(formula.key), values)
     }
 
@@ -57,7 +57,7 @@ impl Workload {
         format!("{} {sign} {}", side(&condition.left), side(&condition.right))
     }
 
-    /// Formats a formula for display: its [sum](Self::sum_text), followed by `if` and its
+    /// Formats a formula for display: its sum, followed by `if` and its
     /// [condition](Self::condition_text) if it has one.
     pub fn formula_text(&self, formula: &Formula, values: Option<&dyn Fn(u8) -> i64>) -> String {
         let sum = self.sum_text(formula, values);

@@ -28,16 +28,16 @@ pub(super) fn all(store: &Store<'_>, breach: Option<&Breach>, remains: &str) -> 
     let rounds = ranges(trace, breach.map(|it| it.step));
     let (mut parts, mut start) = (Vec::<(Range<u32>, &[Act])>::new(), 0);
     while start < trace.len() {
-        let (steps, acts) = spans.next_if(|(it, _)| it.start == start).unwrap_or_else(|| {
+        let (range, acts) = spans.next_if(|(it, _)| it.start == start).unwrap_or_else(|| {
             let round = rounds.iter().map(|it| it.end).find(|end| *end > start);
             let end = round.into_iter().chain(spans.peek().map(|(it, _)| it.start)).min();
             (start..end.unwrap_or_else(|| trace.len()), &[])
         });
-        start = steps.end;
-        let is_idle = acts.is_empty() && !is_alone(steps.start) && is_quiet(trace, steps.clone());
+        start = range.end;
+        let is_idle = acts.is_empty() && !is_alone(range.start) && is_quiet(trace, range.clone());
         match parts.last_mut() {
-            Some((last, _)) if is_idle && !is_alone(last.start) => last.end = steps.end,
-            _ => parts.push((steps, acts)),
+            Some((last, _)) if is_idle && !is_alone(last.start) => last.end = range.end,
+            _ => parts.push((range, acts)),
         }
     }
     let beat = |(steps, acts): (Range<u32>, &[Act])| {
@@ -48,7 +48,8 @@ pub(super) fn all(store: &Store<'_>, breach: Option<&Breach>, remains: &str) -> 
             [first, ..] => of_acts(store, steps, *first, acts, remains),
         };
         let mechanism = store.harm.as_ref().filter(|_| is_last).and_then(|it| it.mechanism(store));
-        beat.remark = mechanism.map(String::from).or(beat.remark.filter(|_| !is_last));
+        beat.remark =
+            mechanism.map(String::from).or_else(|| beat.remark.take().filter(|_| !is_last));
         beat
     };
     parts.into_iter().map(beat).collect()

@@ -9,6 +9,9 @@ use crate::{
     story::words::agree,
 };
 
+/// The number of statements up to which the playback bar has room for `Client 1` in each title, rather than `T1`.
+const MAX_LONG_TITLES: usize = 6;
+
 /// One thing that happens to a statement.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::story) struct Act {
@@ -87,7 +90,11 @@ impl Act {
             (_, Verb::Write) => "writes",
             _ => "reads",
         };
-        format!("{} {verb}", store.name(self.place.0))
+        let statements: usize =
+            store.history.transactions.iter().map(|it| it.statements.len()).sum();
+        let (setup, who) = (&store.trace.setup, self.place.0);
+        let name = if statements > MAX_LONG_TITLES { setup.name(who) } else { store.name(who) };
+        format!("{name} {verb}")
     }
 
     /// Returns the caption without its full stop.
@@ -118,7 +125,7 @@ impl Act {
             (_, Verb::Read) => format!("{who} {first}reads {key}: {value}"),
             (_, Verb::ReadForUpdate) => format!("{who} {first}reads {key} FOR UPDATE: {value}"),
             (_, Verb::Write) if statement.condition_held == Some(false) => {
-                format!("{who} {first}leaves {key} at {value}")
+                format!("{who} {first}writes back {key}: {value}")
             }
             (_, Verb::Write) => format!("{who} {first}writes {key}: {value}"),
         }
@@ -198,7 +205,7 @@ impl Act {
         }
         match store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|it| it.shape) {
             Some(Shape::ReadSkew { old, new, writer }) => Some(format!(
-                "It now has {} from before {}'s commit, and {} from after it.",
+                "It now has {} from before {}'s write, and {} from after it.",
                 store.equation(old),
                 store.name(writer),
                 store.equation(new)

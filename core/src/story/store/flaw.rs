@@ -22,17 +22,26 @@ pub(in crate::story) enum Flaw {
 
 impl Flaw {
     /// Returns the flaw of a built-in store's run. If the verdict has a violation, this is the flaw behind it, or `None`
-    /// if the property is not about isolation.
+    /// if the property is not about isolation. Otherwise a run that ends blocked is about its blocking, and has none.
     pub(in crate::story) fn of(trace: &Trace, verdict: &Verdict) -> Option<Self> {
         Level::of(&trace.setup)?;
         let all = Occurrence::all(trace, trace.len());
         let first = |is_match: &dyn Fn(&Occurrence) -> bool| {
-            all.iter().copied().find(is_match).map(Self::Named)
+            let found = all.iter().copied().find(is_match)?;
+            // Of several lost updates, the last one leaves the final value.
+            let same = all
+                .iter()
+                .copied()
+                .filter(|it| (it.anomaly, it.key) == (Anomaly::LostUpdate, found.key));
+            let last = same.max_by_key(|it| it.step).filter(|it| it.anomaly == found.anomaly);
+            Some(Self::Named(last.unwrap_or(found)))
         };
         let is_dirty = |it: &Occurrence| it.anomaly == Anomaly::DirtyRead;
         let among_committed = || first(&|it| !is_dirty(it)).or_else(|| Self::cycle(trace));
         let Some(property) = violation(verdict) else {
-            return among_committed().or_else(|| first(&is_dirty));
+            return among_committed()
+                .or_else(|| first(&is_dirty))
+                .filter(|_| verdict.blocked.is_empty());
         };
         match (Anomaly::named(property.id), &property.reason) {
             (Some(anomaly), _) => first(&|it| it.anomaly == anomaly),

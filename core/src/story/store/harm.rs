@@ -93,8 +93,17 @@ impl Measure {
 
     /// Formats the value in a run, as in `$120` or `total $50`.
     pub(in crate::story) fn text(&self, store: &Store<'_>) -> Option<String> {
-        let amount = self.amount(store, self.of(store)?);
-        Some(if self.terms() > 1 { format!("total {amount}") } else { amount })
+        self.of(store).map(|it| self.labelled(store, it))
+    }
+
+    /// Formats the value that every serial order gives, if they agree.
+    pub(in crate::story) fn expected_text(&self, store: &Store<'_>) -> Option<String> {
+        self.expected(store).map(|it| self.labelled(store, it))
+    }
+
+    fn labelled(&self, store: &Store<'_>, value: i64) -> String {
+        let amount = self.amount(store, value);
+        if self.terms() > 1 { format!("total {amount}") } else { amount }
     }
 
     const fn terms(&self) -> usize {
@@ -134,9 +143,11 @@ impl Shape {
                 Self::DirtyRead { write, read }
             }
             Anomaly::LostUpdate => {
-                let overwrite = write(reader, key)?;
-                let is_basis = |it: &Place| it.1 < overwrite.1 && !is_from(it, reader);
+                let last = write(reader, key)?;
+                let is_basis = |it: &Place| it.1 < last.1 && !is_from(it, reader);
                 let read = reads(reader, key).into_iter().rfind(is_basis)?;
+                let overwrite =
+                    store.accesses(reader, key, true).into_iter().find(|it| it.1 > read.1)?;
                 Self::LostUpdate { read, lost: write(writer, key)?, overwrite }
             }
             Anomaly::ReadSkew => {
@@ -240,7 +251,7 @@ impl Harm {
                 key(new)
             ),
             (Shape::ReadSkew { old, new, writer }, None) => format!(
-                "{} sees {} from before {}'s commit, but {} from after it.",
+                "{} sees {} from before {}'s write, but {} from after it.",
                 store.name(old.0),
                 store.equation(old),
                 store.name(writer),
@@ -289,6 +300,13 @@ impl Harm {
             (Shape::ReadSkew { old, .. }, Some((actual, right))) => {
                 format!("{} counts {actual}, but the total was always {right}.", store.name(old.0))
             }
+            (Shape::ReadSkew { old, new, .. }, None) if store.key_of(old) == store.key_of(new) => {
+                format!(
+                    "{} has read {} twice, and got two values.",
+                    store.name(old.0),
+                    store.key_of(old)
+                )
+            }
             (Shape::ReadSkew { old, writer, .. }, None) => {
                 format!(
                     "{} has seen only part of {}'s transaction.",
@@ -312,7 +330,7 @@ impl Harm {
         match level {
             Level::NoIsolation => Some("With no isolation, nothing prevents this.".into()),
             _ => (level != Level::Serialisable && !is_prevented)
-                .then(|| format!("{} allows this.", level.name())),
+                .then(|| format!("{} allows this.", level.name_with(shards))),
         }
     }
 
@@ -328,9 +346,14 @@ impl Harm {
                 "At read committed, a read takes no lock, so its value can go stale."
             }
             (_, Shape::ReadSkew { .. }) => {
-                "Each shard took its snapshot at a different time. Two-phase commit does not align them."
+                "Each shard took its snapshot at a different time. A global snapshot reads all shards as of one moment."
             }
-            _ => "A snapshot stops two writes of the same row, but not writes of different rows.",
+            (_, Shape::WriteSkew(_)) => {
+                "Each client read a snapshot of earlier data. Snapshots conflict only when both write the same row."
+            }
+            _ => {
+                "A snapshot hides later commits, so a transaction can act on values that have changed."
+            }
         })
     }
 }

@@ -52,8 +52,8 @@ enum Reason {
     },
     /// A read, and the write of another key that relies on it.
     Relied(Place, Place),
-    /// Two transactions wrote different keys, unseen by each other.
-    Crossed,
+    /// Two transactions each missed a write of the other.
+    Crossed([ProcessId; 2]),
     Edge(Conflict),
     /// A snapshot hid a committed write from a read.
     Hidden {
@@ -114,9 +114,16 @@ impl<'a> Store<'a> {
                 let same = same.take(1).filter(|_| self.step(read) < self.step(lost));
                 let reads: Vec<Place> = same.chain([read]).collect();
                 let step = reads.iter().map(|it| self.step(*it)).max().unwrap_or_default();
+                // A read between the write and its commit must not seem to follow the commit.
+                let commit =
+                    self.commit_step(lost.0).filter(|_| is_settled(lost) && step > self.step(lost));
                 vec![
                     (step, Reason::Read(read, reads.iter().map(|it| it.0).collect()), false),
-                    at(lost, Reason::Wrote(lost, is_settled(lost))),
+                    (
+                        commit.unwrap_or_else(|| self.step(lost)),
+                        Reason::Wrote(lost, is_settled(lost)),
+                        false,
+                    ),
                     at(overwrite, Reason::Overwrote { read, overwrite }),
                 ]
             }
@@ -129,7 +136,8 @@ impl<'a> Store<'a> {
                 let last = sides.iter().filter_map(|(read, _)| self.commit_step(read.0)).max();
                 let relied = sides
                     .map(|(read, write)| (self.step(write), Reason::Relied(read, write), false));
-                relied.into_iter().chain(last.map(|step| (step, Reason::Crossed, true))).collect()
+                let crossed = Reason::Crossed(sides.map(|(read, _)| read.0));
+                relied.into_iter().chain(last.map(|step| (step, crossed, true))).collect()
             }
             (Shape::Cycle(_), Flaw::Cycle(cycle)) => self.edges(cycle),
             (Shape::Cycle(_), Flaw::Named(_)) => vec![],
@@ -188,7 +196,7 @@ impl Fact<'_> {
                 let basis = if basis {
                     format!("computed from its old {}", store.value_of(read))
                 } else {
-                    "without reading it".into()
+                    "without having seen it".into()
                 };
                 format!(
                     "{} overwrote that with {}, {basis}",
@@ -217,10 +225,7 @@ impl Fact<'_> {
                 )
             }
             Reason::Relied(read, write) => relied(store, read, write),
-            Reason::Crossed => {
-                "Neither saw the other's write, and they wrote different rows, so both committed"
-                    .into()
-            }
+            Reason::Crossed(clients) => crossed(store, clients).into(),
             Reason::Edge(Conflict { before, after, key, wrote_before, wrote_after }) => {
                 let (before, after, key) = (name(before), name(after), store.key(key));
                 match (wrote_before, wrote_after) {
@@ -260,6 +265,15 @@ impl Fact<'_> {
             }
             Reason::Committed(client) => committed(store, client),
         }
+    }
+}
+
+fn crossed(store: &Store<'_>, clients: [ProcessId; 2]) -> &'static str {
+    let is_shared = |key: u8| clients.iter().all(|it| !store.accesses(*it, key, true).is_empty());
+    if store.changed().into_iter().any(is_shared) {
+        "Neither saw the other's write, and both committed"
+    } else {
+        "Neither saw the other's write, and they wrote different rows, so both committed"
     }
 }
 

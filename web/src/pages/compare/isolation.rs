@@ -105,7 +105,8 @@ fn table(results: &Results, shown: LevelCell, select: &Callback<LevelCell>) -> H
     let cell = |cell: LevelCell| {
         let (progress, anomaly) = (results.of(cell), labels::capitalized(cell.anomaly.name()));
         let (class, words) = look(progress);
-        let name = format!("{}, {}: {words}", cell.level.name(), cell.anomaly.name());
+        let name =
+            format!("{}, {}: {words}", cell.level.name_with(cell.shards), cell.anomaly.name());
         html! {
             <td data-of={anomaly} aria-busy={(*progress == Progress::Searching).to_string()}>
                 <button type="button" {class} aria-pressed={(cell == shown).to_string()} aria-label={name}
@@ -127,7 +128,7 @@ fn table(results: &Results, shown: LevelCell, select: &Callback<LevelCell>) -> H
             <tbody>
                 for (row, level) in Level::ALL.into_iter().enumerate() {
                     <tr style={order(row)}>
-                        <th scope="row">{ term(of_level(level), level.name()) }</th>
+                        <th scope="row">{ term(of_level(level), level.name_with(shown.shards)) }</th>
                         { for cells.iter().copied().filter(|it| (it.level, it.shards) == (level, shown.shards)).map(cell) }
                     </tr>
                 }

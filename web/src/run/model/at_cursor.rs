@@ -14,7 +14,7 @@ use coordinator_core::{
         verdict::Verdict,
     },
     event::MessageId,
-    protocol::{Convention, Phase, ProcessSet},
+    protocol::{Convention, Level, Phase, ProcessSet},
     simulate::{Repair, repairs},
     snapshot::Snapshot,
     story::Beat,
@@ -79,13 +79,18 @@ impl AtCursor {
         self.messages.get_or_init(|| {
             let (all, start) =
                 (&self.run.trace.messages, self.beat().map_or(0, |it| it.first_step - 1));
+            // A store's last frame is about its data, which the messages of the last commit would crowd.
+            let is_result =
+                self.cursor == self.run.trace.len() && Level::of(&self.run.trace.setup).is_some();
             let (mut shown, mut ended) = (Vec::new(), Vec::new());
             for (id, it) in (0..).zip(all).take_while(|(_, it)| it.sent_in < self.cursor) {
                 let Some(end) = it.fate.step().filter(|end| *end < self.cursor) else {
                     shown.push((MessageId(id), 1));
                     continue;
                 };
-                if end >= start && it.phase != Phase::Receipt {
+                let is_hidden =
+                    it.phase == Phase::Receipt || is_result && matches!(it.fate, Fate::Received(_));
+                if end >= start && !is_hidden {
                     let key = (it.from, it.to, matches!(it.fate, Fate::Lost(..)), &it.name);
                     if let Some((_, place)) = ended.iter().find(|(known, _)| *known == key) {
                         let (_, times): &mut (_, u32) = &mut shown[*place];

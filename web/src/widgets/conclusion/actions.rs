@@ -102,7 +102,9 @@ fn everything(
         all.insert(if is_blocked { all.len() } else { 0 }, main);
         return all;
     }
-    all.extend(next_actions::first_crash(run).map(|(id, cursor)| {
+    // A crash would distract from the fix of an anomaly.
+    let crash = next_actions::first_crash(run).filter(|_| run.explanation().anomaly.is_none());
+    all.extend(crash.map(|(id, cursor)| {
         (
             format!("Now crash {}", run.trace.setup.display_name(id)),
             inject(cursor, Fault::Crash(id)),

@@ -16,15 +16,24 @@ pub(super) fn section(props: &ConclusionProps, all: &Alternatives) -> Html {
         all.rows.iter().filter_map(Alternative::level).chain(own).collect();
     levels.sort_unstable();
     let has_locking_reads = all.rows.iter().any(|it| it.level().is_none());
+    let ((first, others), shards) = (all.parts(), props.run.trace.setup.participants);
+    let list = |heading: &str, rows: &[Alternative]| {
+        html! {
+            <>
+                <b>{ heading.to_owned() }</b>
+                <ul class="conclusion-levels">
+                    for it in rows { <li>{ row(props, it) }</li> }
+                </ul>
+            </>
+        }
+    };
     html! {
         <div class="conclusion-fix">
-            <b>{ &all.heading }</b>
-            <ul class="conclusion-levels">
-                for it in &all.rows { <li>{ row(props, it) }</li> }
-            </ul>
+            { list(&all.heading, first) }
+            if !others.is_empty() { { list("Not a fix", others) } }
             <details class="conclusion-meanings">
                 <summary>{ "What do these mean?" }</summary>
-                for level in levels { <p><b>{ level.name() }{ ". " }</b>{ level.about() }</p> }
+                for level in levels { <p><b>{ level.name_with(shards) }{ ". " }</b>{ level.about() }</p> }
                 if has_locking_reads {
                     <p><b>{ "FOR UPDATE. " }</b>{ LOCKING_READ }</p>
                 }
@@ -57,6 +66,9 @@ fn row(ConclusionProps { run, dispatch, offer, .. }: &ConclusionProps, it: &Alte
 
 /// Returns the class of a result. An abort that the original run's fault causes does not spoil a fix.
 fn colour(run: &Run, it: &Alternative) -> &'static str {
-    let is_fine = it.result == Ending::Mixed && !it.needs_retry();
-    Look::of(run, if is_fine { Ending::Committed } else { it.result }).class
+    let is_fine = it.is_fix || it.result == Ending::Mixed && !it.needs_retry();
+    let result = if is_fine { Ending::Committed } else { it.result };
+    // In a run with an anomaly, only a fix is green.
+    let is_luck = run.explanation().anomaly.is_some() && !it.is_fix && result == Ending::Committed;
+    Look::of(run, if is_luck { Ending::Unknown } else { result }).class
 }

@@ -24,13 +24,12 @@ pub(crate) struct LevelsProps {
 }
 
 /// Returns the levels to offer, with their labels. With one shard the two snapshots behave alike, so only one is offered.
-fn choices(current: Level, shards: usize) -> Vec<(Level, &'static str)> {
+fn choices(current: Level, shards: u8) -> Vec<(Level, &'static str)> {
     let hidden =
         if current == Level::ShardSnapshot { Level::Snapshot } else { Level::ShardSnapshot };
     let label = |level: Level| match level {
         Level::ShardSnapshot if shards == 1 => Level::Snapshot.name(),
-        Level::Snapshot if shards > 1 => "Global snapshot",
-        _ => level.name(),
+        _ => level.name_with(shards),
     };
     let levels = Level::ALL.into_iter().filter(|it| shards > 1 || *it != hidden);
     levels.map(|level| (level, label(level))).collect()
@@ -48,7 +47,7 @@ fn switch(run: &Run, level: Level) -> Option<Action> {
 #[component]
 pub(crate) fn Levels(LevelsProps { run, dispatch, explains }: &LevelsProps) -> Html {
     let Some(current) = Level::of(&run.trace.setup) else { return html! {} };
-    let choices = choices(current, run.scenario().votes.len());
+    let choices = choices(current, run.trace.setup.participants);
     let button = |&(level, label): &(Level, &'static str)| {
         let (run, dispatch) = (run.clone(), dispatch.clone());
         let onclick = move |_| {

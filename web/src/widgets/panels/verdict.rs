@@ -119,8 +119,8 @@ fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
     };
     let others =
         promise.allowed().into_iter().filter(|it| violated.iter().all(|seen| seen.id != it.id()));
-    let level = promise.level();
-    let heading = html! { <>{ term(of_level(level), level.name()) }{ " allows anomalies" }</> };
+    let heading =
+        html! { <>{ term(of_level(promise.level()), promise.name()) }{ " allows anomalies" }</> };
     html! {
         <>
             { for violated.iter().map(occurred) }

@@ -28,6 +28,11 @@ impl Promise {
         self.level
     }
 
+    /// Returns the display name of the store's level.
+    pub const fn name(self) -> &'static str {
+        self.level.name_with(self.shards)
+    }
+
     /// Returns whether the store promises to prevent an anomaly.
     pub const fn prevents(self, anomaly: Anomaly) -> bool {
         anomaly.is_prevented_by(self.level, self.shards)
@@ -45,7 +50,7 @@ impl Promise {
 
     /// States what the store prevents and what it allows, in a sentence.
     pub fn sentence(self) -> String {
-        let (name, prevented, allowed) = (self.level.name(), self.listed(true), self.listed(false));
+        let (name, prevented, allowed) = (self.name(), self.listed(true), self.listed(false));
         format!("{name} is not serialisable: it prevents {prevented}, but allows {allowed}.")
     }
 

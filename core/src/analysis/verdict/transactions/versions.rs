@@ -11,7 +11,7 @@ use crate::protocol::{Level, ProcessId, ProcessSet, Setup};
 
 /// Returns whether the reads of a run's store may return an old version.
 pub(super) fn apply_to(setup: &Setup) -> bool {
-    Level::of(setup).map_or(setup.program.is_some(), Level::is_multiversion)
+    Level::of(setup).map_or_else(|| setup.program.is_some(), Level::is_multiversion)
 }
 
 /// Returns the writers of a key's committed versions, the oldest first.

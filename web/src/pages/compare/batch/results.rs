@@ -3,6 +3,7 @@
 use std::{borrow::Cow, collections::BTreeSet};
 
 use coordinator_core::{
+    analysis::verdict::Promise,
     batch::{Distribution, Ending, Group, Quantity, Tally},
     protocol::ProtocolFamily,
 };
@@ -78,6 +79,15 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
     rows.extend(violated.into_iter().map(|id| {
         row(format!("{} violated", title(id)), &|tally| tally.violated.get(id).copied())
     }));
+    let allowed = |it: &Counted| Promise::of(&it.like.setup()).map(Promise::allowed_in_words);
+    if protocols.iter().any(|it| allowed(it).is_some()) {
+        rows.push(html! {
+            <tr key="allowed">
+                <th scope="row">{ "allowed, so not counted" }</th>
+                for it in protocols { <td>{ allowed(it).unwrap_or_else(|| "nothing".into()) }</td> }
+            </tr>
+        });
+    }
     rows
 }
 

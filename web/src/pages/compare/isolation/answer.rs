@@ -63,7 +63,7 @@ pub(super) fn explanation(cell: LevelCell, progress: &Progress) -> Html {
     let question = format!(
         "Is {} prevented at the level “{}”?",
         anomaly.phrase(),
-        level.name().to_lowercase()
+        level.name_with(cell.shards).to_lowercase()
     );
     html! {
         <div class={classes!("cell-answer", look(progress).0)}>
@@ -71,7 +71,7 @@ pub(super) fn explanation(cell: LevelCell, progress: &Progress) -> Html {
             <div>
                 <p>{ evidence }</p>
                 <p><b>{ labels::capitalized(anomaly.name()) }{ ". " }</b>{ anomaly.about() }</p>
-                <p><b>{ level.name() }{ ". " }</b>{ level.about() }</p>
+                <p><b>{ level.name_with(cell.shards) }{ ". " }</b>{ level.about() }</p>
             </div>
             <div class="cell-actions">
                 <a class="go is-main" href={routes::watch(&Link::new(run.clone()))}>{ action }</a>

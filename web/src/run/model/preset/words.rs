@@ -140,7 +140,7 @@ fn pass(question: Question, run: &Trace, size: &str, faults: &str) -> Answer {
 
 /// Returns the answer for an isolation level that keeps its promises, but allows anomalies.
 fn weak_pass(promise: Promise, attempt: &Attempt<'_>, size: &str, faults: &str) -> Answer {
-    let (level, allowed) = (promise.level().name(), promise.allowed_in_words());
+    let (level, allowed) = (promise.name(), promise.allowed_in_words());
     let kept = format!("With {size}, the level keeps its own promises under {faults}.");
     let mut notes = attempt.searches.iter().flat_map(|(_, it)| &it.notes);
     let Some(found) = notes.find(|it| it.kind == NoteKind::AllowedAnomaly) else {
