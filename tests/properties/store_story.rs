@@ -233,6 +233,6 @@ fn an_anomaly_changes_no_result_of_a_released_store_and_hides_no_blocking() {
 
     let script = "T1: r(x) w(x); T2: r(x) w(x); T3: w(y); order: T1 T2 T1 T1 T2 T2 T3 T3";
     let map =
-        CrashMap::of(&scripted("kv-read-committed", 1, script), "T3", true).expect("a process");
+        CrashMap::of(&scripted("kv-read-committed", 1, script), "T3", false).expect("a process");
     assert!(map.moments.iter().any(|it| it.result == Ending::Blocked));
 }

@@ -140,7 +140,7 @@ impl Alternative {
             }
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
             (_, Ending::Blocked) => "Blocks".into(),
-            _ if is_luck => "Can occur in another order".into(),
+            _ if is_luck => "Allowed, but not in this order".into(),
             _ if result.is_settled() && victims.is_empty() => success(run, &replay),
             _ if result.is_settled() => retry(run, &replay, victims),
             _ => "Does not finish".into(),
