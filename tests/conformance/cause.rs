@@ -147,7 +147,7 @@ fn a_cause_names_what_mattered_and_nothing_else() {
         ("protocol: checkout-no-lock / participants: 3".into(), "read the stock for saga 2", "began"),
         (
             format!("protocol: kv-timeout / script: T1: w(x) w(y); T2: w(y) w(x) / participants: 2 / {}", drop("T1", "s1", "2nd")),
-            "T2 had to wait for the lock on x",
+            "T2 waited for T1's lock on x",
             "network lost",
         ),
     ];
@@ -258,7 +258,7 @@ fn an_explanation_has_what_mattered_and_does_not_mislead() {
             "protocol: kv-timeout / script: T1: w(x) w(y); T2: w(y) w(x) / participants: 2 / \
              once the 2nd message from T1 to s1 is in flight: drop the 2nd message from T1 to s1"
                 .into(),
-            "had to wait for the lock",
+            "waited for Client 2's lock on y",
             "voted NO",
         ),
     ];

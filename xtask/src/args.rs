@@ -23,12 +23,12 @@ pub(crate) fn serve(words: &[&str]) -> Result<(u16, bool)> {
 
 /// Returns the purposes that `setup --for` selects.
 pub(crate) fn purposes(words: &[&str]) -> Result<&'static [Purpose]> {
-    use Purpose::{Build, Licences, Lint, OtherEngines, Serve, Sql, Test, Trunk, Wheel};
+    use Purpose::{Build, Isolation, Licences, Lint, OtherEngines, Serve, Test, Trunk, Wheel};
     Ok(match only_option(words, "--for")? {
         Some("serve") => &[Serve],
         Some("build") => &[Build],
-        Some("test") => &[Test, OtherEngines, Licences, Lint, Sql],
-        None => &[Test, OtherEngines, Licences, Lint, Sql, Trunk, Wheel],
+        Some("test") => &[Test, OtherEngines, Licences, Lint, Isolation],
+        None => &[Test, OtherEngines, Licences, Lint, Isolation, Trunk, Wheel],
         Some(other) => bail!("--for must be serve, build or test, not `{other}`"),
     })
 }

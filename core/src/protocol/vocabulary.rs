@@ -20,7 +20,10 @@ impl Setup {
     pub fn message_label<'a>(&self, name: &'a str) -> Cow<'a, str> {
         let saga = || Some(self.saga_message(name)?.label(self));
         let paxos = || Some(self.paxos_message(name)?.label());
-        let label = self.is_shop().then(|| saga().or_else(paxos)).flatten();
+        let label = self
+            .is_shop()
+            .then(|| saga().or_else(paxos).or_else(|| store::label(self, name)))
+            .flatten();
         label.map_or(Cow::Borrowed(name), Cow::Owned)
     }
 
@@ -34,7 +37,11 @@ impl Setup {
 
     /// Returns the label to show for the log record with this name, such as `payment declined`.
     pub fn record_label<'a>(&self, name: &'a str) -> Cow<'a, str> {
-        let translate = || saga::record_name(self, name).or_else(|| paxos::record_name(self, name));
+        let translate = || {
+            saga::record_name(self, name)
+                .or_else(|| paxos::record_name(self, name))
+                .or_else(|| store::label(self, name))
+        };
         let name = self.is_shop().then(translate).flatten().map_or(Cow::Borrowed(name), Cow::Owned);
         (self.config.record_label)(&self.config, &name).map_or(name, Cow::Owned)
     }

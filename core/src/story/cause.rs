@@ -160,7 +160,11 @@ pub(super) fn of(
         .or_else(|| three_phase::chain(run, deviation, &suspects));
 
     let is_tolerated = !is_wrong && faults.iter().all(|it| is_repair(trace, *it));
-    if is_tolerated {
+    // A store's lock conflicts explain more than the faults that it tolerated.
+    let has_conflicts = store.is_some() && chain.as_ref().is_some_and(|it| it.essential.len() > 2);
+    if is_tolerated && has_conflicts {
+        faults.clear();
+    } else if is_tolerated {
         // Faults that the protocol tolerates are still part of the account.
         faults = harmful.iter().copied().filter(|it| !futile.contains(it)).collect();
     }

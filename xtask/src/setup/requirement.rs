@@ -28,8 +28,10 @@ pub(crate) enum Purpose {
     Programs,
     /// Testing the kits for sagas that are written as code.
     SagaCode,
-    /// Running the tests against PostgreSQL.
+    /// Running the lessons' SQL examples.
     Sql,
+    /// Comparing the isolation levels with PostgreSQL.
+    Isolation,
     /// Building and testing the Python wheel.
     Wheel,
     /// Running `trunk serve`.
@@ -107,7 +109,8 @@ impl Purpose {
             }
             Self::SagaCode => vec![NODE, Python, PythonPackages(&python::TESTS)],
             Self::Wheel => vec![NODE, Python, PythonPackages(&python::WHEEL)],
-            Self::Sql => vec![NODE, Postgres, Packages("tests/sql")],
+            Self::Sql => vec![NODE, Postgres],
+            Self::Isolation => extend(Self::Sql, &[Packages("tests/sql")]),
             Self::Trunk => extend(Self::Serve, &[Tool(&tools::TRUNK)]),
             // The schema validator is one of the lint packages.
             Self::Programs => {
@@ -267,7 +270,7 @@ mod tests {
 
     #[test]
     fn lock_files_do_not_name_a_registry() {
-        for requirement in of(&[Purpose::Test, Purpose::Lint, Purpose::Sql]) {
+        for requirement in of(&[Purpose::Test, Purpose::Lint, Purpose::Isolation]) {
             if let Requirement::Packages(folder) = requirement {
                 let lock = crate::files::root().join(folder).join("package-lock.json");
                 assert!(

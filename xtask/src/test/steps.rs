@@ -63,7 +63,7 @@ pub(super) const STEPS: [Step; 17] = [
     step(
         "isolation",
         "the isolation levels and the SQL export agree with PostgreSQL",
-        Needs::Only(Purpose::Sql),
+        Needs::Only(Purpose::Isolation),
         Lane::Wasm,
         isolation,
     ),

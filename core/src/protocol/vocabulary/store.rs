@@ -12,6 +12,13 @@ const AWAITED_BY: &str = " awaited by";
 const SNAPSHOT: &str = "snapshot of ";
 const COMMITTED_AT: &str = "commit time of ";
 
+/// Returns the shop's words for a message or record that ends with a transaction, such as `prepare Client 2`.
+pub(super) fn label(setup: &Setup, name: &str) -> Option<String> {
+    let (start, transaction) = Level::of(setup).and_then(|_| name.rsplit_once(' '))?;
+    let client = setup.leaders().into_iter().find(|it| setup.name(*it) == transaction)?;
+    Some(format!("{start} {}", setup.display_name(client)))
+}
+
 /// The point of a transaction that a timestamp marks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(crate) enum Point {

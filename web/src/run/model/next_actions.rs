@@ -116,6 +116,7 @@ pub(crate) fn lesson(run: &Run) -> Option<String> {
         "saga-orchestrated" => "saga",
         "saga-choreographed" => "choreography",
         "kv" => "transactional-store",
+        "kv-read-committed" => return Some(routes::learn::page("reference", "isolation-levels")),
         _ => return None,
     };
     Some(routes::learn::page("tasks", name))

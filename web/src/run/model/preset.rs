@@ -11,7 +11,7 @@ mod words;
 use std::slice;
 
 use coordinator_core::{
-    analysis::verdict::{Blocking, Monitor, Ruling, Verdict},
+    analysis::verdict::{Blocking, Monitor, Promise, Ruling, Verdict},
     explore::{Budget, Goal, SearchSettings, Timing},
     job::Options,
     protocol::ProtocolFamily,
@@ -164,7 +164,11 @@ impl<'a> Inquiry<'a> {
             return Ok(words::answer(self.question, run, Some(&self.simplified(proof)?)));
         }
         let [crash, partition, loss] = REPAIRED;
-        let attempt = self.attempt(&[crash, partition, loss, SLOW].map(exposing))?;
+        // With readers that take no locks, a partition has too many states even for one shard.
+        let attempt = match Promise::of(&run.setup) {
+            Some(_) => self.attempt(&[crash, loss, SLOW].map(exposing))?,
+            None => self.attempt(&[crash, partition, loss, SLOW].map(exposing))?,
+        };
         Ok(words::answer(self.question, run, attempt.as_ref()))
     }
 

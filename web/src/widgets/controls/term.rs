@@ -84,6 +84,7 @@ const FIELDS: &[(&str, &str)] = &[
     ("grain", "grain"),
     ("heals", "network-partition"),
     ("initiator", "initiator"),
+    ("isolation", "isolation"),
     ("latency", "delay"),
     ("learners", "learner"),
     ("log-losses", "disk-fault"),

@@ -1,6 +1,8 @@
 //! The sizes at which the preset questions are asked.
 
-use coordinator_core::{explore::Change, protocol::ProtocolFamily, scenario::Scenario};
+use coordinator_core::{
+    analysis::verdict::Promise, explore::Change, protocol::ProtocolFamily, scenario::Scenario,
+};
 
 use crate::run::model::search_state::Question;
 
@@ -18,6 +20,8 @@ pub(super) fn all(scenario: &Scenario, question: Question) -> Vec<Scenario> {
     // A workflow has the participants that its definition names.
     let (fewest, most) = match most_participants(scenario, question).min(full) {
         _ if draft.user_program().is_some() => (full, full),
+        // Readers that take no locks allow too many orders for a quick search of two shards with a crash.
+        most if Promise::of(&scenario.setup()).is_some() => (1, most),
         most => (most.min(2), most),
     };
     let with_size = |size| {

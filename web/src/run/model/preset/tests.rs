@@ -1,4 +1,5 @@
 use coordinator_core::{
+    analysis::verdict::Promise,
     explore::{
         QueryLimit,
         fault_matrix::{FaultClass, ROWS},
@@ -62,10 +63,10 @@ fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
             let Answer { kind, headline, .. } = ask(question, variant(id));
             let has_problem = kind == AnswerKind::Problem;
             let is_yes = has_problem == (question == Question::Blocking);
-            assert!(
-                headline.starts_with(if is_yes { "Yes. " } else { "No. " }),
-                "{id}: {headline}"
-            );
+            let is_weak =
+                question == Question::Safety && Promise::of(&variant(id).setup()).is_some();
+            let yes = if is_weak { "Only in part. " } else { "Yes. " };
+            assert!(headline.starts_with(if is_yes { yes } else { "No. " }), "{id}: {headline}");
             let shows_problem = |cell: &CellReport| match question {
                 Question::Safety => cell.safe == Some(false),
                 Question::Blocking => cell.blocking == Some(true),
@@ -74,6 +75,26 @@ fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
             assert!(expected.is_none_or(|it| it == has_problem), "{id}: {headline}");
         }
     }
+}
+
+#[test]
+fn an_anomaly_of_the_run_counts_even_if_the_searched_case_is_too_small_for_it() {
+    let run = entry("kv-read-skew-across-shards").unwrap().scenario();
+    let settings =
+        SearchSettings { budget: Budget::NONE, goal: Goal::Safety, ..SearchSettings::default() };
+    let mut pass = searched(&Search {
+        link: Link::new(run.clone()).code(),
+        settings,
+        description: String::new(),
+    });
+    pass.notes.clear();
+    let mut preset = Preset { question: Question::Safety, scenario: run, results: vec![] };
+    preset.results.resize(3, pass);
+    let Status::Answered(answer) = status(&preset) else { panic!("three searches settle it") };
+    assert_eq!(
+        (answer.kind, &*answer.remarks[0]),
+        (AnswerKind::Problem, "The current run has read skew.")
+    );
 }
 
 #[test]

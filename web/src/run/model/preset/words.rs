@@ -1,7 +1,7 @@
 //! The sentences of an answer.
 
 use coordinator_core::{
-    analysis::verdict::{Promise, Verdict},
+    analysis::verdict::{Occurrence, Promise, Verdict},
     explore::{Timing, fault_matrix::ROWS},
     fault::{BUDGET_KINDS, FaultKind, Nature},
     protocol::{ProtocolFamily, WorkOutcome},
@@ -71,7 +71,7 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
             ..plain(AnswerKind::Inconclusive, headline.into())
         };
     } else if let (Question::Safety, Some(promise)) = (question, Promise::of(&run.setup)) {
-        weak_pass(promise, attempt, &size, &listed(&passed, "or"))
+        weak_pass(promise, run, attempt, &size, &listed(&passed, "or"))
     } else {
         pass(question, run, &size, &listed(&passed, "or"))
     };
@@ -139,18 +139,37 @@ fn pass(question: Question, run: &Trace, size: &str, faults: &str) -> Answer {
 }
 
 /// Returns the answer for an isolation level that keeps its promises, but allows anomalies.
-fn weak_pass(promise: Promise, attempt: &Attempt<'_>, size: &str, faults: &str) -> Answer {
+fn weak_pass(
+    promise: Promise,
+    run: &Trace,
+    attempt: &Attempt<'_>,
+    size: &str,
+    faults: &str,
+) -> Answer {
     let (level, allowed) = (promise.name(), promise.allowed_in_words());
     let kept = format!("With {size}, the level keeps its own promises under {faults}.");
     let mut notes = attempt.searches.iter().flat_map(|(_, it)| &it.notes);
-    let Some(found) = notes.find(|it| it.kind == NoteKind::AllowedAnomaly) else {
+    let found = notes.find(|it| it.kind == NoteKind::AllowedAnomaly);
+    // The searched case may have too few shards for the anomaly that the run itself has.
+    let own = || {
+        let phrase = Occurrence::allowed(run, run.len()).first()?.anomaly.phrase();
+        Some((
+            format!("The current run has {phrase}."),
+            Some(Link::new(run.scenario.clone()).to_string()),
+        ))
+    };
+    let Some((sentence, link)) =
+        found.map(|it| (it.sentence.clone(), it.link.clone())).or_else(own)
+    else {
         let headline = format!("Only in part. {level} allows {allowed}.");
-        let remarks = vec!["A brief search found none of them in these transactions.".into(), kept];
+        let remarks = vec![
+            format!("With {size}, a brief search found none of them in these transactions."),
+            kept,
+        ];
         return Answer { remarks, ..plain(AnswerKind::QualifiedPass, headline) };
     };
     let headline = format!("No. {level} allows {allowed}.");
-    let remarks = vec![found.sentence.clone(), kept];
-    Answer { remarks, link: found.link.clone(), ..plain(AnswerKind::Problem, headline) }
+    Answer { remarks: vec![sentence, kept], link, ..plain(AnswerKind::Problem, headline) }
 }
 
 /// Describes a defect that a pass must not hide.
