@@ -16,7 +16,7 @@ pub(crate) fn table(trace: &Trace, at: Option<u32>) -> Option<String> {
     let mut html = String::from(r#"<div class="statements"><table><thead><tr><td></td>"#);
     let mut sent = Vec::new();
     for (column, transaction) in clients.iter().enumerate() {
-        let name = escaped(&setup.display_name(transaction.client));
+        let name = escaped(setup.display_name(transaction.client));
         let _ = write!(html, r#"<th scope="col">{name}</th>"#);
         sent.extend(transaction.statements.iter().filter_map(|it| Some((it.number?, column, it))));
     }

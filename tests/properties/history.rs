@@ -23,12 +23,13 @@ fn script() -> impl Strategy<Value = String> {
             let mut last = None;
             for (verb, key) in statements {
                 amount *= 2;
-                text += &match (verb, last.replace(key)) {
+                let statement = match (verb, last.replace(key)) {
                     (0 | 1, _) => format!(" r({key})"),
                     (2, _) => format!(" r({key} for update)"),
                     (_, Some(input)) => format!(" w({key} = {input} + {amount})"),
                     (_, None) => format!(" w({key} = {amount})"),
                 };
+                text += &statement;
             }
         }
         text

@@ -110,7 +110,11 @@ fn assert_agrees_with_its_link(row: &Alternative, original: &Trace) {
     let is_unlocked = row.level() == Some(Level::NoIsolation) && row.result == Ending::Anomaly;
     assert!(Ending::of_run(&replay) == row.result || is_unlocked && is_wrong(&replay), "{context}");
     assert!(replay.refused.is_empty() && (!row.is_fix || FINE.contains(&row.result)), "{context}");
-    assert_eq!(Level::of(&replay.setup), row.level().or(Level::of(&original.setup)), "{context}");
+    assert_eq!(
+        Level::of(&replay.setup),
+        row.level().or_else(|| Level::of(&original.setup)),
+        "{context}"
+    );
     assert!(!(FINE.contains(&row.result) && is_wrong(&replay)), "{context}");
     let summary = row.summary.to_lowercase();
     if let Some(anomaly) = Explanation::of(&replay).anomaly {

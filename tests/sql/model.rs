@@ -65,7 +65,7 @@ fn statement(trace: &Trace, history: &History, client: ProcessId, it: &Statement
         "value": it.value,
         "failed": conflict.is_some(),
         "waitedFor": it.waited_for.into_iter().map(|it| trace.setup.name(it)).collect::<Vec<_>>(),
-        "step": it.executed_in.or(conflict.map(|it| it.sent_in)),
+        "step": it.executed_in.or_else(|| conflict.map(|it| it.sent_in)),
     })
 }
 

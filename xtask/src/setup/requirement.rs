@@ -30,7 +30,7 @@ pub(crate) enum Purpose {
     SagaCode,
     /// Running the lessons' SQL examples.
     Sql,
-    /// Comparing the isolation levels with PostgreSQL.
+    /// Comparing the isolation levels with `PostgreSQL`.
     Isolation,
     /// Building and testing the Python wheel.
     Wheel,

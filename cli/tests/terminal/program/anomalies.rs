@@ -11,7 +11,7 @@ fn a_store_without_read_locks_loses_an_update_but_reads_nothing_dirty() {
         ("for other in (txn, *self.open) if", "for other in (txn,) if"),
     ];
     let answer = Task::numbered(5).unwrap().answer(Language::Python);
-    let project = Project::new("anomalies", Language::Python, &edited(&answer, &edits));
+    let project = Project::new("anomalies", Language::Python, &edited(answer, &edits));
     let check = |goal| {
         let script = "T1: r(x) w(x); T2: r(x) w(x)";
         project.run_with(&[

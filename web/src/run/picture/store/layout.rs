@@ -40,7 +40,10 @@ pub(super) struct Scale {
 impl Scale {
     /// Returns the scales in order of preference.
     pub(super) fn all() -> impl Iterator<Item = Self> {
-        use {Detail::*, Shape::*};
+        use {
+            Detail::{Brief, Full, Tiny},
+            Shape::{Columns, Rows},
+        };
         let groups = [
             (Full, Columns, 13..=17),
             (Full, Rows(1), 13..=17),

@@ -41,7 +41,7 @@ fn largest(protocol: &str, shards: u8) -> Rc<Run> {
 }
 
 fn stores() -> impl Iterator<Item = Rc<Run>> {
-    let all = LIBRARY.iter().map(|it| it.scenario());
+    let all = LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario);
     all.filter(|it| it.info().family == ProtocolFamily::Transactions).map(|it| Run::of(&it).into())
 }
 
