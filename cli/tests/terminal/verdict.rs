@@ -113,7 +113,7 @@ fn a_weak_level_reports_what_it_allows() {
 
 #[test]
 fn transactions_without_an_anomaly_do_not_make_their_level_look_safe() {
-    for goal in ["violated(WRITE-SKEW)", "violated(SER)", "violated(SER) and holds(AC1)"] {
+    for goal in ["violated(WRITE-SKEW)", "violated(SER)"] {
         let out = say(&["check", "kv-for-update", "--crashes", "0", "--goal", goal]).exits(0).out;
         let headline = out.lines().next().unwrap();
         assert!(headline.contains("only for these transactions: read committed allows"), "{out}");

@@ -221,7 +221,6 @@ fn caveat(query: &Query, promise: Option<Promise>) -> String {
         Ok(Target::Properties(ids)) => ids
             .iter()
             .any(|id| *id == "SER" || Anomaly::named(id).is_some_and(|it| !promise.prevents(it))),
-        Ok(Target::Expression(_)) => true,
         _ => false,
     };
     promise.filter(is_open).map_or_else(String::new, |it| {

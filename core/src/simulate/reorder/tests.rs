@@ -207,7 +207,9 @@ fn a_crash_at_any_step_keeps_its_moment_when_it_is_anchored() {
 
 #[test]
 fn a_switch_to_another_level_and_back_restores_an_ordered_run() {
-    for entry in LIBRARY.iter().filter(|it| Order::of(&it.scenario().setup()).is_some()) {
+    // A mistake belongs to one level, so a switch turns it off.
+    let entries = LIBRARY.iter().filter(|it| it.id != "kv-no-read-wait");
+    for entry in entries.filter(|it| Order::of(&it.scenario().setup()).is_some()) {
         let trace = played(&entry.scenario());
         let own = Level::of(&trace.setup).expect("only stores have an order");
         for level in Level::ALL {

@@ -72,7 +72,7 @@ fn parts_add_up_and_a_whole_step_absorbs_them() {
     let (compare, embed) = ("web/src/pages/compare/a.css", "web/src/pages/embed/a.css");
     assert_eq!(
         end_to_end(&[compare, embed]),
-        ["compare-overview", "compare", "files", "many-runs", "showing"]
+        ["compare-overview", "compare", "files", "isolation-table", "many-runs", "showing"]
             .map(|name| format!("{name}.test.mjs"))
     );
     assert_eq!(of(&[compare, "web/src/lib.rs", embed])["e2e"], None);
