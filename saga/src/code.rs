@@ -147,6 +147,23 @@ impl Importer for Recorded {
         findings::refine(workflow, findings)
     }
 
+    fn limits(&self, workflow: &Workflow) -> Vec<&'static str> {
+        let crash = if workflow.survives_crash() {
+            "A crash of a worker only repeats an activity or times it out. The workflow is not terminated, and has no time limit"
+        } else {
+            "The process that runs the function does not crash"
+        };
+        vec![
+            crash,
+            "The inside of a step is not checked, nor whether its arguments are right",
+            "Only the declared arguments, results and errors were tried",
+        ]
+    }
+
+    fn unfinished(&self) -> &'static str {
+        "the search found no defect, but it stopped early or needs runs that were not recorded"
+    }
+
     fn conditions(&self, _: &Finding) -> Vec<StateId> {
         // The choices of code are inputs, which the run lists.
         Vec::new()

@@ -67,18 +67,17 @@ pub(crate) fn source_name(workflow: &Workflow, id: StateId) -> &str {
 
 fn decode(workflow: &Workflow, id: StateId) -> (&str, Origin) {
     let state = workflow.state(id);
-    let is_code = workflow.reactions().is_some();
     let mut name = &*state.name;
     let mut origin = Origin::default();
-    if is_code {
+    let mut items = 1..=2;
+    if workflow.reactions().is_some() {
+        items = 0..=u32::MAX;
         name = numbered(name, " (", ')').map_or(name, |it| it.0);
         origin.awaits_signal = name == WAIT;
         origin.lacks_id = name.ends_with(BLIND);
         name = name.strip_suffix(BLIND).unwrap_or(name);
     }
-    while let Some((shorter, item)) =
-        numbered(name, "[", ']').filter(|it| is_code || matches!(it.1, 1 | 2))
-    {
+    while let Some((shorter, item)) = numbered(name, "[", ']').filter(|it| items.contains(&it.1)) {
         origin.items.insert(0, item);
         name = shorter;
     }

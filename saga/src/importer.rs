@@ -55,6 +55,16 @@ pub(crate) trait Importer {
         causes::refine(workflow, findings)
     }
 
+    /// Returns the limits of the model, which a report lists among its bounds.
+    fn limits(&self, _: &Workflow) -> Vec<&'static str> {
+        vec!["The orchestrator does not crash"]
+    }
+
+    /// Returns the clause that explains an incomplete search without a defect.
+    fn unfinished(&self) -> &'static str {
+        "the search found no certain defect, but stopped before it had tried every run"
+    }
+
     /// Returns the choices whose conditions a finding depends on.
     fn conditions(&self, finding: &Finding) -> Vec<StateId> {
         // A loop without a limit is a choice only in the model.

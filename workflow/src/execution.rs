@@ -3,12 +3,13 @@
 mod interpreter;
 mod reacting;
 mod reduction;
+mod states;
 
 use alloc::{boxed::Box, vec::Vec};
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Completion, End, Interruption, Kind, Move, StateId, TaskId, TaskSet, Workflow};
+use crate::{Completion, Interruption, Kind, Move, StateId, TaskId, TaskSet, Workflow};
 use interpreter::{Interpreter, Progress};
 pub(crate) use reacting::Stop;
 
@@ -148,10 +149,7 @@ impl Execution {
         let start = workflow.definition().start;
         let history = History { ahead: workflow.flow.ahead(start), ..History::default() };
         let mut execution = Self { thread: None, ending: None, history };
-        execution.run(workflow, events, |interpreter| match workflow.reactions() {
-            Some(reactions) => interpreter.begin(reactions),
-            None => interpreter.enter(Some(start)),
-        });
+        workflow.control().start(workflow, &mut execution, events);
         execution
     }
 
@@ -180,16 +178,7 @@ impl Execution {
     /// its loop.
     pub fn default_branch(&self, workflow: &Workflow, is_first_visit: bool) -> Option<u8> {
         let (state, possible) = self.choice()?;
-        if workflow.reactions().is_some() {
-            return possible.first().copied();
-        }
-        let targets = workflow.state(state).kind.successors();
-        let flow = &workflow.flow;
-        possible.iter().copied().min_by_key(|branch| {
-            let next = targets[usize::from(*branch)];
-            let merit = is_first_visit.then(|| (flow.completes(next), flow.ahead(next).len()));
-            (core::cmp::Reverse(merit), flow.distance(next), !flow.completes(next))
-        })
+        workflow.control().default_branch(workflow, state, possible, is_first_visit)
     }
 
     /// Takes a branch of the pending [choice](Self::choice). Does nothing if the branch is not possible.
@@ -224,14 +213,7 @@ impl Execution {
 
     /// Returns whether an interruption can happen now.
     pub fn may_interrupt(&self, workflow: &Workflow, interruption: Interruption) -> bool {
-        if workflow.reactions().is_some() {
-            return self.may_interrupt_code(workflow, interruption);
-        }
-        let Some(interrupt) = workflow.definition().interrupt(interruption) else { return false };
-        let is_ignored = interrupt.handler.is_some()
-            && (!(self.history.called & workflow.pivots()).is_empty()
-                || self.history.causes.iter().any(|it| matches!(it, Cause::Interrupt(_))));
-        !is_ignored && self.calls(workflow).iter().any(|task| workflow.task(task).interruptible)
+        workflow.control().may_interrupt(workflow, self, interruption)
     }
 
     /// Interrupts the execution. Does nothing if that is [not possible](Self::may_interrupt).
@@ -241,20 +223,9 @@ impl Execution {
         interruption: Interruption,
         events: &mut Vec<Event>,
     ) {
-        if !self.may_interrupt(workflow, interruption) {
-            return;
+        if self.may_interrupt(workflow, interruption) {
+            workflow.control().interrupt(workflow, self, interruption, events);
         }
-        let is_code = |thread: &mut Thread| matches!(thread, Thread::Reacting { .. });
-        if let Some(Thread::Reacting { node, running }) = self.thread.take_if(is_code) {
-            return self
-                .run(workflow, events, |it| it.interrupt_reaction((node, running), interruption));
-        }
-        events.extend(self.calls(workflow).iter().map(Event::Abandoned));
-        self.history.causes.push(Cause::Interrupt(interruption));
-        let handler = workflow.definition().interrupt(interruption).and_then(|it| it.handler);
-        self.run(workflow, events, |interpreter| {
-            handler.map_or(Progress::Raised(""), |handler| interpreter.enter(Some(handler)))
-        });
     }
 
     /// Returns the effects that the execution expects, if it has ended with the intention of keeping them.
@@ -262,29 +233,7 @@ impl Execution {
     /// One that fails only after its last step and its last chance to give up, as in a final notification, has
     /// completed. Recorded code has completed only if it reports success.
     pub fn completion(&self, workflow: &Workflow) -> Option<Completion> {
-        if workflow.reactions().is_some() {
-            let End::Succeeded(_, required, replaced) = self.end(workflow)? else { return None };
-            let set = |steps: &[TaskId]| steps.iter().copied().collect();
-            return Some(Completion { required: set(required), replaced: set(replaced) });
-        }
-        let History { ahead, called, succeeded, rolled_back, replaced, causes, .. } = &self.history;
-        let required = (*ahead | *called) - workflow.optional() - *replaced;
-        let is_abandoned = |cause: &Cause| match cause {
-            Cause::Failure { .. } => false,
-            Cause::Choice { .. } => true,
-            Cause::Interrupt(it) => *it == Interruption::Cancellation,
-        };
-        let is_done = match self.ending {
-            Some(Ending::Succeeded) => true,
-            Some(Ending::Failed) => {
-                (required - *succeeded).is_empty()
-                    && !self.history.is_undecided
-                    && !causes.iter().any(is_abandoned)
-            }
-            Some(Ending::Endless) | None => false,
-        };
-        (is_done && (*rolled_back & required).is_empty())
-            .then_some(Completion { required, replaced: *replaced })
+        workflow.control().completion(workflow, self)
     }
 
     fn resume(

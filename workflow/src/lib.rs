@@ -18,6 +18,7 @@
 
 extern crate alloc;
 
+mod control;
 mod definition;
 mod execution;
 mod finding;

@@ -181,11 +181,11 @@ impl Workflow {
 
     /// Returns whether an interruption stands for the crash of the process that runs recorded code.
     pub fn is_crash(&self, interruption: Interruption) -> bool {
-        self.reactions().is_some() && interruption == Interruption::Deadline
+        self.control().properties().crash == Some(interruption)
     }
 
     /// Returns whether a move is the usual branch of recorded code, which is not worth a mention.
     pub(crate) fn is_usual(&self, next: Move) -> bool {
-        self.reactions().is_some() && matches!(next, Move::Choose { branch: 0, .. })
+        matches!(next, Move::Choose { branch, .. } if self.control().properties().usual_branch == Some(branch))
     }
 }

@@ -209,10 +209,7 @@ impl Move {
                 let state = workflow.state(state);
                 let next = state.kind.successors().get(usize::from(branch)).copied();
                 let next = next.map_or("?", |next| &workflow.state(next).name);
-                if workflow.reactions().is_some() {
-                    return next.into();
-                }
-                format!("{} chooses {next}", state.name)
+                workflow.control().describe_choice(&state.name, next)
             }
             Self::Interrupt(it) if workflow.is_crash(it) => "the process crashes".into(),
             Self::Interrupt(Interruption::Deadline) => "the deadline passes".into(),

@@ -163,7 +163,7 @@ impl Search {
         let mut log = Log::default();
         let system = System::start(&workflow, &mut log);
         let mut search = Self {
-            is_truncated: workflow.reactions().is_some_and(|it| it.is_partial),
+            is_truncated: workflow.control().properties().is_partial,
             workflow,
             bounds,
             nodes: Vec::new(),

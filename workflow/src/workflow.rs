@@ -11,8 +11,8 @@ use flow::Flow;
 pub use validate::Invalid;
 
 use crate::{
-    Branch, Definition, Kind, Origin, Reactions, Role, State, StateId, Task, TaskId, TaskSet,
-    origin::Origins,
+    Definition, Kind, Origin, Reactions, Role, State, StateId, Task, TaskId, TaskSet,
+    control::Control, origin::Origins,
 };
 
 /// A validated workflow. Methods that take an id panic if it belongs to another workflow.
@@ -24,6 +24,7 @@ pub struct Workflow {
     /// For a step, its compensations; for a compensation, its steps.
     opposites: Vec<TaskSet>,
     steps: TaskSet,
+    forward: TaskSet,
     pivots: TaskSet,
     optional: TaskSet,
     handovers: TaskSet,
@@ -33,8 +34,6 @@ pub struct Workflow {
     alternatives: Vec<Self>,
     has_more_alternatives: bool,
     reactions: Option<Box<Reactions>>,
-    /// The tasks of [`Reactions::recovery`].
-    recovery: TaskSet,
     origins: Origins,
 }
 
@@ -75,8 +74,14 @@ impl Workflow {
             }
         }
         let (services, hosts) = services(&definition.tasks, &opposites);
+        let steps = with(|role| matches!(role, Role::Step { .. }));
+        let on_path: TaskSet = tasks()
+            .map(|(id, _)| id)
+            .filter(|id| flow.is_forward(callers[usize::from(id.0)]))
+            .collect();
         Ok(Self {
-            steps: with(|role| matches!(role, Role::Step { .. })),
+            steps,
+            forward: steps | on_path,
             pivots: with(|role| matches!(role, Role::Step { pivot: true, .. })),
             optional: with(|role| matches!(role, Role::Step { optional: true, .. })),
             handovers: with(|role| *role == Role::Handover),
@@ -89,7 +94,6 @@ impl Workflow {
             alternatives: Vec::new(),
             has_more_alternatives: false,
             reactions: None,
-            recovery: TaskSet::EMPTY,
             origins: Origins::default(),
         })
     }
@@ -107,7 +111,7 @@ impl Workflow {
     pub(crate) fn replacing(&self, reactions: Reactions) -> Self {
         Self {
             flow: self.flow.repeating(reactions.repeatable()),
-            recovery: reactions.recovery.iter().copied().collect(),
+            forward: self.task_ids().filter(|it| !reactions.recovery.contains(it)).collect(),
             reactions: Some(Box::new(reactions)),
             ..self.clone()
         }
@@ -116,6 +120,19 @@ impl Workflow {
     /// Returns the recorded control flow, if the saga is written as code. Its definition is then only a picture.
     pub fn reactions(&self) -> Option<&Reactions> {
         self.reactions.as_deref()
+    }
+
+    /// Returns the control flow that executions follow.
+    pub(crate) fn control(&self) -> &dyn Control {
+        match self.reactions() {
+            Some(reactions) => reactions,
+            None => &self.definition,
+        }
+    }
+
+    /// Returns whether an execution continues after a crash of the process that runs it.
+    pub fn survives_crash(&self) -> bool {
+        self.control().properties().survives_crash
     }
 
     /// Adds the other workflows that the same source may describe, for an importer that cannot tell which is meant.
@@ -205,28 +222,13 @@ impl Workflow {
 
     /// Returns whether a task belongs to the saga's progress, rather than to its recovery from a failure.
     pub fn is_forward(&self, task: TaskId) -> bool {
-        if self.reactions.is_some() {
-            return !self.recovery.contains(task);
-        }
-        self.steps.contains(task) || self.flow.is_forward(self.caller(task))
+        self.forward.contains(task)
     }
 
     /// Returns whether some choice can have more than one possible branch. Recorded code always counts as having
     /// one, because its recording covers only some runs.
     pub fn has_choices(&self) -> bool {
-        if self.reactions.is_some() {
-            return true;
-        }
-        self.definition.states.iter().any(|state| match &state.kind {
-            Kind::Choice { branches } => match &branches[..] {
-                [_] => false,
-                [Branch { guard: Some(one), .. }, Branch { guard: Some(other), .. }] => {
-                    one.task != other.task || one.started == other.started
-                }
-                _ => true,
-            },
-            _ => false,
-        })
+        self.control().has_choices()
     }
 
     /// Returns the names of the services.

@@ -73,10 +73,10 @@ pub(crate) fn conclude(
     report.defects = review.findings.iter().map(describe).collect();
     report.requirements = requirements.iter().map(describe).collect();
     report.states = results.iter().map(|it| it.states).fold(0, u32::saturating_add);
-    report.bounds.splice(..0, stated_bounds(workflow, settings));
+    report.bounds.splice(..0, stated_bounds(importer, workflow, settings));
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
     let pass = Pass::new(machine, workflow, &requirements);
-    judge(&mut review, workflow, &outcomes, decisions, &pass);
+    judge(importer, &mut review, workflow, &outcomes, decisions, &pass);
     review
 }
 
@@ -118,6 +118,7 @@ fn refine(
 
 /// Sets the verdict of a review that has its findings and questions.
 fn judge(
+    importer: &dyn Importer,
     review: &mut MachineReview,
     workflow: &Workflow,
     outcomes: &[Outcome],
@@ -137,7 +138,7 @@ fn judge(
     let report = &mut review.report;
     let is_open = workflow.has_more_alternatives() || !outcomes.iter().all(Outcome::is_sound);
     let (verdict, summary, headline) = match (report.defects.len(), is_complete) {
-        (0, false) => unfinished(workflow, accepted.len()),
+        (0, false) => unfinished(importer, accepted.len()),
         (0, true) if is_open => undecided(workflow, review.questions.len(), outcomes),
         (0, true) => match &decisions.contradiction {
             Some(claim) => (
@@ -219,16 +220,14 @@ fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineReview {
     }
 }
 
-fn unfinished(workflow: &Workflow, accepted: usize) -> (Verdict, String, String) {
-    let summary = if accepted > 0 {
-        "Inconclusive: the search found only accepted defects, but did not try every run"
-    } else if workflow.reactions().is_some() {
-        "Inconclusive: the search found no defect, but it stopped early or needs runs that were not recorded"
+fn unfinished(importer: &dyn Importer, accepted: usize) -> (Verdict, String, String) {
+    let reason = if accepted > 0 {
+        "the search found only accepted defects, but did not try every run"
     } else {
-        "Inconclusive: the search found no certain defect, but stopped before it had tried every run"
+        importer.unfinished()
     };
     let headline = "The check stopped before it had tried every run";
-    (Verdict::Inconclusive, summary.into(), headline.into())
+    (Verdict::Inconclusive, format!("Inconclusive: {reason}"), headline.into())
 }
 
 fn undecided(
@@ -288,7 +287,7 @@ impl<'a> Pass<'a> {
                 .count(),
             hands_over: workflow.definition().tasks.iter().any(|it| it.role == Role::Handover),
             has_placeholder: encoding::has_placeholder(&machine.notes),
-            survives_crash: workflow.reactions().is_none_or(|it| it.is_durable),
+            survives_crash: workflow.survives_crash(),
         }
     }
 
@@ -342,7 +341,11 @@ fn services(workflow: &Workflow, requirements: &[Finding]) -> Vec<ServiceRequire
     all.filter(|it| !it.requirements.is_empty()).collect()
 }
 
-fn stated_bounds(workflow: &Workflow, Settings { bounds, outage, .. }: Settings) -> Vec<String> {
+fn stated_bounds(
+    importer: &dyn Importer,
+    workflow: &Workflow,
+    Settings { bounds, outage, .. }: Settings,
+) -> Vec<String> {
     let mut stated = vec![
         match bounds.steps {
             0 => "No forward task fails".into(),
@@ -365,20 +368,7 @@ fn stated_bounds(workflow: &Workflow, Settings { bounds, outage, .. }: Settings)
     let definition = workflow.definition();
     stated.extend(definition.deadline.map(|_| "The deadline may pass in addition".into()));
     stated.extend(definition.cancellation.map(|_| "The user may cancel in addition".into()));
-    match workflow.reactions() {
-        None => stated.push("The orchestrator does not crash".into()),
-        Some(reactions) => {
-            stated.push(if reactions.is_durable {
-                "A crash of a worker only repeats an activity or times it out. The workflow is not terminated, and has no time limit".into()
-            } else {
-                "The process that runs the function does not crash".into()
-            });
-            stated.push(
-                "The inside of a step is not checked, nor whether its arguments are right".into(),
-            );
-            stated.push("Only the declared arguments, results and errors were tried".into());
-        }
-    }
+    stated.extend(importer.limits(workflow).into_iter().map(String::from));
     if !workflow.alternatives().is_empty() {
         let readings = workflow.alternatives().len() + 1;
         stated.push(format!("{readings} readings of the uncertain assumptions were searched"));

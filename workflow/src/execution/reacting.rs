@@ -1,6 +1,6 @@
 //! Follows the [`Reactions`] of recorded code, instead of the control flow of its definition.
 
-use alloc::{vec, vec::Vec};
+use alloc::{string::String, vec, vec::Vec};
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,9 @@ use super::{
     interpreter::{Interpreter, Progress, waits_at},
 };
 use crate::{
-    End, Input, Interruption, Reaction, Reactions, StateId, Target, TaskId, TaskSet, Workflow,
+    Completion, End, Input, Interruption, Reaction, Reactions, StateId, Target, TaskId, TaskSet,
+    Workflow,
+    control::{Control, Properties},
 };
 
 /// The calls in progress with their lines, oldest first, and then the pending choice if there is one.
@@ -31,13 +33,74 @@ fn reaction(workflow: &Workflow, node: u16) -> Option<&Reaction> {
     workflow.reactions()?.nodes.get(usize::from(node))
 }
 
-impl<'a> Interpreter<'a, '_> {
-    /// Carries out the first reaction.
-    pub(super) fn begin(&mut self, reactions: &Reactions) -> Progress<'a> {
-        let last = u16::try_from(reactions.nodes.len() - 1).expect("the reactions are validated");
-        self.react(last, Vec::new(), None)
+impl Control for Reactions {
+    fn start(&self, workflow: &Workflow, execution: &mut Execution, events: &mut Vec<Event>) {
+        let last = u16::try_from(self.nodes.len() - 1).expect("the reactions are validated");
+        execution.run(workflow, events, |it| it.react(last, Vec::new(), None));
     }
 
+    fn default_branch(&self, _: &Workflow, _: StateId, possible: &[u8], _: bool) -> Option<u8> {
+        possible.first().copied()
+    }
+
+    fn may_interrupt(
+        &self,
+        _: &Workflow,
+        execution: &Execution,
+        interruption: Interruption,
+    ) -> bool {
+        let Some(Thread::Reacting { node, .. }) = execution.thread else { return false };
+        let Some(own) = self.nodes.get(usize::from(node)) else { return false };
+        execution.choice().is_none()
+            && match interruption {
+                Interruption::Deadline => !self.is_durable,
+                Interruption::Cancellation => {
+                    own.edges.iter().any(|it| it.0 == Input::Cancellation)
+                }
+            }
+    }
+
+    fn interrupt(
+        &self,
+        workflow: &Workflow,
+        execution: &mut Execution,
+        interruption: Interruption,
+        events: &mut Vec<Event>,
+    ) {
+        if let Some(Thread::Reacting { node, running }) = execution.thread.take() {
+            execution
+                .run(workflow, events, |it| it.interrupt_reaction((node, running), interruption));
+        }
+    }
+
+    fn completion(&self, workflow: &Workflow, execution: &Execution) -> Option<Completion> {
+        let End::Succeeded(_, required, replaced) = execution.end(workflow)? else { return None };
+        let set = |steps: &[TaskId]| steps.iter().copied().collect();
+        Some(Completion { required: set(required), replaced: set(replaced) })
+    }
+
+    fn has_choices(&self) -> bool {
+        true
+    }
+
+    fn describe_choice(&self, _: &str, next: &str) -> String {
+        next.into()
+    }
+
+    fn properties(&self) -> Properties {
+        Properties {
+            is_partial: self.is_partial,
+            survives_crash: self.is_durable,
+            crash: Some(Interruption::Deadline),
+            usual_branch: Some(0),
+            choices_block_tasks: true,
+            observes_order: true,
+            declares_outcome: true,
+        }
+    }
+}
+
+impl<'a> Interpreter<'a, '_> {
     /// Carries out a reaction. `failed` is the task whose failure it follows, with the tasks that were called before
     /// it. A call of that task is a retry, which keeps its place among them.
     fn react(&mut self, node: u16, mut running: Running, failed: Option<Failed>) -> Progress<'a> {
@@ -127,7 +190,7 @@ impl<'a> Interpreter<'a, '_> {
     }
 
     /// Continues after a cancellation, or ends the execution after a crash.
-    pub(super) fn interrupt_reaction(
+    fn interrupt_reaction(
         &mut self,
         (node, mut running): (u16, Running),
         interruption: Interruption,
@@ -226,18 +289,6 @@ impl Execution {
         let place = running.iter().position(|(_, it)| waits_at(it, workflow.caller(task)));
         let earlier = running[..place.unwrap_or(0)].iter();
         earlier.fold(TaskSet::EMPTY, |all, (_, thread)| all | thread.calls(workflow))
-    }
-
-    pub(super) fn may_interrupt_code(
-        &self,
-        workflow: &Workflow,
-        interruption: Interruption,
-    ) -> bool {
-        let waiting = self.node().filter(|_| self.thread.is_some() && self.choice().is_none());
-        waiting.and_then(|node| reaction(workflow, node)).is_some_and(|own| match interruption {
-            Interruption::Deadline => workflow.reactions().is_some_and(|it| !it.is_durable),
-            Interruption::Cancellation => own.edges.iter().any(|it| it.0 == Input::Cancellation),
-        })
     }
 
     fn running(&self) -> &[(u32, Thread)] {

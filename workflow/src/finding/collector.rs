@@ -90,16 +90,16 @@ impl Collector {
             }
         }
         let Some(first) = unexplained.iter().next() else { return };
-        let is_code = workflow.reactions().is_some();
+        let is_declared = workflow.control().properties().declares_outcome;
         let key = match (pivot, cause) {
-            (_, None) if is_code && missing.is_empty() => {
+            (_, None) if is_declared && missing.is_empty() => {
                 (FindingKind::SkippedCompensation, Some(workflow.caller(first)))
             }
             (_, None) => (FindingKind::IgnoredFailure, Some(workflow.caller(first))),
             (_, Some(Cause::Failure { task, .. })) if !missing.is_empty() => {
                 (FindingKind::IgnoredFailure, Some(workflow.caller(task)))
             }
-            _ if is_code && !missing.is_empty() => {
+            _ if is_declared && !missing.is_empty() => {
                 (FindingKind::IgnoredFailure, Some(workflow.caller(first)))
             }
             (Some(pivot), Some(cause)) => after_pivot(workflow, system, pivot, cause),

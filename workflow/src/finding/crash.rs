@@ -7,7 +7,9 @@ use crate::{Event, Interruption, Move, Run, Script, TaskSet, Workflow};
 
 /// Returns the finding for code that is not durable. Its run crashes during the second step, or else the first.
 pub(crate) fn finding(workflow: &Workflow) -> Option<Finding> {
-    workflow.reactions().filter(|it| !it.is_durable)?;
+    if workflow.survives_crash() {
+        return None;
+    }
     let usual = Script::default().run(workflow).ok()?.outcome(workflow);
     let steps = usual.events.iter().filter_map(|event| match *event {
         Event::Called(task) if workflow.steps().contains(task) => Some(task),

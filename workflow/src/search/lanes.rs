@@ -36,7 +36,7 @@ pub(super) fn are_independent(workflow: &Workflow) -> bool {
         })
     };
     let mut kinds = workflow.definition().states.iter().map(|it| &it.kind);
-    workflow.reactions().is_none()
+    !workflow.control().properties().observes_order
         && kinds.all(|it| !matches!(it, Kind::Compensate { .. }) && is_independent(it))
 }
 

@@ -53,9 +53,9 @@ impl Search {
         for attempts in 1..=MAX_ATTEMPTS {
             log.events.clear();
             state.system.apply(workflow, failure, log);
-            // Recorded code makes its choice first, and the outage then continues with another edge.
-            let must_choose =
-                workflow.reactions().is_some() && state.system.execution.choice().is_some();
+            // A blocking choice comes first, and the outage then continues with another edge.
+            let must_choose = workflow.control().properties().choices_block_tasks
+                && state.system.execution.choice().is_some();
             if must_choose || !state.system.pending(workflow).contains(task) {
                 let is_new = attempts > 1 || workflow.flow.repeatable().contains(task);
                 return is_new.then_some(attempts);
