@@ -2,7 +2,9 @@
 //!
 //! The texts are frozen. Other modules write them, but only this one tests them.
 
-use coordinator_workflow::{Kind, Origin, State, StateId, Workflow};
+use coordinator_workflow::{Failure, Kind, Origin, State, StateId, Workflow};
+
+use crate::error::quoted;
 
 /// The start of the reason for an assumption that depends on an open question.
 pub(crate) const UNCERTAIN: &str = "Uncertain. ";
@@ -21,19 +23,105 @@ pub(crate) const CLAIM: char = '\u{1}';
 pub(crate) const ACCEPTED: char = '\u{2}';
 /// The error of an execution that has polled until its history is full.
 pub(crate) const HISTORY_FULL: &str = "History quota reached";
+/// The error that ends an execution which succeeds although the saga has given up. No rule matches it.
+pub(crate) const GAVE_UP: &str = "Saga failed";
+/// The error of [`StatusError::Unmatched`].
+pub(crate) const NO_STATUS: &str = "NoMatchedStatus";
+/// The start of the error of [`StatusError::Broken`].
+pub(crate) const BROKEN_STATUS: &str = "SpelEvaluationException";
+/// The error of [`StatusError::Unknown`].
+pub(crate) const UNKNOWN_STATUS: &str = "status UN";
 
-/// A failure that the engine itself causes, which a model stores as a Fail state without a line.
+/// An ending that the Step Functions importer adds.
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum EngineFailure {
+    /// A state reads data that its input lacks.
     LostInput,
+    /// A loop has polled until the history is full.
     HistoryFull,
+    /// A choice without a default has no matching rule.
+    NoChoice,
+    /// The saga gives up, although the engine reports a success.
+    GaveUp,
 }
 
+impl EngineFailure {
+    pub(crate) const fn error(self) -> &'static str {
+        match self {
+            Self::LostInput => "States.Runtime",
+            Self::HistoryFull => HISTORY_FULL,
+            Self::NoChoice => "States.NoChoiceMatched",
+            Self::GaveUp => GAVE_UP,
+        }
+    }
+
+    /// Returns whether a state stands for this ending.
+    pub(crate) fn is(self, state: &State) -> bool {
+        is_added_failure(state, self.error())
+    }
+}
+
+/// Returns the ending that a state stands for, if it has its own kind of finding.
 pub(crate) fn engine_failure(state: &State) -> Option<EngineFailure> {
-    let Kind::Fail { error } = &state.kind else { return None };
-    match (state.line, &**error) {
-        (0, "States.Runtime") => Some(EngineFailure::LostInput),
-        (0, HISTORY_FULL) => Some(EngineFailure::HistoryFull),
-        _ => None,
+    [EngineFailure::LostInput, EngineFailure::HistoryFull].into_iter().find(|it| it.is(state))
+}
+
+/// An ending that the Seata importer adds.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum SeataEnding {
+    /// A choice without a default has no matching rule.
+    NoChoice,
+    /// A trigger fails because an update has no compensation.
+    NoCompensation,
+    /// A rollback has finished.
+    RolledBack,
+    /// The saga gives up, although the engine reports a success.
+    GaveUp,
+}
+
+impl SeataEnding {
+    pub(crate) const fn error(self) -> &'static str {
+        match self {
+            Self::NoChoice => "NoChoiceMatched",
+            Self::NoCompensation => "CompensationStateNotFound",
+            Self::RolledBack => "RolledBack",
+            Self::GaveUp => "GaveUp",
+        }
+    }
+
+    pub(crate) fn of(state: &State) -> Option<Self> {
+        [Self::NoChoice, Self::NoCompensation, Self::RolledBack, Self::GaveUp]
+            .into_iter()
+            .find(|it| is_added_failure(state, it.error()))
+    }
+}
+
+/// Returns whether an importer has added a state to raise an error. A state of the source has a line.
+fn is_added_failure(state: &State, name: &str) -> bool {
+    state.line == 0 && matches!(&state.kind, Kind::Fail { error } if error == name)
+}
+
+/// The meaning of the error of a Seata task.
+#[derive(Clone, Copy)]
+pub(crate) enum StatusError {
+    /// No entry of `Status` matches the result. The error bypasses `Catch`.
+    Unmatched,
+    /// An entry of `Status` throws. The error bypasses `Catch`.
+    Broken,
+    /// The result has the status `UN`, and the error leads it to its branch of a choice.
+    Unknown,
+    /// The task itself throws.
+    Thrown,
+}
+
+impl StatusError {
+    pub(crate) fn of(failure: &Failure) -> Option<Self> {
+        Some(match failure.error.as_deref()? {
+            NO_STATUS => Self::Unmatched,
+            UNKNOWN_STATUS => Self::Unknown,
+            error if error.starts_with(BROKEN_STATUS) => Self::Broken,
+            _ => Self::Thrown,
+        })
     }
 }
 
@@ -122,4 +210,18 @@ pub(crate) fn late_read<'a>(
 ) -> Option<&'a str> {
     let start = late_read_note(compensation, task);
     notes.iter().find_map(|it| it.strip_prefix(&start))
+}
+
+/// Returns the note on a compensation that reads the result of its own step.
+pub(crate) fn result_note(compensation: &str, step: &str) -> String {
+    format!(
+        "{} reads the result of {}, which a failure of that step does not leave",
+        quoted(compensation),
+        quoted(step)
+    )
+}
+
+/// Returns whether the notes include a [`result_note`].
+pub(crate) fn reads_result(notes: &[String], compensation: &str, step: &str) -> bool {
+    notes.contains(&result_note(compensation, step))
 }

@@ -1,5 +1,8 @@
 //! The registry of importers, and the reading of a file with the one that recognises it.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeSet;
 
 use coordinator_workflow::Workflow;
@@ -13,8 +16,14 @@ use crate::{
 };
 
 /// The importers. The first that recognises a document or a workflow gets it.
-const IMPORTERS: &[&dyn Importer] =
-    &[&code::Recorded, &seata::Seata, &step_functions::StepFunctions, &native::SagaFile];
+const IMPORTERS: &[&dyn Importer] = &[
+    #[cfg(test)]
+    &tests::Checklist,
+    &code::Recorded,
+    &seata::Seata,
+    &step_functions::StepFunctions,
+    &native::SagaFile,
+];
 
 /// The answers that lead to each reading of a state machine, and the claims that its importer has asked about.
 pub(crate) type Asked = (Vec<readings::Answers>, BTreeSet<String>);

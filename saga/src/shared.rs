@@ -13,7 +13,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Acceptance, AssumptionRow, Assumptions, Checker, Error, FindingReport, Format, MachineReview,
-    Question, Settings, Verdict, error::printable, review::conclusion::count,
+    Question, Settings, Verdict,
+    error::printable,
+    review::conclusion::{Conclusion, Coverage},
 };
 use hiding::Hiding;
 
@@ -177,22 +179,13 @@ impl Attachment {
             review.report.defects.retain(is_certain);
         }
         let has_passed = known.is_some_and(|it| it.has_passed) && self.questions.is_empty();
-        let report = &mut review.report;
-        match (report.defects.len(), report.verdict) {
+        match (review.report.defects.len(), review.report.verdict) {
             (0, Verdict::Passed) if has_passed => {}
             (0, Verdict::Passed | Verdict::Defects) => {
-                let doubt = match self.questions.len() {
-                    0 => "assumptions that are uncertain".into(),
-                    questions => count(questions, "question"),
-                };
-                report.verdict = Verdict::Inconclusive;
-                report.summary = format!("Inconclusive: the result depends on {doubt}");
-                review.headline = format!("The verdict depends on {doubt}");
+                Conclusion::OneReading { questions: self.questions.len() }.write(review);
             }
             (defects, _) if defects < found => {
-                report.summary = format!("Found {}", count(defects, "defect"));
-                review.headline =
-                    format!("This saga can end half done in {}", count(defects, "way"));
+                Conclusion::Defects { defects, coverage: Coverage::Complete }.write(review);
             }
             _ => {}
         }

@@ -1,6 +1,10 @@
 //! Combines the searches of a state machine's readings into a verdict.
 
-use coordinator_workflow::{Finding, FindingKind, Role, SearchResult, StateId, Workflow};
+mod verdict;
+
+use coordinator_workflow::{Finding, FindingKind, SearchResult, StateId, Workflow};
+pub(crate) use verdict::{Conclusion, Coverage};
+use verdict::{Pass, Undecided};
 
 use super::{
     AcceptedFinding, MachineReview, ServiceRequirements, Settings,
@@ -9,8 +13,8 @@ use super::{
     questions::{self, Outcome},
 };
 use crate::{
-    Acceptance, Error, FindingReport, Format, MAX_READINGS, Machine, MachineReport, Model, Verdict,
-    encoding, error::quoted, formats, importer::Importer,
+    Acceptance, Error, FindingReport, Format, Machine, MachineReport, Model, encoding, formats,
+    importer::Importer,
 };
 
 /// Returns the workflow of each reading of a saga.
@@ -76,7 +80,8 @@ pub(crate) fn conclude(
     report.bounds.splice(..0, stated_bounds(importer, workflow, settings));
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
     let pass = Pass::new(machine, workflow, &requirements);
-    judge(importer, &mut review, workflow, &outcomes, decisions, &pass);
+    warn_of_unused(&mut review, decisions, &pass);
+    judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
     review
 }
 
@@ -116,85 +121,77 @@ fn refine(
     (covered.collect(), importer.refine(workflow, &others))
 }
 
-/// Sets the verdict of a review that has its findings and questions.
-fn judge(
-    importer: &dyn Importer,
-    review: &mut MachineReview,
+/// Warns of the acceptances that a complete search has not needed.
+fn warn_of_unused(review: &mut MachineReview, decisions: &Decisions, pass: &Pass<'_>) {
+    if review.stopped_early {
+        return;
+    }
+    let accepted = &review.accepted;
+    let unused = decisions
+        .accepted
+        .iter()
+        .filter(|own| own.kind != FindingKind::MustAlert || pass.unwatched.is_empty())
+        .filter(|own| !accepted.iter().any(|it| it.acceptance.covers(own.kind, &own.tasks)));
+    review.warnings.extend(unused.map(decisions::unmatched));
+}
+
+/// Returns the conclusion of a review that has its findings and questions.
+fn judge<'a>(
+    importer: &'a dyn Importer,
+    review: &MachineReview,
     workflow: &Workflow,
     outcomes: &[Outcome],
-    decisions: &Decisions,
-    pass: &Pass<'_>,
-) {
-    let is_complete = !review.stopped_early;
-    let accepted = &review.accepted;
-    if is_complete {
-        let unused = decisions
-            .accepted
-            .iter()
-            .filter(|own| own.kind != FindingKind::MustAlert || pass.unwatched.is_empty())
-            .filter(|own| !accepted.iter().any(|it| it.acceptance.covers(own.kind, &own.tasks)));
-        review.warnings.extend(unused.map(decisions::unmatched));
+    decisions: &'a Decisions,
+    pass: Pass<'a>,
+) -> Conclusion<'a> {
+    let defects = review.report.defects.len();
+    let accepted = review.accepted.len();
+    let undecided = |reason| Conclusion::Undecided { reason, questions: review.questions.len() };
+    if defects > 0 {
+        let coverage =
+            if review.stopped_early { Coverage::StoppedEarly } else { Coverage::Complete };
+        Conclusion::Defects { defects, coverage }
+    } else if review.stopped_early {
+        Conclusion::Unfinished { importer, accepted }
+    } else if workflow.has_more_alternatives() {
+        undecided(Undecided::TooManyReadings)
+    } else if !outcomes.iter().any(Outcome::is_sound) {
+        undecided(Undecided::NoneSound)
+    } else if !outcomes.iter().all(Outcome::is_sound) {
+        undecided(Undecided::SomeSound)
+    } else if let Some(claim) = &decisions.contradiction {
+        Conclusion::Contradicted { claim }
+    } else {
+        Conclusion::Passed { pass, accepted }
     }
-    let report = &mut review.report;
-    let is_open = workflow.has_more_alternatives() || !outcomes.iter().all(Outcome::is_sound);
-    let (verdict, summary, headline) = match (report.defects.len(), is_complete) {
-        (0, false) => unfinished(importer, accepted.len()),
-        (0, true) if is_open => undecided(workflow, review.questions.len(), outcomes),
-        (0, true) => match &decisions.contradiction {
-            Some(claim) => (
-                Verdict::Inconclusive,
-                format!(
-                    "Inconclusive: the answer to {} contradicts the task's role",
-                    quoted(claim)
-                ),
-                "An answer contradicts the definition".into(),
-            ),
-            None => pass.describe(accepted.len()),
-        },
-        (defects, _) => {
-            let more =
-                if is_complete { "" } else { "; the search stopped early, so there may be more" };
-            let headline = format!("This saga can end half done in {}", count(defects, "way"));
-            (Verdict::Defects, format!("Found {}{more}", count(defects, "defect")), headline)
-        }
-    };
-    (report.verdict, report.summary, review.headline) = (verdict, summary, headline);
 }
 
 /// Adds the reasons why some runs of code were not checked. Its search is incomplete, so it has not passed.
 pub(crate) fn add_gaps(review: &mut MachineReview, gaps: &[Error]) {
     let Some(first) = gaps.first() else { return };
     review.gaps = gaps.into();
-    let report = &mut review.report;
-    if report.defects.is_empty() {
-        report.summary = format!("Inconclusive: {first}");
-        review.headline = "This saga could not be checked completely".into();
-    } else {
-        let defects = count(report.defects.len(), "defect");
-        report.summary = format!("Found {defects}; the check is incomplete, so there may be more");
-    }
+    let conclusion = match review.report.defects.len() {
+        0 => Conclusion::Gap(first),
+        defects => Conclusion::Defects { defects, coverage: Coverage::Gaps },
+    };
+    conclusion.write(review);
 }
 
 fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineReview {
-    let (verdict, summary, headline) = match &machine.model {
-        Model::Invalid(error) => {
-            (Verdict::Invalid, &*error.message, "This definition has an error")
-        }
-        Model::NotASaga(reason) => (Verdict::NotASaga, &**reason, "This does not look like a saga"),
-        Model::Saga(_) => (
-            Verdict::Inconclusive,
-            "Inconclusive: the saga has not been searched",
-            "This saga has not been checked",
-        ),
+    let conclusion = match &machine.model {
+        Model::Invalid(error) => Conclusion::Invalid(error),
+        Model::NotASaga(reason) => Conclusion::NotASaga(reason),
+        Model::Saga(_) => Conclusion::Unsearched,
     };
+    let (summary, headline) = conclusion.describe();
     let report = MachineReport {
         name: machine.name.clone(),
         line: match &machine.model {
             Model::Invalid(error) if error.line != 0 => error.line,
             _ => machine.line,
         },
-        verdict,
-        summary: summary.into(),
+        verdict: conclusion.verdict(),
+        summary,
         bounds: machine.notes.clone(),
         assumptions: machine.assumptions.clone(),
         defects: Vec::new(),
@@ -203,7 +200,7 @@ fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineReview {
     };
     MachineReview {
         report,
-        headline: headline.into(),
+        headline,
         questions: Vec::new(),
         gaps: Vec::new(),
         services: Vec::new(),
@@ -220,110 +217,10 @@ fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineReview {
     }
 }
 
-fn unfinished(importer: &dyn Importer, accepted: usize) -> (Verdict, String, String) {
-    let reason = if accepted > 0 {
-        "the search found only accepted defects, but did not try every run"
-    } else {
-        importer.unfinished()
-    };
-    let headline = "The check stopped before it had tried every run";
-    (Verdict::Inconclusive, format!("Inconclusive: {reason}"), headline.into())
-}
-
-fn undecided(
-    workflow: &Workflow,
-    questions: usize,
-    outcomes: &[Outcome],
-) -> (Verdict, String, String) {
-    let questions = if questions == 0 {
-        "the uncertain assumptions".into()
-    } else {
-        count(questions, "question")
-    };
-    let (reason, headline) = if workflow.has_more_alternatives() {
-        (
-            format!(
-                "the definition has more than {MAX_READINGS} readings, so answer {questions} first"
-            ),
-            "The verdict depends on",
-        )
-    } else if outcomes.iter().any(Outcome::is_sound) {
-        (format!("whether the saga is sound depends on {questions}"), "The verdict depends on")
-    } else {
-        (
-            format!("every reading can end half done, but the defects depend on {questions}"),
-            "This saga can end half done, and how depends on",
-        )
-    };
-    (Verdict::Inconclusive, format!("Inconclusive: {reason}"), format!("{headline} {questions}"))
-}
-
 /// Returns the name and the items of the state that a finding is about, or an empty string.
 fn subject(workflow: &Workflow, finding: &Finding) -> String {
     let origin = finding.state.map(|it| encoding::origin(workflow, it)).unwrap_or_default();
     origin.items.iter().fold(origin.name, |name, item| format!("{name}[{item}]"))
-}
-
-/// The conditions on which a saga passes.
-struct Pass<'a> {
-    /// The compensations whose outage alerts nobody.
-    unwatched: Vec<&'a str>,
-    /// The number of requirements on the services.
-    requirements: usize,
-    hands_over: bool,
-    has_placeholder: bool,
-    survives_crash: bool,
-}
-
-impl<'a> Pass<'a> {
-    fn new(machine: &Machine, workflow: &'a Workflow, requirements: &[Finding]) -> Self {
-        let alerts = requirements.iter().filter(|it| it.kind == FindingKind::MustAlert);
-        let tasks = alerts.filter_map(|it| workflow.callee(it.state?));
-        Self {
-            unwatched: tasks.map(|it| &*workflow.task(it).name).collect(),
-            requirements: requirements
-                .iter()
-                .filter(|it| it.kind != FindingKind::MustNotCrash)
-                .count(),
-            hands_over: workflow.definition().tasks.iter().any(|it| it.role == Role::Handover),
-            has_placeholder: encoding::has_placeholder(&machine.notes),
-            survives_crash: workflow.survives_crash(),
-        }
-    }
-
-    /// Returns the verdict, the summary and the headline.
-    fn describe(&self, accepted: usize) -> (Verdict, String, String) {
-        let when = |condition: bool, text: &str| String::from(if condition { text } else { "" });
-        let topic = |conjunction: &str| {
-            let text = format!(", {conjunction} the alert's topic is still a placeholder");
-            when(self.has_placeholder, &text)
-        };
-        let (summary, headline) = if accepted > 0 {
-            let defects = count(accepted, "accepted defect");
-            let topic = topic("but");
-            (
-                format!("Found {defects}, and no other within the bounds{topic}"),
-                format!("This saga has {defects}"),
-            )
-        } else if self.unwatched.is_empty() {
-            let start = "No run within the bounds ends half done";
-            let condition =
-                format!(", if the services meet {}", count(self.requirements, "requirement"));
-            let condition = when(self.requirements > 0, &condition);
-            let alert = when(self.hands_over, " without an alert");
-            let crash = when(!self.survives_crash, ", unless its process crashes");
-            let topic = topic("but");
-            (format!("{start}{condition}{topic}"), format!("{start}{alert}{topic}{crash}"))
-        } else {
-            let task = if let [only] = self.unwatched[..] { only } else { "a compensation" };
-            let alert =
-                format!("but someone must be alerted if {task} keeps failing{}", topic("and"));
-            let crash = when(!self.survives_crash, " unless its process crashes");
-            (format!("No defect within the bounds, {alert}"), format!("No defect{crash}, {alert}"))
-        };
-        let crash = ". A plain function does not survive a crash of its own process";
-        (Verdict::Passed, summary + &when(!self.survives_crash, crash), headline)
-    }
 }
 
 fn services(workflow: &Workflow, requirements: &[Finding]) -> Vec<ServiceRequirements> {
@@ -374,8 +271,4 @@ fn stated_bounds(
         stated.push(format!("{readings} readings of the uncertain assumptions were searched"));
     }
     stated
-}
-
-pub(crate) fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -3,7 +3,10 @@
 use coordinator_workflow::{Errors, Failure, FailureKind, Retrier};
 
 use super::{Status, Task, TaskType, Test, expression::Truth};
-use crate::names::Name;
+use crate::{
+    encoding::{BROKEN_STATUS, NO_STATUS, UNKNOWN_STATUS},
+    names::Name,
+};
 
 pub(super) const THROWABLE: &str = "java.lang.Throwable";
 pub(super) const EXCEPTION: &str = "java.lang.Exception";
@@ -11,13 +14,6 @@ pub(super) const RUNTIME: &str = "java.lang.RuntimeException";
 const IO: &str = "java.io.IOException";
 const TIMEOUT: &str = "java.net.SocketTimeoutException";
 const CONNECT: &str = "java.net.ConnectException";
-
-/// The error for a result that no entry of `Status` matches. It bypasses `Catch`.
-pub(super) const NO_STATUS: &str = "NoMatchedStatus";
-/// The start of the error for an entry of `Status` that throws. It bypasses `Catch`.
-pub(super) const BROKEN_STATUS: &str = "SpelEvaluationException";
-/// The error that leads a result with the status `UN` to its branch of a choice.
-pub(super) const UNKNOWN_STATUS: &str = "status UN";
 
 /// Classes of the JDK, and their superclasses.
 const SUPERCLASSES: &[(&str, &str)] = &[

@@ -8,12 +8,8 @@ use coordinator_workflow::{
 pub(crate) use edit::edit;
 use serde_json::Value;
 
-use super::{
-    failures::{BROKEN_STATUS, NO_STATUS, THROWABLE, UNKNOWN_STATUS},
-    lower::{GAVE_UP, NO_CHOICE, NO_COMPENSATION, ROLLED_BACK},
-    parse::SUB_STATUS,
-};
-use crate::encoding::source_name;
+use super::{failures::THROWABLE, parse::SUB_STATUS};
+use crate::encoding::{SeataEnding, StatusError, origin, source_name};
 
 /// The name of a new trigger.
 const TRIGGER: &str = "RollBack";
@@ -143,7 +139,7 @@ impl<'a> Diagnosis<'a> {
         let is_silent = |(task, _): (TaskId, _)| {
             self.workflow.task(task).failures.iter().all(|it| it.error.is_none())
         };
-        let ends_in = |name: &str| self.entered.last().is_some_and(|it| self.name(*it) == name);
+        let ending = self.entered.last().and_then(|it| SeataEnding::of(self.workflow.state(*it)));
         Remedy::Manual(match self.finding.kind {
             FindingKind::NoCompensation => format!(
                 "Add a `CompensateState` to {name}. If it has no effect or cannot be undone, say so in the assumptions"
@@ -154,7 +150,7 @@ impl<'a> Diagnosis<'a> {
                 "Lead every failure of {name} to a task that alerts a person, \
                  and mark that task as a handover in the assumptions"
             ),
-            _ if ends_in(NO_COMPENSATION) => {
+            _ if ending == Some(SeataEnding::NoCompensation) => {
                 "Add a `CompensateState` to every task with `IsForUpdate`, or Seata refuses to compensate any".into()
             }
             FindingKind::FailedCompensation => return Remedy::Retry,
@@ -174,11 +170,11 @@ impl<'a> Diagnosis<'a> {
             .iter()
             .any(|it| matches!(self.workflow.state(*it).kind, Kind::Compensate { .. }));
         let name = self.name(state);
-        match failure.error.as_deref() {
-            Some(error) if error.starts_with(BROKEN_STATUS) => Remedy::UnknownStatus(
+        match StatusError::of(failure) {
+            Some(StatusError::Broken) => Remedy::UnknownStatus(
                 "because the result is null after an exception, and an entry that reads it throws",
             ),
-            Some(NO_STATUS) => Remedy::NegativeStatus,
+            Some(StatusError::Unmatched) => Remedy::NegativeStatus,
             Some(_) if is_rolled_back && failure.clears && self.finding.applied.contains(task) => {
                 Remedy::UnknownStatus(
                     "above the entries for results, because Seata does not compensate a task with the status FA",
@@ -188,14 +184,16 @@ impl<'a> Diagnosis<'a> {
                 "Add a `CompensateState` to {}, because Seata may skip the states after a trigger",
                 self.workflow.names(self.finding.applied)
             )),
-            None | Some(UNKNOWN_STATUS) if let Some(remedy) = self.branch(state) => remedy,
-            None | Some(UNKNOWN_STATUS) if name != self.workflow.state(state).name => {
+            None | Some(StatusError::Unknown) if let Some(remedy) = self.branch(state) => remedy,
+            None | Some(StatusError::Unknown) if !origin(self.workflow, state).items.is_empty() => {
                 Remedy::Manual(format!(
                     "Make {name} throw an exception for a failed item, and remove the other failures from its `Status`"
                 ))
             }
-            None | Some(UNKNOWN_STATUS) => Remedy::TestResult(task),
-            Some(_) => Remedy::Catch(self.finding.handler.map(|it| self.name(it))),
+            None | Some(StatusError::Unknown) => Remedy::TestResult(task),
+            Some(StatusError::Thrown) => {
+                Remedy::Catch(self.finding.handler.map(|it| self.name(it)))
+            }
         }
     }
 
@@ -208,13 +206,13 @@ impl<'a> Diagnosis<'a> {
             None => since.windows(2).rfind(|it| is_choice(&it[0])).map(|it| (it[0], it[1]))?,
         };
         let choice = self.name(choice);
-        self.finding.missing.is_empty().then(|| match self.name(next) {
-            NO_CHOICE => Remedy::Branch(choice, Branch::Missing),
-            GAVE_UP => Remedy::Branch(choice, Branch::GivingUp),
-            ROLLED_BACK => Remedy::Manual(
+        self.finding.missing.is_empty().then(|| match SeataEnding::of(self.workflow.state(next)) {
+            Some(SeataEnding::NoChoice) => Remedy::Branch(choice, Branch::Missing),
+            Some(SeataEnding::GaveUp) => Remedy::Branch(choice, Branch::GivingUp),
+            Some(SeataEnding::RolledBack) => Remedy::Manual(
                 "Give each step a `CompensateState`, because Seata may skip the states after a trigger".into(),
             ),
-            next => Remedy::Branch(choice, Branch::To(next)),
+            _ => Remedy::Branch(choice, Branch::To(self.name(next))),
         })
     }
 }

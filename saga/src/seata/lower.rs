@@ -10,19 +10,15 @@ use coordinator_workflow::{
 use super::{
     Body, Chart, State, Task, TaskType,
     choices::{self, Correlation},
-    failures::{self, Behaviour, UNKNOWN_STATUS},
+    failures::{self, Behaviour},
     roles::{self, Rows},
 };
-use crate::{Error, TaskRole, names::Name, privacy::Lowered};
-
-/// The name of the state in which a choice without a default fails.
-pub(super) const NO_CHOICE: &str = "NoChoiceMatched";
-/// The name of the state in which a trigger fails because an update has no compensation.
-pub(super) const NO_COMPENSATION: &str = "CompensationStateNotFound";
-/// The name of the state that ends a rollback.
-pub(super) const ROLLED_BACK: &str = "RolledBack";
-/// The name of the state that stands for a branch which gives up, although the engine reports a success.
-pub(super) const GAVE_UP: &str = "GaveUp";
+use crate::{
+    Error, TaskRole,
+    encoding::{SeataEnding, UNKNOWN_STATUS},
+    names::Name,
+    privacy::Lowered,
+};
 
 struct Builder<'a> {
     /// The origins of the tasks of loops.
@@ -42,6 +38,7 @@ struct Builder<'a> {
     rolled_back: BTreeSet<usize>,
     tasks: BTreeMap<TaskId, model::Task>,
     task_count: usize,
+    endings: BTreeMap<SeataEnding, StateId>,
     states: Vec<model::State>,
 }
 
@@ -65,6 +62,7 @@ pub(super) fn definition(
         rolled_back: roles::rolled_back(chart, rows),
         tasks: BTreeMap::new(),
         task_count: 0,
+        endings: BTreeMap::new(),
         states: routed.iter().map(placeholder).collect(),
         chart,
         rows,
@@ -111,24 +109,24 @@ impl Builder<'_> {
         id.map(StateId).ok_or_else(|| too_large(Workflow::MAX_STATES, "states"))
     }
 
-    /// Returns the added state in which the engine fails with an error.
-    fn failure(&mut self, error: &str) -> Result<StateId, Error> {
-        let known =
-            (0..).zip(&self.states).find(|(_, state)| state.line == 0 && state.name == error);
-        match known {
-            Some((id, _)) => Ok(StateId(id)),
-            None => self.add(error, 0, Kind::Fail { error: error.into() }),
+    /// Returns the state for an ending, and adds it on first use.
+    fn failure(&mut self, ending: SeataEnding) -> Result<StateId, Error> {
+        if let Some(id) = self.endings.get(&ending) {
+            return Ok(*id);
         }
+        let id = self.add(ending.error(), 0, Kind::Fail { error: ending.error().into() })?;
+        self.endings.insert(ending, id);
+        Ok(id)
     }
 
     /// Returns the target of a transition. An execution that ends after a rollback has not completed the saga.
     fn follow(&mut self, index: usize, next: Option<usize>) -> Result<Option<StateId>, Error> {
         let ends = next.is_none_or(|it| matches!(self.chart.states[it].body, Body::Succeed));
         if ends && self.rolled_back.contains(&index) {
-            return self.failure(ROLLED_BACK).map(Some);
+            return self.failure(SeataEnding::RolledBack).map(Some);
         }
         if next.is_some_and(|it| self.abandoned.contains(&(index, it))) {
-            return self.failure(GAVE_UP).map(Some);
+            return self.failure(SeataEnding::GaveUp).map(Some);
         }
         Ok(next.map(|it| self.entries[&it]))
     }
@@ -300,7 +298,7 @@ impl Builder<'_> {
             }
             let next = match target.map(|it| self.follow(index, Some(it))).transpose()?.flatten() {
                 Some(next) => next,
-                None => self.failure(NO_CHOICE)?,
+                None => self.failure(SeataEnding::NoChoice)?,
             };
             branches.push(Branch { next, guard });
         }
@@ -327,7 +325,7 @@ impl Builder<'_> {
             for task in ids {
                 let targets = [
                     (self.add(&current.0, state.line, current.1)?, false),
-                    (self.failure(NO_COMPENSATION)?, true),
+                    (self.failure(SeataEnding::NoCompensation)?, true),
                 ];
                 let branches = targets
                     .map(|(next, started)| Branch { next, guard: Some(Guard { task, started }) });
@@ -341,12 +339,12 @@ impl Builder<'_> {
     /// Returns the state after a rollback. The engine skips a trigger's `Next` if there was nothing to compensate, or
     /// if the server resumed the rollback, so the tasks after it may or may not run.
     fn after_trigger(&mut self, trigger: &State) -> Result<StateId, Error> {
-        let Some(next) = trigger.next else { return self.failure(ROLLED_BACK) };
+        let Some(next) = trigger.next else { return self.failure(SeataEnding::RolledBack) };
         match self.chart.states[next].body {
             Body::Fail => Ok(self.entries[&next]),
-            Body::Succeed => self.failure(ROLLED_BACK),
+            Body::Succeed => self.failure(SeataEnding::RolledBack),
             _ => {
-                let branches = [self.entries[&next], self.failure(ROLLED_BACK)?]
+                let branches = [self.entries[&next], self.failure(SeataEnding::RolledBack)?]
                     .map(|next| Branch { next, guard: None });
                 self.add(
                     &format!("After {}", trigger.name),

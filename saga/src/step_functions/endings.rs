@@ -4,19 +4,17 @@ use std::collections::BTreeMap;
 
 use coordinator_workflow::{Errors, Kind, State};
 
-use super::{
-    errors::GAVE_UP,
-    syntax::{self, Body},
-    waits::HISTORY_FULL,
-};
+use super::syntax::{self, Body};
+use crate::encoding::EngineFailure;
 
 /// Keeps the wildcards of Parallel and Map states from matching the errors that the importer has added. AWS sees one
 /// as a success, and the other ends the whole execution.
 pub(super) fn let_failures_escape(states: &mut [State]) {
-    let is_raised = |name: &&str| {
-        states.iter().any(|it| matches!(&it.kind, Kind::Fail { error } if error == name))
-    };
-    let added: Vec<&str> = [GAVE_UP, HISTORY_FULL].into_iter().filter(is_raised).collect();
+    let added: Vec<&str> = [EngineFailure::GaveUp, EngineFailure::HistoryFull]
+        .into_iter()
+        .filter(|ending| states.iter().any(|it| ending.is(it)))
+        .map(EngineFailure::error)
+        .collect();
     for state in states {
         let Kind::Parallel { retry, catch, .. } = &mut state.kind else { continue };
         let retried = retry.iter_mut().map(|it| &mut it.errors);

@@ -6,14 +6,13 @@ use super::{
     syntax::{StateMachine, Task},
     waits::Wait,
 };
+pub(super) use crate::encoding::GAVE_UP;
 use crate::{Assumption, TaskRole, names::Name};
 
 pub(super) const ALL: &str = "States.ALL";
 /// A wildcard in a rule. As an error, it stands for every name that the definition does not list.
 pub(super) const TASK_FAILED: &str = "States.TaskFailed";
 pub(super) const TIMEOUT: &str = "States.Timeout";
-/// The error that ends an execution which succeeds although the saga has given up. No rule matches it.
-pub(super) const GAVE_UP: &str = "Saga failed";
 const HEARTBEAT: &str = "States.HeartbeatTimeout";
 const DATA_LIMIT: &str = "States.DataLimitExceeded";
 pub(crate) const RUNTIME: &str = "States.Runtime";

@@ -10,8 +10,10 @@ use super::{
     handover::ALERT,
 };
 use crate::{
-    Machine, error, privacy,
-    step_functions::errors::{ALL, GAVE_UP, TASK_FAILED},
+    Machine,
+    encoding::EngineFailure,
+    error, privacy,
+    step_functions::errors::{ALL, TASK_FAILED},
 };
 
 const KEEP_INPUT: &str = "`\"ResultPath\": \"$.error\"` in JSONPath, or `\"Output\": \"{% $states.input %}\"` in JSONata";
@@ -308,13 +310,15 @@ impl Graph<'_> {
     fn branch(&self, state: StateId) -> String {
         let (name, outer) = (self.name(state), self.outermost(state));
         let (target, addition) = self.target(outer, TaskSet::EMPTY);
-        let is_partial = self.kind(state).successors().iter().any(|it| {
-            matches!(self.kind(*it), Kind::Fail { error } if error == "States.NoChoiceMatched")
-        });
+        let is_partial = self
+            .kind(state)
+            .successors()
+            .iter()
+            .any(|it| EngineFailure::NoChoice.is(self.workflow.state(*it)));
         let succeeds = self
             .reach(vec![state], Kind::successors)
             .into_iter()
-            .any(|it| matches!(self.kind(it), Kind::Fail { error } if error == GAVE_UP));
+            .any(|it| EngineFailure::GaveUp.is(self.workflow.state(it)));
         if outer != state && succeeds {
             format!(
                 "End the branch of `{name}` that gives up with a Fail state, \

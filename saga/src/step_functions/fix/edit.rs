@@ -11,9 +11,9 @@ use super::{
 use crate::{
     TaskRole,
     edit::{Case, Change},
-    encoding::source_name,
+    encoding::{EngineFailure, source_name},
     step_functions::{
-        errors::{GAVE_UP, TASK_FAILED, TIMEOUT},
+        errors::{TASK_FAILED, TIMEOUT},
         syntax::States,
         timing,
     },
@@ -371,9 +371,9 @@ impl Editor<'_> {
             !machine.onward(*target).into_iter().any(|it| it == choice || self.draft.is_step(it))
         };
         let targets = machine.states[choice].successors().iter().copied();
-        let targets: Vec<Option<usize>> = match (&workflow.state(next).kind, self.id(next)) {
-            (_, Some(target)) => vec![Some(target).filter(does_nothing).map(Some)?],
-            (Kind::Fail { error }, _) if error == GAVE_UP => targets
+        let targets: Vec<Option<usize>> = match self.id(next) {
+            Some(target) => vec![Some(target).filter(does_nothing).map(Some)?],
+            _ if EngineFailure::GaveUp.is(workflow.state(next)) => targets
                 .filter(does_nothing)
                 .filter(|it| self.draft.may_undo(*it).is_empty())
                 .map(Some)

@@ -3,8 +3,7 @@
 use super::handover::TOPIC;
 use crate::{
     AssumptionRow,
-    encoding::PLACEHOLDER_NOTE,
-    encoding::late_read_note,
+    encoding::{PLACEHOLDER_NOTE, late_read_note, result_note},
     error::quoted,
     privacy,
     step_functions::{
@@ -19,15 +18,6 @@ pub(in crate::step_functions) fn input_text(state: &Node) -> String {
     let fields =
         ["InputPath", "Parameters", "Arguments"].into_iter().filter_map(|it| state.get(it));
     fields.map(canonical).collect::<Vec<_>>().join(" ")
-}
-
-/// Returns the note on a compensation that reads the result of its own step.
-pub(super) fn result_note(compensation: &str, step: &str) -> String {
-    format!(
-        "{} reads the result of {}, which a failure of that step does not leave",
-        quoted(compensation),
-        quoted(step)
-    )
 }
 
 /// Returns whether a text refers to a path or a variable, or to a part of it.

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use coordinator_workflow::{Finding, FindingKind, Workflow};
 
-use super::{graph::Graph, notes::result_note};
-use crate::readings::Doubt;
+use super::graph::Graph;
+use crate::{encoding::reads_result, readings::Doubt};
 
 /// Returns the errors that are refusals of the task with some name.
 fn refusals<'a>(workflow: &'a Workflow, name: &str) -> BTreeSet<&'a String> {
@@ -27,7 +27,7 @@ impl Graph<'_> {
         let task = self.workflow.callee(state).filter(|it| finding.applied.contains(*it))?;
         let (step, undoing) = (self.name(state), self.workflow.opposites(task));
         let mut names = undoing.iter().map(|it| self.name(self.workflow.caller(it)));
-        let compensation = names.find(|it| notes.contains(&result_note(it, step)))?;
+        let compensation = names.find(|it| reads_result(notes, it, step))?;
         Some(format!(
             "Pass `{compensation}` an id that exists before `{step}` runs, such as the execution's name, \
              and send `{step}` the same id. It now reads the step's result, but a failed step leaves none"

@@ -1,0 +1,208 @@
+//! The conclusions of a check, with the verdict and the wording of each.
+
+use coordinator_workflow::{Finding, FindingKind, Role, Workflow};
+
+use crate::{
+    Error, MAX_READINGS, Machine, MachineReview, Verdict, encoding, error::quoted,
+    importer::Importer,
+};
+
+/// The result of checking a state machine.
+pub(crate) enum Conclusion<'a> {
+    /// The definition has an error.
+    Invalid(&'a Error),
+    /// The definition is not a saga, for this reason.
+    NotASaga(&'a str),
+    /// No reading has been searched.
+    Unsearched,
+    /// The search stopped early, and has found no certain defect other than the accepted ones.
+    Unfinished { importer: &'a dyn Importer, accepted: usize },
+    /// The recorded runs have no defect, but do not cover the code.
+    Gap(&'a Error),
+    /// No defect is common to all readings.
+    Undecided { reason: Undecided, questions: usize },
+    /// A link has only one of the readings, which does not decide the result.
+    OneReading { questions: usize },
+    /// The answer to this claim contradicts the definition.
+    Contradicted { claim: &'a str },
+    /// Some defects are certain and not accepted.
+    Defects { defects: usize, coverage: Coverage },
+    /// No reading has a defect other than the accepted ones.
+    Passed { pass: Pass<'a>, accepted: usize },
+}
+
+/// The extent to which a check has tried the runs within its bounds.
+#[derive(Clone, Copy)]
+pub(crate) enum Coverage {
+    Complete,
+    StoppedEarly,
+    Gaps,
+}
+
+/// The reason why the readings do not decide a verdict.
+#[derive(Clone, Copy)]
+pub(crate) enum Undecided {
+    TooManyReadings,
+    SomeSound,
+    NoneSound,
+}
+
+impl Conclusion<'_> {
+    /// Sets the verdict, the summary and the headline of a review.
+    pub(crate) fn write(&self, review: &mut MachineReview) {
+        review.report.verdict = self.verdict();
+        (review.report.summary, review.headline) = self.describe();
+    }
+
+    pub(super) const fn verdict(&self) -> Verdict {
+        match self {
+            Self::Invalid(_) => Verdict::Invalid,
+            Self::NotASaga(_) => Verdict::NotASaga,
+            Self::Unsearched
+            | Self::Unfinished { .. }
+            | Self::Gap(_)
+            | Self::Undecided { .. }
+            | Self::OneReading { .. }
+            | Self::Contradicted { .. } => Verdict::Inconclusive,
+            Self::Defects { .. } => Verdict::Defects,
+            Self::Passed { .. } => Verdict::Passed,
+        }
+    }
+
+    /// Returns the summary and the headline.
+    pub(super) fn describe(&self) -> (String, String) {
+        let (summary, headline) = match self {
+            Self::Invalid(error) => (error.message.clone(), "This definition has an error".into()),
+            Self::NotASaga(reason) => ((*reason).into(), "This does not look like a saga".into()),
+            Self::Unsearched => {
+                ("the saga has not been searched".into(), "This saga has not been checked".into())
+            }
+            Self::Unfinished { importer, accepted } => {
+                let reason = match accepted {
+                    0 => importer.unfinished(),
+                    _ => "the search found only accepted defects, but did not try every run",
+                };
+                (reason.into(), "The check stopped before it had tried every run".into())
+            }
+            Self::Gap(gap) => (gap.to_string(), "This saga could not be checked completely".into()),
+            Self::Undecided { reason, questions } => reason.describe(*questions),
+            Self::OneReading { questions } => {
+                let doubt = match questions {
+                    0 => "assumptions that are uncertain".into(),
+                    _ => count(*questions, "question"),
+                };
+                (
+                    format!("the result depends on {doubt}"),
+                    format!("The verdict depends on {doubt}"),
+                )
+            }
+            Self::Contradicted { claim } => (
+                format!("the answer to {} contradicts the task's role", quoted(claim)),
+                "An answer contradicts the definition".into(),
+            ),
+            Self::Defects { defects, coverage } => {
+                let more = match coverage {
+                    Coverage::Complete => "",
+                    Coverage::StoppedEarly => "; the search stopped early, so there may be more",
+                    Coverage::Gaps => "; the check is incomplete, so there may be more",
+                };
+                (
+                    format!("Found {}{more}", count(*defects, "defect")),
+                    format!("This saga can end half done in {}", count(*defects, "way")),
+                )
+            }
+            Self::Passed { pass, accepted } => pass.describe(*accepted),
+        };
+        let label = if self.verdict() == Verdict::Inconclusive { "Inconclusive: " } else { "" };
+        (format!("{label}{summary}"), headline)
+    }
+}
+
+impl Undecided {
+    fn describe(self, questions: usize) -> (String, String) {
+        let doubt = match questions {
+            0 => "the uncertain assumptions".into(),
+            _ => count(questions, "question"),
+        };
+        let depends = format!("The verdict depends on {doubt}");
+        match self {
+            Self::TooManyReadings => (
+                format!(
+                    "the definition has more than {MAX_READINGS} readings, so answer {doubt} first"
+                ),
+                depends,
+            ),
+            Self::SomeSound => (format!("whether the saga is sound depends on {doubt}"), depends),
+            Self::NoneSound => (
+                format!("every reading can end half done, but the defects depend on {doubt}"),
+                format!("This saga can end half done, and how depends on {doubt}"),
+            ),
+        }
+    }
+}
+
+/// The conditions on which a saga passes.
+pub(crate) struct Pass<'a> {
+    /// The compensations whose outage alerts nobody.
+    pub(super) unwatched: Vec<&'a str>,
+    /// The number of requirements on the services.
+    requirements: usize,
+    hands_over: bool,
+    has_placeholder: bool,
+    survives_crash: bool,
+}
+
+impl<'a> Pass<'a> {
+    pub(super) fn new(machine: &Machine, workflow: &'a Workflow, requirements: &[Finding]) -> Self {
+        let alerts = requirements.iter().filter(|it| it.kind == FindingKind::MustAlert);
+        let tasks = alerts.filter_map(|it| workflow.callee(it.state?));
+        Self {
+            unwatched: tasks.map(|it| &*workflow.task(it).name).collect(),
+            requirements: requirements
+                .iter()
+                .filter(|it| it.kind != FindingKind::MustNotCrash)
+                .count(),
+            hands_over: workflow.definition().tasks.iter().any(|it| it.role == Role::Handover),
+            has_placeholder: encoding::has_placeholder(&machine.notes),
+            survives_crash: workflow.survives_crash(),
+        }
+    }
+
+    /// Returns the summary and the headline.
+    fn describe(&self, accepted: usize) -> (String, String) {
+        let when = |condition: bool, text: &str| String::from(if condition { text } else { "" });
+        let topic = |conjunction: &str| {
+            let text = format!(", {conjunction} the alert's topic is still a placeholder");
+            when(self.has_placeholder, &text)
+        };
+        let (summary, headline) = if accepted > 0 {
+            let defects = count(accepted, "accepted defect");
+            let topic = topic("but");
+            (
+                format!("Found {defects}, and no other within the bounds{topic}"),
+                format!("This saga has {defects}"),
+            )
+        } else if self.unwatched.is_empty() {
+            let start = "No run within the bounds ends half done";
+            let condition =
+                format!(", if the services meet {}", count(self.requirements, "requirement"));
+            let condition = when(self.requirements > 0, &condition);
+            let alert = when(self.hands_over, " without an alert");
+            let crash = when(!self.survives_crash, ", unless its process crashes");
+            let topic = topic("but");
+            (format!("{start}{condition}{topic}"), format!("{start}{alert}{topic}{crash}"))
+        } else {
+            let task = if let [only] = self.unwatched[..] { only } else { "a compensation" };
+            let alert =
+                format!("but someone must be alerted if {task} keeps failing{}", topic("and"));
+            let crash = when(!self.survives_crash, " unless its process crashes");
+            (format!("No defect within the bounds, {alert}"), format!("No defect{crash}, {alert}"))
+        };
+        let crash = ". A plain function does not survive a crash of its own process";
+        (summary + &when(!self.survives_crash, crash), headline)
+    }
+}
+
+fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
