@@ -37,17 +37,7 @@ pub(crate) fn importer(format: Format, workflow: &Workflow) -> &'static dyn Impo
     IMPORTERS.iter().copied().find(|it| it.owns(format, workflow)).unwrap_or(&native::SagaFile)
 }
 
-/// Reads a definition in any [`Format`]. The `saved` assumptions replace the inferred ones.
-///
-/// An error inside one state machine is returned as [`Model::Invalid`](crate::Model::Invalid), so that it does not hide the others.
-///
-/// # Errors
-/// If the text is not YAML or JSON, exceeds a limit, or has no definition in a supported format.
-pub fn read(source: &str, saved: &Assumptions) -> Result<Document, Error> {
-    read_with_answers(source, saved).map(|(document, _)| document)
-}
-
-/// Like [`read`], but also returns the answers that lead to each reading of each state machine.
+/// Returns the state machines of a file, and the answers that lead to each reading of each.
 pub(crate) fn read_with_answers(
     source: &str,
     saved: &Assumptions,

@@ -55,14 +55,13 @@ pub use discovery::{Contents, contents};
 pub use edit::Fix;
 pub use error::Error;
 pub use fix::{Fixed, fix_all, suggest_fixes, unified_diff};
-pub use formats::read;
 pub use markdown::markdown;
 pub use model::{Document, Format, MAX_MACHINES, Machine, Model};
 pub use readings::MAX_READINGS;
 pub use report::{FindingReport, MachineReport, Report, Verdict};
 pub use review::{
     AcceptedFinding, Checker, MachineReview, Question, Review, ServiceRequirements, Settings,
-    check, review,
+    check, read, review,
 };
 pub use sarif::{SarifLog, sarif};
 pub use shared::Attachment;

@@ -106,6 +106,8 @@ pub struct MachineReview {
 
 impl MachineReview {
     /// Returns the acceptance of the defect with this index in the report, for [`Assumptions::accept`].
+    ///
+    /// Returns `None` if the defect cannot be accepted, because it names no task or a task whose name is hidden.
     pub fn acceptance(&self, defect: usize, reason: &str) -> Option<Acceptance> {
         let kind = self.report.defects.get(defect)?.kind;
         Some(Acceptance {
@@ -165,15 +167,27 @@ impl From<Review> for Report {
     }
 }
 
+/// Reads a definition in any [`Format`]. The `saved` assumptions replace the inferred ones.
+///
+/// An error inside one state machine is returned as [`Model::Invalid`](crate::Model::Invalid), so that it does not hide the others.
+///
+/// # Errors
+/// If the text is not YAML or JSON, exceeds a limit, or has no definition in a supported format.
+pub fn read(source: &str, saved: &Assumptions) -> Result<Document, Error> {
+    Checker::new(source, saved, Settings::default()).map(Checker::into_document)
+}
+
 /// Reads a definition, and searches every reading of every saga in it.
 ///
 /// # Errors
-/// In the cases in which [`read`](crate::read) fails.
+/// In the cases in which [`read`] fails.
 pub fn review(source: &str, saved: &Assumptions, settings: Settings) -> Result<Review, Error> {
     Checker::new(source, saved, settings).map(Checker::finish)
 }
 
 /// Searches every saga of a document. The memory limit applies to each in turn.
+///
+/// Unlike [`review`], this reports an accepted defect like any other.
 pub fn check(document: &Document, bounds: Bounds) -> Report {
     let report = |machine: &Machine| {
         let result = machine.workflow().map(|it| Settings::from(bounds).search(it).finish());
@@ -200,7 +214,7 @@ impl MachineReport {
             (format, machine),
             settings,
             &results,
-            &decisions::Decisions::default(),
+            &decisions::Decisions::of(machine),
         )
         .report
     }

@@ -292,7 +292,7 @@ impl Search {
         }
     }
 
-    /// Returns the findings that one in the result stands for: those with other steps or handlers, and its outage.
+    /// Returns the findings that those in the result stand for: one for each cause and step, with repetitions.
     pub fn variants(&self) -> Vec<Finding> {
         self.collector.findings(&self.workflow, &|it| self.run(it), true)
     }

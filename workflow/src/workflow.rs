@@ -35,6 +35,7 @@ pub struct Workflow {
     has_more_alternatives: bool,
     reactions: Option<Box<Reactions>>,
     origins: Origins,
+    contradiction: Option<String>,
 }
 
 impl Workflow {
@@ -95,6 +96,7 @@ impl Workflow {
             has_more_alternatives: false,
             reactions: None,
             origins: Origins::default(),
+            contradiction: None,
         })
     }
 
@@ -161,6 +163,16 @@ impl Workflow {
     /// Returns the origins of the states, if an importer has recorded them. The model in a link has none.
     pub const fn origins(&self) -> Option<&BTreeMap<StateId, Origin>> {
         self.origins.0.as_ref()
+    }
+
+    /// Records a claim whose saved answer contradicts this workflow.
+    pub fn set_contradiction(&mut self, claim: Option<String>) {
+        self.contradiction = claim;
+    }
+
+    /// Returns the claim whose saved answer contradicts this workflow, if any. A check of it must not pass.
+    pub fn contradiction(&self) -> Option<&str> {
+        self.contradiction.as_deref()
     }
 
     /// Returns the definition.

@@ -21,18 +21,21 @@ pub(crate) const MAX_ACCEPTED: usize = 1_000;
 pub struct Acceptance {
     /// The kind of the defect.
     pub kind: FindingKind,
-    /// The state that the defect blames, if any, and then the steps that stay applied or are missing, which may repeat it.
+    /// The state that the defect blames, if any, and then the steps that are missing or else stay applied, which may repeat it.
     pub tasks: Vec<String>,
     /// The user's reason. It is empty in a link.
     pub reason: String,
 }
 
 impl Acceptance {
-    /// Returns whether this accepts a defect. Only the first task's position matters.
+    /// Returns whether this accepts a defect. Only the blamed state's position matters.
     pub(crate) fn covers(&self, kind: FindingKind, tasks: &[String]) -> bool {
+        let blamed =
+            usize::from(!matches!(kind, FindingKind::Deadline | FindingKind::Cancellation));
         self.kind == kind
-            && self.tasks.first() == tasks.first()
-            && self.tasks.iter().skip(1).collect::<BTreeSet<_>>() == tasks.iter().skip(1).collect()
+            && self.tasks.iter().take(blamed).eq(tasks.iter().take(blamed))
+            && self.tasks.iter().skip(blamed).collect::<BTreeSet<_>>()
+                == tasks.iter().skip(blamed).collect()
     }
 
     /// Returns whether the tasks identify one defect. A hidden name has only a number, which another task can take over.

@@ -32,6 +32,8 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
         let source = |it: &Finding| it.state.map(|it| origin(workflow, it));
         let is_same = |it: &Finding| {
             (it.kind, it.line, source(it)) == (finding.kind, finding.line, source(&finding))
+                && (it.kind != FindingKind::NotIdempotent
+                    || it.missing.is_empty() == finding.missing.is_empty())
         };
         if !refined.iter().any(is_same) {
             refined.push(finding);
@@ -45,9 +47,10 @@ fn inflates(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, Stri
     let state = finding.state.filter(|_| finding.kind == FindingKind::MustTolerateNothingToUndo)?;
     let task = workflow.task(workflow.callee(state)?);
     (origin(workflow, state).accumulates && task.idempotent == Some(false)).then(|| {
-let name = &task.name;
-(FindingKind::NotIdempotent, format!("{name} can give back what was never taken: its update also applies if the step had no effect"))
-})
+        let reason = "its update also applies if the step had no effect";
+        let message = format!("{} can give back what was never taken: {reason}", task.name);
+        (FindingKind::NotIdempotent, message)
+    })
 }
 
 fn marked(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, String)> {

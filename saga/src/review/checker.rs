@@ -56,8 +56,9 @@ impl Checker {
     }
 
     fn of_machine(machine: Machine, settings: Settings) -> Self {
+        let decisions = vec![Decisions::of(&machine)];
         let document = Document { format: Format::Saga, machines: vec![machine] };
-        Self::of(document, vec![Decisions::default()], settings)
+        Self::of(document, decisions, settings)
     }
 
     const fn of(document: Document, decisions: Vec<Decisions>, settings: Settings) -> Self {
@@ -98,6 +99,16 @@ impl Checker {
     /// Returns the state machines. The runs of a machine's findings belong to its workflow.
     pub const fn document(&self) -> &Document {
         &self.document
+    }
+
+    /// Returns the state machines. Each workflow records its contradiction, for a check that lacks the answers.
+    pub(super) fn into_document(mut self) -> Document {
+        for (machine, decisions) in self.document.machines.iter_mut().zip(self.decisions) {
+            if let Model::Saga(workflow) = &mut machine.model {
+                workflow.set_contradiction(decisions.contradiction);
+            }
+        }
+        self.document
     }
 
     /// Leaves out every state machine but the one with this name, and starts the check again.

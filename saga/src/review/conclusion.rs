@@ -51,11 +51,8 @@ pub(crate) fn conclude(
     for defect in defects {
         if let Some(acceptance) = covering(&decisions.accepted, workflow, &defect).cloned() {
             let subject = subject(workflow, &defect);
-            review.accepted.push(AcceptedFinding {
-                finding: describe(&defect),
-                acceptance,
-                subject,
-            });
+            let finding = describe(&defect);
+            review.accepted.push(AcceptedFinding { finding, acceptance, subject });
         } else if is_certain(&defect) {
             review.defect_tasks.push(decisions::tasks(workflow, &defect));
             review.findings.push(defect);
@@ -80,7 +77,7 @@ pub(crate) fn conclude(
     report.bounds.splice(..0, stated_bounds(importer, workflow, settings));
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
     let pass = Pass::new(machine, workflow, &requirements);
-    warn_of_unused(&mut review, decisions, &pass);
+    decisions.warn_of_unused(&mut review, workflow, &requirements);
     judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
     review
 }
@@ -119,20 +116,6 @@ fn refine(
     let (covered, others): (Vec<_>, Vec<_>) = findings.iter().cloned().partition(is_accepted);
     let covered = covered.chunks(1).flat_map(|it| importer.refine(workflow, it));
     (covered.collect(), importer.refine(workflow, &others))
-}
-
-/// Warns of the acceptances that a complete search has not needed.
-fn warn_of_unused(review: &mut MachineReview, decisions: &Decisions, pass: &Pass<'_>) {
-    if review.stopped_early {
-        return;
-    }
-    let accepted = &review.accepted;
-    let unused = decisions
-        .accepted
-        .iter()
-        .filter(|own| own.kind != FindingKind::MustAlert || pass.unwatched.is_empty())
-        .filter(|own| !accepted.iter().any(|it| it.acceptance.covers(own.kind, &own.tasks)));
-    review.warnings.extend(unused.map(decisions::unmatched));
 }
 
 /// Returns the conclusion of a review that has its findings and questions.

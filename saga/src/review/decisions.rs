@@ -1,9 +1,13 @@
 //! Compares a user's answers and acceptances with a state machine.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 
-use coordinator_workflow::{Finding, FindingKind, Search, SearchResult, Workflow};
+use coordinator_workflow::{Finding, FindingKind, Search, SearchResult, TaskSet, Workflow};
 
+use super::MachineReview;
 use crate::{
     Acceptance, Assumptions, Document, Format, Machine, Model, TaskRole,
     encoding::source_name,
@@ -51,8 +55,14 @@ impl Decisions {
         decisions
     }
 
+    /// Returns the decisions that a model records itself.
+    pub(super) fn of(machine: &Machine) -> Self {
+        let contradiction = machine.workflow().and_then(Workflow::contradiction).map(String::from);
+        Self { contradiction, ..Self::default() }
+    }
+
     /// Returns the result of a search. A finding shows only one of its runs, so once it is accepted, the runs that affect
-    /// other steps become findings of their own.
+    /// other steps or have other causes become findings of their own.
     pub(super) fn result(
         &self,
         format: Format,
@@ -64,21 +74,48 @@ impl Decisions {
             return result;
         }
         let importer = formats::importer(format, workflow);
-        let acceptance = |finding: &Finding| {
-            let refined = importer.refine(workflow, std::slice::from_ref(finding));
-            refined.iter().find_map(|it| covering(&self.accepted, workflow, it))
+        let refine = |it: &Finding| {
+            importer.refine(workflow, std::slice::from_ref(it)).pop().unwrap_or_else(|| it.clone())
         };
-        let hides = |shown: &Finding, variant: &Finding| {
-            let is_outage = (shown.kind, variant.kind)
-                == (FindingKind::FailedCompensation, FindingKind::SilentOutage);
-            shown.state == variant.state
-                && (shown.kind == variant.kind || is_outage)
-                && acceptance(shown).is_some_and(|it| acceptance(variant) != Some(it))
-        };
+        let mut listed: Vec<_> = result.findings.iter().map(refine).collect();
+        let open = result.findings.iter().zip(&listed);
+        let open: Vec<_> =
+            open.filter(|it| covering(&self.accepted, workflow, it.1).is_none()).collect();
+        if open.len() == listed.len() {
+            return result;
+        }
         let mut variants = search.variants();
-        variants.retain(|variant| result.findings.iter().any(|it| hides(it, variant)));
-        result.findings.extend(variants);
+        variants.retain(|variant| !open.iter().any(|it| stands_for(it.0, variant)));
+        variants.sort_by_key(|it| (!it.kind.is_defect(), Reverse(steps(it).len())));
+        for variant in variants {
+            let refined = refine(&variant);
+            if !is_repetition(workflow, &refined, &listed) {
+                listed.push(refined);
+                result.findings.push(variant);
+            }
+        }
         result
+    }
+
+    /// Warns of the acceptances that a complete search has not needed, and that a strict one would not need either.
+    pub(super) fn warn_of_unused(
+        &self,
+        review: &mut MachineReview,
+        workflow: &Workflow,
+        requirements: &[Finding],
+    ) {
+        if review.stopped_early {
+            return;
+        }
+        let alerts = requirements.iter().filter(|it| it.kind == FindingKind::MustAlert);
+        let strict = alerts.filter_map(|it| covering(&self.accepted, workflow, it));
+        let used: Vec<_> = review.accepted.iter().map(|it| &it.acceptance).chain(strict).collect();
+        let unused = self
+            .accepted
+            .iter()
+            .filter(|own| !used.iter().any(|it| it.covers(own.kind, &own.tasks)));
+        let warning = |it| format!("The acceptance `{it}` matches no defect: correct or remove it");
+        review.warnings.extend(unused.map(|it| printable(&warning(it.identity()))));
     }
 
     fn compare(&mut self, machine: &Machine, saved: &Assumptions, claims: &BTreeSet<String>) {
@@ -102,6 +139,33 @@ impl Decisions {
             self.warnings.push(format!("The answer to {claim} matches no question{hint}"));
         }
     }
+}
+
+/// Returns whether a report needs no variant as long as it shows a finding that is not accepted.
+fn stands_for(shown: &Finding, variant: &Finding) -> bool {
+    use FindingKind::{FailedCompensation, MustAlert, SilentOutage};
+    shown.state == variant.state
+        && (shown.kind == variant.kind
+            || matches!(
+                (shown.kind, variant.kind),
+                (FailedCompensation, SilentOutage | MustAlert) | (SilentOutage, MustAlert)
+            ))
+}
+
+/// Returns whether a variant adds nothing to the listed findings.
+fn is_repetition(workflow: &Workflow, variant: &Finding, listed: &[Finding]) -> bool {
+    let own = tasks(workflow, variant);
+    let alike = listed.iter().filter(|it| match variant.kind {
+        FindingKind::MustAlert => stands_for(it, variant),
+        kind => (it.kind, it.state, it.handler) == (kind, variant.state, variant.handler),
+    });
+    alike.fold(steps(variant), |rest, it| rest - steps(it)).is_empty()
+        || listed.iter().any(|it| it.kind == variant.kind && tasks(workflow, it) == own)
+}
+
+/// Returns the steps that a saga completes without, or else those that stay applied.
+fn steps(finding: &Finding) -> TaskSet {
+    if finding.missing.is_empty() { finding.applied } else { finding.missing }
 }
 
 /// Returns the truth of each claim that the roles settle.
@@ -136,8 +200,8 @@ fn facts(machine: &Machine) -> BTreeMap<String, bool> {
 /// Returns the [tasks](Acceptance::tasks) that identify a defect.
 pub(super) fn tasks(workflow: &Workflow, finding: &Finding) -> Vec<String> {
     let blamed = finding.state.map(|it| source_name(workflow, it));
-    let steps = finding.applied.iter().chain(finding.missing.iter());
-    let others: BTreeSet<_> = steps
+    let others: BTreeSet<_> = steps(finding)
+        .iter()
         .map(|it| source_name(workflow, workflow.caller(it)))
         .filter(|it| Some(*it) != blamed || finding.kind != FindingKind::NoCompensation)
         .collect();
@@ -152,12 +216,4 @@ pub(super) fn covering<'a>(
 ) -> Option<&'a Acceptance> {
     let tasks = tasks(workflow, finding);
     all.iter().find(|it| it.is_specific() && it.covers(finding.kind, &tasks))
-}
-
-/// Returns the warning about an acceptance that covers no defect.
-pub(super) fn unmatched(acceptance: &Acceptance) -> String {
-    printable(&format!(
-        "The acceptance `{}` matches no defect: correct or remove it",
-        acceptance.identity()
-    ))
 }

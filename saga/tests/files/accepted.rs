@@ -1,7 +1,9 @@
 //! Accepted defects, and the warnings about answers and acceptances.
 
+mod hiding;
+
 use coordinator_saga::{
-    Assumptions, Attachment, Review, SarifLog, Settings, Verdict, markdown, read, review,
+    Assumptions, Attachment, Review, SarifLog, Settings, Verdict, check, markdown, read, review,
 };
 
 use crate::origins::unguarded;
@@ -62,6 +64,8 @@ fn unused_decisions_are_reported_and_a_contradiction_prevents_a_pass() {
         let saved = Assumptions::parse(&format!("version: 1\n{text}")).unwrap();
         let own = checked(source, &saved).machines.remove(0);
         assert_eq!(own.report.verdict, verdict, "{text}");
+        let report = check(&read(source, &saved).unwrap(), Settings::default().bounds);
+        assert_eq!(report.machines[0], own.report, "{text}");
         assert!(own.warnings.concat().contains(warning), "{:?}", own.warnings);
     }
 }
@@ -150,4 +154,40 @@ fn an_acceptance_covers_no_new_defect_of_its_task() {
         let review = checked(&read("json"), &Assumptions::parse(&read("yaml")).unwrap());
         assert_eq!(review.machines[0].report.verdict, Verdict::Defects, "{name}");
     }
+}
+
+#[test]
+fn an_accepted_alert_gets_a_warning_only_if_a_strict_check_would_not_use_it() {
+    let source = "StartAt: BookSeat\nStates:\n  Failed: { Type: Fail }\n  \
+        BookSeat: { Type: Task, Resource: a, TimeoutSeconds: 5, End: true, \
+        Catch: [{ ErrorEquals: [States.ALL], ResultPath: $.e, Next: CancelSeat }] }\n  \
+        CancelSeat: { Type: Task, Resource: b, TimeoutSeconds: 5, Next: Failed, Retry: [{ ErrorEquals: [States.ALL] }] }";
+    for (task, strict, expected) in [
+        ("CancelSeat", false, (Verdict::Passed, 0, 0)),
+        ("CancelSeat", true, (Verdict::Passed, 1, 0)),
+        ("CancelRoom", true, (Verdict::Defects, 0, 1)),
+        ("CancelRoom", false, (Verdict::Passed, 0, 1)),
+    ] {
+        let text = format!(
+            "version: 1\naccepted: {{ StateMachine: [{{ kind: must-alert, tasks: [{task}, BookSeat], reason: a }}] }}"
+        );
+        let mut settings = Settings::default();
+        settings.strict = strict;
+        let own = review(source, &Assumptions::parse(&text).unwrap(), settings)
+            .unwrap()
+            .machines
+            .remove(0);
+        assert_eq!(
+            (own.report.verdict, own.accepted.len(), own.warnings.len()),
+            expected,
+            "{task} {strict}"
+        );
+    }
+}
+
+#[test]
+fn a_defect_with_a_hidden_name_has_no_acceptance() {
+    let review = checked(include_str!("accepted/hidden-name.json"), &Assumptions::default());
+    let own = &review.machines[0];
+    assert_eq!((own.report.defects.len(), own.acceptance(0, "Rare")), (1, None));
 }

@@ -70,43 +70,42 @@ impl Collector {
         if system.execution.ending() == Some(Ending::Endless) {
             return self.add_endless(workflow, system, witness);
         }
-        let Some(HalfDone { applied, missing }) = system.half_done(workflow) else { return };
+        let Some(ending) = system.half_done(workflow) else { return };
+        let HalfDone { applied, missing } = ending;
         let causes = &system.execution.history.causes[..];
         let (cause, earlier) =
             causes.split_last().map_or((None, causes), |(last, rest)| (Some(*last), rest));
-        let wrong = if missing.is_empty() { applied } else { missing };
-        let mut unexplained = wrong - self.explained_by(earlier);
+        let mut unexplained = variants::wrong(ending) - self.explained_by(earlier);
+        let mut blamed = self.variants.blamed(workflow, (cause, earlier), ending);
         if let Some(cause) = cause.filter(|_| earlier.is_empty()) {
             let known = self.explained.entry(cause).or_default();
             *known = *known | applied | missing;
+            self.variants.add_effect(cause, ending);
         }
         let pivot =
             (workflow.pivots() & (applied | system.execution.history.started)).iter().next();
         if pivot.is_none() && missing.is_empty() {
-            for step in unexplained.iter().filter(|step| workflow.opposites(*step).is_empty()) {
+            for step in blamed.iter().filter(|step| workflow.opposites(*step).is_empty()) {
                 let key = (FindingKind::NoCompensation, Some(workflow.caller(step)));
-                self.entry(key, witness, cause).applied = TaskSet::one(step);
+                let applied = TaskSet::one(step);
+                self.variants.add(key, witness, cause, HalfDone { applied, missing });
+                if unexplained.contains(step) {
+                    self.entry(key, witness, cause).applied = applied;
+                }
                 unexplained.remove(step);
+                blamed.remove(step);
             }
         }
-        let Some(first) = unexplained.iter().next() else { return };
-        let is_declared = workflow.control().properties().declares_outcome;
-        let key = match (pivot, cause) {
-            (_, None) if is_declared && missing.is_empty() => {
-                (FindingKind::SkippedCompensation, Some(workflow.caller(first)))
-            }
-            (_, None) => (FindingKind::IgnoredFailure, Some(workflow.caller(first))),
-            (_, Some(Cause::Failure { task, .. })) if !missing.is_empty() => {
-                (FindingKind::IgnoredFailure, Some(workflow.caller(task)))
-            }
-            _ if is_declared && !missing.is_empty() => {
-                (FindingKind::IgnoredFailure, Some(workflow.caller(first)))
-            }
-            (Some(pivot), Some(cause)) => after_pivot(workflow, system, pivot, cause),
-            (None, Some(cause)) => key_of(workflow, cause),
+        let key = |steps: TaskSet| {
+            steps.iter().next().map(|it| attribute(workflow, system, (pivot, cause), missing, it))
         };
+        if let Some(key) = key(blamed) {
+            let (applied, missing) =
+                if missing.is_empty() { (blamed, missing) } else { (applied, blamed) };
+            self.variants.add(key, witness, cause, HalfDone { applied, missing });
+        }
+        let Some(key) = key(unexplained) else { return };
         let applied = if missing.is_empty() { unexplained } else { applied };
-        self.variants.add(key, witness, cause, applied, missing);
         let evidence = self.entry(key, witness, cause);
         // Of equally simple runs, the one that leaves the most steps applied shows the consequence best.
         if (evidence.applied | evidence.missing).is_empty()
@@ -136,9 +135,10 @@ impl Collector {
             }
         };
         let cause = system.execution.history.causes.last().copied();
-        self.variants.add(key, witness, cause, system.ledger.applied(workflow), TaskSet::EMPTY);
+        let applied = system.ledger.applied(workflow);
+        self.variants.add(key, witness, cause, HalfDone { applied, missing: TaskSet::EMPTY });
         if !self.findings.contains_key(&key) {
-            self.entry(key, witness, cause).applied = system.ledger.applied(workflow);
+            self.entry(key, witness, cause).applied = applied;
         }
     }
 
@@ -188,20 +188,39 @@ impl Collector {
                 handler,
             }
         };
-        let all = self.findings.iter().map(|(key, evidence)| (*key, evidence));
-        let all = all.chain(self.outages(workflow, false));
         let mut findings: Vec<Finding> = if are_variants {
-            let implied = self.outages(workflow, true);
-            let all = all.chain(implied.clone());
-            all.flat_map(|(key, shown)| self.variants.beyond(key, shown))
-                .chain(implied)
-                .map(finding)
-                .collect()
+            self.variants.iter().chain(self.outages.variants(workflow)).map(finding).collect()
         } else {
-            all.map(finding).collect()
+            let all = self.findings.iter().map(|(key, evidence)| (*key, evidence));
+            all.chain(self.outages(workflow)).map(finding).collect()
         };
         findings.sort_by_key(|it| (!it.kind.is_defect(), it.failures, it.line, it.kind));
         findings
+    }
+}
+
+/// Attributes a half-done ending, given the first step that its last cause is to blame for.
+fn attribute(
+    workflow: &Workflow,
+    system: &System,
+    (pivot, cause): (Option<TaskId>, Option<Cause>),
+    missing: TaskSet,
+    first: TaskId,
+) -> Key {
+    let is_declared = workflow.control().properties().declares_outcome;
+    match (pivot, cause) {
+        (_, None) if is_declared && missing.is_empty() => {
+            (FindingKind::SkippedCompensation, Some(workflow.caller(first)))
+        }
+        (_, None) => (FindingKind::IgnoredFailure, Some(workflow.caller(first))),
+        (_, Some(Cause::Failure { task, .. })) if !missing.is_empty() => {
+            (FindingKind::IgnoredFailure, Some(workflow.caller(task)))
+        }
+        _ if is_declared && !missing.is_empty() => {
+            (FindingKind::IgnoredFailure, Some(workflow.caller(first)))
+        }
+        (Some(pivot), Some(cause)) => after_pivot(workflow, system, pivot, cause),
+        (None, Some(cause)) => key_of(workflow, cause),
     }
 }
 

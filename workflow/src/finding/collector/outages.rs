@@ -7,7 +7,8 @@ use alloc::{
 
 use super::{Collector, Evidence, Key, Witness};
 use crate::{
-    Ending, FindingKind, Kind, StateId, TaskId, TaskSet, Workflow, execution::Cause, system::System,
+    Ending, FindingKind, HalfDone, Kind, StateId, TaskId, TaskSet, Workflow, execution::Cause,
+    system::System,
 };
 
 /// The half-done endings after outages, and the endings that they are compared with.
@@ -15,6 +16,8 @@ use crate::{
 pub(super) struct Outages {
     /// The first run for each compensation and ending.
     runs: BTreeMap<(TaskId, Exit), Evidence>,
+    /// For each compensation and ending, the first run that leaves each step applied.
+    variants: BTreeMap<(TaskId, Exit, TaskId), Evidence>,
     /// The states that fail an execution in which nothing went wrong with the recovery.
     routine: BTreeSet<StateId>,
 }
@@ -55,22 +58,29 @@ impl Collector {
             return;
         }
         let undoable = half_done.applied.iter().filter(|it| !workflow.opposites(*it).is_empty());
-        let applied = undoable.collect::<TaskSet>() - self.explained_by(&causes[..place]);
-        if applied.is_empty() {
-            return;
-        }
-        let cause = causes[place];
-        for kind in [FindingKind::SilentOutage, FindingKind::MustAlert] {
-            let key = (kind, Some(workflow.caller(task)));
-            self.variants.add(key, witness, Some(cause), applied, TaskSet::EMPTY);
-        }
-        let evidence = self.outages.runs.entry((task, exit)).or_insert_with(|| Evidence {
+        let ending = HalfDone { applied: undoable.collect(), missing: TaskSet::EMPTY };
+        let (cause, earlier) = (causes[place], &causes[..place]);
+        let run = |applied| Evidence {
             witness,
             cause: Some(cause),
             applied,
             missing: TaskSet::EMPTY,
             errors: BTreeSet::new(),
-        });
+        };
+        let applied = ending.applied - self.explained_by(earlier);
+        // A saga that completes without a step is meant to keep the others.
+        let blamed = if half_done.missing.is_empty() {
+            self.variants.blamed(workflow, (Some(cause), earlier), ending)
+        } else {
+            applied
+        };
+        for step in blamed.iter() {
+            self.outages.variants.entry((task, exit, step)).or_insert_with(|| run(blamed));
+        }
+        if applied.is_empty() {
+            return;
+        }
+        let evidence = self.outages.runs.entry((task, exit)).or_insert_with(|| run(applied));
         if witness.cost <= evidence.witness.cost && applied.len() > evidence.applied.len() {
             (evidence.witness, evidence.cause, evidence.applied) = (witness, Some(cause), applied);
         }
@@ -81,33 +91,40 @@ impl Collector {
         }
     }
 
-    /// Returns the worst finding for each compensation. It is implied if fewer failed attempts already make a defect.
-    pub(super) fn outages(&self, workflow: &Workflow, are_implied: bool) -> Vec<(Key, &Evidence)> {
+    /// Returns the worst finding for each compensation, unless fewer failed attempts already make a defect.
+    pub(super) fn outages(&self, workflow: &Workflow) -> Vec<(Key, &Evidence)> {
+        let finding = |task: TaskId| {
+            let own = self.outages.runs.range((task, Exit::Success)..=(task, Exit::Uncaught));
+            own.map(|((_, exit), evidence)| (self.outages.key(workflow, task, *exit), evidence))
+                .min_by_key(|((kind, _), _)| *kind != FindingKind::SilentOutage)
+        };
+        let is_wanted =
+            |task: &TaskId| !self.has(workflow, (FindingKind::FailedCompensation, *task));
+        workflow.task_ids().filter(is_wanted).filter_map(finding).collect()
+    }
+}
+
+impl Outages {
+    pub(super) fn variants(&self, workflow: &Workflow) -> impl Iterator<Item = (Key, &Evidence)> {
+        self.variants.iter().map(|((task, exit, _), it)| (self.key(workflow, *task, *exit), it))
+    }
+
+    fn key(&self, workflow: &Workflow, task: TaskId, exit: Exit) -> Key {
         let error = |state: StateId| match &workflow.state(state).kind {
             Kind::Fail { error } => Some(error),
             _ => None,
         };
         // A state that an importer has added stands for an ending that the engine does not report as its own error.
-        let is_silent = |exit: Exit| match exit {
+        let is_silent = match exit {
             Exit::Success => true,
             Exit::Raised(state) => {
                 workflow.state(state).line == 0
-                    || self.outages.routine.iter().any(|it| error(*it) == error(state))
+                    || self.routine.iter().any(|it| error(*it) == error(state))
             }
             Exit::Uncaught => false,
         };
-        let finding = |task: TaskId| {
-            let own = (task, Exit::Success)..=(task, Exit::Uncaught);
-            let (&(_, exit), evidence) =
-                self.outages.runs.range(own).min_by_key(|((_, exit), _)| !is_silent(*exit))?;
-            let kind =
-                if is_silent(exit) { FindingKind::SilentOutage } else { FindingKind::MustAlert };
-            Some(((kind, Some(workflow.caller(task))), evidence))
-        };
-        let is_wanted = |task: &TaskId| {
-            are_implied == self.has(workflow, (FindingKind::FailedCompensation, *task))
-        };
-        workflow.task_ids().filter(is_wanted).filter_map(finding).collect()
+        let kind = if is_silent { FindingKind::SilentOutage } else { FindingKind::MustAlert };
+        (kind, Some(workflow.caller(task)))
     }
 }
 

@@ -1,26 +1,22 @@
-//! Keeps the runs of a finding that affect other steps than the run which it shows.
+//! Keeps the runs that a finding stands for, but which have another cause or affect other steps.
 
-use alloc::{
-    collections::{BTreeMap, BTreeSet},
-    vec::Vec,
-};
+use alloc::collections::{BTreeMap, BTreeSet};
 
 use super::{Evidence, Key, Witness};
-use crate::{StateId, TaskId, TaskSet, execution::Cause};
+use crate::{HalfDone, TaskId, TaskSet, Workflow, execution::Cause};
 
-/// Returns the state that a failure leads to. An importer may refine the kind of a finding by it.
-const fn handler(cause: Option<Cause>) -> Option<StateId> {
-    match cause {
-        Some(Cause::Failure { handler, .. }) => handler,
-        _ => None,
-    }
+/// Returns the missing steps of an ending, or else those that stay applied.
+pub(super) fn wrong(HalfDone { applied, missing }: HalfDone) -> TaskSet {
+    if missing.is_empty() { applied } else { missing }
 }
 
-type Runs = BTreeMap<(Option<StateId>, TaskId), Evidence>;
-
-/// For each finding and handler, the first run that leaves each step applied or missing.
 #[derive(Default)]
-pub(super) struct Variants(BTreeMap<Key, Runs>);
+pub(super) struct Variants {
+    /// For each finding and cause, the first run in which each step is [`wrong`]. An importer may refine a kind by the cause.
+    runs: BTreeMap<(Key, Option<Cause>, TaskId), Evidence>,
+    /// The steps that each cause alone leaves applied (`true`) or missing (`false`).
+    effects: BTreeMap<(Cause, bool), TaskSet>,
+}
 
 impl Variants {
     pub(super) fn add(
@@ -28,32 +24,44 @@ impl Variants {
         key: Key,
         witness: Witness,
         cause: Option<Cause>,
-        applied: TaskSet,
-        missing: TaskSet,
+        ending: HalfDone,
     ) {
-        let runs = self.0.entry(key).or_default();
-        for step in (applied | missing).iter() {
-            runs.entry((handler(cause), step)).or_insert_with(|| Evidence {
+        for step in wrong(ending).iter() {
+            self.runs.entry((key, cause, step)).or_insert_with(|| Evidence {
                 witness,
                 cause,
-                applied,
-                missing,
+                applied: ending.applied,
+                missing: ending.missing,
                 errors: BTreeSet::new(),
             });
         }
     }
 
-    /// Returns runs that together affect every step which the run shown does not.
-    pub(super) fn beyond(&self, key: Key, shown: &Evidence) -> Vec<(Key, &Evidence)> {
-        let mut known = BTreeMap::from([(handler(shown.cause), shown.applied | shown.missing)]);
-        let mut variants = Vec::new();
-        for ((handler, step), evidence) in self.0.get(&key).into_iter().flatten() {
-            let known = known.entry(*handler).or_default();
-            if !known.contains(*step) {
-                *known = *known | evidence.applied | evidence.missing;
-                variants.push((key, evidence));
-            }
-        }
-        variants
+    /// Records an ending that has only one cause.
+    pub(super) fn add_effect(&mut self, cause: Cause, ending: HalfDone) {
+        let known = self.effects.entry((cause, ending.missing.is_empty())).or_default();
+        *known = *known | wrong(ending);
+    }
+
+    /// Returns the steps that a cause is to blame for even if the defects of the earlier causes are kept: those that they
+    /// do not affect in the same way, and those that the failed task was to undo.
+    pub(super) fn blamed(
+        &self,
+        workflow: &Workflow,
+        (cause, earlier): (Option<Cause>, &[Cause]),
+        ending: HalfDone,
+    ) -> TaskSet {
+        let is_applied = ending.missing.is_empty();
+        let own = match cause {
+            Some(Cause::Failure { task, .. }) if is_applied => workflow.opposites(task),
+            _ => TaskSet::EMPTY,
+        };
+        let effects = earlier.iter().filter_map(|it| self.effects.get(&(*it, is_applied)));
+        effects.fold(wrong(ending), |rest, steps| rest - (*steps - own))
+    }
+
+    /// Returns the runs. One that affects several steps may occur once for each.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (Key, &Evidence)> {
+        self.runs.iter().map(|((key, ..), evidence)| (*key, evidence))
     }
 }

@@ -269,8 +269,8 @@ fn cause(finding: &FindingReport) -> Html {
 
 /// Renders the edit or the advice for a finding, and its buttons.
 fn remedy(props: &FindingsProps, index: usize, finding: &FindingReport, fix: Option<&Fix>) -> Html {
-    let can_accept =
-        props.has_assumptions() && props.check.machine().is_some_and(|it| it.is_defect(index));
+    let can_accept = props.has_assumptions()
+        && props.check.machine().is_some_and(|it| it.review.acceptance(index, "").is_some());
     html! {
         <>
             <p><b>{ "Fix: " }</b>{ prose(fix.map_or(&finding.fix, |it| &it.title)) }</p>
