@@ -1,19 +1,18 @@
 //! Runs a definition in our interpreter, and replays its inputs in the reference interpreter.
 
-use std::{
-    collections::BTreeMap,
-    io::Write,
-    process::{Command, Stdio},
-};
+use std::collections::BTreeMap;
 
 use coordinator_saga::{Assumption, Assumptions, Model, TaskRole, read};
 use coordinator_workflow::{
     Ending, Event, Execution, Failure, FailureKind, StateId, TaskId, Workflow,
 };
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::generator::{COMPENSATION, ERRORS, STEP, TIMEOUT};
+use crate::{
+    generator::{COMPENSATION, ERRORS, STEP, TIMEOUT},
+    node::node,
+};
 
 /// The state that the importer adds where an execution succeeds after giving up, so that the saga counts as failed.
 const MARK: &str = "Saga failed";
@@ -208,19 +207,4 @@ impl<'a> Ours<'a> {
 /// Replays cases in the reference interpreter.
 pub(crate) fn reference(cases: &[Case]) -> Vec<Trace> {
     node("reference.mjs", cases)
-}
-
-/// Runs a script of this folder, which prints a result for each case.
-pub(crate) fn node<T: DeserializeOwned>(script: &str, cases: &[impl Serialize]) -> Vec<T> {
-    const ADVICE: &str = "this test needs Node.js and its packages: run `cargo xtask setup`";
-    let script = format!("{}/../tests/differential/{script}", env!("CARGO_MANIFEST_DIR"));
-    let mut node = Command::new("node");
-    let mut node =
-        node.arg(script).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect(ADVICE);
-    node.stdin.take().unwrap().write_all(&serde_json::to_vec(cases).unwrap()).expect(ADVICE);
-    let output = node.wait_with_output().unwrap();
-    assert!(output.status.success(), "the reference interpreter failed; {ADVICE}");
-    let results: Vec<T> = serde_json::from_slice(&output.stdout).unwrap();
-    assert_eq!(results.len(), cases.len());
-    results
 }

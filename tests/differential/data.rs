@@ -13,7 +13,8 @@ use serde_json::{Value, json};
 
 use crate::{
     BATCH,
-    case::{import, node, states},
+    case::{import, states},
+    node::node,
     random::Random,
     seeds,
 };

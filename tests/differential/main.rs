@@ -10,6 +10,7 @@ mod case;
 mod data;
 mod disagreements;
 mod generator;
+mod node;
 mod random;
 
 use std::{collections::BTreeSet, env, iter, ops::Range};

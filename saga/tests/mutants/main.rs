@@ -6,8 +6,11 @@
 
 mod names;
 mod native;
+#[path = "../../../tests/differential/node.rs"]
+mod node;
 #[path = "../../../tests/differential/random.rs"]
 mod random;
+mod repairs;
 mod seata;
 mod step_functions;
 mod tally;
@@ -15,6 +18,7 @@ mod tally;
 use std::{
     collections::{BTreeMap, BTreeSet},
     env,
+    ops::Range,
 };
 
 use coordinator_saga::{
@@ -112,12 +116,19 @@ fn judge(case: &Case, style: Style) -> (Verdict, Option<&'static str>) {
     (verdict, problem)
 }
 
+/// Returns the seeds that the environment asks for, with these defaults.
+fn seeds(first: u64, count: u64) -> Range<u64> {
+    let number = |name, default| env::var(name).map_or(default, |it| it.parse().expect(name));
+    let first = number("SAGA_MUTANTS_FROM", first);
+    first..first + number("SAGA_MUTANTS", count)
+}
+
 /// Judges `sagas` sound sagas with their mutants, which must include at least `edits` kinds of edit.
 fn sweep(format: &str, generate: Generator, sagas: u64, edits: usize) {
-    let number = |name, default| env::var(name).map_or(default, |it| it.parse().expect(name));
-    let (first, count) = (number("SAGA_MUTANTS_FROM", 0), number("SAGA_MUTANTS", sagas));
+    let seeds = seeds(0, sagas);
+    let (first, count) = (seeds.start, seeds.end - seeds.start);
     let mut tally = Tally::default();
-    for seed in first..first + count {
+    for seed in seeds {
         let style = Style::of(seed);
         let (sound, mut mutants) = generate(&mut Random(seed), style);
         assert_eq!(sound.truth, Truth::Sound, "{}", sound.source);

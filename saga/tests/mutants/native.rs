@@ -45,3 +45,18 @@ pub(crate) fn cases(random: &mut Random, style: Style) -> (Case, Vec<Case>) {
     mutants.push(case("drop an alert", sound.replace(HANDOVER, ""), Truth::Unreported));
     (case("none", sound, Truth::Sound), mutants)
 }
+
+/// Returns the rules of the sound saga's construction that a file breaks.
+pub(crate) fn flaws(sound: &str, source: &str) -> BTreeSet<String> {
+    let harmful = [
+        "timeout: none",
+        "idempotent: false",
+        "compensate: completed",
+        "compensate: none",
+        "unlimited",
+    ];
+    let needed = ["compensation:", "handover:", "timeout:", "retries:"];
+    let missing =
+        needed.into_iter().filter(|it| source.matches(it).count() < sound.matches(it).count());
+    harmful.into_iter().filter(|it| source.contains(it)).chain(missing).map(String::from).collect()
+}

@@ -1,5 +1,7 @@
 //! Seata definitions. Each edit breaks the saga by construction.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use crate::{
@@ -125,4 +127,40 @@ fn choice(index: usize) -> String {
 
 fn catch(class: &str, next: &str) -> Value {
     json!([{ "Exceptions": [class], "Next": next }])
+}
+
+/// Returns the rules of the sound saga's construction that a definition breaks.
+pub(crate) fn flaws(sound: &str, source: &str) -> BTreeSet<String> {
+    let [sound, own] = [sound, source].map(|it| serde_json::from_str::<Value>(it).unwrap());
+    let state =
+        |root: &Value, name: &Value| root["States"][name.as_str().unwrap_or_default()].clone();
+    let mut flaws = BTreeSet::new();
+    for (name, model) in sound["States"].as_object().unwrap() {
+        let Some(undo) = model.get("CompensateState") else { continue };
+        let (step, trigger) = (&own["States"][name], &model["Catch"][0]["Next"]);
+        let (test, call) = (state(&own, &step["Next"]), state(&own, undo));
+        let catchers = step["Catch"].as_array().map_or(&[][..], Vec::as_slice);
+        let cleared = step["Status"].as_object().unwrap().iter().filter(|it| it.1 == "FA");
+        let rules = [
+            (
+                "catches everything",
+                catchers.iter().any(|it| it["Exceptions"] == model["Catch"][0]["Exceptions"]),
+            ),
+            ("rolls back after an exception", catchers.iter().all(|it| it["Next"] == *trigger)),
+            ("rolls back after a refusal", test["Default"] == *trigger),
+            ("fails after a rollback", state(&own, trigger) == state(&sound, trigger)),
+            (
+                "continues after a success",
+                test["Choices"] == state(&sound, &model["Next"])["Choices"],
+            ),
+            ("has its compensation", step["CompensateState"] == *undo),
+            ("is undone", call["ServiceMethod"] == state(&sound, undo)["ServiceMethod"]),
+            ("clears only a refusal", cleared.map(|it| it.0).eq(["#root == false"])),
+            ("is awaited", step["IsAsync"] != true),
+            ("awaits its compensation", call["IsAsync"] != true),
+            ("retries its compensation", own["IsPersist"] != false || call["Retry"].is_array()),
+        ];
+        flaws.extend(rules.iter().filter(|it| !it.1).map(|it| format!("{name} {}", it.0)));
+    }
+    flaws
 }

@@ -1,6 +1,7 @@
 //! Step Functions definitions, as graphs that record what each task really does.
 
 mod edits;
+mod executed;
 mod fixed;
 mod generator;
 mod render;

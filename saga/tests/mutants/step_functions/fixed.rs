@@ -1,17 +1,17 @@
 //! Fixes every mutant, and simulates the edited definition without the checker.
 
-use coordinator_saga::{Assumptions, Settings, fix_all};
+use coordinator_saga::{Assumptions, Settings, fix_all, unified_diff};
 use serde_json::Value;
 
 use super::{Body, Call, Catcher, Errors, Machine, Resource, Retries, State, edits, generator};
-use crate::{Truth, names::Style, one_of_each, random::Random};
+use crate::{Truth, names::Style, one_of_each, random::Random, seeds};
 
 /// Reads an edited definition back into the graph that it was written from.
-struct Reader<'a> {
+pub(super) struct Reader<'a> {
     old: &'a Machine,
-    new: Machine,
+    pub(super) new: Machine,
     /// The name and the text of each state.
-    states: Vec<(String, Option<&'a Value>)>,
+    pub(super) states: Vec<(String, Option<&'a Value>)>,
 }
 
 fn items(list: &Value) -> &[Value] {
@@ -19,7 +19,7 @@ fn items(list: &Value) -> &[Value] {
 }
 
 impl<'a> Reader<'a> {
-    fn read(old: &'a Machine, definition: &'a Value) -> Machine {
+    pub(super) fn read(old: &'a Machine, definition: &'a Value) -> Self {
         let states = (0..old.states.len()).map(|it| (old.name(it), None)).collect();
         let mut reader = Self { old, new: old.clone(), states };
         reader.collect(definition, old.start);
@@ -30,7 +30,7 @@ impl<'a> Reader<'a> {
                 reader.new.states[id] = reader.updated(reader.new.states[id].clone(), json);
             }
         }
-        reader.new
+        reader
     }
 
     fn collect(&mut self, branch: &'a Value, start: usize) {
@@ -118,28 +118,33 @@ fn retried_counters(machine: &Machine) -> usize {
     retried.filter(|it| matches!(it.body, Body::Task(call) if machine.resource(call) == Resource::Quantity)).count()
 }
 
+/// Returns a mutant for each kind of edit that can break the saga of a seed.
+pub(super) fn mutants(seed: u64) -> Vec<(&'static str, Machine)> {
+    let mut random = Random(seed);
+    let sound = generator::machine(&mut random, Style::of(seed));
+    let harmful = edits::all(&sound).into_iter().filter(|(_, it)| it.truth() != Truth::Sound);
+    one_of_each(&mut random, harmful)
+}
+
+/// Returns the definition after all fixes, and their diff.
+pub(super) fn fix(old: &Machine) -> (Value, String) {
+    let source = format!("{:#}", old.definition());
+    let fixed = fix_all(&source, &Assumptions::default(), Settings::default(), None).unwrap();
+    (serde_json::from_str(&fixed.source).unwrap(), unified_diff("saga", &source, &fixed.source))
+}
+
 #[test]
 fn no_edit_adds_a_half_done_or_endless_run() {
-    let number = |name, default| std::env::var(name).map_or(default, |it| it.parse().expect(name));
-    let first = number("SAGA_MUTANTS_FROM", 4);
     let [mut mutants, mut edited, mut repaired] = [0; 3];
-    for seed in first..first + number("SAGA_MUTANTS", 1) {
-        let mut random = Random(seed);
-        let sound = generator::machine(&mut random, Style::of(seed));
-        let harmful = edits::all(&sound).into_iter().filter(|(_, it)| it.truth() != Truth::Sound);
-        for (edit, old) in one_of_each(&mut random, harmful) {
-            let source = format!("{:#}", old.definition());
-            let fixed =
-                fix_all(&source, &Assumptions::default(), Settings::default(), None).unwrap();
-            let new = Reader::read(&old, &serde_json::from_str(&fixed.source).unwrap());
-            let context = format!(
-                "seed {seed}, {edit}:\n{source}\n{}",
-                coordinator_saga::unified_diff("saga", &source, &fixed.source)
-            );
+    for seed in seeds(4, 1) {
+        for (edit, old) in self::mutants(seed) {
+            let (after, diff) = fix(&old);
+            let new = Reader::read(&old, &after).new;
+            let context = format!("seed {seed}, {edit}:\n{}\n{diff}", old.definition());
             assert!(!new.is_worse_than(&old), "a run is worse in {context}");
             assert_eq!(retried_counters(&new), retried_counters(&old), "{context}");
             mutants += 1;
-            edited += usize::from(!fixed.applied.is_empty());
+            edited += usize::from(!diff.is_empty());
             repaired += usize::from(new.truth() == Truth::Sound);
         }
         println!("up to seed {seed}: {mutants} mutants, {edited} edited, {repaired} repaired");
