@@ -114,6 +114,9 @@ pub(crate) struct Source {
     pub(crate) file: String,
     #[command(flatten)]
     pub(crate) selection: Selection,
+    /// A template that deploys FILE, whose time limits apply as in `saga check FILE PATH`. Can be repeated.
+    #[arg(long = "template", value_name = "PATH")]
+    pub(crate) templates: Vec<String>,
 }
 
 /// The part of a file to read, and the assumptions about it.

@@ -109,8 +109,8 @@ impl<'a> Pending<'a> {
     fn finish(self, args: &args::Check, base: &BaseUrl) -> Checked<'a> {
         let Self { source, mut checker, omitted } = self;
         let mut review = search(&mut checker);
-        // SARIF has no place for a diff that code review tools would show, and `saga fix` reads no other template.
-        if !args.sarif && !source.has_template {
+        // SARIF has no place for a diff that code review tools would show.
+        if !args.sarif {
             suggest_fixes(&source.text, &source.saved, Settings::from(&args.bounds), &mut review);
         }
         let mut document = checker.document().clone();

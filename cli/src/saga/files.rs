@@ -82,6 +82,25 @@ pub(super) fn find(arguments: &[String]) -> Result<Vec<Found>, Problem> {
     Ok(found)
 }
 
+/// Returns [`Found::express_in`] for a definition that is checked with some templates, each of which must deploy it.
+pub(super) fn express_in(
+    file: &str,
+    templates: &[String],
+) -> Result<Vec<(String, String)>, Problem> {
+    let (own, mut seen) = (identity(Path::new(file)), BTreeSet::new());
+    let mut found = vec![Found::file(Path::new(file))];
+    for template in templates.iter().filter(|it| seen.insert(identity(Path::new(it)))) {
+        if !with_definitions(template).iter().skip(1).any(|it| *it == own) {
+            return Err(problem(format_args!(
+                "found no template in `{template}` that deploys `{file}`: give --template the file that refers to this definition"
+            )));
+        }
+        found.push(Found::file(Path::new(template)));
+    }
+    connect(&mut found);
+    Ok(found.swap_remove(0).express_in)
+}
+
 /// Recognises the assumptions that a pattern such as `*.yaml` lists beside their definition.
 fn is_assumptions_of(arguments: &[String], path: &str) -> bool {
     path.strip_suffix(Assumptions::SUFFIX)

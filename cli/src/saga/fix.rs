@@ -21,11 +21,11 @@ use crate::{
 };
 
 pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
-    let args::Source { file, selection } = &args.source;
+    let args::Source { file, selection, .. } = &args.source;
     if args.write && file == "-" {
         return Err(Problem::new("--write needs a file, not standard input"));
     }
-    let (source, settings) = (Source::new(file, selection)?, Settings::from(&args.bounds));
+    let (source, settings) = (Source::with_templates(&args.source)?, Settings::from(&args.bounds));
     let mut checker = source.checker(settings)?;
     let invalid: Vec<Problem> = errors(file, checker.document()).collect();
     if invalid.len() == checker.document().machines.len() {

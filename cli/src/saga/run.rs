@@ -40,8 +40,8 @@ struct Report<'a> {
 }
 
 pub(super) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
-    let args::Source { file, selection } = &args.source;
-    let mut checker = Source::new(file, selection)?.checker((&args.bounds).into())?;
+    let file = &args.source.file;
+    let mut checker = Source::with_templates(&args.source)?.checker((&args.bounds).into())?;
     let document = checker.document().clone();
     let mut workflow = only_workflow(file, &document)?;
     let run = match args.finding {

@@ -7,7 +7,7 @@ use coordinator_saga::{
     Assumptions, Checker, Document, Error, MAX_BYTES, Model, Review, Settings, decode,
 };
 
-use super::{code_command, problem, text::plain, unknown};
+use super::{code_command, files, problem, text::plain, unknown};
 use crate::{answer::Problem, args::saga as args, input, progress};
 
 /// The number of moves that a search follows between updates of the progress line.
@@ -22,8 +22,8 @@ pub(super) struct Source<'a> {
     pub(super) saved: Assumptions,
     /// The file that `saved` was read from.
     pub(super) saved_in: Option<String>,
-    /// Whether a template in another file adds time limits.
-    pub(super) has_template: bool,
+    /// The other files that deploy the definition as an Express workflow.
+    pub(super) templates: Vec<String>,
 }
 
 /// The reason why a file was not checked.
@@ -88,6 +88,23 @@ impl<'a> Source<'a> {
         Ok(source)
     }
 
+    /// Reads a definition, its assumptions and the templates that `--template` names.
+    pub(super) fn with_templates(args: &'a args::Source) -> Result<Self, Failure> {
+        let mut source = Self::new(&args.file, &args.selection)?;
+        source.deploy(&files::express_in(&args.file, &args.templates)?)?;
+        Ok(source)
+    }
+
+    /// Applies the time limits of Express deployments, each given as a template's path and a name in it.
+    pub(super) fn deploy(&mut self, express_in: &[(String, String)]) -> Result<(), Failure> {
+        for (template, machine) in express_in {
+            self.saved.deploy_as_express(&read(template)?.1, machine);
+            self.templates.push(template.clone());
+        }
+        self.templates.dedup();
+        Ok(())
+    }
+
     /// Reads only the definition.
     pub(super) fn without_assumptions(
         file: &'a str,
@@ -101,7 +118,7 @@ impl<'a> Source<'a> {
             text,
             saved: Assumptions::default(),
             saved_in: None,
-            has_template: false,
+            templates: Vec::new(),
         })
     }
 

@@ -72,8 +72,9 @@ impl<'a> Text<'a> {
         let named = named
             .into_iter()
             .filter_map(|(flag, it)| Some(format!("{flag}={}", word(it.as_ref()?))));
+        let templates = source.templates.iter().map(|it| format!("--template={}", word(it)));
         let arguments: Vec<String> =
-            [file].into_iter().chain(named).chain(bounds.flags()).collect();
+            [file].into_iter().chain(templates).chain(named).chain(bounds.flags()).collect();
         Self {
             file: source.file,
             assumptions: source.saved_in.as_deref(),

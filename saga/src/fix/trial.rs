@@ -85,10 +85,10 @@ impl Version {
         attempt: usize,
         saved: &Assumptions,
     ) -> Option<(String, Vec<Change>)> {
-        let edit = self.edit(blames, attempt, &self.machine.assumptions)?;
+        let edit = self.edit(blames, attempt, &self.machine.assumptions, saved)?;
         let mut others = self.answered.get_or_init(|| self.answered(saved)).as_ref()?.iter();
         others
-            .all(|rows| self.edit(blames, attempt, rows).is_some_and(|it| it.0 == edit.0))
+            .all(|rows| self.edit(blames, attempt, rows, saved).is_some_and(|it| it.0 == edit.0))
             .then_some(edit)
     }
 
@@ -109,10 +109,12 @@ impl Version {
         blames: &Blames,
         attempt: usize,
         rows: &[AssumptionRow],
+        saved: &Assumptions,
     ) -> Option<(String, Vec<Change>)> {
         let (roots, workflow) = (yaml::parse(&self.source).ok()?, self.machine.workflow()?);
         let importer = formats::importer(self.format, workflow);
         let (old, is_express) = importer.definition(&roots, &self.machine)?;
+        let is_express = if saved.express_in.is_empty() { is_express } else { Some(true) };
         let findings =
             || self.review.evidence.findings().filter(|(blame, _)| blames.contains(blame));
         let is_one_of_many = findings().filter(|(_, it)| blame::needs_handover(it)).count() > 1;

@@ -12,7 +12,7 @@ use crate::{
     saga::{
         files::{self, Found},
         problem,
-        source::{Failure, SLICE, Source, read},
+        source::{Failure, SLICE, Source},
         text::{plain, summary},
     },
 };
@@ -105,10 +105,7 @@ fn open<'a>(
         return Err(problem(reason).into());
     }
     let mut source = Source::new(&file.path, &args.selection)?;
-    for (template, machine) in &file.express_in {
-        source.saved.deploy_as_express(&read(template)?.1, machine);
-        source.has_template = true;
-    }
+    source.deploy(&file.express_in)?;
     let mut pending = Pending::new(source, file.elsewhere.clone(), args)?;
     let document = pending.checker.document();
     let is_declared = file.is_named

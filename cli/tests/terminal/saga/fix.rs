@@ -105,3 +105,31 @@ fn only_the_selected_machine_is_fixed() {
     saga_in(&folder, "check a.yaml --machine M1").exits(0);
     saga_in(&folder, "check a.yaml --machine M0").exits(1);
 }
+
+#[test]
+fn suggested_commands_see_the_findings_of_an_express_deployment() {
+    let definition = "StartAt: BookSeat\nStates:\n  \
+        BookSeat: { Type: Task, Resource: a, Next: ChargeCard }\n  \
+        ChargeCard: { Type: Task, Resource: b, End: true, Catch: [{ ErrorEquals: [States.ALL], ResultPath: $.e, Next: RefundCard }] }\n  \
+        RefundCard: { Type: Task, Resource: c, Next: CancelSeat }\n  \
+        CancelSeat: { Type: Task, Resource: d, Next: Failed }\n  \
+        Failed: { Type: Fail }\n";
+    let express = "Resources:\n  M: { Type: 'AWS::Serverless::StateMachine', Properties: { Type: EXPRESS, DefinitionUri: a.yaml } }";
+    let folder = folder("fix-express", &[("a.yaml", definition), ("t.yaml", express)]);
+    let report = saga_in(&folder, "check .").exits(1).out;
+    assert_has(&report, &["the deadline passes", "saga fix a.yaml --template=t.yaml --write"]);
+    let failures = report.lines().filter_map(|it| it.strip_prefix("  When: "));
+    for (number, failure) in (1..).zip(failures) {
+        let run = saga_in(&folder, &format!("run a.yaml --template=t.yaml --finding {number}"));
+        assert_has(&run.out, &[failure]);
+    }
+    let fixed = saga_in(&folder, "fix a.yaml --template=t.yaml --write").exits(1).out;
+    assert_has(
+        &fixed,
+        &["Applied ", "the deadline passes", "saga run a.yaml --template=t.yaml --finding 1"],
+    );
+    for wrong in ["a.yaml", "missing.yaml", "-", "."] {
+        saga_in(&folder, &format!("run a.yaml --template={wrong}"))
+            .is_refused_with(&["found no template"]);
+    }
+}
