@@ -64,7 +64,7 @@ async function serve(state, work, faults, world, input) {
   throw Object.assign(new Error('fault'), { name: fault.reply === SILENCE ? ERROR : fault.reply });
 }
 
-/** @type {(definition: Json, saga: Case, faults: Fault[]) => Promise<{ outcome: string, calls: Work[] }>} */
+/** @type {(definition: Json, saga: Case, faults: Fault[]) => Promise<{ flaws: string[], calls: Work[] }>} */
 async function run(definition, { steps, works }, faults) {
   clock = { now: 0, events: 0, timers: new Set() };
   const world = { applied: new Set(), calls: [], hasOutage: false };
@@ -88,10 +88,12 @@ async function run(definition, { steps, works }, faults) {
     await untilIdle();
   }
   const { applied, calls, hasOutage } = world;
-  if (!ending || clock.events > MAX_EVENTS) return { outcome: 'endless', calls };
   const isWhole = applied.size === 0 || (ending === 'succeeded' && applied.size === steps);
   const isHandedOver = hasOutage && calls.some((it) => it.kind === 'alert');
-  return { outcome: isWhole || isHandedOver ? 'sound' : 'half done', calls };
+  const flaws = [];
+  if (!ending || clock.events > MAX_EVENTS) flaws.push('endless');
+  if (!isWhole && !isHandedOver) flaws.push('half done');
+  return { flaws, calls };
 }
 
 /** @type {(work: Work) => Fault[]} */
@@ -101,6 +103,7 @@ function faultsOf({ kind, id }) {
   if (kind === 'query') faults.push({ reply: REFUSAL });
   if (kind === 'do') {
     faults.push(...faults.map((it) => ({ ...it, hasEffect: true })));
+    faults.push({ reply: 'DynamoDB.ConditionalCheckFailedException' });
     faults.push({ reply: 'Lambda.ServiceException', hasEffect: true, isBrief: true });
   }
   return faults.map((it) => ({ kind, id, ...it }));
@@ -113,10 +116,10 @@ async function compare(saga) {
   for (const { faults, groups } of pending) {
     const [before, after] = [await run(saga.before, saga, faults), await run(saga.after, saga, faults)];
     result.runs += 1;
-    result.was_broken ||= before.outcome !== 'sound';
-    result.is_broken ||= after.outcome !== 'sound';
-    if (after.outcome !== 'sound' && after.outcome !== before.outcome) {
-      result.worse.push(`${after.outcome}, but was ${before.outcome}: ${JSON.stringify(faults)}`);
+    result.was_broken ||= before.flaws.length > 0;
+    result.is_broken ||= after.flaws.length > 0;
+    for (const flaw of after.flaws.filter((it) => !before.flaws.includes(it))) {
+      result.worse.push(`${flaw}, with ${JSON.stringify(faults)}`);
     }
     const called = new Map([...before.calls, ...after.calls].map((it) => [it.kind + it.id, it]));
     for (const fault of [...called.values()].flatMap(faultsOf)) {

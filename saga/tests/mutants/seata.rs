@@ -14,6 +14,7 @@ use crate::{
 const TRIGGER: Label = ("compensation trigger", "iniciar reversión");
 const DONE: Label = ("done", "hecho");
 const FAILED: Label = ("saga failed", "saga fallida");
+const NULL: &str = "#root == null";
 const THROWABLE: &str = "$Exception{java.lang.Throwable}";
 /// A key that sorts before [`THROWABLE`], so that its entry of `Status` applies first.
 const TRANSPORT: &str = "$Exception{com.alibaba.dubbo.rpc.RpcException}";
@@ -106,7 +107,7 @@ impl Saga {
             ("call the step again", set(&[&undo, "ServiceMethod"], method)),
             ("clear any exception", set(&[&step, "Status", THROWABLE], json!("FA"))),
             ("clear a transport error", set(&[&step, "Status", TRANSPORT], json!("FA"))),
-            ("clear a null result", set(&[&step, "Status", "#root == null"], json!("FA"))),
+            ("clear a null result", set(&[&step, "Status", NULL], json!("FA"))),
             ("ignore a refusal", set(&[&step, "Next"], json!(self.step(index + 1)))),
             ("do not wait for a step", set(&[&step, "IsAsync"], json!(true))),
             ("do not wait for a compensation", set(&[&undo, "IsAsync"], json!(true))),
@@ -129,30 +130,43 @@ fn catch(class: &str, next: &str) -> Value {
     json!([{ "Exceptions": [class], "Next": next }])
 }
 
+/// Returns the name of the state that the choices after a step select for its result.
+fn after<'a>(root: &'a Value, step: &'a Value, result: bool) -> &'a Value {
+    let variable = step["Output"].as_object().unwrap().keys().next().unwrap();
+    let test = format!("[{variable}] == {result}");
+    let path = std::iter::successors(Some(&step["Next"]), |name| {
+        let state = &root["States"][name.as_str()?];
+        let rule = state["Choices"].as_array()?.iter().find(|it| it["Expression"] == test);
+        Some(rule.map_or(&state["Default"], |it| &it["Next"]))
+    });
+    path.take(root["States"].as_object().unwrap().len()).last().unwrap()
+}
+
 /// Returns the rules of the sound saga's construction that a definition breaks.
 pub(crate) fn flaws(sound: &str, source: &str) -> BTreeSet<String> {
     let [sound, own] = [sound, source].map(|it| serde_json::from_str::<Value>(it).unwrap());
     let state =
         |root: &Value, name: &Value| root["States"][name.as_str().unwrap_or_default()].clone();
+    // An exception leaves a null result, so their order matters. A `Value` does not keep it.
+    let before_null = source.split_once(NULL).and_then(|it| it.0.rsplit_once("\"Status\""));
+    let is_null_safe = before_null.is_some_and(|it| it.1.contains(THROWABLE));
     let mut flaws = BTreeSet::new();
     for (name, model) in sound["States"].as_object().unwrap() {
         let Some(undo) = model.get("CompensateState") else { continue };
         let (step, trigger) = (&own["States"][name], &model["Catch"][0]["Next"]);
-        let (test, call) = (state(&own, &step["Next"]), state(&own, undo));
+        let call = state(&own, undo);
         let catchers = step["Catch"].as_array().map_or(&[][..], Vec::as_slice);
         let cleared = step["Status"].as_object().unwrap().iter().filter(|it| it.1 == "FA");
+        let cleared = cleared.filter(|it| it.0 != NULL || !is_null_safe);
         let rules = [
             (
                 "catches everything",
                 catchers.iter().any(|it| it["Exceptions"] == model["Catch"][0]["Exceptions"]),
             ),
             ("rolls back after an exception", catchers.iter().all(|it| it["Next"] == *trigger)),
-            ("rolls back after a refusal", test["Default"] == *trigger),
+            ("rolls back after a refusal", after(&own, step, false) == trigger),
             ("fails after a rollback", state(&own, trigger) == state(&sound, trigger)),
-            (
-                "continues after a success",
-                test["Choices"] == state(&sound, &model["Next"])["Choices"],
-            ),
+            ("continues after a success", after(&own, step, true) == after(&sound, model, true)),
             ("has its compensation", step["CompensateState"] == *undo),
             ("is undone", call["ServiceMethod"] == state(&sound, undo)["ServiceMethod"]),
             ("clears only a refusal", cleared.map(|it| it.0).eq(["#root == false"])),

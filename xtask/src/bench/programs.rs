@@ -72,12 +72,26 @@ pub(super) fn seconds<'a>(
     folder: &Path,
     words: impl IntoIterator<Item = &'a str>,
 ) -> Result<f64> {
+    seconds_to_exit(0, environment, folder, words)
+}
+
+/// Like [`seconds`], for a command that must exit with `status`.
+pub(super) fn seconds_to_exit<'a>(
+    status: i32,
+    environment: &Environment,
+    folder: &Path,
+    words: impl IntoIterator<Item = &'a str>,
+) -> Result<f64> {
     let words: Vec<_> = words.into_iter().collect();
     let program = built().join("release").join("coordinator");
     let mut command = environment.command(program)?;
     command.current_dir(folder).args(&words).stdout(Stdio::null());
     let start = Instant::now();
-    ensure!(command.status()?.success(), "`coordinator {}` failed", words.join(" "));
+    ensure!(
+        command.status()?.code() == Some(status),
+        "`coordinator {}` did not exit with {status}",
+        words.join(" ")
+    );
     Ok(start.elapsed().as_secs_f64())
 }
 

@@ -1,15 +1,16 @@
-//! `cargo xtask bench sagas`: times `coordinator saga check --exec` on ten sequential steps.
+//! `cargo xtask bench sagas`: times `coordinator saga check` on ten sequential steps as code, and on nested Map states.
 use std::fs;
 
 use anyhow::Result;
 
-use super::programs::{ROUNDS, median, prepare, seconds};
+use super::programs::{ROUNDS, median, prepare, seconds, seconds_to_exit};
 use crate::files::root;
 use crate::python;
 use crate::setup::{self, Purpose};
 
 /// Each template, with the extension of its source.
 const KITS: [(&str, &str); 3] = [("python", "py"), ("javascript", "mjs"), ("temporal", "py")];
+const NESTED_MAP: &str = "nested-map.json";
 
 pub(crate) fn bench() -> Result<()> {
     let environment = setup::set_up(Purpose::SagaCode)?;
@@ -26,5 +27,11 @@ pub(crate) fn bench() -> Result<()> {
         let times = (0..ROUNDS).map(|_| seconds(&environment, &folder, check));
         println!("  {kit}: {:.2} s", median(times.collect::<Result<_>>()?));
     }
+    println!("five tasks in two nested Map states (target: 3 s)");
+    fs::copy(root().join("xtask/bench/sagas").join(NESTED_MAP), folder.join(NESTED_MAP))?;
+    // The definition has defects.
+    let times = (0..ROUNDS)
+        .map(|_| seconds_to_exit(1, &environment, &folder, ["saga", "check", NESTED_MAP]));
+    println!("  {NESTED_MAP}: {:.2} s", median(times.collect::<Result<_>>()?));
     Ok(())
 }

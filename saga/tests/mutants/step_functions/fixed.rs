@@ -44,8 +44,10 @@ impl<'a> Reader<'a> {
             self.states[id].1 = Some(json);
             if let Body::Parallel(starts) = &old.states[id].body {
                 for (branch, start) in items(&json["Branches"]).iter().zip(starts) {
+                    // A Fail state only renames the error of the branch's task.
+                    let states = branch["States"].as_object().unwrap().values();
                     assert_eq!(
-                        branch["States"].as_object().unwrap().len(),
+                        states.filter(|it| it["Type"] != "Fail").count(),
                         1,
                         "cannot simulate {branch}"
                     );
