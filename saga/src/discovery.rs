@@ -82,6 +82,15 @@ pub fn contents(bytes: &[u8]) -> Contents {
     }
 }
 
+/// Returns the names of the Step Functions state machines of a file that show no sign of a rollback.
+///
+/// A task counts as a sign if it may undo an earlier one, even if the evidence is too weak to infer a compensation.
+/// A definition with an error is never listed.
+pub fn without_rollback(source: &str) -> Vec<String> {
+    let roots = yaml::parse(source).unwrap_or_default();
+    roots.iter().flat_map(step_functions::without_rollback).map(|it| printable(&it)).collect()
+}
+
 fn is_definition(root: &Node) -> bool {
     // Other data has a key `States` too, so that alone is not enough.
     let is_step_functions = match root.get("States") {

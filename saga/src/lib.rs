@@ -51,7 +51,7 @@ mod yaml;
 pub use assumptions::{Acceptance, Assumption, AssumptionRow, Assumptions, TaskRole};
 pub use code::{Code, CodeError, MAX_RECORDING};
 pub use coordinator_workflow as workflow;
-pub use discovery::{Contents, contents};
+pub use discovery::{Contents, contents, without_rollback};
 pub use edit::Fix;
 pub use error::Error;
 pub use fix::{Fixed, fix_all, suggest_fixes, unified_diff};

@@ -64,6 +64,17 @@ pub(crate) fn fits_express(root: &Node) -> bool {
     matches!(fields::number(root, "TimeoutSeconds"), Ok(Some(limit)) if limit <= template::EXPRESS_LIMIT)
 }
 
+/// Returns the names of the valid state machines of a document in which no task may undo an earlier one.
+pub(crate) fn without_rollback(root: &Node) -> Vec<String> {
+    let lacks_rollback = |source: &Source<'_>| {
+        let Ok(definition) = source.definition() else { return false };
+        parse::state_machine(&definition, &mut Vec::new())
+            .is_ok_and(|(machine, _)| !roles::may_undo(&machine))
+    };
+    let sources = template::sources(root).unwrap_or_default().into_iter().take(MAX_MACHINES);
+    sources.filter(lacks_rollback).map(|it| it.name).collect()
+}
+
 /// Imports every state machine of a document.
 fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
     // The caller reports that there are too many.

@@ -44,6 +44,11 @@ impl Name {
         self.has(FAILURE) && (self.verb_in(RECORD) || self.verb_in(SEND))
     }
 
+    /// Returns whether the name is that of a message that may ask for a compensation, as `SendRefundCommand` is.
+    pub(crate) fn requests_undoing(&self) -> bool {
+        self.verb_in(SEND) && (self.has(UNDO) || self.has(REMOVE))
+    }
+
     /// Returns whether the name is that of an event, as `PublishOrderCreated` and `OrderCreated` are.
     pub(crate) fn announces(&self) -> bool {
         let is_event = self.stem.last().is_some_and(|it| it.ends_with("ed") || it == "event");

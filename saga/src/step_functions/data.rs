@@ -15,7 +15,7 @@ use transfer::{Program, Scope};
 
 use super::{
     roles,
-    syntax::{Body, LossAt, Origin, State, StateMachine, States},
+    syntax::{Body, Loss, LossAt, Origin, State, StateMachine, States},
 };
 use crate::yaml::Node;
 
@@ -89,6 +89,9 @@ fn losses(
     let mut all = Vec::new();
     for &index in classes.keys() {
         let visit = &visits[index];
+        if program.cannot_store_result(visit.state, &visit.scope) {
+            all.push((index, LossAt { next: index, task: visit.state, loss: Loss::Result }));
+        }
         for (exit, scope) in visit.exits.iter().zip(program.exits(visit.state, &visit.scope).0) {
             if let (&Exit::To(next), Some(scope)) = (exit, scope) {
                 let losses = program.losses(visits[next].state, &scope).into_iter();

@@ -1,22 +1,25 @@
 //! Translates a state machine into the workflow model. States that the source does not have get line 0.
 
+mod instances;
+
 use std::collections::BTreeMap;
 
 use coordinator_workflow::{
     Branch, Catcher, Definition, Errors, Guard, Interrupt, Kind, Lane, Retrier, Role, State,
-    StateId, Task, TaskId, Workflow,
+    StateId, Task, TaskId,
 };
+use instances::instances;
 
 use super::{
     choices, endings,
-    errors::{self, ALL, GAVE_UP, RUNTIME, Rules, TASK_FAILED},
+    errors::{self, GAVE_UP, RUNTIME, Rules, TASK_FAILED},
     fields::MAX_ATTEMPTS,
     roles::Roles,
-    syntax::{self, Body, Choice, ErrorName, Map, Origin, StateMachine, Tolerance},
+    syntax::{self, Body, Choice, ErrorName, Loss, Map, Origin, StateMachine, Tolerance},
     timing,
     waits::{HISTORY_FULL, Wait, Waits},
 };
-use crate::{Error, TaskRole, error::quoted, names::Name, privacy};
+use crate::{Error, TaskRole, names::Name, privacy};
 
 /// The number of retries of one retrier that are checked.
 const MAX_RETRIES: u8 = 10;
@@ -95,63 +98,6 @@ fn add_notes(machine: &StateMachine, tasks: &[Task], notes: &mut Vec<String>) {
                 .into(),
         );
     }
-}
-
-/// Returns whether the items of a Map state hold all steps, and no item can fail or stop another.
-fn has_independent_items(machine: &StateMachine, roles: &Roles, id: usize, map: &Map) -> bool {
-    let is_inside = |other: &usize| machine.scopes(*other).any(|it| it == id);
-    let can_fail = |state: &syntax::State| match &state.body {
-        Body::Pass { .. } => false,
-        Body::Choice(choice) => choice.is_partial,
-        _ => !state.catch.iter().any(|it| it.errors == [ALL]),
-    };
-    let mut members = machine.states.iter().filter(|it| it.parent == Some(id));
-    let roles =
-        roles.with(&[TaskRole::Step, TaskRole::Pivot, TaskRole::Optional, TaskRole::Compensation]);
-    roles.iter().all(is_inside) && (map.tolerance == Tolerance::All || !members.any(can_fail))
-}
-
-/// Returns the copies of all states, in the order of the source.
-fn instances(
-    machine: &StateMachine,
-    roles: &Roles,
-    notes: &mut Vec<String>,
-) -> Result<Vec<Instance>, Error> {
-    // For each state, the items that the states inside it belong to.
-    let mut inside: Vec<Vec<Vec<u8>>> = Vec::new();
-    let mut all: Vec<Instance> = Vec::new();
-    for (id, state) in machine.states.iter().enumerate() {
-        let mut paths = state.parent.map_or_else(|| vec![Vec::new()], |it| inside[it].clone());
-        all.extend(paths.iter().map(|path| (id, path.clone())));
-        let tasks = all.iter().filter(|(id, _)| roles.rows.contains_key(id)).count();
-        if tasks > Workflow::MAX_TASKS || all.len() > Workflow::MAX_STATES {
-            let (tasks, states) = (Workflow::MAX_TASKS, Workflow::MAX_STATES);
-            return Err(Error::new(
-                state.line,
-                0,
-                format!(
-                    "the definition has more than {tasks} tasks or {states} states, counting each Map item: \
-                     check a part of it"
-                ),
-            ));
-        }
-        if let Body::Map(map) = &state.body {
-            let name = quoted(&state.name);
-            let (items, note) = if has_independent_items(machine, roles, id, map) {
-                (1, format!("Each item of {name} is a saga of its own, so 1 item is checked"))
-            } else {
-                (2, format!("The Map state {name} is checked with 2 items"))
-            };
-            notes.push(note);
-            paths = paths
-                .iter()
-                .flat_map(|path| (1..=items).map(|it| [&path[..], &[it]].concat()))
-                .collect();
-        }
-        inside.push(paths);
-    }
-    all.sort_by_key(|(id, path)| (machine.states[*id].line, *id, path.clone()));
-    Ok(all)
 }
 
 struct Lowering<'a> {
@@ -260,6 +206,7 @@ impl Lowering<'_> {
         let (id, path) = instance;
         let state = &self.machine.states[*id];
         let next = self.follow(instance, state.next);
+        let next = self.store_result(state, next);
         let retry = state.retry.iter().map(retrier).collect();
         let catch = state.catch.iter().map(|it| self.catcher(it, instance)).collect();
         let kind = match &state.body {
@@ -279,6 +226,22 @@ impl Lowering<'_> {
             Body::Fail(error, _) => self.raise(*id, error),
         };
         State { name: self.name(instance), line: state.line, kind }
+    }
+
+    /// Adds the failure of a `ResultPath` that does not fit the input. The input may fit in other runs, so those go on.
+    fn store_result(&mut self, state: &syntax::State, next: Option<StateId>) -> Option<StateId> {
+        if state.losses.iter().all(|it| it.loss != Loss::Result) {
+            return next;
+        }
+        let problem = "an input that is not an object ends the execution";
+        let targets = [
+            self.add("Continue", Kind::Pass { next }),
+            self.add(problem, Kind::Fail { error: RUNTIME.into() }),
+        ];
+        let name = format!("the ResultPath of {}", state.name);
+        let id = self.add(name, Kind::Choice { branches: targets.map(branch).into() });
+        self.added.last_mut()?.line = state.line;
+        Some(id)
     }
 
     fn catcher(&mut self, catcher: &syntax::Catcher, source: &Instance) -> Catcher {

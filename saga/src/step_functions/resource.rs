@@ -62,6 +62,8 @@ pub(super) struct Row {
     changed: BTreeSet<String>,
     /// Whether an update adds to the old value.
     is_relative: bool,
+    /// Whether the request selects the attributes to return, as only a read does.
+    pub(super) is_projected: bool,
 }
 
 /// Returns all text in a value, so that the literal parts of `Fn::Sub` and `Fn::Join` can be read.
@@ -277,6 +279,7 @@ impl Row {
         Self {
             values: values.collect(),
             has_key: key.is_some(),
+            is_projected: arguments.get("ProjectionExpression").is_some(),
             changed: changed.map(attribute).collect(),
             is_relative: update.contains(['+', '-'])
                 || words().any(|it| it.eq_ignore_ascii_case("add")),

@@ -8,10 +8,12 @@ mod fit;
 mod inference;
 mod pairing;
 mod recovery;
+mod reversal;
 
 use std::collections::BTreeMap;
 
 use inference::Inference;
+pub(super) use reversal::may_undo;
 
 use super::{
     choices::{self, Exits},
@@ -22,6 +24,7 @@ use crate::{
     error::{quoted, suggestion},
     names::Name,
     readings::{Doubt, Reading},
+    single_write,
 };
 
 const SAVED: &str = "The saved assumptions say so";
@@ -84,6 +87,7 @@ impl Roles {
             // A definition without parameters says nothing about data, so its report describes the control flow.
             let guess = state.task().is_some_and(|it| !it.resource.is_bare());
             self.role(it.task) == Some(TaskRole::Compensation)
+                && it.loss != Loss::Result
                 && (it.loss == Loss::Field
                     || reading.ask(Doubt { guess, hides_defects: !guess, ..doubt }))
         };
@@ -160,14 +164,10 @@ impl Roles {
             Some("It has no Task states")
         } else if self.forward.is_empty() && self.rows.values().all(|it| it.is_inferred) {
             Some("No path succeeds without an error")
-        } else if self.with(&[TaskRole::Compensation, TaskRole::Pivot]).is_empty()
-            && self.with(&[TaskRole::Step, TaskRole::Optional]).len() < 2
-            && !self.rows.values().any(is_declared)
+        } else if self.with(&[TaskRole::Compensation]).is_empty()
+            && !self.rows.values().any(|it| it.assumption.role.is_step() || is_declared(it))
         {
-            Some(
-                "At most one task has an effect, and none seems to undo another. If this is a saga, \
-                 mark its compensations or its pivot in the assumptions",
-            )
+            Some(single_write::REASON)
         } else {
             None
         }

@@ -34,13 +34,15 @@ pub(super) struct State {
     pub(super) losses: Vec<LossAt>,
 }
 
-/// The data that a caught error has replaced.
+/// The data that a caught error has replaced, or that has no place to go.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Loss {
     /// A field that the task and the steps read.
     Field,
     /// The whole input, which the task passes on.
     Input,
+    /// The result of the state itself, which its `ResultPath` cannot store. Both indices of the loss are that state.
+    Result,
 }
 
 /// A loss on the transition to a state.

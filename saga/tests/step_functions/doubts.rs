@@ -130,3 +130,88 @@ fn a_question_about_the_input_hides_no_other_defect() {
     let review = super::reviewed(&definition, &Assumptions::default());
     assert_eq!(review.report.verdict, Verdict::Defects);
 }
+
+#[test]
+fn a_state_cannot_store_its_result_in_an_array() {
+    let list = json!({ "Type": "Pass", "Result": [1], "Next": "Note" });
+    let note = json!({ "Type": "Pass", "ResultPath": "$.note", "Next": "ChargeCard" });
+    let reserve = step("List", "ReleaseStock");
+    let mut definition = order(json!({ "ReserveStock": reserve, "List": list, "Note": note }));
+    assert_eq!(defects(&definition), [LostInput]);
+    definition["States"]["List"]["ResultPath"] = json!("$.list");
+    assert_eq!(defects(&definition), []);
+}
+
+#[test]
+fn a_single_write_is_checked_if_it_can_repeat() {
+    let map =
+        json!({ "Type": "Map", "End": true, "Iterator": branch("BookSeat", task("", json!({}))) });
+    for definition in [branch("BookSeat", retried("")), branch("Each", map)] {
+        assert!(defects(&definition).contains(&NoCompensation));
+    }
+}
+
+#[test]
+fn a_command_in_a_queue_may_be_a_compensation() {
+    let mut send = retried("ReleaseStock");
+    send["Resource"] = json!("arn:aws:states:::sqs:sendMessage");
+    let charge = step("Done", "SendRefundCommand");
+    let definition =
+        order(json!({ "ChargeCard": charge, "RefundCard": null, "SendRefundCommand": send }));
+    assert!(claims(&definition).contains(&"SendRefundCommand undoes ChargeCard".into()));
+}
+
+#[test]
+fn the_opposite_of_a_step_behind_a_choice_may_be_its_compensation() {
+    let rule = json!({ "Variable": "$.a", "IsNull": true, "Next": "Done" });
+    let definition = json!({ "StartAt": "Debit", "States": {
+        "Debit": step("Route", "Credit"),
+        "Route": { "Type": "Choice", "Choices": [rule], "Default": "Credit" },
+        "Credit": retried("Done"),
+        "Done": { "Type": "Succeed" },
+    }});
+    assert!(claims(&definition).contains(&"Credit undoes Debit".into()));
+}
+
+#[test]
+fn a_lock_that_every_successful_run_releases_is_questioned() {
+    let update = |next, expression| {
+        let request = json!({ "TableName": "t", "Key": { "id": { "S": "a" } }, "UpdateExpression": expression });
+        task(
+            next,
+            json!({ "Resource": "arn:aws:states:::dynamodb:updateItem", "Parameters": request }),
+        )
+    };
+    let definition = json!({ "StartAt": "AcquireLock", "States": {
+        "AcquireLock": update("ReleaseLock", "SET holder = :me"),
+        "ReleaseLock": update("", "REMOVE holder"),
+    }});
+    assert_eq!(report(&definition).verdict, Verdict::Inconclusive);
+    assert_eq!(answered(&definition, "AcquireLock has an effect", true), Verdict::Defects);
+}
+
+#[test]
+fn a_saved_result_and_a_message_to_a_topic_are_questioned() {
+    for (name, resource) in
+        [("SaveResults", "f"), ("DeliverToDoor", "arn:aws:states:::sns:publish")]
+    {
+        let mut last = step("Done", "RefundCard");
+        last["Resource"] = json!(resource);
+        let definition = order(json!({ "ChargeCard": step(name, "RefundCard"), name: last }));
+        assert_eq!(report(&definition).verdict, Verdict::Inconclusive);
+        assert_eq!(answered(&definition, &format!("{name} has an effect"), true), Verdict::Defects);
+    }
+}
+
+#[test]
+fn a_defect_without_a_cause_has_a_whole_sentence() {
+    let report = report(&order(
+        json!({ "ReleaseStock": retried("ChargeCard"), "Failed": null, "ReserveStock": task("ChargeCard", json!({})) }),
+    ));
+    let messages: Vec<_> =
+        report.defects.iter().map(|it| it.message.trim_end_matches('.')).collect();
+    assert!(
+        messages.contains(&"ChargeCard stays applied: the saga ends without compensating it"),
+        "{messages:?}"
+    );
+}

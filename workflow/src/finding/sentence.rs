@@ -44,8 +44,11 @@ pub(super) fn message(
     let rest = if evidence.applied.is_empty() { String::new() } else { format!(", and {stay}") };
     let missing = workflow.names(evidence.missing);
     let is_code = workflow.reactions().is_some();
+    let them = if evidence.applied.len() == 1 { "it" } else { "them" };
+    let uncompensated = format!("{stay}: the saga ends without compensating {them}{when}");
     match kind {
-        FindingKind::IgnoredFailure if is_code => {
+        FindingKind::IgnoredFailure if evidence.missing.is_empty() => uncompensated,
+        FindingKind::IgnoredFailure if is_code || evidence.cause.is_none() => {
             format!("The saga succeeds without {missing}{when}{rest}")
         }
         FindingKind::NoCompensation if is_code => format!("{stay}: nothing undoes it{when}"),
@@ -64,10 +67,7 @@ pub(super) fn message(
         | FindingKind::UncompensatedBranch
         | FindingKind::LostInput
         | FindingKind::Deadline
-        | FindingKind::Cancellation => {
-            let them = if evidence.applied.len() == 1 { "it" } else { "them" };
-            format!("{stay}: the saga ends without compensating {them}{when}")
-        }
+        | FindingKind::Cancellation => uncompensated,
         FindingKind::IgnoredFailure | FindingKind::NotAwaited => {
             format!("The saga succeeds without {missing}{rest}: {noun} is ignored")
         }

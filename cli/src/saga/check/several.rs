@@ -1,7 +1,7 @@
 //! `saga check` with several files or a folder.
 
 use coordinator_core::workflow::{Role, Workflow};
-use coordinator_saga::{Format, Machine, Model, TaskRole};
+use coordinator_saga::{Format, Machine, Model, TaskRole, without_rollback};
 use serde::Serialize;
 
 use super::{MEMORY_ADVICE, Outcome, Pending, json, most_serious, sarif, status_of, text};
@@ -112,8 +112,9 @@ fn open<'a>(
         || pending.source.saved_in.is_some()
         || document.format != Format::StepFunctions;
     if args.only_sagas && !is_declared {
-        for Machine { name, line, .. } in document.machines.iter().filter(|it| !may_compensate(it))
-        {
+        let ordinary = without_rollback(&pending.source.text);
+        let is_skipped = |it: &&Machine| ordinary.contains(&it.name) && !may_compensate(it);
+        for Machine { name, line, .. } in document.machines.iter().filter(is_skipped) {
             pending.omitted.push(name.clone());
             skipped.push(Skipped { file: &file.path, name: name.clone(), line: *line });
         }

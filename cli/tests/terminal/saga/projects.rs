@@ -153,3 +153,30 @@ fn a_printed_entry_accepts_its_defect_and_warns_once_that_is_fixed() {
     let out = saga_in(&project(&fixed(), &saved), "check .").exits(0).out;
     assert_has(&out, &["a.yaml.assumptions.yaml: warning: ", "passed, 1 warning"]);
 }
+
+#[test]
+fn only_sagas_keeps_a_workflow_in_which_a_task_may_undo_another() {
+    let caught = "End: true, Catch: [{ ErrorEquals: [States.ALL], Next: LAST }] }";
+    let chosen = "Next: Route }\n  Done: { Type: Succeed }\n  \
+        Route: { Type: Choice, Default: LAST, Choices: [{ Variable: $.a, IsNull: true, Next: Done }] }";
+    let queue = "arn:aws:states:::sqs:sendMessage";
+    for (route, name, resource, is_kept) in [
+        (caught, "SendRefundCommand", queue, true),
+        (caught, "Enqueue", queue, true),
+        (chosen, "Credit", "b", true),
+        (chosen, "Gutschrift", "b", true),
+        ("Next: LAST }", "Refund", "b", true),
+        (caught, "NotifyCustomer", queue, false),
+        ("Next: LAST }", "RemoveSpaces", "b", false),
+        (chosen, "BookSeat", "b", false),
+    ] {
+        let text = format!(
+            "StartAt: Debit\nStates:\n  Debit: {{ Type: Task, Resource: a, {route}\n  \
+             LAST: {{ Type: Task, Resource: '{resource}', End: true }}"
+        );
+        let files = [("a.yaml", &*text.replace("LAST", name)), ("b.yaml", &fixed())];
+        let heard =
+            saga_in(&folder(&format!("only-{name}"), &files), "check . --only-sagas --json");
+        assert_eq!(heard.json()["skipped"] == json!([]), is_kept, "{name}");
+    }
+}

@@ -29,11 +29,14 @@ impl Effect {
             Self::None("It only sends a notification")
         } else if resource.writes() && name.keeps_books() {
             Self::Unknown("Its resource writes, but its name suggests that it only keeps a record")
+        } else if name.creates_record() && name.reports_outcome() && !name.is_query() {
+            Self::Unknown("Its name suggests that it only records the outcome")
         } else if resource.writes() {
             Self::Write("Its resource writes")
         } else if name.is_query() {
             Self::of_query(name, task)
-        } else if name.writes() {
+        } else if name.writes() && (resource.service != "sns" || name.acquires() || name.is_money())
+        {
             Self::Write("It is on the successful path, and its name says that it changes something")
         } else if resource.is_message() {
             Self::Unknown("It sends a message, which may be a command or only an announcement")

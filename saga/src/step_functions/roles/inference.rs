@@ -6,6 +6,7 @@ use super::{
     Roles, SAVED,
     effect::{Effect, READS},
     pairing::{Steps, is_related},
+    reversal,
 };
 use crate::{
     Assumption, AssumptionRow, TaskRole,
@@ -20,6 +21,7 @@ use crate::{
 };
 
 pub(super) const ANSWERED: &str = "The answer to a question says so";
+const LOCK: &str = "It takes or releases a lock. A failure leaves the lock held, unless it expires or something else frees it";
 
 pub(super) struct Inference<'a> {
     pub(super) machine: &'a StateMachine,
@@ -38,8 +40,11 @@ impl<'a> Inference<'a> {
         declared: BTreeMap<usize, &'a Assumption>,
         reading: &'a Reading<'a>,
     ) -> Roles {
-        let effects =
+        let mut effects: BTreeMap<_, _> =
             machine.tasks().map(|(id, task)| (id, Effect::of(&names[id], task))).collect();
+        effects.extend(
+            reversal::locks(machine, names).into_iter().map(|id| (id, Effect::Unknown(LOCK))),
+        );
         let mut this = Self { machine, names, reading, roles: Roles::default(), effects, declared };
         this.roles.forward = this.forward();
         for (id, assumption) in this.declared.clone() {
@@ -118,7 +123,30 @@ impl<'a> Inference<'a> {
                 fewer => forward = fewer,
             }
         }
+        for id in self.effects.keys().copied().filter(|it| !self.is_saved(*it)) {
+            if let Some(fewer) = self.without_opposite(id, &forward, &avoided) {
+                avoided.insert(id);
+                forward = fewer;
+            }
+        }
         forward
+    }
+
+    /// Asks whether a task that a Choice can bypass undoes its opposite, as `Credit` may undo `Debit`. If it does,
+    /// returns the successful paths without it.
+    fn without_opposite(&self, id: usize, forward: &States, avoided: &States) -> Option<States> {
+        let machine = self.machine;
+        let step = self.effects.keys().find(|it| {
+            forward.contains(&id)
+                && self.names[id].mirrors(&self.names[**it])
+                && machine.after(**it).contains(&id)
+        })?;
+        let fewer = machine.successful(&(avoided | &States::from([id])));
+        let doubt = Doubt::undoes(machine.states[id].place(), &machine.states[*step].name, true)
+            .because(
+                "Its name is the opposite of the step's name, but it can run without an error",
+            );
+        (fewer.contains(step) && self.reading.ask(doubt)).then_some(fewer)
     }
 
     /// Returns whether a task that is named like a compensation is a step, like `CancelReminder` between two others.

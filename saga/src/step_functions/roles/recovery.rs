@@ -138,13 +138,17 @@ impl Inference<'_> {
     /// Returns whether a task without a role may undo something.
     fn may_compensate(&self, id: usize) -> bool {
         let name = &self.names[id];
-        let only_sends = self.machine.states[id].task().is_some_and(|it| it.resource.is_message());
+        let Some(Task { resource, .. }) = self.machine.states[id].task() else { return false };
+        let is_overwritten = |(step, it): (usize, &Task)| {
+            self.roles.is_step(step) && resource.row.overwrites(&it.resource.row)
+        };
         !matches!(self.effects[&id], Effect::None(_))
             && !name.is_for_operator()
             && !name.is_query()
             && !name.is_notification()
-            && !name.reports_failure()
-            && (!only_sends || name.undoes())
+            && !resource.row.is_projected
+            && (!name.reports_failure() || self.machine.tasks().any(is_overwritten))
+            && (!resource.is_message() || name.undoes() || name.requests_undoing())
     }
 
     fn is_candidate(&self, steps: &Steps<'_>, task: usize, step: usize, is_paired: bool) -> bool {

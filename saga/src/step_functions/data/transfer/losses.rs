@@ -38,11 +38,19 @@ impl Program<'_> {
     pub(in super::super) fn cannot_store(&self, id: usize, exit: usize, scope: &Scope) -> bool {
         let index = exit.checked_sub(self.machine.states[id].onward().count());
         let catcher = index.and_then(|it| items(self.states[id].node, "Catch").get(it));
-        let path = catcher.and_then(result_path).unwrap_or_default();
-        (0..path.len()).any(|depth| match scope.input.get(&path[..depth]) {
-            Value::Array | Value::Text(_) => true,
-            Value::Literal(text) => text != "null",
-            Value::Absent | Value::Partial { .. } => false,
-        })
+        catcher.and_then(result_path).is_some_and(|it| is_blocked(&it, scope))
     }
+
+    /// Returns whether a state's own `ResultPath` leads through something other than an object.
+    pub(in super::super) fn cannot_store_result(&self, id: usize, scope: &Scope) -> bool {
+        result_path(self.states[id].node).is_some_and(|it| is_blocked(&it, scope))
+    }
+}
+
+fn is_blocked(path: &[String], scope: &Scope) -> bool {
+    (0..path.len()).any(|depth| match scope.input.get(&path[..depth]) {
+        Value::Array | Value::Text(_) => true,
+        Value::Literal(text) => text != "null",
+        Value::Absent | Value::Partial { .. } => false,
+    })
 }
