@@ -152,3 +152,11 @@ fn the_number_of_definitions_is_limited() {
     let files: Vec<(&str, &str)> = names.iter().map(|it| (&**it, "")).collect();
     saga_in(&folder("limit", &files), "check .").is_refused_with(&["more than 1000 definitions"]);
 }
+
+#[test]
+fn only_sagas_keeps_a_seata_saga_without_a_compensation() {
+    let source = r#"{ "Name": "Order", "StartState": "A", "States": {
+        "A": { "Type": "ServiceTask", "ServiceName": "a", "ServiceMethod": "a", "IsForUpdate": true, "Next": "B" },
+        "B": { "Type": "ServiceTask", "ServiceName": "b", "ServiceMethod": "b", "IsForUpdate": true } } }"#;
+    saga_in(&folder("only-seata", &[("a.json", source)]), "check . --only-sagas").exits(1);
+}
