@@ -1,4 +1,4 @@
-//! Version 1 of the recording format, which `docs/recording-format.md` specifies.
+//! The recording format, which `docs/recording-format.md` specifies.
 
 use std::fmt::Display;
 
@@ -14,11 +14,12 @@ pub(crate) const PREFIX: &str = "{\"saga-code\":";
 const MAX_NODES: usize = 200_000;
 const MAX_DECLARED: usize = 1_000;
 const MAX_NOTES: usize = 100;
-const VERSION: u64 = 1;
+const VERSION: u64 = 2;
 
 /// The runs of a function, as a tree.
 #[derive(Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "these are independent fields of the format")]
 pub(super) struct Recording {
     #[serde(rename = "saga-code")]
     version: u64,
@@ -29,6 +30,18 @@ pub(super) struct Recording {
     /// Whether the user has declared a test of success.
     #[serde(default)]
     pub(super) judged: bool,
+    /// Whether the user has declared that no failure can reach the code.
+    #[serde(default)]
+    pub(super) infallible: bool,
+    /// Whether everything that the source does not define was a stand-in.
+    #[serde(default)]
+    pub(super) pasted: bool,
+    /// Whether the roles are only proposed.
+    #[serde(default)]
+    pub(super) unconfirmed: bool,
+    /// The lines of the function that no run reached.
+    #[serde(default)]
+    pub(super) unreached: Vec<u32>,
     pub(super) declared: Vec<Declared>,
     pub(super) calls: Vec<Call>,
     pub(super) nodes: Vec<Node>,
@@ -61,6 +74,25 @@ pub(super) struct Declared {
     pub(super) service: Option<String>,
     #[serde(default)]
     pub(super) line: u32,
+    /// The step whose effect this call reports: result 0 if it is in effect, and result 1 if not.
+    pub(super) looks_up: Option<String>,
+    #[serde(default)]
+    pub(super) intended: Vec<Intent>,
+    /// Whether the declared errors replace the timeout that the call has by default.
+    #[serde(default)]
+    pub(super) timeout_removed: bool,
+}
+
+/// Behavior that looks like a mistake, but that the user has declared as intended.
+#[derive(Clone, Copy, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Intent {
+    /// A compensation has another amount than its step.
+    OtherAmount,
+    /// A compensation is harmless after a refusal of its step.
+    AfterRefusal,
+    /// A step's service refuses every copy of a request that it has refused once.
+    RemembersRefusal,
 }
 
 #[derive(Clone, Copy, Deserialize, PartialEq, Eq)]
@@ -83,6 +115,8 @@ pub(super) struct Call {
     pub(super) recovery: bool,
     pub(super) blind: bool,
     pub(super) attempts: Option<u64>,
+    /// Whether the engine can repeat the call although it makes one attempt.
+    pub(super) repeats: bool,
     pub(super) failures: Vec<Failure>,
 }
 
@@ -220,6 +254,7 @@ impl Default for Call {
             recovery: false,
             blind: false,
             attempts: Some(1),
+            repeats: false,
             failures: Vec::new(),
         }
     }
@@ -277,9 +312,9 @@ impl Recording {
             )));
         }
         let Header { version, error } = serde_json::from_str(json).map_err(malformed)?;
-        if version != VERSION {
+        if !(1..=VERSION).contains(&version) {
             return Err(CodeError::new(format!(
-                "the recording has version {version}, but this release reads version {VERSION}: upgrade Coordinator"
+                "the recording has version {version}, but this release reads versions up to {VERSION}: upgrade Coordinator"
             )));
         }
         if let Some(Fatal { file, line, message }) = error {
@@ -301,6 +336,7 @@ impl Recording {
             (self.nodes.len(), MAX_NODES, "nodes"),
             (self.calls.len(), MAX_NODES, "calls"),
             (self.declared.len(), MAX_DECLARED, "declared calls"),
+            (self.unreached.len(), MAX_NODES, "unreached lines"),
             (self.notes.len(), MAX_NOTES, "notes"),
         ] {
             if count > limit {
@@ -315,6 +351,8 @@ impl Recording {
             if self.declared[..index].iter().any(|it| it.name == own.name)
                 || !has_role(&own.compensation, Role::Compensation)
                 || !has_role(&own.fallback, Role::Step)
+                || !has_role(&own.looks_up, Role::Step)
+                || (own.looks_up.is_some() && own.role != Role::NoEffect)
                 || (is_linked && own.role != Role::Step)
             {
                 return Err(format!("the declaration of `{}` contradicts another", own.name));
