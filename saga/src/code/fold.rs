@@ -1,6 +1,6 @@
 //! Folds a tree into reactions, by merging its equal subtrees.
 //!
-//! The model lets only tasks succeed or fail, so a signal and a choice among sample results become branches of one
+//! The model lets only tasks succeed or fail, so signals, tests and choices among sample results become branches of one
 //! choice. It is made before the function waits for a call, or after the call has returned.
 
 use std::collections::BTreeMap;
@@ -13,7 +13,7 @@ use coordinator_workflow::{
 use super::{
     picture::Picture,
     recording::{self, Kit, Recording, To},
-    tree::{Edge, Event, Node, Tree},
+    tree::{Chosen, Edge, Event, Node, Tree},
 };
 use crate::Error;
 
@@ -109,6 +109,9 @@ impl<'a> Folder<'a, '_> {
         let (mut signals, usual) = (Vec::new(), self.tree.usual_edge(node).map(|it| it.event));
         let mut edges: Vec<&Edge<'_>> = node.edges.iter().collect();
         edges.sort_by_key(|it| Some(it.event) != usual);
+        if node.is_choice() {
+            return self.choice(node, reaction, &edges);
+        }
         for edge in edges {
             let input = match edge.event {
                 Event::Signal(name, line) => {
@@ -123,6 +126,7 @@ impl<'a> Folder<'a, '_> {
                 Event::Result(task, _) => Input::Success(task),
                 Event::Failure(task, failure) => Input::Failure(task, failure),
                 Event::Cancellation => Input::Cancellation,
+                Event::Choice(..) => continue,
             };
             if reaction.edges.iter().all(|it| it.0 != input) {
                 let target = match edge.event {
@@ -140,6 +144,34 @@ impl<'a> Folder<'a, '_> {
             }
         }
         self.offer(node, reaction, signals)
+    }
+
+    /// Adds the outcomes of a test or a loop, with the usual one first. One that changes nothing uses no branch.
+    fn choice(&mut self, node: &Node<'a>, mut reaction: Reaction, edges: &[&Edge<'_>]) -> Reaction {
+        let first = self.target(edges[0]);
+        if edges.iter().all(|it| self.target(it) == first) {
+            if let (Target::Node(next), true) = (first, reaction == Reaction::default()) {
+                return self.reactions[usize::from(next)].clone();
+            }
+            reaction.edges.push((Input::Branch(0), first));
+            return reaction;
+        }
+        for edge in edges {
+            let Event::Choice(line, value) = edge.event else { continue };
+            let label = match value {
+                Chosen::Test(value) => format!("the test on line {line} is {value}"),
+                Chosen::Items(0) => format!("the loop on line {line} has no items"),
+                Chosen::Items(1) => format!("the loop on line {line} has 1 item"),
+                Chosen::Items(count) => format!("the loop on line {line} has {count} items"),
+            };
+            // In a rollback, no outcome goes without saying.
+            reaction.edges.push(if reaction.edges.is_empty() && node.ahead.is_some() {
+                (Input::Branch(0), first)
+            } else {
+                self.branch(node, edge, &label, line)
+            });
+        }
+        reaction
     }
 
     /// Adds the choice among the signals that can arrive after a reaction.

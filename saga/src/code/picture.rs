@@ -114,7 +114,7 @@ impl<'a, 'b> Picture<'a, 'b> {
                 Event::Failure(task, _) if self.is_retried(child, task) => continue,
                 Event::Failure(task, _) => Some(task),
                 Event::Cancellation => None,
-                Event::Result(..) | Event::Signal(..) => continue,
+                Event::Result(..) | Event::Signal(..) | Event::Choice(..) => continue,
             };
             let Some(next) = self.following(child, task) else { continue };
             match edge.event {
@@ -153,6 +153,7 @@ impl<'a, 'b> Picture<'a, 'b> {
             }
             finished = match tree.usual_edge(node).map(|it| it.event) {
                 Some(Event::Result(task, _)) => Some(task),
+                Some(Event::Choice(..)) => finished,
                 _ => None,
             };
         }

@@ -171,6 +171,11 @@ pub(super) enum Edge {
     Cancel {
         to: To,
     },
+    Choice {
+        line: u32,
+        value: super::tree::Chosen,
+        to: To,
+    },
 }
 
 /// The target of an edge.
@@ -279,6 +284,7 @@ impl Edge {
         let (Self::Result { to, .. }
         | Self::Failure { to, .. }
         | Self::Signal { to, .. }
+        | Self::Choice { to, .. }
         | Self::Cancel { to }) = self;
         *to
     }

@@ -34,6 +34,8 @@ pub(super) struct Node<'a> {
     pub(super) end: Option<&'a End>,
     /// The steps that every successful continuation without faults calls, or `None` if there is no such continuation.
     pub(super) ahead: Option<TaskSet>,
+    /// Like `ahead`, but with the steps on every side of each choice.
+    possible: TaskSet,
     /// The steps that the run has called, or that a fault has kept it from calling.
     pub(super) owed: TaskSet,
     pub(super) called: TaskSet,
@@ -56,6 +58,16 @@ pub(super) enum Event<'a> {
     Failure(TaskId, u8),
     Signal(&'a str, u32),
     Cancellation,
+    /// The test or the loop on a line has this outcome.
+    Choice(u32, Chosen),
+}
+
+/// The outcome of a test, or the number of items in a loop.
+#[derive(Clone, Copy, serde::Deserialize, PartialEq, Eq)]
+#[serde(untagged)]
+pub(super) enum Chosen {
+    Test(bool),
+    Items(u32),
 }
 
 /// The state of a run on its way to a node.
@@ -162,6 +174,9 @@ impl<'a> Tree<'a> {
             if let To::Node(child) = resolved.to {
                 paths[child] = Some(Box::new(next));
             }
+            if !node.edges.is_empty() && node.is_choice() != resolved.is_choice() {
+                return Err("has both choices and other inputs");
+            }
             node.edges.push(resolved);
         }
         Ok(node)
@@ -189,6 +204,7 @@ impl<'a> Tree<'a> {
                     is_early && path.pending.iter().any(|it| self.tasks.get(it.1).is_recovery);
                 (Event::Result(task, *index), is_early)
             }
+            recording::Edge::Choice { line, value, .. } => (Event::Choice(*line, *value), false),
             recording::Edge::Signal { name, line, .. } => (Event::Signal(name, *line), false),
             recording::Edge::Cancel { .. } if std::mem::replace(&mut path.is_cancelled, true) => {
                 return Err("cancels a run for the second time");
@@ -207,13 +223,22 @@ impl<'a> Tree<'a> {
         for index in (0..self.nodes.len()).rev() {
             let node = &self.nodes[index];
             let usual = node.edges.iter().filter(|it| !it.is_fault);
+            let children = usual.filter_map(|it| self.child(it.to));
             let later = match node.end {
-                Some(End::Succeeded {}) => Some(TaskSet::EMPTY),
+                Some(End::Succeeded {}) => Some((TaskSet::EMPTY, TaskSet::EMPTY)),
                 _ => {
-                    usual.filter_map(|it| self.child(it.to)?.ahead).reduce(|one, other| one & other)
+                    children.filter_map(|it| Some((it.ahead?, it.possible))).reduce(|one, other| {
+                        (
+                            one.0 & other.0,
+                            if node.is_choice() { one.1 | other.1 } else { one.1 & other.1 },
+                        )
+                    })
                 }
             };
-            self.nodes[index].ahead = later.map(|it| it | (node.tasks() & steps));
+            if let Some((ahead, possible)) = later {
+                let (own, node) = (node.tasks() & steps, &mut self.nodes[index]);
+                (node.ahead, node.possible) = (Some(ahead | own), possible | own);
+            }
         }
     }
 
@@ -224,13 +249,18 @@ impl<'a> Tree<'a> {
             node.called = node.called | (node.tasks() & steps);
             node.owed = node.owed | node.called;
             let (called, owed, ahead) = (node.called, node.owed, node.ahead.unwrap_or_default());
+            let conditional = node.possible - ahead;
             for Edge { to, is_fault, .. } in node.edges.clone() {
                 if let To::Node(child) = to {
                     let has_fault = is_fault || self.nodes[index].has_fault;
                     let child = &mut self.nodes[child];
                     child.has_fault = has_fault;
+                    // A fault that skips a choice skips its steps too, unless it leads to one side of it.
+                    let takes_a_side = child.ahead.is_some_and(|it| !(it & conditional).is_empty());
+                    let lost =
+                        if takes_a_side { TaskSet::EMPTY } else { conditional - child.possible };
                     (child.called, child.owed) =
-                        (called, if is_fault { owed | ahead } else { owed });
+                        (called, if is_fault { owed | ahead | lost } else { owed });
                 }
             }
         }
@@ -257,7 +287,18 @@ impl<'a> Tree<'a> {
     }
 }
 
+impl Edge<'_> {
+    const fn is_choice(&self) -> bool {
+        matches!(self.event, Event::Choice(..))
+    }
+}
+
 impl Node<'_> {
+    /// Returns whether the edges are the outcomes of a test or a loop.
+    pub(super) fn is_choice(&self) -> bool {
+        self.edges.first().is_some_and(Edge::is_choice)
+    }
+
     fn tasks(&self) -> TaskSet {
         self.calls.iter().map(|it| it.0).collect()
     }
