@@ -6,7 +6,7 @@ import { needsReload, replaceCalls } from './coordinator-saga/replace.mjs';
 import { installTimers } from './coordinator-saga/timers.mjs';
 import { describe, framesOf, globals } from './coordinator-saga/values.mjs';
 
-export { oneOf, returns } from './coordinator-saga/declaration.mjs';
+export { lookup, oneOf, returns, where } from './coordinator-saga/declaration.mjs';
 
 /** @import { Options } from './coordinator-saga/declaration.mjs' */
 /** @import { Host } from './coordinator-saga/browser.mjs' */
@@ -68,7 +68,7 @@ export class Saga {
       throw new DeclarationError('the file is loaded again to replace its functions, but then did not call record(); call it at the top level of an ES module, without a condition');
     }
     const started = new Recorder(declaration, host);
-    replaceCalls(calls, (call, args) => started.call(call, args), started.realCallRuns);
+    replaceCalls(calls, (candidates, args) => started.select(candidates, args), started.realCallRuns);
     recorder = started;
     host.isolate(started, [...originals, ...calls.map((call) => call.real)]);
     await started.record();

@@ -19,7 +19,7 @@ export function program(body, { options = '', prefix = 'async', after = '' } = {
   return `${prefix} function checkout(order) {
 ${body}
 }
-import { Saga, oneOf, returns } from './coordinator-saga.mjs';
+import { Saga, lookup, oneOf, returns, where } from './coordinator-saga.mjs';
 ${NAMES.map((name) => `${prefix} function ${name}() { ${REAL}; }`).join('\n')}
 ${after}
 await new Saga(checkout, {

@@ -1,7 +1,8 @@
 // Builds the tree of runs by depth-first re-execution, within the bounds on failures.
+import { withTimeout } from './declaration.mjs';
 import { Execution } from './execution.mjs';
 import { isAsync } from './replace.mjs';
-import { framesOf, isThenable, snapshot } from './values.mjs';
+import { describe, framesOf, isThenable, snapshot } from './values.mjs';
 
 /** @import { Host } from './browser.mjs' */
 /** @import { Declaration, Declared } from './declaration.mjs' */
@@ -228,6 +229,21 @@ export class Recorder {
     return this.#execution?.call(declared, args);
   }
 
+  /** Handles a call as the declaration that selects it, or else as the one without a test. @param {Declared[]} candidates @param {unknown[]} args */
+  select(candidates, args) {
+    const call = `this call of \`${candidates[0].key}\``;
+    let [found, reason] = [candidates, `no \`where\` selects ${call}; declare it too`];
+    try {
+      found = candidates.filter(({ selects }) => selects?.(...args));
+      if (found.length === 0) found = candidates.filter(({ selects }) => !selects);
+      if (found.length > 1) reason = `\`${found[0].name}\` and \`${found[1].name}\` both select ${call}; narrow their tests`;
+    } catch (error) {
+      [found, reason] = [[], `a \`where\` threw ${describe(error)} for ${call}; make it accept all arguments`];
+    }
+    if (found.length !== 1) this.#execution?.unsupported(this.lineIn(new Error().stack, candidates[0]), reason);
+    return this.call(withTimeout(found[0] ?? candidates[0], args), args);
+  }
+
   realCallRuns = (line = this.lineIn(new Error().stack)) => {
     this.abort(line, 'a declared function is called through a reference that was not replaced; list the function itself in `calls`, or call it on the declared object');
     throw new Error('The recording has ended');
@@ -317,7 +333,7 @@ export class Recorder {
   #print() {
     if (this.#isPrinted) return;
     this.#isPrinted = true;
-    const { saga, calls, succeeded, accepted } = this.declaration;
+    const { saga, calls, succeeded, accepted, infallible } = this.declaration;
     this.host.print({
       'saga-code': 1,
       kit: 'javascript',
@@ -325,6 +341,7 @@ export class Recorder {
       file: this.place.file,
       line: this.place.line,
       judged: succeeded !== undefined,
+      infallible: infallible || undefined,
       accepted: accepted.length > 0 ? accepted : undefined,
       declared: [...calls.values()].map(({ name, role, fields }) => ({ name, role, ...fields })),
       calls: this.calls.map(({ lacksId, ...call }) => (lacksId && this.needResult.has(call.name) ? { ...call, blind: true } : call)),

@@ -1,6 +1,6 @@
 // Replaces the declared calls. A method is replaced on its object. A binding in a module cannot be assigned from outside, so the
 // modules are loaded again with a wrapper around each declared function.
-import { ensure } from './declaration.mjs';
+import { ensure, isSameFunction } from './declaration.mjs';
 import { globals } from './values.mjs';
 
 /** @import { Declared } from './declaration.mjs' */
@@ -62,16 +62,17 @@ export const needsReload = ({ owner }) => !owner || owner[Symbol.toStringTag] ==
 
 /**
  * @param {Declared[]} calls
- * @param {(call: Declared, args: unknown[]) => unknown} handle
+ * @param {(candidates: Declared[], args: unknown[]) => unknown} handle
  * @param {() => void} onReal Called if a declared method is reached without its object.
  */
 export function replaceCalls(calls, handle, onReal) {
   onRealCall = onReal;
   for (const call of calls) {
     const { name, real, owner, key } = call;
-    const isShared = calls.some((other) => other !== call && other.real === real);
-    if (isWrapper(real) && !isShared) replacements.set(real, (args) => handle(call, args));
-    const value = (/** @type {unknown[]} */ ...args) => handle(call, args);
+    const candidates = calls.filter((other) => isSameFunction(other, call));
+    const isShared = calls.some((other) => !candidates.includes(other) && other.real === real);
+    if (isWrapper(real) && !isShared) replacements.set(real, (args) => handle(candidates, args));
+    const value = (/** @type {unknown[]} */ ...args) => handle(candidates, args);
     const isPatched = !needsReload(call) && Reflect.defineProperty(owner, key, { value, writable: true }) && owner[key] === value;
     const remedy = `name it through its object, as in 'client.${key}', or call it from a function of your own and declare that`;
     ensure(isPatched || replacements.has(real), `\`${name}\` cannot be replaced, because it is a method, bound, frozen or part of a package; ${remedy}`);
