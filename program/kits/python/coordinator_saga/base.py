@@ -46,6 +46,8 @@ class BaseSaga(ABC):
         fallbacks: Mapping[Any, Any] | None = None,
         idempotent: Sequence[Any] = (),
         accepted: Sequence[Finding] = (),
+        intended: Mapping[Any, Sequence[str]] | None = None,
+        infallible: bool = False,
     ) -> None:
         """Declares a saga.
 
@@ -55,7 +57,7 @@ class BaseSaga(ABC):
             args: The arguments of the function. Each run gets a copy.
             no_effect: Calls that leave nothing to undo, such as queries and notifications.
             handovers: Calls that alert a person, who then finishes the saga.
-            results: Maps a call to its result: a value, a function of its arguments, or `one_of(...)`.
+            results: Maps a call to its result: a value, a function of its arguments, `one_of(...)` or `lookup(...)`.
             refusals: Maps a call to the failures that certainly have no effect: exceptions, or `returns(value)`.
             succeeded: Tells whether a result of the function is a success. By default, every result is.
             errors: Maps a call to the exceptions that replace its generic error and timeout.
@@ -63,14 +65,17 @@ class BaseSaga(ABC):
             fallbacks: Maps a step to the step that may take its place.
             idempotent: Calls for which a repeated request has no further effect.
             accepted: Findings that are listed but do not fail the check. `finding(...)` declares each.
+            intended: Maps a compensation to "other-amount" or "after-refusal", or a step to "remembers-refusal".
+            infallible: Whether the saga may pass although no failure can reach its code.
         """
         self.function = function
         self.args = args
         self.succeeded = succeeded
+        self.infallible = infallible
         self._options = {
             "steps": steps, "no_effect": no_effect, "handovers": handovers, "results": results, "refusals": refusals,
             "errors": errors, "optional": optional, "fallbacks": fallbacks, "idempotent": idempotent,
-            "accepted": accepted,
+            "accepted": accepted, "intended": intended,
         }
         frame = sys._getframe(1)
         while frame.f_back and frame.f_code.co_name == "__init__" and frame.f_locals.get("self") is self:
@@ -87,6 +92,9 @@ class BaseSaga(ABC):
     @abstractmethod
     def _explore(self, explorer: Explorer, declared: list[Declared], code: CodeType) -> None:
         """Calls `explorer.explore` with the engine's runtime."""
+
+    def _qualify(self, declared: list[Declared]) -> None:  # noqa: B027
+        """Renames the calls that have the same name, if the engine allows that."""
 
     def _definition(self) -> tuple[str, CodeType]:
         """Returns the name and the code of the function."""
@@ -122,7 +130,10 @@ class BaseSaga(ABC):
             raise DeclarationError("`args` must be a list")
         if self.succeeded is not None and (not callable(self.succeeded) or inspect.iscoroutinefunction(self.succeeded)):
             raise DeclarationError("`succeeded` must be a synchronous function of the result")
+        if not isinstance(self.infallible, bool):
+            raise DeclarationError("`infallible` must be True or False")
         declared = declare(self._options, self._name)
+        self._qualify(declared)
         names = [it.name for it in declared]
         for call in declared:
             if names.count(call.name) > 1:
@@ -140,6 +151,8 @@ class BaseSaga(ABC):
         roles = {"judged": self.succeeded is not None, "declared": [it.to_json() for it in declared]}
         if accepted:
             roles["accepted"] = accepted
+        if self.infallible:
+            roles["infallible"] = True
         return {"kit": self.kit, **place, **roles, **explorer.to_json()}
 
     def record(self) -> None:

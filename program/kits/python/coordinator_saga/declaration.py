@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import functools
 import inspect
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from .values import fresh
 
 _ROLES = {"step": "a step", "compensation": "a compensation", "no-effect": "without effect", "handover": "a handover"}
+_INTENTIONS = {"other-amount": "compensation", "after-refusal": "compensation", "remembers-refusal": "step"}
 
 
 class DeclarationError(Exception):
@@ -20,6 +21,18 @@ class DeclarationError(Exception):
 @dataclass(frozen=True)
 class OneOf:
     values: tuple[object, ...]
+
+
+@dataclass(frozen=True)
+class Lookup(OneOf):
+    step: object
+
+
+@dataclass(frozen=True, eq=False)
+class Where:
+    call: Any
+    test: Callable[..., object]
+    name: str
 
 
 @dataclass(frozen=True)
@@ -44,6 +57,16 @@ def one_of(first: object, *others: object) -> OneOf:
     return OneOf((first, *others))
 
 
+def lookup(step: object, *, found: object, missing: object = None) -> Lookup:
+    """Declares that a call returns `found` if `step` is in effect, and `missing` if it is not."""
+    return Lookup((found, missing), step)
+
+
+def where(call: object, test: Callable[..., object], *, name: str) -> Where:
+    """Selects the uses of `call` whose arguments pass `test`, as a call of their own."""
+    return Where(call, test, name)
+
+
 def returns(value: object) -> Returns:
     """Declares a refusal that the call reports with this result instead of an exception."""
     return Returns(value)
@@ -66,6 +89,9 @@ class Declared:
     errors: tuple[object, ...] | None = None
     """None stands for the default errors of the runtime."""
     line: int = 0
+    looks_up: Declared | None = None
+    intended: tuple[object, ...] = ()
+    timeout_removed: bool = False
 
     def to_json(self) -> dict[str, object]:
         fields = {
@@ -76,6 +102,9 @@ class Declared:
             "optional": self.optional,
             "idempotent": self.idempotent,
             "line": self.line,
+            "looks_up": self.looks_up and self.looks_up.name,
+            "intended": list(self.intended),
+            "timeout_removed": self.timeout_removed,
         }
         return {key: value for key, value in fields.items() if value}
 
@@ -113,7 +142,7 @@ def declare(options: Mapping[str, Any], name_of: Any) -> list[Declared]:
         for other in calls:
             if other.target == target:
                 roles = f"as {_ROLES[other.role]} and again as {_ROLES[role]}"
-                raise DeclarationError(f"`{other.name}` is declared {roles}; give each use a function of its own")
+                raise DeclarationError(f"`{other.name}` is declared {roles}; select each use with `where(...)`")
         calls.append(Declared(target, name_of(target), role))
         return calls[-1]
 
@@ -138,6 +167,12 @@ def declare(options: Mapping[str, Any], name_of: Any) -> list[Declared]:
         find(target, "results").results = value.values if isinstance(value, OneOf) else (value,)
         if any(isinstance(it, (Returns, OneOf)) for it in find(target, "results").results):
             raise DeclarationError("`returns` belongs in `refusals`, and `one_of` cannot be nested")
+        if isinstance(value, Lookup):
+            if find(target, "results").role != "no-effect":
+                raise DeclarationError(f"`{name_of(target)}` is a lookup, so it must be in `no_effect`")
+            find(target, "results").looks_up = find(value.step, "lookup", "step")
+    for target, words in _pairs(options, "intended"):
+        _intend(find(target, "intended"), words)
     for option in ("refusals", "errors"):
         for target, causes in _pairs(options, option):
             setattr(find(target, option), option, _list(causes, f"{option}[{name_of(target)}]"))
@@ -150,6 +185,14 @@ def declare(options: Mapping[str, Any], name_of: Any) -> list[Declared]:
     for target in _list(options["idempotent"], "idempotent"):
         find(target, "idempotent").idempotent = True
     return calls
+
+
+def _intend(call: Declared, words: object) -> None:
+    call.intended = _list(words, f"intended[{call.name}]")
+    for word in call.intended:
+        if _INTENTIONS.get(str(word)) != call.role:
+            known = ", ".join(f'"{it}" for a {role}' for it, role in _INTENTIONS.items())
+            raise DeclarationError(f"`intended` cannot have {word!r} for `{call.name}`; use {known}")
 
 
 def acceptances(findings: object, calls: Sequence[Declared]) -> list[dict[str, object]]:

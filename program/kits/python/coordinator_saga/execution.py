@@ -12,7 +12,7 @@ from typing import Any, NoReturn
 
 from . import lines
 from .base import BaseSaga
-from .declaration import Declared
+from .declaration import DeclarationError, Declared
 from .event_loop import Loop
 from .explorer import Explorer
 from .intercept import Hook, resolve
@@ -25,6 +25,11 @@ MAX_CALLBACKS = 100_000
 MAX_CALLBACKS_AFTER_END = 2_000
 # After this many inputs, each takes an hour, so that a retry loop or a polling loop reaches any deadline.
 QUICK_INPUTS = 200
+
+TIMEOUT: type = TimeoutError
+if sys.version_info < (3, 11):
+    # Later versions have a single class.
+    TIMEOUT = type("TimeoutError", (asyncio.TimeoutError, TimeoutError), {})
 
 
 @dataclass
@@ -185,7 +190,11 @@ class Execution:
         """Stands in for a declared function. Returns its result, or a future if the caller does not block."""
         if self.loop.is_stopped:
             raise Stop
-        declared = hook.match(args, kwargs, self._copies)
+        try:
+            declared = hook.match(args, kwargs, self._copies)
+        except DeclarationError as error:
+            self._abort(error)
+            raise Stop from None
         if declared is None:
             name = hook.function.__qualname__
             self.reject(f"`{name}` is called on another object or with other arguments than declared; declare them")
@@ -194,10 +203,9 @@ class Execution:
         target = hook.targets[declared]
         parameters = hook.parameters(target, args, kwargs)
         line = lines.of_call(self._file, self.loop.stack(), declared.name)
-        own = {name: it for name, it in kwargs.items() if name not in target.kwargs}
-        failures = self._setup.failures[declared]
+        failures = self._failures(declared, {**kwargs, **parameters})
         try:
-            call = Call(declared, line, args[len(target.args):], own, failures, parameters=parameters)
+            call = Call(declared, line, *target.free(args, kwargs), failures, parameters=parameters)
         except TooLarge as error:
             self._abort(error)
             raise Stop from None
@@ -210,6 +218,17 @@ class Execution:
         if event.failure and event.failure.kind != "negative":
             raise declared.exception(event.failure.cause)
         return event.value
+
+    def _failures(self, declared: Declared, arguments: dict[str, Any]) -> tuple[Failure, ...]:
+        """Returns the failures of a call, which include a timeout if its arguments set one."""
+        failures = self._setup.failures[declared]
+        if any(it.kind == "timeout" for it in failures):
+            return failures
+        if any("timeout" in name.lower() and it is not None for name, it in arguments.items()):
+            name = "Timeout" if any(it.name == "TimeoutError" for it in failures) else "TimeoutError"
+            return (*failures, Failure(name, "timeout", cause=TIMEOUT))
+        declared.timeout_removed = True
+        return failures
 
     def _reads_date(self) -> bool:
         frame: FrameType | None = sys._getframe()

@@ -67,7 +67,7 @@ class Explorer:
 
     def to_json(self) -> dict[str, object]:
         problems = [{"line": line, "message": message} for message, line in self._problems.items()]
-        return {**tree.to_json(self._nodes), "notes": [f"{it}." for it in sorted(self.notes)], "problems": problems}
+        return {**tree.to_json(self._nodes), "notes": sorted(self.notes), "problems": problems}
 
     def _execute(self, runtime: Runtime, path: _Path) -> None:
         run = Run(self._bounds, self.notes, Requests(self._given_results), self._report_here)

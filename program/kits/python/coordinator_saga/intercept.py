@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from types import CodeType, FunctionType, MethodType
 from typing import Any
 
-from .declaration import DeclarationError, Declared
+from .declaration import DeclarationError, Declared, Where
 
 _STUB = """
 def outer({cells}):
@@ -29,9 +29,15 @@ class Target:
     args: tuple[Any, ...]
     kwargs: Mapping[str, Any]
 
+    def free(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> tuple[tuple[Any, ...], dict[str, Any]]:
+        """Returns the arguments of a call that the caller has passed itself."""
+        return args[len(self.args):], {name: it for name, it in kwargs.items() if name not in self.kwargs}
+
 
 def resolve(value: Any) -> Target | None:
     """Returns the Python function that a callable runs, or None if there is none."""
+    if isinstance(value, Where):
+        return None if isinstance(value.call, Where) else resolve(value.call)
     if isinstance(value, FunctionType):
         return Target(value, (), {})
     if isinstance(value, functools.partial):
@@ -50,6 +56,11 @@ def name_of(value: Any, namespace: Mapping[str, Any]) -> str:
     def variable(wanted: object) -> str | None:
         return next((name for name, it in namespace.items() if it is wanted), None)
 
+    if isinstance(value, Where):
+        if isinstance(value.call, Where) or not callable(value.test) or not isinstance(value.name, str):
+            raise DeclarationError("`where` takes a function, a test of its arguments, and a name")
+        name_of(value.call, namespace)
+        return value.name
     target = resolve(value)
     if target is None:
         name = getattr(value, "__name__", None) or repr(value)
@@ -65,6 +76,29 @@ def name_of(value: Any, namespace: Mapping[str, Any]) -> str:
     if inspect.isgeneratorfunction(inner) or inspect.isasyncgenfunction(inner):
         raise DeclarationError(f"`{name}` is a generator or a context manager; declare the calls that it makes")
     return str(name)
+
+
+def qualify(declared: list[Declared], namespace: Mapping[str, Any]) -> None:
+    """Tells apart the calls that have the same name by their classes, or else their variables or modules."""
+    schemes: list[Callable[[Declared], str]] = [
+        lambda call: getattr(call.target, "__qualname__", call.name).rpartition("<locals>.")[2],
+        lambda call: next((name for name, it in namespace.items() if it is call.target), call.name),
+        lambda call: f"{call.target.__module__}.{call.name}",
+    ]
+    for name in dict.fromkeys(it.name for it in declared):
+        calls = [it for it in declared if it.name == name]
+        if len(calls) > 1:
+            names = next((list(map(it, calls)) for it in schemes if len(set(map(it, calls))) == len(calls)), [])
+            for call, new in zip(calls, names):
+                call.name = new
+
+
+def _selects(call: Where, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> bool:
+    try:
+        return bool(call.test(*args, **kwargs))
+    except Exception as error:
+        message = f"the test that selects `{call.name}` raised {error!r}"
+        raise DeclarationError(f"{message}; it must accept the arguments of every use of the function") from error
 
 
 class Hook:
@@ -98,7 +132,12 @@ class Hook:
             declared for declared, it in self.targets.items()
             if len(args) >= len(it.args) and all(map(same, it.args, args))
             and all(name in kwargs and same(fixed, kwargs[name]) for name, fixed in it.kwargs.items())
+            and (not isinstance(declared.target, Where) or _selects(declared.target, *it.free(args, kwargs)))
         ]
+        selected = [it for it in matches if isinstance(it.target, Where)]
+        if len(selected) > 1:
+            raise DeclarationError(f"`{selected[0].name}` and `{selected[1].name}` select the same call; narrow a test")
+        matches = selected or matches
         return max(matches, key=lambda it: len(self.targets[it].args) + len(self.targets[it].kwargs), default=None)
 
     def parameters(self, target: Target, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
@@ -156,7 +195,7 @@ def intercepting(declared: list[Declared], on_call: Any) -> Iterator[dict[Functi
         assert target is not None, "`name_of` has accepted it"
         hooks.setdefault(target.function, Hook(target.function, on_call)).targets[call] = target
     for call in declared:
-        for function in _overrides(call.target):
+        for function in _overrides(call.target.call if isinstance(call.target, Where) else call.target):
             if not any(it.target is function for it in declared):
                 hooks.setdefault(function, Hook(function, on_call)).targets[call] = Target(function, (), {})
     originals = {function: function.__code__ for function in hooks}

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import gc
 import inspect
 import sys
@@ -16,17 +15,12 @@ from typing import Any
 
 from .base import BaseSaga
 from .declaration import DeclarationError, Declared, Returns
-from .execution import Execution, Setup
+from .execution import TIMEOUT, Execution, Setup
 from .explorer import Explorer
-from .intercept import Hook, intercepting, name_of
+from .intercept import Hook, intercepting, name_of, qualify
 from .patches import patched
 from .runtime import Failure, Respond
 from .watchdog import Stop, Watchdog
-
-_TIMEOUT: type = TimeoutError
-if sys.version_info < (3, 11):
-    # Later versions have a single class.
-    _TIMEOUT = type("TimeoutError", (asyncio.TimeoutError, TimeoutError), {})
 
 
 class Saga(BaseSaga):
@@ -36,6 +30,9 @@ class Saga(BaseSaga):
 
     def _name(self, target: Any) -> str:
         return name_of(target, self.namespace)
+
+    def _qualify(self, declared: list[Declared]) -> None:
+        qualify(declared, self.namespace)
 
     def _explore(self, explorer: Explorer, declared: list[Declared], code: CodeType) -> None:
         self._check_arguments(declared)
@@ -78,7 +75,7 @@ class Saga(BaseSaga):
 
 def _failures(call: Declared) -> tuple[Failure, ...]:
     failures = []
-    for cause in (Exception, _TIMEOUT) if call.errors is None else call.errors:
+    for cause in (Exception, TIMEOUT) if call.errors is None else call.errors:
         kind = type(call.exception(cause))
         is_timeout = any("Timeout" in it.__name__ for it in kind.__mro__)
         failures.append(Failure(kind.__name__, "timeout" if is_timeout else "error", cause=cause))
