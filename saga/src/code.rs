@@ -1,15 +1,17 @@
 //! Imports a saga that is written as code, from the recordings of a kit (`docs/recording-format.md`).
 
+mod account;
 pub(crate) mod advice;
 pub(crate) mod findings;
 mod fold;
 mod gaps;
+mod notes;
 mod picture;
 mod recording;
 mod tasks;
 mod tree;
 
-use coordinator_workflow::{Bounds, Finding, StateId, TaskId, Workflow};
+use coordinator_workflow::{Bounds, Finding, Reaction, StateId, TaskId, Workflow};
 pub use recording::MAX_RECORDING;
 pub(crate) use recording::PREFIX;
 use recording::{Kit, Recording};
@@ -17,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use tree::Tree;
 
 use crate::{
-    Acceptance, Assumptions, Error, Format, Machine, Model,
+    Acceptance, Account, Assumptions, Error, Format, Machine, Model,
     assumptions::MAX_ACCEPTED,
     edit::{Case, Change},
     error::printable,
@@ -53,6 +55,8 @@ pub(crate) struct Imported {
     pub(crate) code: Code,
     pub(crate) gaps: Vec<Error>,
     pub(crate) accepted: Vec<Acceptance>,
+    /// The failures that the declaration rules out, as a clause.
+    pub(crate) waivers: Option<String>,
 }
 
 impl Code {
@@ -97,20 +101,27 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
     let in_file = |error| CodeError { file: Some(file.clone()), error };
     let (definition, mut reactions) = fold::fold(&recording, &tree).map_err(in_file)?;
     reactions.is_partial = !gaps.is_empty();
-    let mut notes: Vec<String> = recording.notes.iter().map(|it| printable(it)).collect();
-    let origin = |task: TaskId| Some(tree.tasks.all.get(usize::from(task.0))?.origin());
+    if gaps::has_bad_sample(&tree) {
+        // Every run would inherit the problem, and be reported as a defect.
+        reactions.nodes = vec![Reaction::default()];
+    }
+    let mut notes = notes::all(&recording);
+    let origin = |task: TaskId| {
+        let mut origin = tree.tasks.all.get(usize::from(task.0))?.origin();
+        origin.is_stand_in = recording.pasted;
+        Some(origin)
+    };
+    let is_method = |name: &str| recording.declared(name).is_some();
     let definition = crate::import::with_task_origins(definition, origin);
-    let picture = privacy::workflow(definition, &mut notes).map_err(in_file)?;
+    let picture =
+        privacy::workflow_with_methods(definition, &is_method, &mut notes).map_err(in_file)?;
     let workflow = Workflow::with_reactions(picture.definition().clone(), reactions)
         .map_err(|invalid| in_file(invalid.into()))?
         .with_origins(picture.origins().cloned().unwrap_or_default());
-    notes.push(
-        "The function was run, and so was every call in it that is not declared. Only the declared calls were made to fail"
-            .into(),
-    );
     let name = workflow.definition().name.clone();
     let machine = Machine { notes, ..Machine::new(&name, recording.line, Model::Saga(workflow)) };
-    Ok(Imported { machine, code: Code { kit: recording.kit.id().into(), file }, gaps, accepted })
+    let code = Code { kit: recording.kit.id().into(), file };
+    Ok(Imported { machine, code, gaps, accepted, waivers: notes::waivers(&recording) })
 }
 
 /// The importer of recorded code. Its input is two recordings rather than a document, so [`import`] reads it.
@@ -145,6 +156,10 @@ impl Importer for Recorded {
 
     fn refine(&self, workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
         findings::refine(workflow, findings)
+    }
+
+    fn account(&self, workflow: &Workflow, finding: &Finding) -> Option<Account> {
+        Some(Account::of(workflow, finding))
     }
 
     fn limits(&self, workflow: &Workflow) -> Vec<&'static str> {

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use coordinator_workflow::{Finding, FindingKind, StateId, Workflow};
 
 use crate::{
-    Assumptions, Error, Format, Machine,
+    Account, Assumptions, Error, Format, Machine,
     edit::{Case, Change, Hazard},
     import::Imported,
     yaml::Node,
@@ -53,6 +53,11 @@ pub(crate) trait Importer {
     /// Returns the findings with their precise causes, and without repetitions.
     fn refine(&self, workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
         causes::refine(workflow, findings)
+    }
+
+    /// Explains a defect call by call, if the source is a sequence of calls.
+    fn account(&self, _: &Workflow, _: &Finding) -> Option<Account> {
+        None
     }
 
     /// Returns the limits of the model, which a report lists among its bounds.

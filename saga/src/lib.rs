@@ -20,6 +20,7 @@
 //! # Ok::<(), coordinator_saga::Error>(())
 //! ```
 
+mod account;
 mod assumptions;
 mod code;
 mod discovery;
@@ -34,6 +35,7 @@ mod markdown;
 mod model;
 mod names;
 mod native;
+pub mod paste;
 mod privacy;
 mod readings;
 mod report;
@@ -48,6 +50,7 @@ mod templates;
 mod unsupported;
 mod yaml;
 
+pub use account::{Account, Fate};
 pub use assumptions::{Acceptance, Assumption, AssumptionRow, Assumptions, TaskRole};
 pub use code::{Code, CodeError, MAX_RECORDING};
 pub use coordinator_workflow as workflow;

@@ -19,15 +19,23 @@ const ACCOUNT_DIGITS: usize = 12;
 const DOMAINS: &str = "com net org edu gov biz app dev aws svc cloud corp lan local internal";
 
 /// Validates a definition after replacing each private word in its names. Distinct names stay distinct.
-pub(crate) fn workflow(
+pub(crate) fn workflow(lowered: Lowered, notes: &mut Vec<String>) -> Result<Workflow, Error> {
+    workflow_with_methods(lowered, &|_| false, notes)
+}
+
+/// Like [`workflow`], but keeps the name of a method such as `Payment.do`, which only seems to end in a country code.
+pub(crate) fn workflow_with_methods(
     (mut definition, mut origins): Lowered,
+    is_method: &dyn Fn(&str) -> bool,
     notes: &mut Vec<String>,
 ) -> Result<Workflow, Error> {
     let mut numbers: BTreeMap<String, usize> = BTreeMap::new();
     let mut hide = |word: &str| {
         let stem = without_items(word);
+        let method = stem.rsplit_once('.').filter(|it| is_country(it.1) && is_method(stem));
+        let address = method.map_or(stem, |(object, _)| object);
         // A word that looks like a placeholder is replaced too, so that it cannot collide with one.
-        if !is_private(stem) && !stem.starts_with(PLACEHOLDER) {
+        if !is_private(address) && !stem.starts_with(PLACEHOLDER) {
             return word.to_owned();
         }
         let unused = numbers.len() + 1;
@@ -98,10 +106,13 @@ pub(crate) fn is_private(text: &str) -> bool {
         || parts(".-").any(is_host)
 }
 
+fn is_country(label: &str) -> bool {
+    label.len() == 2 && label.chars().all(|it| it.is_ascii_lowercase())
+}
+
 fn is_host(text: &str) -> bool {
     text.rsplit_once('.').is_some_and(|(rest, last)| {
-        let is_country = last.len() == 2 && last.chars().all(|it| it.is_ascii_lowercase());
-        !rest.is_empty() && (is_country || DOMAINS.split(' ').any(|it| it == last))
+        !rest.is_empty() && (is_country(last) || DOMAINS.split(' ').any(|it| it == last))
     })
 }
 

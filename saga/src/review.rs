@@ -80,6 +80,9 @@ pub struct MachineReview {
     pub stopped_early: bool,
     /// The number of readings that were searched.
     pub readings: usize,
+    /// The explanation of each defect of code, in the same order. Empty for a definition.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accounts: Vec<crate::Account>,
     /// The edits that remove findings. Empty until [`suggest_fixes`](crate::suggest_fixes) is called.
     pub fixes: Vec<Fix>,
     /// The defects that the user has accepted. They are not among the report's defects, and do not fail the check.

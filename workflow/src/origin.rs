@@ -7,6 +7,7 @@ use crate::StateId;
 /// The part of the source that a state, and the task that it calls, stand for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the markers are independent")]
 pub struct Origin {
     /// The name in the source, which all copies of a state share.
     pub name: String,
@@ -16,6 +17,8 @@ pub struct Origin {
     pub lacks_id: bool,
     /// Whether the task stands for waiting for a signal.
     pub awaits_signal: bool,
+    /// Whether the task is a call in pasted code, whose role is chosen rather than declared.
+    pub is_stand_in: bool,
     /// Whether each call of the task adds to a number or a list, even if there is nothing to undo.
     pub accumulates: bool,
 }

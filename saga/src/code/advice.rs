@@ -3,13 +3,21 @@
 use coordinator_workflow::{Event, Finding, FindingKind, Move, TaskId, Workflow};
 
 use super::{
+    account::{Attempt, usual_steps},
     findings::{declared_name, origin},
     recording::Kit,
 };
 
 /// The parts of the advice that depend on the kit.
 pub(super) struct Words {
+    /// The instructions for giving a call each role.
     no_effect: &'static str,
+    optional: &'static str,
+    handover: &'static str,
+    /// The instruction for marking a result as a failure.
+    failure: &'static str,
+    /// The sentence that follows the advice to make a call idempotent.
+    idempotent: &'static str,
     /// The means of retrying a compensation.
     retry: &'static str,
     /// A handler for every error.
@@ -20,7 +28,11 @@ pub(super) struct Words {
 impl Words {
     pub(super) const fn of(kit: Option<Kit>) -> Self {
         let python = Self {
-            no_effect: "`no_effect`",
+            no_effect: "list it in `no_effect`",
+            optional: "list it in `optional`",
+            handover: "list that call in `handovers`",
+            failure: "declare `succeeded`",
+            idempotent: ". Then list it in `idempotent`",
             retry: "in a loop",
             catch: "`except Exception`",
             determinism: "pass ids and times in `args`, get them from a declared call, and sort sets",
@@ -28,55 +40,64 @@ impl Words {
         match kit {
             Some(Kit::Python) | None => python,
             Some(Kit::JavaScript) => Self {
-                no_effect: "`noEffect`",
+                no_effect: "list it in `noEffect`",
                 catch: "`catch`",
                 determinism: "pass ids and times in `args`, or get them from a declared call",
                 ..python
             },
             Some(Kit::Temporal) => Self {
                 retry: "with a `RetryPolicy`",
-                catch: "`except ActivityError`",
+                catch: "`except Exception`, which includes the errors of local activities",
                 determinism: "use `workflow.uuid4()`, `workflow.random()` and `workflow.now()`, and sort sets",
                 ..python
             },
         }
     }
+
+    /// Returns the words for a workflow. Pasted code has roles in place of a declaration.
+    fn of_workflow(workflow: &Workflow) -> Option<Self> {
+        let words = Self::of(Kit::named(&workflow.reactions()?.kit));
+        let pasted = Self {
+            no_effect: "change its role",
+            optional: "change its role",
+            handover: "give that call the role “Alerts a person”",
+            failure: "give that line the role “Reports a failure”",
+            idempotent: "",
+            ..words
+        };
+        let is_pasted = workflow.task_ids().any(|it| origin(workflow, it).is_stand_in);
+        Some(if is_pasted { pasted } else { words })
+    }
 }
 
 /// Returns the change that removes a finding, unless the advice is the same as for a definition.
 pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
-    let words = Words::of(Kit::named(&workflow.reactions()?.kit));
+    let words = Words::of_workflow(workflow)?;
     let task = finding.state.and_then(|it| workflow.callee(it));
     let name = task.map_or("", |it| declared_name(workflow, it));
-    let Words { no_effect, retry, .. } = words;
+    let Words { optional, handover, failure, idempotent, retry, .. } = words;
     Some(match finding.kind {
         FindingKind::MustBeIdempotent | FindingKind::NotIdempotent => format!(
-            "Send an idempotency key with {name}, and return the first result for a repeated key. \
-             Then list it in `idempotent`"
+            "Send an idempotency key with {name}, and return the first result for a repeated key{idempotent}"
         ),
         FindingKind::MustNotCrash => {
             "Run the saga on a durable engine such as Temporal, or save its \
             progress before each call and finish the open sagas after a restart"
                 .into()
         }
-        FindingKind::MustAlert | FindingKind::SilentOutage => format!(
-            "When {name} has used up its attempts, alert a person, and list that call in `handovers`"
-        ),
+        FindingKind::MustAlert | FindingKind::SilentOutage => {
+            format!("When {name} has used up its attempts, alert a person, and {handover}")
+        }
         FindingKind::FailedCompensation => format!(
-            "Retry {name} {retry}. If it still fails, go on with the rollback, and alert a person \
-             with a call that is listed in `handovers`"
+            "Retry {name} {retry}. If it still fails, go on with the rollback, alert a person, and {handover}"
         ),
         FindingKind::LostInput => format!(
             "Give {name} and its compensation an id that exists before the call. A call that fails can \
              still take effect, but returns no result"
         ),
-        FindingKind::NoCompensation => format!(
-            "No run calls a compensation of {name}. Register one before {name} is called. If nothing can undo it, make it \
-             the last step, and retry it or alert a person. If it leaves nothing to undo, list it in {no_effect}"
-        ),
+        FindingKind::NoCompensation => uncompensated(workflow, finding, name, &words),
         FindingKind::IgnoredFailure if finding.failures == 0 => format!(
-            "The run compensates {} and still returns. Compensate only after a failure, and raise, or declare \
-             `succeeded`",
+            "The run compensates {} and still returns. Compensate only after a failure, and raise, or {failure}",
             declared_names(workflow, finding.missing.iter())
         ),
         FindingKind::MustSucceed if task.is_some_and(|it| origin(workflow, it).awaits_signal) => {
@@ -86,8 +107,8 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
         | FindingKind::MustRejectLateRequest
         | FindingKind::MustSucceed => return None,
         FindingKind::IgnoredFailure => format!(
-            "Roll back and report a failure. If the function already reports it in its result, declare \
-             `succeeded`. If the saga is complete without {}, list it in `optional`",
+            "Roll back and report a failure. If the function already reports it in its result, {failure}. \
+             If the saga is complete without {}, {optional}",
             declared_names(workflow, finding.missing.iter())
         ),
         FindingKind::Cancellation => "Register each compensation before its step, roll back on \
@@ -111,11 +132,9 @@ fn skipped(
 ) -> String {
     let undo = finding.applied.iter().flat_map(|it| workflow.opposites(it).iter());
     let undo = declared_names(workflow, undo);
-    let has_failed = |task: &TaskId| {
-        let mut moves = finding.run.moves.iter();
-        moves.any(|it| matches!(it, Move::Finish { task: own, failure: Some(_) } if own == task))
-    };
-    let Some(failed) = failed.filter(has_failed) else {
+    let mut attempts = Attempt::all(workflow, finding).into_iter();
+    let last = attempts.rfind(|it| Some(it.task) == failed && it.failure.is_some());
+    let Some(attempt @ Attempt { task: failed, .. }) = last else {
         return format!("Call {undo} on this path too");
     };
     let name = declared_name(workflow, failed);
@@ -129,9 +148,17 @@ fn skipped(
             "Pass {} the id of its step, which is missing in this run",
             declared_name(workflow, blind)
         )
+    } else if !attempt.raises {
+        format!("Call {undo} when the result of {name} reports a refusal")
+    } else if is_afterthought(workflow, finding, failed) {
+        format!(
+            "If the saga is complete without {name}, catch its error and go on. Otherwise call {undo}"
+        )
     } else if finding.applied.iter().eq([failed]) {
         format!(
-            "Register {undo} before calling {name}, and catch every error. A call that fails or times out may have taken effect"
+            "Call {undo} when {name} itself fails, in {}. A failed call has no result, so identify it by an id \
+             that you send with it, or look it up by that id",
+            words.catch
         )
     } else if finding.applied.iter().any(|it| it != failed && overlaps(finding, it, failed)) {
         format!(
@@ -142,6 +169,32 @@ fn skipped(
     } else {
         format!("Handle this failure of {name}, for example with {}, and call {undo}", words.catch)
     }
+}
+
+/// Returns the advice for a step that no run compensates.
+fn uncompensated(workflow: &Workflow, finding: &Finding, name: &str, words: &Words) -> String {
+    let failed = Attempt::all(workflow, finding).into_iter().find(|it| it.failure.is_some());
+    let advice = match failed.map(|it| (it.task, declared_name(workflow, it.task))) {
+        Some((_, other)) if other == name => format!(
+            "Undo {name} when it fails, by an id that you send with it. Or retry it with the same id, \
+             and alert a person if it keeps failing"
+        ),
+        Some((task, other)) if is_afterthought(workflow, finding, task) => format!(
+            "If the saga is complete without {other}, catch its error and go on. Otherwise undo {name}"
+        ),
+        Some((_, other)) => format!(
+            "Undo {name} when {other} fails. If it cannot be undone, make it the last step, or save the remaining \
+             work together with it, as an outbox does, and retry that work until it succeeds"
+        ),
+        None => format!("Undo {name} on this path, or call it only after the last test"),
+    };
+    format!("{advice}. If {name} leaves nothing to undo, {}", words.no_effect)
+}
+
+/// Returns whether a failed call has no effect and follows every step, as a receipt does.
+fn is_afterthought(workflow: &Workflow, finding: &Finding, failed: TaskId) -> bool {
+    !workflow.steps().contains(failed)
+        && (usual_steps(workflow) - finding.run.outcome(workflow).applied).is_empty()
 }
 
 /// Returns whether a step succeeds only after the last failure of another.

@@ -5,6 +5,7 @@ use coordinator_workflow::{
     TaskSet, Workflow,
 };
 
+use super::account;
 use crate::encoding::{self, source_name};
 
 /// Returns the findings with their precise lines and causes, and without those that repeat another for a later item.
@@ -13,12 +14,11 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
     let mut refined: Vec<Finding> = Vec::new();
     for finding in findings {
         let mut finding = Finding { line: line(workflow, finding), ..finding.clone() };
-        if let Some((step, compensation)) = blind(workflow, &finding) {
-            let (stay, step) = (workflow.stay_applied(finding.applied), &workflow.task(step).name);
+        if is_blind(workflow, &finding) {
             finding.kind = FindingKind::LostInput;
-            finding.message = format!(
-                "{stay}: after {step} fails, {compensation} is called without the result that identifies it"
-            );
+        }
+        if let Some(headline) = account::headline(workflow, &finding) {
+            finding.message = headline;
         }
         let is_same = |it: &Finding| {
             (it.kind, it.line, subject(it)) == (finding.kind, finding.line, subject(&finding))
@@ -86,15 +86,13 @@ fn line(workflow: &Workflow, finding: &Finding) -> u32 {
     line
 }
 
-/// Returns the failed step and the name of its compensation, if the run calls that without an id.
-fn blind<'a>(workflow: &'a Workflow, finding: &Finding) -> Option<(TaskId, &'a str)> {
-    let step = workflow.callee(finding.state?).filter(|it| finding.applied.contains(*it))?;
-    if !matches!(finding.kind, FindingKind::SkippedCompensation | FindingKind::NoCompensation) {
-        return None;
-    }
-    finding.run.outcome(workflow).events.into_iter().find_map(|event| {
-        let Event::Called(task) = event else { return None };
-        let is_own = workflow.service_of(task) == workflow.service_of(step);
-        (is_own && origin(workflow, task).lacks_id).then(|| (step, declared_name(workflow, task)))
-    })
+/// Returns whether the run calls the compensation of the finding's step without an id.
+fn is_blind(workflow: &Workflow, finding: &Finding) -> bool {
+    let step = finding.state.and_then(|it| workflow.callee(it));
+    let Some(step) = step.filter(|it| finding.applied.contains(*it)) else { return false };
+    matches!(finding.kind, FindingKind::SkippedCompensation | FindingKind::NoCompensation)
+        && finding.run.outcome(workflow).events.into_iter().any(|event| {
+            matches!(event, Event::Called(task)
+                if workflow.service_of(task) == workflow.service_of(step) && origin(workflow, task).lacks_id)
+        })
 }

@@ -38,6 +38,9 @@ pub(super) fn find(
         "the saga makes more than {limit} different requests: check it with a smaller input"
     );
     gaps.extend(tree.overflow.map(|line| Error::new(line, 0, overflow)));
+    if !gaps.is_empty() && has_bad_sample(tree) {
+        gaps.extend(without_success(recording, tree));
+    }
     // Each later gap is usually a consequence of an earlier one.
     if gaps.is_empty() {
         gaps.extend(difference);
@@ -47,17 +50,42 @@ pub(super) fn find(
         gaps.extend(early_return(recording, tree));
         gaps.extend(routine_handover(tree));
     }
-    if gaps.is_empty() {
+    // The calls of pasted code are not the user's claims, and the bounds list the lines that no run reached.
+    if gaps.is_empty() && !recording.pasted {
         let unreached = recording.declared.iter().filter(|it| !is_reached(it, tree, bounds));
         gaps.extend(unreached.map(|it| never_called(recording, it)));
     }
-    // A Temporal workflow can still be cancelled, and its requirements state that its activities must succeed.
-    let is_infallible = recording.calls.iter().all(|it| it.failures.is_empty());
-    if gaps.is_empty() && is_infallible && recording.kit != Kit::Temporal {
-        let message = "no call can fail, so no failure was tried: declare `errors` or `refusals`";
-        gaps.push(Error::new(recording.line, 0, message));
+    if gaps.is_empty() {
+        gaps.extend(without_failure(recording, tree, bounds));
+    }
+    if recording.unconfirmed {
+        let message = "the roles of the calls are only proposed: correct or confirm them";
+        gaps.push(Error::new(0, 0, message));
     }
     gaps
+}
+
+/// Returns whether the run without faults is known to end badly, and no other run without faults succeeds.
+pub(super) fn has_bad_sample(tree: &Tree<'_>) -> bool {
+    tree.nodes[0].ahead.is_none()
+        && tree.usual_run(0).last().is_some_and(|it| it.is_known && it.end.is_some())
+}
+
+/// Reports a check that has nothing to find, because no call has an effect or no failure reaches the code.
+fn without_failure(recording: &Recording, tree: &Tree<'_>, bounds: Bounds) -> Option<Error> {
+    let is_excluded = bounds.steps == 0 && recording.calls.iter().any(|it| !it.failures.is_empty());
+    let has_fault = tree.nodes.iter().flat_map(|it| &it.edges).any(|it| it.is_fault);
+    let message = if recording.pasted && tree.nodes.iter().all(|it| it.called.is_empty()) {
+        "no call has an effect, so nothing was checked: say which calls have one"
+    } else if has_fault || is_excluded || recording.infallible {
+        return None;
+    } else if recording.kit == Kit::Temporal {
+        "no failure reaches the workflow, because every activity is retried until it succeeds: declare the \
+         `refusals` of its activities, or `infallible` if none can fail for good"
+    } else {
+        "no call can fail, so no failure was tried: declare `errors` or `refusals`"
+    };
+    Some(Error::new(recording.line, 0, message))
 }
 
 /// Describes the first difference between two recordings.
@@ -84,7 +112,11 @@ fn without_success(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
     if tree.nodes[0].ahead.is_some() {
         return None;
     }
-    let declare = "check the declared `args`, `results` and `succeeded`";
+    let declare = if recording.pasted {
+        "check which lines report a failure or a refusal"
+    } else {
+        "check the declared `args`, `results` and `succeeded`"
+    };
     let (line, ending) = match tree.usual_run(0).last().and_then(|it| it.end) {
         Some(End::Failed { line, detail, .. }) if !detail.0.is_empty() => {
             (*line, format!(" ({}): {declare}", detail.0))
@@ -96,6 +128,7 @@ fn without_success(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
             *line,
             ", because it waits forever: declare the signal or call that it waits for".into(),
         ),
+        Some(End::Failed { line, .. }) => (*line, format!(": {declare}")),
         _ => (0, format!(": {declare}")),
     };
     let line = if line == 0 { recording.line } else { line };

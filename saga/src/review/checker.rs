@@ -49,9 +49,10 @@ impl Checker {
     /// # Errors
     /// If an output has no valid recording, or has the kit's own error instead.
     pub fn of_code(first: &str, second: &str, settings: Settings) -> Result<Self, CodeError> {
-        let code::Imported { machine, code, gaps, accepted } =
+        let code::Imported { machine, code, gaps, accepted, waivers } =
             code::import(first, second, settings.bounds)?;
-        Ok(Self { code: Some(code), gaps, ..Self::of_machine(machine, settings) }
+        let decisions = vec![Decisions { waivers, ..Decisions::of(&machine) }];
+        Ok(Self { decisions, code: Some(code), gaps, ..Self::of_machine(machine, settings) }
             .accepting(&accepted))
     }
 

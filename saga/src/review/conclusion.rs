@@ -55,6 +55,7 @@ pub(crate) fn conclude(
             review.accepted.push(AcceptedFinding { finding, acceptance, subject });
         } else if is_certain(&defect) {
             review.defect_tasks.push(decisions::tasks(workflow, &defect));
+            review.accounts.extend(importer.account(workflow, &defect));
             review.findings.push(defect);
         }
     }
@@ -76,7 +77,7 @@ pub(crate) fn conclude(
     report.states = results.iter().map(|it| it.states).fold(0, u32::saturating_add);
     report.bounds.splice(..0, stated_bounds(importer, workflow, settings));
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
-    let pass = Pass::new(machine, workflow, &requirements);
+    let pass = Pass::new(machine, workflow, &requirements, decisions.waivers.as_deref());
     decisions.warn_of_unused(&mut review, workflow, &requirements);
     judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
     review
@@ -194,6 +195,7 @@ fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineReview {
         defect_tasks: Vec::new(),
         contradicted: decisions.contradiction.is_some(),
         readings: 0,
+        accounts: Vec::new(),
         fixes: Vec::new(),
         findings: Vec::new(),
         evidence: Evidence::default(),

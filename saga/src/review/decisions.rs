@@ -28,6 +28,8 @@ pub(crate) struct Decisions {
     pub(super) warnings: Vec<String>,
     /// The first claim whose answer contradicts the model.
     pub(super) contradiction: Option<String>,
+    /// The failures that a declaration rules out, as a clause for the summary of a pass.
+    pub(super) waivers: Option<String>,
 }
 
 impl Decisions {
@@ -47,7 +49,7 @@ impl Decisions {
         });
         let accepted = saved.acceptances(&machine.name).into();
         let mut decisions =
-            Self { answers, accepted, warnings: warnings.collect(), contradiction: None };
+            Self { answers, accepted, warnings: warnings.collect(), ..Self::default() };
         if saved.answers.contains_key(&machine.name) && !matches!(machine.model, Model::Invalid(_))
         {
             decisions.compare(machine, saved, &claims);

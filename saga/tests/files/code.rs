@@ -94,7 +94,7 @@ fn an_early_return_and_a_routine_handover_prevent_a_pass() {
         review(&text, &text)
     };
     assert!(check("", "").gaps[0].message.contains("returns without calling `ship`"));
-    let judged = check("false", "true").report;
+    let judged = check("false", r#"true,"infallible":true"#).report;
     assert_eq!(judged.verdict, Verdict::Passed);
     assert!(judged.requirements[0].message.ends_with("one must arrive, or charge stays applied"));
     let handover = check(r#""ship","role":"step""#, r#""ship","role":"handover""#);

@@ -4,6 +4,7 @@
 mod accepted;
 mod assumptions;
 mod code;
+mod code_reports;
 mod discovery;
 mod fixes;
 mod fuzz;
@@ -12,6 +13,7 @@ mod native;
 mod native_errors;
 mod native_fixes;
 mod origins;
+mod paste;
 mod privacy;
 mod reader;
 mod report;

@@ -90,7 +90,7 @@ impl Collector {
                 let applied = TaskSet::one(step);
                 self.variants.add(key, witness, cause, HalfDone { applied, missing });
                 if unexplained.contains(step) {
-                    self.entry(key, witness, cause).applied = applied;
+                    self.add_uncompensated(workflow, step, witness, cause);
                 }
                 unexplained.remove(step);
                 blamed.remove(step);
@@ -120,6 +120,27 @@ impl Collector {
             && !evidence.errors.contains(error)
         {
             evidence.errors.insert(error.clone());
+        }
+    }
+
+    /// Adds a step that has no compensation. A later task's failure shows that more simply than the step's own.
+    fn add_uncompensated(
+        &mut self,
+        workflow: &Workflow,
+        step: TaskId,
+        witness: Witness,
+        cause: Option<Cause>,
+    ) {
+        let is_own = |cause| matches!(cause, Some(Cause::Failure { task, .. }) if task == step);
+        let is_plain = matches!(cause, Some(Cause::Failure { task, failure, .. })
+            if task != step && !workflow.task(task).failures[usize::from(failure)].kind.takes_effect());
+        let evidence =
+            self.entry((FindingKind::NoCompensation, Some(workflow.caller(step))), witness, cause);
+        evidence.applied = TaskSet::one(step);
+        // The edits of a definition start from the step's own handler, so its run must stay the step's own.
+        let may_move = workflow.control().properties().declares_outcome;
+        if may_move && is_plain && is_own(evidence.cause) && witness.cost <= evidence.witness.cost {
+            (evidence.witness, evidence.cause) = (witness, cause);
         }
     }
 

@@ -150,10 +150,16 @@ pub(crate) struct Pass<'a> {
     hands_over: bool,
     has_placeholder: bool,
     survives_crash: bool,
+    waivers: Option<&'a str>,
 }
 
 impl<'a> Pass<'a> {
-    pub(super) fn new(machine: &Machine, workflow: &'a Workflow, requirements: &[Finding]) -> Self {
+    pub(super) fn new(
+        machine: &Machine,
+        workflow: &'a Workflow,
+        requirements: &[Finding],
+        waivers: Option<&'a str>,
+    ) -> Self {
         let alerts = requirements.iter().filter(|it| it.kind == FindingKind::MustAlert);
         let tasks = alerts.filter_map(|it| workflow.callee(it.state?));
         Self {
@@ -165,6 +171,7 @@ impl<'a> Pass<'a> {
             hands_over: workflow.definition().tasks.iter().any(|it| it.role == Role::Handover),
             has_placeholder: encoding::has_placeholder(&machine.notes),
             survives_crash: workflow.survives_crash(),
+            waivers,
         }
     }
 
@@ -199,7 +206,8 @@ impl<'a> Pass<'a> {
             (format!("No defect within the bounds, {alert}"), format!("No defect{crash}, {alert}"))
         };
         let crash = ". A plain function does not survive a crash of its own process";
-        (summary + &when(!self.survives_crash, crash), headline)
+        let waivers = self.waivers.map(|it| format!(". This assumes, as declared, that {it}"));
+        (summary + &waivers.unwrap_or_default() + &when(!self.survives_crash, crash), headline)
     }
 }
 

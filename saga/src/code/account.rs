@@ -1,0 +1,178 @@
+//! Describes a defect of code: the failure and its harm, the reason, and the fate of each step.
+
+use coordinator_workflow::{
+    Execution, FailureKind, Finding, FindingKind, Move, Script, TaskId, TaskSet, Workflow,
+};
+
+use crate::{Account, Fate};
+
+/// The number of events that a headline names.
+const MAX_CLAUSES: usize = 3;
+
+/// A call that has ended.
+#[derive(Clone, Copy)]
+pub(super) struct Attempt {
+    pub(super) task: TaskId,
+    pub(super) line: u32,
+    pub(super) failure: Option<FailureKind>,
+    /// Whether the failure is an exception, and not a result.
+    pub(super) raises: bool,
+}
+
+impl Attempt {
+    /// Returns the attempts of a finding's run, in the order in which they end.
+    pub(super) fn all(workflow: &Workflow, finding: &Finding) -> Vec<Self> {
+        let (mut attempts, mut events) = (Vec::new(), Vec::new());
+        let mut execution = Execution::start(workflow, &mut events);
+        for &next in &finding.run.moves {
+            if let Move::Finish { task, failure } = next {
+                let failure =
+                    failure.and_then(|it| workflow.task(task).failures.get(usize::from(it)));
+                attempts.push(Self {
+                    task,
+                    line: execution.line_of(workflow, task),
+                    failure: failure.map(|it| it.kind),
+                    raises: failure.is_some_and(|it| it.error.is_some()),
+                });
+            }
+            execution.apply(workflow, next, &mut events);
+        }
+        attempts
+    }
+
+    fn takes_effect(&self) -> bool {
+        self.failure.is_none_or(FailureKind::takes_effect)
+    }
+}
+
+impl Account {
+    pub(super) fn of(workflow: &Workflow, finding: &Finding) -> Self {
+        let attempts = Attempt::all(workflow, finding);
+        let applied = finding.run.outcome(workflow).applied;
+        let called = |test: fn(&&Attempt) -> bool| -> TaskSet {
+            attempts.iter().filter(test).map(|it| it.task).collect()
+        };
+        let (ended, undone) = (called(|_| true), called(|it| it.takes_effect()) - applied);
+        let fate = |step| {
+            let fates = [(applied, Fate::Applied), (undone, Fate::Undone), (ended, Fate::Failed)];
+            fates.iter().find(|it| it.0.contains(step)).map_or(Fate::NeverRan, |it| it.1)
+        };
+        let steps = (usual_steps(workflow) | ended | applied | finding.missing) & workflow.steps();
+        let mark = |it: &Attempt| Some((it.line, mark(it.failure?).into()));
+        Self {
+            reason: reason(workflow, finding, &attempts, undone & steps),
+            mark: attempts.iter().rev().filter(|it| it.line > 0).find_map(mark),
+            steps: steps.iter().map(|it| (workflow.task(it).name.clone(), fate(it))).collect(),
+        }
+    }
+}
+
+/// Returns the steps that the run without faults applies.
+pub(super) fn usual_steps(workflow: &Workflow) -> TaskSet {
+    Script::default().run(workflow).map(|it| it.outcome(workflow).applied).unwrap_or_default()
+}
+
+const fn mark(failure: FailureKind) -> &'static str {
+    match failure {
+        FailureKind::Refused => "This call is refused",
+        FailureKind::Failed => "This call fails",
+        FailureKind::FailedAfterEffect => "This call takes effect, and then fails",
+        FailureKind::TimedOut => "This call times out",
+        FailureKind::TimedOutAfterEffect => "This call takes effect, and then times out",
+        FailureKind::Late => "This call times out, and takes effect later",
+    }
+}
+
+fn reason(workflow: &Workflow, finding: &Finding, attempts: &[Attempt], undone: TaskSet) -> String {
+    let names = |tasks: TaskSet| {
+        let names: Vec<_> =
+            tasks.iter().map(|it| format!("`{}`", workflow.task(it).name)).collect();
+        names.join(" or ")
+    };
+    let failed = || attempts.iter().filter(|it| it.failure.is_some());
+    let mut sentences: Vec<String> = Vec::new();
+    if !finding.missing.is_empty() {
+        return format!("The caller cannot tell that {} is not in effect", names(finding.missing));
+    }
+    if failed().any(|it| !workflow.is_forward(it.task)) {
+        sentences.push("A call in the rollback can fail like any other".into());
+    } else if failed().any(|it| finding.applied.contains(it.task)) {
+        sentences.push("A call that fails may still have taken effect".into());
+    }
+    if !finding.applied.is_empty() && !finding.run.outcome(workflow).is_completed {
+        let undoing = attempts.iter().filter(|it| it.line > 0 && it.takes_effect());
+        let mut undoing = undoing.filter_map(|it| {
+            Some((it.line, (workflow.opposites(it.task) & undone).iter().next()?))
+        });
+        let start = undoing.next().map_or_else(
+            || "In this run,".into(),
+            |(line, step)| format!("Line {line} undoes {}, but", names(TaskSet::one(step))),
+        );
+        sentences.push(format!("{start} nothing undoes {}", names(finding.applied)));
+    }
+    sentences.join(". ")
+}
+
+/// Returns the failure and the harm of a half-done ending as one sentence, or `None` for any other finding.
+pub(super) fn headline(workflow: &Workflow, finding: &Finding) -> Option<String> {
+    use FindingKind as Kind;
+    let clauses = clauses(workflow, finding);
+    let stay = match &clauses[..] {
+        [(Some(task), _)] if finding.applied == TaskSet::one(*task) => "it can stay applied".into(),
+        _ => workflow.stay_applied(finding.applied),
+    };
+    let subject = if workflow.survives_crash() { "workflow" } else { "function" };
+    let harm = match finding.kind {
+        Kind::IgnoredFailure if !finding.missing.is_empty() => {
+            format!("the {subject} succeeds without {}", workflow.names(finding.missing))
+        }
+        _ if finding.applied.is_empty() || finding.run.outcome(workflow).is_completed => {
+            return None;
+        }
+        Kind::FailedCompensation | Kind::SilentOutage => format!("{stay} and nobody is alerted"),
+        Kind::NoCompensation => format!("{stay}, because nothing undoes it"),
+        Kind::LostInput => format!("{stay}, because its compensation gets no id"),
+        Kind::Cancellation => stay,
+        Kind::UncaughtError | Kind::SkippedCompensation | Kind::UncompensatedBranch => {
+            format!("{stay} although the {subject} fails")
+        }
+        _ => return None,
+    };
+    let clauses: Vec<String> = clauses.into_iter().map(|it| it.1).collect();
+    Some(match clauses.split_last() {
+        None => format!("Even if no call fails, {harm}"),
+        Some((only, [])) => format!("If {only}, {harm}"),
+        Some((last, rest)) => format!("If {} and {last}, {harm}", rest.join(", ")),
+    })
+}
+
+/// Describes the events that set a run apart from the usual one, each with its failing task if it has one.
+fn clauses(workflow: &Workflow, finding: &Finding) -> Vec<(Option<TaskId>, String)> {
+    let mut clauses: Vec<(Option<TaskId>, String)> = Vec::new();
+    for &next in &finding.run.moves {
+        match next {
+            Move::Finish { failure: None, .. } | Move::Choose { branch: 0, .. } => {}
+            Move::Finish { task, failure: Some(failure) } => {
+                let own = workflow.task(task);
+                let is_repeated = clauses.iter().any(|it| it.0 == Some(task));
+                let verb = match own.failures.get(usize::from(failure)).map(|it| it.kind) {
+                    Some(FailureKind::Refused) if is_repeated => "fails and is then refused",
+                    _ if is_repeated => "keeps failing",
+                    Some(FailureKind::Refused) => "is refused",
+                    Some(kind) if kind.is_timeout() => "times out",
+                    _ => "fails",
+                };
+                clauses.retain(|it| it.0 != Some(task));
+                clauses.push((Some(task), format!("{} {verb}", own.name)));
+            }
+            Move::Choose { .. } | Move::Interrupt(_) => {
+                clauses.push((None, next.describe(workflow)))
+            }
+        }
+    }
+    // The earliest choices only lead to the failure, and the report lists them all.
+    while clauses.len() > MAX_CLAUSES {
+        clauses.remove(clauses.iter().position(|it| it.0.is_none()).unwrap_or_default());
+    }
+    clauses
+}

@@ -1,0 +1,49 @@
+//! States what a recording has and has not tried.
+
+use super::recording::Recording;
+use crate::error::{printable, quoted};
+
+/// The number of ranges of lines that a note lists.
+const MAX_RANGES: usize = 20;
+
+/// Returns the bounds of the recording, each without a final full stop.
+pub(super) fn all(recording: &Recording) -> Vec<String> {
+    let mut notes = Vec::from_iter(unreached(&recording.unreached));
+    notes.extend(recording.notes.iter().map(|it| printable(it.trim_end_matches('.'))));
+    notes.extend(waivers(recording).map(|it| format!("The declaration says that {it}")));
+    let calls = if recording.pasted {
+        "Everything that the source does not define was a stand-in, so nothing real was called"
+    } else {
+        "The function was run, and so was every call in it that is not declared. Only the declared calls were made to fail"
+    };
+    notes.push(calls.into());
+    notes
+}
+
+/// Returns the failures that the declaration rules out, as a clause.
+pub(super) fn waivers(recording: &Recording) -> Option<String> {
+    if recording.infallible {
+        return Some("no failure needs to reach the code".into());
+    }
+    let calls = recording.declared.iter().filter(|it| it.timeout_removed);
+    let names: Vec<String> = calls.map(|it| quoted(&it.name)).collect();
+    Some(match names.split_last()? {
+        (only, []) => format!("{only} never times out"),
+        (last, rest) => format!("{} and {last} never time out", rest.join(", ")),
+    })
+}
+
+fn unreached(lines: &[u32]) -> Option<String> {
+    let mut lines = lines.to_vec();
+    lines.sort_unstable();
+    lines.dedup();
+    let range = |run: &[u32]| match run {
+        [first, .., last] => format!("{first}–{last}"),
+        _ => run.iter().map(u32::to_string).collect(),
+    };
+    let mut ranges: Vec<String> = lines.chunk_by(|one, next| next - one == 1).map(range).collect();
+    let more = if ranges.len() > MAX_RANGES { " and others" } else { "" };
+    ranges.truncate(MAX_RANGES);
+    let noun = if lines.len() == 1 { "line" } else { "lines" };
+    (!lines.is_empty()).then(|| format!("No run reached {noun} {}{more}", ranges.join(", ")))
+}

@@ -1,0 +1,106 @@
+//! Proposes the role of each call, from the runs that make it, the values that it takes, and its name.
+
+use std::cmp::Reverse;
+
+use super::{Answer, Call, Roles, Subject};
+use crate::names::Name;
+
+/// The score from which a pair needs no second look.
+const CERTAIN: u8 = 3;
+
+/// The role of a call, and the reason to believe it.
+pub(super) type Proposal = (Answer, Basis);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Basis {
+    User,
+    Evidence,
+    Guess,
+}
+
+impl Basis {
+    pub(super) const fn of(is_evident: bool) -> Self {
+        if is_evident { Self::Evidence } else { Self::Guess }
+    }
+}
+
+/// Returns the role of each call. A saved pair counts only while its steps are still steps.
+pub(super) fn roles(calls: &[Call], saved: &Roles) -> Vec<Proposal> {
+    let saved = |call: &Call| saved.answer(&Subject::Call(call.name.clone()));
+    let unpaired = |call: &Call| match saved(call) {
+        Some(Answer::Undoes(_)) => (Answer::NoEffect, Basis::Guess),
+        Some(answer) => (answer.clone(), Basis::User),
+        None => alone(call, calls),
+    };
+    let mut roles: Vec<Proposal> = calls.iter().map(unpaired).collect();
+    let mut open: Vec<&Call> =
+        calls.iter().zip(&roles).filter(|(_, it)| it.0.is_step()).map(|it| it.0).collect();
+    for (call, role) in calls.iter().zip(&mut roles) {
+        if let Some(answer @ Answer::Undoes(steps)) = saved(call)
+            && steps.iter().all(|step| open.iter().any(|it| it.name == *step))
+        {
+            open.retain(|it| !steps.contains(&it.name));
+            *role = (answer.clone(), Basis::User);
+        }
+    }
+    pair(calls, &mut roles, &open);
+    roles
+}
+
+/// Proposes a role other than that of a compensation.
+fn alone(call: &Call, calls: &[Call]) -> Proposal {
+    let (method, whole) = (Name::new(call.parts().1), Name::new(&call.name));
+    if !call.forward && (whole.is_for_operator() || whole.has("alert")) {
+        (Answer::Handover, Basis::Guess)
+    } else if call.local {
+        (Answer::Local, Basis::of(!method.acquires() && !method.undoes()))
+    } else if is_uncommitted(call, calls) || method.is_query() {
+        (Answer::NoEffect, Basis::Evidence)
+    } else if !call.forward && method.acquires() {
+        (Answer::Step, Basis::Guess)
+    } else if !call.forward || whole.is_notification() {
+        (Answer::NoEffect, Basis::Guess)
+    } else {
+        (Answer::Step, Basis::of(method.writes() || method.confirms()))
+    }
+}
+
+/// Returns whether a call belongs to a database transaction, in which only the commit has an effect.
+fn is_uncommitted(call: &Call, calls: &[Call]) -> bool {
+    let commits = |it: &Call| Name::new(it.parts().1).has("commit");
+    !commits(call) && calls.iter().any(|it| it.shares_object(call) && commits(it))
+}
+
+/// Pairs the calls that only follow a failure with the steps that have no compensation, best pairs first.
+fn pair(calls: &[Call], roles: &mut [Proposal], steps: &[&Call]) {
+    let is_free = |role: &Proposal| *role == (Answer::NoEffect, Basis::Guess);
+    let mut pairs = Vec::new();
+    for (index, call) in calls.iter().enumerate() {
+        if !call.forward && is_free(&roles[index]) && !Name::new(&call.name).is_notification() {
+            pairs.extend(steps.iter().map(|step| (score(call, step), index, &step.name)));
+        }
+    }
+    pairs.sort_by_key(|it| Reverse(it.0));
+    while let Some(&(score, index, step)) = pairs.first().filter(|it| it.0 > 0) {
+        let has_rival =
+            pairs[1..].iter().any(|it| it.0 == score && (it.1 == index || it.2 == step));
+        roles[index] =
+            (Answer::Undoes(vec![step.clone()]), Basis::of(score >= CERTAIN && !has_rival));
+        pairs.retain(|it| it.1 != index && it.2 != step);
+    }
+}
+
+/// Weighs the evidence that a call undoes a step.
+fn score(call: &Call, step: &Call) -> u8 {
+    let (own, other) = (Name::new(&call.name), Name::new(&step.name));
+    let (method, action) = (Name::new(call.parts().1), Name::new(step.parts().1));
+    let shares_subject = method.subject().iter().any(|it| other.subject().contains(it));
+    let evidence = [
+        (call.takes.contains(&step.name), 2),
+        (call.shares_object(step), 2),
+        (shares_subject || method.extends(&action) || own.mirrors(&other), 2),
+        (own.is_opposite_of(&action), 1),
+        (method.undoes(), 1),
+    ];
+    evidence.into_iter().filter(|it| it.0).map(|it| it.1).sum()
+}

@@ -1,0 +1,78 @@
+//! The sentences, advice and bounds in the report on recorded code.
+
+use coordinator_saga::{Checker, Fate, MachineReview, Settings, Verdict};
+
+/// `commit` and then `publish`, without a handler.
+const DUAL_WRITE: &str = r#"{"saga-code":1,"kit":"python","name":"f","file":"main.py","line":1,
+"declared":[{"name":"commit","role":"step"},{"name":"publish","role":"step"}],
+"calls":[{"name":"commit","line":2,"failures":[{"name":"E","kind":"error"}]},{"name":"publish","line":3,"failures":[{"name":"E","kind":"error"}]}],
+"nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1},{"on":"failure","call":0,"to":4}]},
+{"starts":[1],"edges":[{"on":"result","call":1,"to":2},{"on":"failure","call":1,"to":3}]},
+{"end":{"kind":"succeeded"}},{"end":{"kind":"failed","label":""}},{"end":{"kind":"failed","label":""}}]}"#;
+
+/// `charge` is retried until it succeeds.
+const RETRIED: &str = r#"{"saga-code":1,"kit":"python","name":"f","file":"main.py","line":1,
+"declared":[{"name":"charge","role":"step"}],"calls":[{"name":"charge","line":2,"failures":[{"name":"E","kind":"error"}]}],
+"nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1},{"on":"failure","call":0,"to":"retry"}]},{"end":{"kind":"succeeded"}}]}"#;
+
+fn review(recording: &str, old: &str, new: &str) -> MachineReview {
+    assert!(recording.contains(old), "{old}");
+    let text = recording.replace('\n', "").replace(old, new);
+    Checker::of_code(&text, &text, Settings::default()).unwrap().finish().machines.remove(0)
+}
+
+fn with(recording: &str, fields: &str) -> MachineReview {
+    review(recording, r#""declared""#, &format!(r#"{fields},"declared""#))
+}
+
+#[test]
+fn a_dual_write_shows_the_commit_succeeding_and_the_publication_failing() {
+    let review = review(DUAL_WRITE, "", "");
+    let (defect, account) = (&review.report.defects[0], &review.accounts[0]);
+    assert_eq!(defect.message, "If publish fails, commit stays applied, because nothing undoes it");
+    assert!(defect.fix.contains("outbox"), "{}", defect.fix);
+    assert_eq!(account.mark, Some((3, "This call fails".into())));
+    assert_eq!(account.steps, [("commit".into(), Fate::Applied), ("publish".into(), Fate::Failed)]);
+    assert!(review.accounts[1].reason.starts_with("A call that fails may still have taken effect"));
+}
+
+#[test]
+fn the_advice_fits_the_code() {
+    let receipt =
+        review(DUAL_WRITE, r#""publish","role":"step""#, r#""publish","role":"no-effect""#);
+    assert!(receipt.report.defects[0].fix.contains("catch its error and go on"));
+    assert!(
+        with(DUAL_WRITE, r#""pasted":true"#).report.defects[0].fix.ends_with("change its role")
+    );
+}
+
+#[test]
+fn a_failure_of_the_run_without_faults_is_not_a_defect() {
+    let review = review(DUAL_WRITE, r#""succeeded""#, r#""failed","label":"","line":4"#);
+    assert_eq!((review.report.verdict, review.gaps[0].line), (Verdict::Inconclusive, 4));
+}
+
+#[test]
+fn a_pass_needs_confirmed_roles_and_an_effect() {
+    assert_eq!(with(RETRIED, r#""pasted":true"#).report.verdict, Verdict::Passed);
+    assert_eq!(with(RETRIED, r#""unconfirmed":true"#).report.verdict, Verdict::Inconclusive);
+    let idle = with(&RETRIED.replace("step", "no-effect"), r#""pasted":true"#);
+    assert!(idle.gaps[0].message.starts_with("no call has an effect"));
+}
+
+#[test]
+fn a_pass_states_what_was_not_tried() {
+    let report = review(RETRIED, r#""step""#, r#""step","timeout_removed":true"#).report;
+    assert!(report.summary.contains("`charge` never times out"), "{}", report.summary);
+    let bounds = with(RETRIED, r#""unreached":[9,5,4,6,5],"notes":["A rule."]"#).report.bounds;
+    for note in ["No run reached lines 4–6, 9", "A rule"] {
+        assert!(bounds.contains(&note.into()), "{bounds:?}");
+    }
+}
+
+#[test]
+fn a_method_is_not_hidden_like_a_host() {
+    for (name, shown) in [("Payment.do", "Payment.do"), ("shop.example.com", "hidden-1")] {
+        assert_eq!(review(DUAL_WRITE, "commit", name).accounts[0].steps[0].0, shown);
+    }
+}

@@ -1,0 +1,92 @@
+//! The roles that are proposed for a pasted function, and the program that declares them.
+
+use coordinator_saga::paste::{Roles, Row, Survey};
+use serde_json::json;
+
+/// Returns the survey of calls on consecutive lines. A call with a `!` follows a failure, and `<` names a result that it takes.
+fn survey(calls: &str) -> Survey {
+    let call = |(line, text): (u32, &str)| {
+        let parts: Vec<_> = text.trim_start_matches('!').split('<').collect();
+        json!({"name": parts[0], "line": line, "forward": !text.starts_with('!'), "takes": parts[1..]})
+    };
+    let calls: Vec<_> = (1..).zip(calls.split(' ')).map(call).collect();
+    Survey::parse(&json!({"function": "f", "calls": calls}).to_string()).unwrap()
+}
+
+fn selected(survey: &Survey, roles: &Roles) -> Vec<String> {
+    let text = |it: Row| it.options[it.selected].clone() + if it.is_doubtful { "?" } else { "" };
+    survey.rows("", roles).into_iter().filter(|it| !it.is_minor).map(text).collect()
+}
+
+fn choose(survey: &Survey, roles: &mut Roles, row: usize, option: &str) {
+    let row = &survey.rows("", roles)[row];
+    roles.choose(row, row.options.iter().position(|it| it == option).unwrap());
+}
+
+#[test]
+fn the_last_call_gets_its_role_from_values_objects_and_names() {
+    for (calls, role) in [
+        ("flights.book hotels.book !hotels.cancel", "Undoes hotels.book"),
+        ("eins zwei !drei<zwei", "Undoes zwei?"),
+        ("create_order reserve_stock !release_stock<create_order", "Undoes reserve_stock"),
+        ("charge emails.send", "Leaves nothing to undo?"),
+        ("charge !emails.send<charge", "Leaves nothing to undo?"),
+        ("charge users.find", "Leaves nothing to undo"),
+        ("charge !open_ticket", "Alerts a person?"),
+        ("db.add db.commit !db.rollback", "Leaves nothing to undo"),
+        ("charge frobnicate", "Has an effect?"),
+    ] {
+        assert_eq!(selected(&survey(calls), &Roles::default()).last().unwrap(), role, "{calls}");
+    }
+}
+
+#[test]
+fn a_program_is_confirmed_only_while_every_row_is() {
+    let (first, mut roles) = (survey("charge !refund"), Roles::default());
+    assert!(first.program("", &roles).contains("confirmed=False"));
+    roles.confirm(&first.rows("", &roles));
+    let roles: Roles = serde_json::from_value(json!(roles)).unwrap();
+    assert!(
+        first.program("", &roles).contains("steps={\"charge\": \"refund\"},\n    confirmed=True")
+    );
+    for edited in ["charge ship !refund", "!refund"] {
+        assert!(survey(edited).program("", &roles).contains("confirmed=False"), "{edited}");
+    }
+}
+
+#[test]
+fn a_step_has_one_compensation_and_only_a_step_has_one() {
+    let (survey, mut roles) = (survey("charge !refund !other"), Roles::default());
+    roles.confirm(&survey.rows("", &roles));
+    choose(&survey, &mut roles, 2, "Undoes charge");
+    assert_eq!(selected(&survey, &roles)[1..], ["Leaves nothing to undo?", "Undoes charge"]);
+    choose(&survey, &mut roles, 0, "Leaves nothing to undo");
+    assert_eq!(selected(&survey, &roles)[2], "Leaves nothing to undo?");
+}
+
+#[test]
+fn the_answer_about_a_line_moves_with_it_but_not_to_an_equal_line() {
+    let ending = |line: u32| {
+        Survey::parse(&json!({"endings": [{"line": line, "failed": false}]}).to_string()).unwrap()
+    };
+    let mut roles = Roles::default();
+    roles.choose(&ending(1).rows("return", &roles)[0], 1);
+    assert!(ending(2).program("\r\n  return", &roles).contains("failure_lines=[2]"));
+    assert!(!ending(1).rows("return\nreturn", &roles)[0].is_confirmed);
+    assert!(!ending(99).rows("return", &roles)[0].is_confirmed);
+}
+
+#[test]
+fn the_source_cannot_end_its_string() {
+    let python = survey("f").program("\u{feff}\"\"\"a\\n\"\"\"\"", &Roles::default());
+    assert_eq!(python.lines().next().unwrap(), r#"SOURCE = """\"\"\"a\\n\"\"\"""#);
+    let javascript = Survey::parse(r#"{"prepared": "`${a}\\`"}"#).unwrap();
+    assert!(javascript.program("", &Roles::default()).starts_with(r"const SOURCE = `\`\${a}\\\`"));
+}
+
+#[test]
+fn an_invalid_or_huge_survey_is_an_error() {
+    assert!(Survey::parse("{\"calls\": 1}").is_err());
+    let huge = json!({"calls": vec![json!({"name": "a"}); 251]}).to_string();
+    assert!(Survey::parse(&huge).unwrap_err().message.contains("paste a part"));
+}
