@@ -36,6 +36,10 @@ class Call:
     handle: Any = None
     parameters: Mapping[str, Any] | None = None
     """The arguments by the names of their parameters, if the runtime knows them."""
+    choices: tuple[int, ...] = ()
+    """For a test or a loop of pasted code, which blocks like a call, its outcomes. The first is the usual one."""
+    result: str | None = None
+    """The text of the result, if the runtime makes its own stand-in."""
 
     def __post_init__(self) -> None:
         # The function may change the arguments before the explorer sees the call.
