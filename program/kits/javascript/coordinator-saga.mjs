@@ -4,6 +4,7 @@ import { DeclarationError, declare } from './coordinator-saga/declaration.mjs';
 import { Recorder } from './coordinator-saga/recorder.mjs';
 import { needsReload, replaceCalls } from './coordinator-saga/replace.mjs';
 import { installTimers } from './coordinator-saga/timers.mjs';
+import { watchUndeclared } from './coordinator-saga/undeclared.mjs';
 import { describe, framesOf, globals } from './coordinator-saga/values.mjs';
 
 export { lookup, oneOf, returns, where } from './coordinator-saga/declaration.mjs';
@@ -29,19 +30,36 @@ installTimers(() => (host.isInExecution() ? recorder?.running() : undefined), ho
 export class Saga {
   #saga;
   #options;
+  #checker;
   #stack = new Error().stack;
 
   /** @param {(...args: any[]) => unknown} saga @param {Options} options */
   constructor(saga, options) {
     this.#saga = saga;
     this.#options = options;
+    this.#checker = host.checker?.(this.#stack, options);
+    if (this.#checker?.isWanted) void this.#start();
+  }
+
+  /**
+   * Checks the saga with the program `coordinator`, and rejects with its findings unless it passes.
+   * @param {import('./coordinator-saga/check.mjs').Flags} [flags]
+   * @returns {Promise<void>}
+   */
+  async check(flags = {}) {
+    await (this.#checker ? this.#checker.check(flags) : this.record());
   }
 
   /**
    * Runs the function for each sequence of outcomes, prints the recording, and ends the process.
    * @returns {Promise<never>}
    */
-  async record() {
+  record() {
+    return this.#checker?.isWanted ? new Promise(() => {}) : this.#start();
+  }
+
+  /** @returns {Promise<never>} */
+  async #start() {
     host.started();
     try {
       if (phase === 'started' || phase === 'reloaded') throw new DeclarationError('record() is called twice; record one saga in each file');
@@ -69,6 +87,7 @@ export class Saga {
     }
     const started = new Recorder(declaration, host);
     replaceCalls(calls, (candidates, args) => started.select(candidates, args), started.realCallRuns);
+    watchUndeclared(started);
     recorder = started;
     host.isolate(started, [...originals, ...calls.map((call) => call.real)]);
     await started.record();

@@ -101,7 +101,7 @@ for (const [name, body, message] of [
   ['too many concurrent calls', 'await Promise.all([1, 2, 3, 4, 5].map((item) => reserve(item)));', /more than 4/],
   ['an ambiguous compensation', 'await reserve(1); await reserve(2); await release(order);', /several requests/],
   ['real I/O', "await process.getBuiltinModule('fs').promises.stat('.');", /real I\/O/],
-  ['a random argument', 'await charge(Math.random());', /arguments of `charge` differ/],
+  ['an argument that changes', 'await charge(globalThis.key = (globalThis.key ?? 0) + 1);', /arguments of `charge` differ/],
   ['state that outlives a run', 'globalThis.runs = (globalThis.runs ?? 0) + 1; await (runs > 2 ? charge() : reserve());', /behaves differently/],
   ['an endless loop with calls', 'for (;;) try { await charge(order); } catch {}', /3000 calls/],
 ]) {

@@ -48,9 +48,9 @@ test('reading the status of a placeholder is a problem, and reading another fiel
   const { problems } = record(program("const payment = await charge(order);\nif (payment.status === 'rejected') throw new Error('no');"));
   assert.deepEqual(problems.map(({ line }) => line), [3]);
   assert.match(problems[0].message, /`status`.*`charge`.*`results`/);
-  const other = record(program('await reserve((await charge(order)).id);'));
+  const other = record(program('await reserve((await charge(order)).reference);'));
   assert.deepEqual(other.problems, []);
-  assert.match(String(other.notes), /placeholder/);
+  assert.match(String(other.notes), /assumed to have every field/);
 });
 
 test('a request of a step that succeeds twice has a note', () => {

@@ -11,7 +11,7 @@ import { globals } from './values.mjs';
  * @property {boolean} alwaysReloads Whether only a reload can guard the declared methods.
  * @property {() => void} started
  * @property {(texts: string[]) => Promise<unknown>} reload Loads the program again, with these functions wrapped.
- * @property {(replacePromises: (promises: any) => void) => void} timersChanged
+ * @property {(replacePromises: (promises: any, crypto: any) => void) => void} timersChanged
  * @property {(recorder: Recorder, real: Function[]) => void} isolate Discards output, and reports crashes and real calls.
  * @property {(action: () => void) => void} enter Runs the user's code.
  * @property {() => boolean} isInExecution
@@ -19,6 +19,9 @@ import { globals } from './values.mjs';
  * @property {() => boolean} isIdle Returns whether it is certain that no real I/O is in progress.
  * @property {(url: string) => string} fileOf
  * @property {(saga: Function) => { file: string, line: number, lines: string[] }} locate
+ * @property {() => Map<string, string>} sources Returns the text of each of the user's files.
+ * @property {() => number[]} [unreached] Returns the lines of the located function that have not run.
+ * @property {(stack: unknown, options: unknown) => { isWanted: boolean, check: (flags: object) => Promise<unknown> }} [checker]
  * @property {(recording: object) => void} print
  */
 
@@ -62,6 +65,7 @@ export function browserHost(page) {
       const offset = source.indexOf(String(saga));
       return { file: FILE, line: offset < 0 ? 0 : source.slice(0, offset).split('\n').length, lines: source.split('\n') };
     },
+    sources: () => new Map([[FILE, source]]),
     print(recording) {
       recorder = undefined;
       page.print(JSON.stringify(recording));

@@ -65,7 +65,8 @@ class Where {
   /** @param {any[]} given */
   constructor(given) {
     this.selects = given.at(-1);
-    [this.holder, this.key] = given.length > 2 ? given : [undefined, given[0]?.name];
+    this.holder = given.length > 2 ? given[0] : undefined;
+    this.key = String(given.length > 2 ? given[1] : given[0]?.name);
     this.real = given.length === 2 ? given[0] : undefined;
   }
 }

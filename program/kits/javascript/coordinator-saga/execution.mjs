@@ -1,7 +1,8 @@
 // Runs the function once, and delivers the inputs that the recorder chooses.
 import { isAsync } from './replace.mjs';
 import { Requests } from './requests.mjs';
-import { describe, digest, globals, isObject, isThenable, partsOf, placeholder } from './values.mjs';
+import { describe, digest, globals, isObject, isThenable, partsOf } from './values.mjs';
+import { Trace } from './variations.mjs';
 
 /** @import { Declared } from './declaration.mjs' */
 /** @import { Recorder } from './recorder.mjs' */
@@ -29,8 +30,6 @@ const MAX_CALLS = 3_000;
 const MAX_TIMERS = 10_000;
 /** The number of calls that succeed after a run is over, so that a synchronous loop ends even if it catches every error. */
 const GRACE_CALLS = 1_000;
-/** The names of fields on which code usually branches. */
-const STATUS = /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code)?|errors?|state|outcome|approved|accepted|declined|rejected|valid)$/i;
 
 /** @param {Timer} a @param {Timer} b */
 const byDue = (a, b) => a.due - b.due;
@@ -41,6 +40,9 @@ export class Execution {
   /** @type {Set<Timer>} */
   timers = new Set();
   clock = 0;
+  timersCreated = 0;
+  randomDraws = 0;
+  trace = new Trace();
   isOver = false;
   /** Whether a call has failed or been compensated, or a timer has overtaken one. */
   isRecovering = false;
@@ -103,6 +105,7 @@ export class Execution {
   end(ending) {
     if (this.isOver) return;
     this.isOver = true;
+    this.trace.reacted(this, ending);
     this.driver.end(this, ending);
   }
 
@@ -131,7 +134,7 @@ export class Execution {
     if (next) return this.#fire(next);
     if (this.calls.length === 0 && timers.length > 0) return this.#fire(timers.sort(byDue)[0]);
     if (this.calls.length === 0) return this.#finish();
-    const edge = this.driver.choose(this);
+    const edge = this.trace.received(this, this.driver.choose(this));
     if (!edge) return;
     const { timer } = edge;
     if (!timer) return this.#deliver(/** @type {Call} */ (this.calls.find(({ id }) => id === edge.call)), edge);
@@ -168,7 +171,7 @@ export class Execution {
   #deliver(call, { on, index }) {
     this.calls = this.calls.filter((other) => other !== call);
     if (on === 'result') {
-      const result = this.#result(call.declared, index, call.args, call.key);
+      const result = this.#result(call.declared, index, call.args, call.key, call.line);
       call.results.push(result);
       if (call.declared.role === 'step' && call.results.length === 2) {
         this.recorder.notes.add(`\`${call.declared.name}\` succeeds twice with equal arguments, which count as one request that one compensation undoes`);
@@ -185,22 +188,14 @@ export class Execution {
   }
 
   /** @param {Declared} declared @param {number} index @param {unknown[]} args @param {string} key */
-  #result({ name, results }, index, args, key) {
-    if (!results) return placeholder(key, (field) => this.#readPlaceholder(name, field));
+  #result({ name, results }, index, args, key, line = 0) {
+    if (!results) return this.recorder.variations.samples.result(this, name, key, line);
     const result = results[index];
     try {
       return typeof result === 'function' ? result(...args) : result;
     } catch (error) {
       return this.unsupported(0, `the function in \`results\` for \`${name}\` threw ${describe(error)}`);
     }
-  }
-
-  /** A proxy cannot observe a comparison, so the name of the field decides. @param {string} name @param {string} field */
-  #readPlaceholder(name, field) {
-    const { recorder } = this;
-    if (!STATUS.test(field)) return void recorder.notes.add('A call without `results` returns a placeholder, so a test of its fields takes only one branch');
-    const remedy = 'declare `results`, and `refusals` with returns(value)';
-    recorder.problem(recorder.lineIn(new Error().stack), `the code reads \`${field}\` of the result of \`${name}\`, which is only a placeholder; ${remedy}`);
   }
 
   /** Handles a call of a declared function. @param {Declared} declared @param {unknown[]} args */
@@ -228,7 +223,7 @@ export class Execution {
 
   /** @param {Declared} declared @param {unknown[]} args @param {Call} [call] */
   #callSynchronously(declared, args, call) {
-    const edge = call && this.driver.choose(this, call);
+    const edge = call && this.trace.received(this, this.driver.choose(this, call));
     if (!call || !edge) return this.#result(declared, 0, args, declared.name);
     let result;
     call.resolve = (value) => (result = value);

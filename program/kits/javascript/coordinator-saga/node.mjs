@@ -1,7 +1,9 @@
 // Connects the kit to Node.js.
+import { checker, created } from './check.mjs';
 import { ensure } from './declaration.mjs';
 import { QUERY } from './loader.mjs';
 import { instrument, isWrapper } from './replace.mjs';
+import { REAL_IO, intercept } from './undeclared.mjs';
 import { globals } from './values.mjs';
 
 /** @import { Host } from './browser.mjs' */
@@ -12,9 +14,11 @@ const exit = process.exit.bind(process);
 const names = ['async_hooks', 'fs', 'inspector', 'module', 'path', 'timers', 'url', 'worker_threads'];
 const [asyncHooks, fs, inspector, modules, path, timers, urls, threads] = await Promise.all(names.map(async (name) => (await import(`node:${name}`)).default));
 
+const builtin = modules.createRequire(process.execPath);
+
 const STALL_SECONDS = 4;
 /** The types of async resource that can resume the user's code later, outside the control of the recording. */
-const REAL_IO = /^(FSREQ|FILEHANDLE|TCP|PIPE|UDP|GETADDR|QUERY|PROCESS|WORKER|WRITEWRAP|HTTPCLIENT|TLS|Timeout|Immediate)/;
+const RESOURCES = /^(FSREQ|FILEHANDLE|TCP|PIPE|UDP|GETADDR|QUERY|PROCESS|WORKER|WRITEWRAP|HTTPCLIENT|TLS|Timeout|Immediate)/;
 
 /** Interrupts the main thread, through the inspector, once it has stopped counting. */
 const WATCHDOG = `
@@ -66,15 +70,54 @@ function fileOf(url) {
   return String(files.get(url));
 }
 
+/** Returns the place in the source of a position in a script. @param {string} scriptId @param {number} row @param {number} column */
+function placeOf(scriptId, row, column) {
+  const url = scripts.get(scriptId) ?? '';
+  const entry = modules.findSourceMap(url)?.findEntry(row, column);
+  return { file: fileOf(entry?.originalSource ?? url), line: (entry?.originalLine ?? row) + 1 };
+}
+
+/** @type {{ scriptId: string, lineNumber: number, columnNumber: number }} */
+let located;
+
+/** Returns the lines of the function in which every word is in a block that has not run. */
+function unreached() {
+  const { scriptId, lineNumber, columnNumber } = located;
+  const rows = String(post('Debugger.getScriptSource', { scriptId }).scriptSource).split(/(?<=\n)/);
+  const script = post('Profiler.takePreciseCoverage').result.find((/** @type {any} */ it) => it.scriptId === scriptId);
+  /** @type {{ startOffset: number, endOffset: number, count: number }[]} */
+  const ranges = script?.functions.flatMap((/** @type {any} */ it) => it.ranges) ?? [];
+  ranges.sort((a, b) => a.endOffset - a.startOffset - (b.endOffset - b.startOffset));
+  const innermost = (/** @type {number} */ offset) => ranges.find((it) => it.startOffset <= offset && offset < it.endOffset);
+  let offset = rows.slice(0, lineNumber).join('').length;
+  const { startOffset = 0, endOffset = 0 } = innermost(offset + columnNumber) ?? {};
+  /** @type {Map<number, boolean>} */
+  const reached = new Map();
+  for (let row = lineNumber; offset < endOffset && row < rows.length; offset += rows[row++].length) {
+    for (const { index } of rows[row].replace(/^\s*(\/[/*]|\*).*/, '').matchAll(/\b(?!else\b)\w+/g)) {
+      const { line } = placeOf(scriptId, row, index);
+      if (offset + index >= startOffset && offset + index < endOffset) reached.set(line, reached.get(line) || innermost(offset + index)?.count !== 0);
+    }
+  }
+  return [...reached.keys()].filter((line) => !reached.get(line));
+}
+
+function sources() {
+  const own = [...scripts.values()].map(fileOf).filter((file) => !/node_modules|coordinator-saga(\.mjs|[/\\][\w/\\-]+\.mjs)$/.test(file) && fs.existsSync(file));
+  return new Map(own.sort().map((file) => [file, fs.readFileSync(file, 'utf8')]));
+}
+
 /** @param {Function} saga */
 function locate(saga) {
   session.connect();
   session.on('Debugger.scriptParsed', (/** @type {any} */ { params }) => scripts.set(params.scriptId, params.url));
   post('Debugger.enable');
-  const { location } = inspect(saga);
-  const file = fileOf(scripts.get(location?.scriptId) ?? '');
+  post('Profiler.enable');
+  post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
+  located = inspect(saga).location;
+  const { file, line } = placeOf(located?.scriptId, located?.lineNumber, located?.columnNumber);
   ensure(file, 'the source of the function cannot be found; pass a function that is defined in a file');
-  return { file, line: location.lineNumber + 1, lines: fs.readFileSync(file, 'utf8').split('\n') };
+  return { file, line, lines: fs.readFileSync(file, 'utf8').split('\n') };
 }
 
 /** @param {string[]} texts */
@@ -90,6 +133,7 @@ function reload(texts) {
   modules.prototype._compile = function (/** @type {string} */ source, /** @type {string} */ file, /** @type {unknown[]} */ ...rest) {
     return compile.call(this, isOwn(file) ? instrument(source, texts) : source, file, ...rest);
   };
+  created.clear();
   return import(`${main}${QUERY}`);
 }
 
@@ -98,16 +142,38 @@ function guard(recorder, real) {
   const ids = real.filter((it) => !isWrapper(it)).map((it) => post('Debugger.setBreakpointOnFunctionCall', { objectId: inspect(it).objectId })?.breakpointId);
   session.on('Debugger.paused', (/** @type {any} */ { params }) => {
     if (!params.hitBreakpoints?.some((/** @type {string} */ id) => ids.includes(id))) return;
-    const callers = params.callFrames.slice(1).map((/** @type {any} */ frame) => frame.location);
-    const caller = callers.find((/** @type {any} */ it) => fileOf(scripts.get(it.scriptId) ?? '') === recorder.place.file);
-    recorder.realCallRuns(caller ? caller.lineNumber + 1 : 0);
+    const callers = params.callFrames.slice(1).map((/** @type {any} */ { location: it }) => placeOf(it.scriptId, it.lineNumber, it.columnNumber));
+    const caller = callers.find((/** @type {any} */ it) => it.file === recorder.place.file);
+    recorder.realCallRuns(caller?.line ?? 0);
   });
+}
+
+/** Reports the I/O that creates no async resource, other than logging and the loading of modules. @param {Recorder} recorder */
+function watchSynchronousIo(recorder) {
+  /** @param {() => unknown} proceed @param {unknown[]} args */
+  const report = (proceed, [target]) => {
+    if (!context.getStore()) return proceed();
+    // Both the stack and the call itself may do further I/O.
+    return context.run(false, () => {
+      const stack = String(new Error().stack);
+      const isLog = target === 1 || target === 2 || (typeof target === 'string' && target.endsWith('.log')) || /node_modules.(pino|winston|bunyan)/.test(stack);
+      if (!isLog && !/node:internal.(modules.(cjs|helpers)|source_map)/.test(stack)) recorder.problem(recorder.lineIn(stack), REAL_IO);
+      return proceed();
+    });
+  };
+  for (const owner of [fs, builtin('node:child_process')]) {
+    const isDeclared = (/** @type {string} */ key) => [...recorder.declaration.calls.values()].some((it) => it.owner === owner && it.key === key);
+    for (const key of Object.keys(owner)) if (key.endsWith('Sync') && !isDeclared(key)) intercept(owner, key, report);
+  }
+  intercept(builtin('node:net').Socket.prototype, 'write', report);
+  modules.syncBuiltinESMExports();
 }
 
 /** @param {Recorder} recorder @param {Function[]} real */
 function isolate(recorder, real) {
   const here = () => recorder.lineIn(new Error().stack);
   guard(recorder, real);
+  watchSynchronousIo(recorder);
   Reflect.set(Error, 'stackTraceLimit', 50);
   process.stdout.write = process.stderr.write = () => true;
   for (const event of ['unhandledRejection', 'uncaughtException']) {
@@ -127,10 +193,10 @@ function isolate(recorder, real) {
   new threads.Worker(WATCHDOG, { eval: true, workerData: beats, execArgv: [] }).unref();
   /** @param {number} _ @param {string} type */
   const init = (_, type) => {
-    if (type === 'PROMISE' || !context.getStore() || !(REAL_IO.test(type) || type.endsWith('REQUEST'))) return;
+    if (type === 'PROMISE' || !context.getStore() || !(RESOURCES.test(type) || type.endsWith('REQUEST'))) return;
     // Requests of `node:crypto` may be synchronous, so they matter only if the function turns out to wait.
     if (type.endsWith('REQUEST')) hasUsedThreads = true;
-    else recorder.running()?.unsupported(here(), 'the function starts real I/O; declare the call that does it, in `noEffect` if it changes nothing');
+    else recorder.running()?.unsupported(here(), REAL_IO);
   };
   asyncHooks.createHook({ init }).enable();
 }
@@ -172,7 +238,7 @@ export function nodeHost() {
     },
     reload,
     timersChanged(replacePromises) {
-      replacePromises(modules.createRequire(process.execPath)('node:timers/promises'));
+      replacePromises(builtin('node:timers/promises'), builtin('node:crypto'));
       for (const key of Object.keys(timers).filter((name) => /^(set|clear)/.test(name))) timers[key] = globals[key];
       modules.syncBuiltinESMExports();
     },
@@ -186,6 +252,9 @@ export function nodeHost() {
     isIdle: () => !hasUsedThreads && process.getActiveResourcesInfo().every((/** @type {string} */ type) => /^(Pipe|TTY|Immediate)/.test(type)),
     fileOf,
     locate,
+    sources,
+    unreached,
+    checker: (stack, options) => checker(stack, options, fileOf),
     print,
   };
 }

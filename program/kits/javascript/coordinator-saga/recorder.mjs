@@ -3,6 +3,7 @@ import { withTimeout } from './declaration.mjs';
 import { Execution } from './execution.mjs';
 import { isAsync } from './replace.mjs';
 import { describe, framesOf, isThenable, snapshot } from './values.mjs';
+import { Variations } from './variations.mjs';
 
 /** @import { Host } from './browser.mjs' */
 /** @import { Declaration, Declared } from './declaration.mjs' */
@@ -212,12 +213,16 @@ export class Recorder {
   /** @type {Execution | undefined} */
   #execution;
   #isPrinted = false;
+  #restore = () => {};
+  /** @type {object | undefined} The complete recording without its problems, which replays must not change. */
+  #recorded;
 
   /** @param {Declaration} declaration @param {Host} host */
   constructor(declaration, host) {
     this.declaration = declaration;
     this.host = host;
     this.place = host.locate(declaration.saga);
+    this.variations = new Variations(this);
   }
 
   running() {
@@ -281,24 +286,31 @@ export class Recorder {
 
   async record() {
     const { args, thisArg, calls } = this.declaration;
-    const restore = snapshot([args, thisArg, ...[...calls.values()].map((call) => call.results)]);
+    this.#restore = snapshot([args, thisArg, ...[...calls.values()].map((call) => call.results)]);
     await this.#probe();
-    /** @param {Execution['driver']} driver */
-    const execute = async (driver) => {
-      restore();
-      this.executions += 1;
-      this.#execution = new Execution(this, driver);
-      await this.#execution.run();
-      return this.#execution.requests;
-    };
-    this.baseline = await execute({ choose: ({ calls }, only) => ({ on: 'result', call: (only ?? calls[0]).id, index: 0 }), end() {} });
+    this.baseline = (await this.execute({ choose: ({ calls }, only) => ({ on: 'result', call: (only ?? calls[0]).id, index: 0 }), end() {} })).requests;
     for (let path = this.paths.pop(); path && !this.#isPrinted; path = this.paths.pop()) {
-      const requests = await execute(new Walk(this, path));
+      const { requests, trace } = await this.execute(new Walk(this, path));
+      this.variations.add(trace);
       const differs = (/** @type {string} */ name) => requests.of(name).length !== this.baseline?.of(name).length;
       if (path.length === 0 && [...calls.keys()].some(differs)) this.problem(0, `the function makes other calls when it is run again; ${REMEDY}`);
-      if (this.executions > MAX_EXECUTIONS || this.nodes.length > MAX_NODES) this.abort(0, 'the function has too many runs to record; use a smaller input or lower bounds');
     }
+    const unreached = this.host.unreached?.();
+    this.#recorded = { ...this.#recording(), unreached: unreached?.length ? unreached : undefined };
+    const untried = this.#problems.size === 0 && (await this.variations.untried());
+    if (untried) this.problem(untried.line, untried.message);
     this.#print();
+  }
+
+  /** @param {Execution['driver']} driver @param {Execution['trace']['variation']} [variation] */
+  async execute(driver, variation) {
+    this.#restore();
+    this.executions += 1;
+    this.#execution = new Execution(this, driver);
+    this.#execution.trace.variation = variation;
+    await this.#execution.run();
+    if (this.executions > MAX_EXECUTIONS || this.nodes.length > MAX_NODES) this.abort(0, 'the function has too many runs to record; use a smaller input or lower bounds');
+    return this.#execution;
   }
 
   /** Finds out whether a function that is not async returns a promise. Its calls return promises that never settle. */
@@ -333,8 +345,12 @@ export class Recorder {
   #print() {
     if (this.#isPrinted) return;
     this.#isPrinted = true;
+    this.host.print({ ...(this.#recorded ?? this.#recording()), problems: [...this.#problems].map(([message, line]) => ({ line, message })) });
+  }
+
+  #recording() {
     const { saga, calls, succeeded, accepted, infallible } = this.declaration;
-    this.host.print({
+    return {
       'saga-code': 1,
       kit: 'javascript',
       name: saga.name.replace(/^bound /, '') || 'saga',
@@ -347,7 +363,6 @@ export class Recorder {
       calls: this.calls.map(({ lacksId, ...call }) => (lacksId && this.needResult.has(call.name) ? { ...call, blind: true } : call)),
       nodes: this.nodes.map((node) => ({ ...node, edges: node.edges?.filter(({ to }) => to !== undefined) })),
       notes: [...this.notes],
-      problems: [...this.#problems].map(([message, line]) => ({ line, message })),
-    });
+    };
   }
 }

@@ -16,18 +16,17 @@ export const isObject = (value) => typeof value === 'object' && value !== null;
 export const isThenable = (value) => typeof value?.then === 'function';
 
 /**
- * Returns the result of a call without a declared one. Each of its fields is the placeholder itself.
+ * Returns the result of a call without a declared one. `fieldOf` supplies its fields.
  * @param {string} text
- * @param {(field: string) => void} onRead
+ * @param {(field: string) => unknown} fieldOf
  */
-export function placeholder(text, onRead) {
+export function placeholder(text, fieldOf) {
   /** @type {object} */
   const proxy = new Proxy({}, {
     get(_, key) {
       if (key === Symbol.toPrimitive || key === 'toString' || key === 'toJSON') return () => text;
       if (key === 'then' || typeof key === 'symbol') return undefined;
-      onRead(key);
-      return proxy;
+      return fieldOf(key);
     },
   });
   placeholders.set(proxy, text);

@@ -1,0 +1,41 @@
+// Tests `check()` under the test runner of Node.js, and the lines of compiled code.
+import assert from 'node:assert/strict';
+import { resolve } from 'node:path';
+import { test } from 'node:test';
+import { follow, run } from './harness.mjs';
+
+test('check() checks its own saga, and runs no test again', () => {
+  const source = `import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { test } from 'node:test';
+import { Saga } from './coordinator-saga.mjs';
+async function charge() {}
+async function refund() {}
+async function pay(id, undoes) { try { await charge(id); } catch (error) { if (undoes) await refund(id); throw error; } }
+const create = (args) => new Saga(pay, { args, calls: { charge, refund }, steps: { charge: 'refund' }, errors: { refund: [] } });
+const inputs = [['o-1', true], ['o-1', false]];
+const [sound, broken] = inputs.map(create);
+test('runs once', () => mkdirSync('once'));
+test('sound', () => sound.check({ stepFailures: 2, outage: false }));
+test('broken', () => assert.rejects(broken.check(), /did not pass[^]*charge/));
+test('inside', () => assert.rejects(create(inputs[0]).check(), /top level/));
+test('option', () => assert.rejects(sound.check({ steps: 2 }), /not an option/));
+test('changed', () => { inputs[0][1] = false; return assert.rejects(sound.check(), /has changed/); });`;
+  process.env.COORDINATOR = resolve(process.env.COORDINATOR);
+  delete process.env.NODE_TEST_CONTEXT;
+  const { status, stdout } = run(process.execPath, ['--test', 'pay.test.mjs'], { 'pay.test.mjs': source });
+  assert.equal(status, 0, stdout);
+  assert.match(stdout, /pass 6/);
+});
+
+test('a source map gives the lines of the source', () => {
+  const code = 'async function pay() {\nawait shop.charge();\n}';
+  const { stdout } = run(process.execPath, ['--enable-source-maps', 'pay.mjs'], {
+    'pay.ts': `type Id = string;\n${code}`,
+    'pay.mjs.map': JSON.stringify({ version: 3, sources: ['pay.ts'], names: [], mappings: 'AACA;AACA;AACA;' }),
+    'pay.mjs': `${code}\nimport { Saga } from './coordinator-saga.mjs'; const shop = { async charge() {} };
+await new Saga(pay, { calls: { shop }, steps: { 'shop.charge': null } }).record();\n//# ${'sourceMappingURL'}=pay.mjs.map`,
+  });
+  const recording = JSON.parse(stdout);
+  assert.deepEqual([recording.file, recording.line, follow(recording).started[0].line], ['pay.ts', 2, 3]);
+});
