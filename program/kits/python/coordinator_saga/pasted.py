@@ -1,0 +1,230 @@
+"""Checks a pasted function without calling anything real: its arguments and unknown names are stand-ins."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping, Sequence
+from types import CodeType
+from typing import Any
+
+from .base import BaseSaga
+from .declaration import DeclarationError, Declared, finding, returns
+from .execution import TIMEOUT
+from .explorer import Explorer
+from .pasted_execution import Runner, Running
+from .pasted_source import FILE, Source
+from .pasted_survey import MAX_REPEATS, Refusal, Survey, looks_failed
+from .pasted_values import MARKED, StandIn, plain
+from .pasted_world import IN_TRANSACTION, Made, Place
+from .run import Bounds
+from .runtime import Call, Failure, Input, Respond
+
+__all__ = ["Pasted", "survey"]
+
+# After this many runs, each further test takes only its usual side.
+MAX_RUNS = 2_000
+VARIED_CHOICES = 4
+
+_REPEATS = (
+    f"A test that a run repeats more than {VARIED_CHOICES} times keeps its outcome. "
+    f"A loop that could repeat it {MAX_REPEATS} times is taken to have no limit, and ends after 2 repeats"
+)
+_TRANSACTIONS = "A write in a transaction takes effect only with `transaction.commit`"
+_HAS_RETURNED = re.compile(r"(Eq\()?\$(\.(\w+_)?id)?(?(1), None\))")
+
+
+def survey(source: str, function: str | None = None) -> str:
+    """Returns the functions of `source`, and the calls, endings and refusals of the chosen one, as JSON.
+
+    Raises:
+        SyntaxError: `source` is not Python.
+    """
+    parsed = Source(source, function)
+    found: dict[str, object] = {"calls": [], "endings": [], "refusals": []}
+    if parsed.function:
+        runner = Runner(parsed, Explorer(Bounds(1, 1), FILE, 0))
+        with runner.watching():
+            found = Survey(runner, set()).to_json()
+    functions = [{"name": name, "line": it.lineno} for name, it in parsed.functions.items()]
+    return json.dumps({"functions": functions, "function": parsed.function, **found})
+
+
+class Pasted(BaseSaga):
+    """The text of a function, and the roles of its calls under the names that `survey` gives them."""
+
+    kit = "python"
+
+    def __init__(
+        self,
+        source: str,
+        *,
+        steps: Mapping[str, str | None],
+        function: str | None = None,
+        no_effect: Sequence[str] = (),
+        local: Sequence[str] = (),
+        failure_lines: Sequence[int] = (),
+        refusal_lines: Sequence[int] = (),
+        accepted: Sequence[Mapping[str, Any]] = (),
+        confirmed: bool = False,
+        **roles: Any,
+    ) -> None:
+        """Declares a pasted saga. The other arguments are those of `Saga`.
+
+        Args:
+            source: The code. Findings name its lines, so it should start on the first line of its file.
+            function: The function to check, if there are several.
+            local: Calls that only compute, and never fail.
+            failure_lines: The lines at which the function ends by returning a failure.
+            refusal_lines: The tests and `except` clauses that find that a call has certainly had no effect.
+            accepted: Findings that do not fail the check, each with `kind`, `tasks` and `reason`.
+            confirmed: Whether a person has confirmed the roles. Otherwise the saga cannot pass.
+        """
+        buffered = [it for it in local if IN_TRANSACTION in it]
+        findings = [finding(it.get("kind", ""), *it.get("tasks", ()), reason=it.get("reason", "")) for it in accepted]
+        super().__init__(function, steps=steps, no_effect=[*no_effect, *buffered], accepted=findings, **roles)
+        self.source, self.confirmed = source, confirmed
+        self.local = set(local) - set(buffered)
+        self.failure_lines, self.refusal_lines = failure_lines, refusal_lines
+
+    def _name(self, target: Any) -> str:
+        if not isinstance(target, str):
+            raise DeclarationError("a call of pasted code must be named by a string")
+        return target
+
+    def _definition(self) -> tuple[str, CodeType]:
+        try:
+            self._parsed = parsed = Source(self.source, self.function)
+        except SyntaxError as error:
+            raise DeclarationError(f"line {error.lineno} of the source is not valid Python: {error.msg}") from None
+        if parsed.function is None:
+            raise DeclarationError(f"`function` must name one of the source's functions: {list(parsed.functions)}")
+        if not self._options["steps"]:
+            self.declared_line = parsed.definition.lineno
+            raise DeclarationError(f"no call of `{parsed.function}` has an effect, so there is nothing to check")
+        code = parsed.statements[0].replace(co_filename=self.declared_file, co_firstlineno=parsed.definition.lineno)
+        return parsed.function, code
+
+    def _record(self, bounds: Bounds) -> dict[str, object]:
+        self._reached: set[int] = set()
+        recording = super()._record(bounds)
+        unreached = sorted(self._parsed.lines - self._reached)
+        return {**recording, "judged": True, "pasted": True, "unconfirmed": not self.confirmed, "unreached": unreached}
+
+    def _explore(self, explorer: Explorer, declared: list[Declared], code: CodeType) -> None:
+        runner = Runner(self._parsed, Explorer(Bounds(1, 1), FILE, 0))
+        calls = {it.name: it for it in declared}
+        runs = 0
+
+        def runtime(respond: Respond) -> None:
+            nonlocal runs
+            runs += 1
+            world = _Recorded(self, found, calls, runs > MAX_RUNS)
+            runner.run(world, respond)
+            self._reached |= world.reached
+
+        with runner.watching():
+            found = Survey(runner, set(calls))
+            for use, name in reversed(found.names.items()):
+                if name in calls:
+                    calls[name].line = runner.line(use)
+            runner.explorer = explorer
+            explorer.explore(runtime)
+
+
+class _Recorded(Running):
+    """A run whose outcomes the explorer decides."""
+
+    def __init__(self, saga: Pasted, found: Survey, calls: dict[str, Declared], is_hurried: bool) -> None:
+        super().__init__(found.runner)
+        self._saga, self._survey, self._calls, self._is_hurried = saga, found, calls, is_hurried
+        self._last: dict[Place, Any] = {}
+        self._refused: dict[Made, Refusal] = {}
+
+    def decide(self, place: Place, options: tuple[Any, ...]) -> Any:
+        count, is_endless = self.count(place), place in self._survey.endless
+        if count > (2 if is_endless else VARIED_CHOICES) and self._last[place] in options:
+            self.runner.explorer.notes.add(_REPEATS)
+            options = tuple(it for it in options if (it != self._last[place]) == is_endless)
+            self._last[place] = options[0]
+            return options[0]
+        if isinstance(options[0], bool) and self._survey.usual.get(place) is options[1]:
+            options = options[::-1]
+        if self._is_hurried:
+            self.report("the function has too many combinations of tests to try; paste only the part with the steps")
+        choice = Call(None, place[1], choices=options[:1] if self._is_hurried else options)
+        self._last[place] = self.execution.block(choice).value
+        return self._last[place]
+
+    def _refusals(self, made: Made) -> dict[str, Refusal]:
+        tests = self._survey.refusals.get(made.use, {})
+        return {question: it for question, it in tests.items() if it.line in self._saga.refusal_lines}
+
+    def answer(self, made: Made, question: str, site: int, usual: bool) -> bool:
+        refused, refusal = self._refused.get(made), self._refusals(made).get(question)
+        if refused and question in refused.answers:
+            return refused.answers[question]
+        if refusal:
+            return refusal.answers[question] == bool(refused)
+        if not refused and _HAS_RETURNED.fullmatch(question) and self._declared(made).role == "step":
+            is_recovering = any(it.has_failed for it in self.made[self.made.index(made):])
+            if is_recovering or (site, *self.stack()) not in self._survey.deciding:
+                return question.startswith("$")
+        return bool(self.choose(site, (usual, not usual)))
+
+    def is_local(self, made: Made) -> bool:
+        name = self._survey.name(made.use)
+        return name not in self._calls and (name in self._saga.local or (name is None and made.looks_local))
+
+    def _declared(self, made: Made) -> Declared:
+        name = self._survey.name(made.use)
+        if name is None or name not in self._calls:
+            self.reject(f"`{name or made.use.name}` has no role; say whether it has an effect")
+        return self._calls[name]
+
+    def _failures(self, made: Made) -> tuple[Failure, ...]:
+        failures = [Failure("Exception", "error", cause=Exception), Failure("TimeoutError", "timeout", cause=TIMEOUT)]
+        for name, (cause, line) in self._survey.classes.get(made.use, {}).items():
+            kind = "timeout" if "Timeout" in name else "refusal" if line in self._saga.refusal_lines else "error"
+            if cause is not TIMEOUT:
+                failures.append(Failure(name, kind, cause=cause))
+        for number, question in enumerate(self._refusals(made), 1):
+            failures.append(Failure("Refused" + f" {number}" * (number > 1), "negative", cause=returns(question)))
+        return tuple(failures)
+
+    def perform(self, made: Made, is_async: bool) -> Any:
+        self.stack()
+        declared = self._declared(made)
+        if not is_async and any(it.name == made.use.name for it in self.runner.awaited):
+            self.report(f"`{declared.name}` is not awaited here, so it does not run; add `await`")
+        if IN_TRANSACTION in declared.name and declared.role == "no-effect":
+            self.runner.explorer.notes.add(_TRANSACTIONS)
+        parameters = _unmarked(plain(made.arguments))
+        call = Call(declared, self.runner.line(made.use), failures=self._failures(made), parameters=parameters)
+        call.result = made.text
+        return self._await(made, call) if is_async else self._receive(made, self.execution.block(call))
+
+    async def _await(self, made: Made, call: Call) -> None:
+        self._receive(made, await self.execution.start(call))
+
+    def _receive(self, made: Made, event: Input) -> None:
+        made.has_failed = event.failure is not None
+        if event.failure and event.failure.kind == "negative":
+            self._refused[made] = self._refusals(made)[event.value]
+        elif event.failure:
+            raise self.exception(event.failure.cause, made)
+
+    def is_success(self, result: object) -> bool:
+        if self.last_line in self._saga.failure_lines:
+            return False
+        if isinstance(result, StandIn) and result._term_.result in self._refused and result._term_.owner is None:
+            return False
+        return not (self.last_line in self._survey.mixed and looks_failed(result))
+
+
+def _unmarked(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {key: _unmarked(it) for key, it in value.items()}
+    if isinstance(value, list):
+        return [_unmarked(it) for it in value]
+    return MARKED.sub(r"\1", value) if isinstance(value, str) else value

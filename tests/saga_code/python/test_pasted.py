@@ -1,0 +1,163 @@
+"""Tests pasted code: its survey, its recording and its verdicts."""
+
+import json
+import os
+import random
+import tempfile
+import textwrap
+import unittest
+from pathlib import Path
+
+import pasted_samples as samples
+from direct import try_faults
+from mutants import mutants
+from sound import RETRIES, STACK
+from support import DEFECT, INCONCLUSIVE, PASS, check
+
+# isort: split
+from coordinator_saga import pasted
+
+ROLES = {"steps": {"reserve": "release", "charge": "refund"}, "handovers": ["ticket"], "function": "checkout"}
+
+
+def survey(source):
+    return json.loads(pasted.survey(source, "checkout"))
+
+
+def calls(source):
+    return [it["name"] for it in survey(source)["calls"] if not it["local"]]
+
+
+def options(source, **roles):
+    """Returns the roles that the survey suggests. Without `steps`, each forward call is one."""
+    found = survey(source)
+    steps = roles.get("steps") or {it["name"]: None for it in found["calls"] if it["forward"] and not it["local"]}
+    others = [it for it in found["calls"] if it["name"] not in [*steps, *steps.values(), *roles.get("handovers", ())]]
+    return {
+        "function": found["function"], "steps": steps, "confirmed": True,
+        "local": [it["name"] for it in others if it["local"]],
+        "no_effect": [it["name"] for it in others if not it["local"]],
+        "failure_lines": [it["line"] for it in found["endings"] if it["failed"]],
+        "refusal_lines": [it["line"] for it in found["refusals"] if it["likely"]], **roles,
+    }
+
+
+def record(source, **roles):
+    return pasted.Pasted(source, **options(source, **roles)).recording(1, 1)
+
+
+def problems(recording):
+    ends = [it["end"] for it in recording["nodes"] if "message" in it.get("end", ())]
+    return sorted({f"{it['line']}: {it['message']}" for it in recording["problems"] + ends})
+
+
+def program(source, **roles):
+    declaration = f"saga = Pasted({source!r}, **{options(source, **roles)!r})"
+    return f"from coordinator_saga.pasted import Pasted\n{declaration}\nsaga.record()\n"
+
+
+def function(body):
+    return "def checkout(order):\n" + textwrap.indent(body, "    ")
+
+
+def before_stack(lines):
+    return STACK.replace("    undo = []", textwrap.indent(f"{lines}\nundo = []", "    "))
+
+
+class Surveys(unittest.TestCase):
+    def test_frameworks_need_no_edit(self):
+        for source, expected in {
+            samples.DJANGO: "Cart.objects.get_or_create, stripe.Charge.create, transaction.commit, send_receipt.delay",
+            samples.FLASK: "requests.post, requests.post 2, requests.post 3",
+            samples.FASTAPI: "hotels.book, flights.book, flights.cancel, hotels.cancel, ticket",
+            samples.METHOD: "self.printer.start, self.printer.poll, order.save, self.bus.publish, order.save 2",
+            samples.VIEW: "self.gateway.charge, stock.take, super().form_valid",
+        }.items():
+            with self.subTest(expected):
+                self.assertEqual(", ".join(calls(source)), expected)
+                recording = record(source)
+                self.assertEqual((problems(recording), recording["unreached"]), ([], []))
+
+    def test_endings_refusals_and_results_are_found(self):
+        found = survey(samples.FLASK)
+        self.assertEqual(found["endings"], [{"line": 18, "failed": True}, {"line": 19, "failed": False}])
+        self.assertEqual([(it["line"], it["likely"]) for it in found["refusals"]], [(14, True), (16, True)])
+        undo = {"name": "requests.post 3", "line": 17, "forward": False, "takes": ["requests.post"], "local": False}
+        self.assertIn(undo, found["calls"])
+
+    def test_line_endings_and_a_byte_order_mark_change_nothing(self):
+        self.assertEqual(survey("\ufeff" + samples.METHOD.replace("\n", "\r\n")), survey(samples.METHOD))
+
+    def test_one_of_several_functions_must_be_chosen(self):
+        found = json.loads(pasted.survey(samples.METHOD))
+        self.assertEqual((len(found["functions"]), found["function"], found["calls"]), (2, None, []))
+        self.assertEqual(survey("")["functions"], [])
+        self.assertRaises(SyntaxError, survey, "def checkout(:")
+
+    def test_nothing_real_is_called(self):
+        with tempfile.TemporaryDirectory() as folder:
+            path = repr(str(Path(folder, "file")))
+            record(f"import os\nos.mkdir({path})\n" + function(f"open({path}, 'w')\nos.mkdir({path})"))
+            self.assertEqual(os.listdir(folder), [])
+
+    def test_both_sides_of_each_test_are_tried(self):
+        for test in (
+            "order.a is None", "order.a is True", "0 < order.a <= 9", "order.a in ('x', 'y')", "'x' in str(order.a)",
+            "f'{order.a}' == 'x'", "f'{order.a}'.startswith('x')", "len(order.a) > 50", "isinstance(order.a, int)",
+            "hasattr(order, 'a')", "order.id in SEEN", "SEEN.get(order.id)", "time.time() > 5", "not order.a",
+            "any(it.a for it in order.b)", "{'x': 1}[order.a] > 3", "(order.a, 1) == (2, 1)", "max(order.a, 1) > 2",
+            "re.match('x', order.a)", "'%d' % order.a == '1'", "(order.a or 0) > 1", "order.a in {1, 2}",
+            "sum(it.a for it in order.b) > 9", "[it for it in order.b if it.a]", "order.a in range(3)",
+            "', '.join(it.a for it in order.b) == 'x'", "getattr(order, 'a', None)", "dict(order.a).get('b')",
+        ):
+            with self.subTest(test):
+                recording = record("SEEN = {}\n" + function(f"charge()\nif {test}:\n    yes()\nelse:\n    no()"))
+                self.assertEqual((problems(recording), recording["unreached"]), ([], []))
+
+    def test_what_cannot_be_followed_is_a_problem_with_its_line(self):
+        for body, expected in {
+            "try: chr(order.a)\nexcept Exception: pass": "3: this line cannot run with stand-ins",
+            "retry(lambda: ship(order))": "3: `retry` is a stand-in",
+        }.items():
+            with self.subTest(body):
+                self.assertIn(expected, str(problems(record(function(f"charge()\n{body}"), steps={"charge": None}))))
+        self.assertIn("`ticket` has no role", str(problems(record(STACK, steps=ROLES["steps"], no_effect=[]))))
+
+    def test_validation_does_not_multiply_the_runs(self):
+        checks = (
+            "if not key.a#: raise ValueError('a')\nif len(key.b#) < 3: errors.append('b')\n"
+            "if key.c#: logger.info('c')\nif key.d#: total += key.d#\nname = key.e# or ''\n"
+        )
+        lines = "".join(checks.replace("#", str(it)) for it in range(12))
+        recording = record(before_stack(f"errors, total = [], 0\n{lines}if errors: return errors, 400"), **ROLES)
+        self.assertEqual(problems(recording), [])
+        self.assertLess(len(recording["nodes"]), 300)
+
+
+class Verdicts(unittest.TestCase):
+    def expect(self, status, source, **roles):
+        found, output = check(program(source, **roles))
+        self.assertEqual(found, status, source + output)
+
+    def test_broken_sagas_have_defects(self):
+        steps = {"inventory.reserve": "inventory.release", "payments.charge": "payments.refund"}
+        self.expect(DEFECT, samples.CHECKOUT, steps={**steps, "shipping.create_shipment": None})
+        self.expect(DEFECT, samples.BOOKING, steps={"flights.book": "flights.cancel", "hotels.book": "hotels.cancel"})
+        self.expect(DEFECT, samples.DJANGO, steps={"stripe.Charge.create": None, "transaction.commit": None})
+        self.expect(DEFECT, STACK.replace("undo.append(refund)", "if key.total < 900: undo.append(refund)"), **ROLES)
+
+    def test_sound_sagas_pass_once_their_roles_are_confirmed(self):
+        steps = {"flights.book": "flights.cancel", "hotels.book": "hotels.cancel"}
+        self.expect(PASS, samples.FASTAPI, steps=steps, handovers=["ticket"])
+        self.expect(PASS, RETRIES.replace("range(3)", "range(RETRIES)").replace("== 2", "== RETRIES - 1"), **ROLES)
+        self.expect(PASS, STACK.replace("charge(key)", "if not charge(key).ok: raise Declined"), **ROLES)
+        self.expect(PASS, before_stack("if not key.items: return False"), **ROLES)
+        self.expect(INCONCLUSIVE, STACK, **ROLES, confirmed=False)
+
+    def test_check_runs_the_program(self):
+        pasted.Pasted(STACK, **ROLES, confirmed=True).check()
+
+    def test_a_mutant_that_ends_half_done_does_not_pass(self):
+        broken = [it for source in (STACK, RETRIES) for it in mutants(source) if try_faults(it, False)[1]]
+        for source in random.Random(1).sample(broken, 4):
+            self.assertIn(check(program(source, **ROLES, failure_lines=[]))[0], (DEFECT, INCONCLUSIVE), source)
