@@ -1,0 +1,72 @@
+// Finds and names the functions that a user may choose to check.
+import { BARE_CLASS, isFunction, nodesOf, unwrapped } from './parse.js';
+
+/** @import { Node } from './parse.js' */
+/** @import { Entry } from '../../../program/kits/javascript/coordinator-saga/pasted-values.mjs' */
+
+/** Returns the names in an expression, as in `db.orders.where.update`. @param {Node} given @returns {string} */
+export function pathOf(given) {
+  const node = unwrapped(given);
+  if (node.type === 'MemberExpression') return [pathOf(node.object), node.computed ? '' : node.property.name].filter(Boolean).join('.');
+  const inner = node.callee ?? node.tag ?? node.argument ?? node.left;
+  return inner ? pathOf(inner) : node.name === BARE_CLASS ? '' : (node.name ?? '');
+}
+
+/** @param {Node} node @returns {Node | undefined} */
+const enclosing = ({ parent }) => parent && (isFunction(parent) ? parent : enclosing(parent));
+
+/** Returns the name that the surroundings give to a value. @param {Node} node @returns {string} */
+function nameOf(node) {
+  const { parent, id } = node;
+  if (id && !parent.key) return pathOf(id);
+  if (parent.key) {
+    const owner = parent.type === 'Property' ? parent.parent : parent.parent.parent;
+    return [nameOf(owner), parent.key.name ?? parent.key.value].filter(Boolean).join('.');
+  }
+  if (parent.type === 'VariableDeclarator') return pathOf(parent.id);
+  if (parent.type === 'AssignmentExpression') return pathOf(parent.left).replace(/^(module\.)?exports\b\.?|prototype\./, '');
+  if (parent.type === 'CallExpression' && parent.parent.type === 'ExpressionStatement') {
+    const route = parent.arguments[0]?.value;
+    return typeof route === 'string' ? `${pathOf(parent.callee)} ${route}` : pathOf(parent.callee);
+  }
+  return /^(Call|New|Parenthesized|Array)Expression$/.test(parent.type) ? nameOf(parent) : '';
+}
+
+/** Returns the name of each parameter, or null for one that keeps its default number. @param {Node} [node] @returns {(string | null)[]} */
+const parametersOf = (node) => node?.params.map((/** @type {Node} */ it) => (typeof it.right?.value === 'number' ? null : pathOf(it))) ?? [];
+
+/** Returns whether an inner function is what its outer one exists to create. @param {Node} node @param {Node} outer */
+function isProduct(node, outer) {
+  if (outer.body === node || node.parent.type === 'ReturnStatement' || / \//.test(nameOf(node))) return true;
+  return node.async && !outer.async && (!node.parent.callee || /^use[A-Z]/.test(pathOf(node.parent.callee)));
+}
+
+/** @param {Node} tree */
+export function functionsOf(tree) {
+  /** @type {Map<Node, Entry>} */
+  const found = new Map();
+  for (const node of nodesOf(tree).filter(isFunction)) {
+    const { parent, loc } = node;
+    const outer = enclosing(node);
+    const isEnum = parent.parent?.callee === parent && parent.parent.arguments[0]?.operator === '||';
+    if (isEnum || node.generator || parent.computed || /^(constructor|get|set)$/.test(parent.kind) || parent.key?.type === 'PrivateIdentifier') continue;
+    if (outer && !(found.has(outer) && isProduct(node, outer))) continue;
+    const factory = found.get(outer);
+    if (factory && (outer.body === node || parent.type === 'ReturnStatement')) factory.isHidden = true;
+    const base = nameOf(node) || factory?.name || 'handler';
+    let name = base;
+    for (let count = 2; [...found.values()].some((it) => it.name === name && !it.isHidden); count += 1) name = `${base} ${count}`;
+    const members = parent.parent?.type === 'ClassBody' && !parent.static ? parent.parent.body : undefined;
+    found.set(node, {
+      id: found.size,
+      name,
+      line: loc.start.line,
+      end: loc.end.line,
+      parameters: parametersOf(node),
+      factory: factory?.id,
+      key: parent.key?.name ?? parent.key?.value,
+      constructs: members && parametersOf(members.find((/** @type {Node} */ it) => it.kind === 'constructor')?.value),
+    });
+  }
+  return found;
+}
