@@ -4,8 +4,6 @@
 import { functionsOf, pathOf } from './functions.js';
 import { breaksOf, childrenOf, isFunction, nodesOf, parsePasted, unwrapped } from './parse.js';
 
-export { withoutTypes } from './parse.js';
-
 /** @import { Node } from './parse.js' */
 
 const quote = JSON.stringify;
