@@ -28,6 +28,7 @@ const LIMIT_OF = /** @type {const} */ ({
   answer: 'search',
   finish: 'search',
   record: 'record',
+  survey: 'record',
   release: 'release',
 });
 /** Time is counted in ticks, so that a suspended computer or a busy page does not count against the program. */
@@ -108,11 +109,12 @@ export class Engine {
   }
 
   /**
-   * Runs a program that records a saga, and returns its output.
-   * @param {{ source: string, kit: string, bounds: object }} job
+   * Runs a program that records a saga or surveys pasted code, and returns its output.
+   * @param {'record' | 'survey'} method
+   * @param {object} job A `SagaJob` or a `SurveyJob`, without its time limit.
    */
-  record(job) {
-    return this.call('record', { ...job, seconds: timeLimits().record });
+  runSaga(method, job) {
+    return this.call(method, { ...job, seconds: timeLimits().record });
   }
 
   /**
@@ -167,7 +169,7 @@ export class Engine {
     const seconds = secondsFor(call);
     const grace = this.#language === 'python' ? timeLimits().grace : 0;
     if (call.silentTicks <= (seconds + grace) * TICKS_PER_SECOND) return;
-    if (call.request || call.method === 'load' || call.method === 'record') this.end(this.#overrun(call));
+    if (call.request || call.method === 'load' || LIMIT_OF[call.method] === 'record') this.end(this.#overrun(call));
     else if (call.method === 'start') this.end(cannotStart());
     else this.end(new RunError(`The runner did not respond for ${seconds} s. Remove any timers or background tasks from the program.`));
   }
@@ -179,7 +181,7 @@ export class Engine {
    */
   #overrun(call, line) {
     const seconds = secondsFor(call);
-    if (call.method === 'record') return endlessRecording(this.#language, seconds, line);
+    if (LIMIT_OF[call.method] === 'record') return endlessRecording(this.#language, seconds, line);
     return endlessLoop(this.#language, seconds, call.request, line);
   }
 
@@ -190,7 +192,7 @@ export class Engine {
     if (!call) return message?.kind === 'print' ? undefined : this.end(unreadable());
     call.messages += 1;
     if (call.messages > MAX_MESSAGES) return this.end(unreadable());
-    if (typeof message === 'string' && call.method !== 'record') {
+    if (typeof message === 'string' && LIMIT_OF[call.method] !== 'record') {
       // A request that the program is about to handle, or an empty string once it has replied.
       call.request = message || undefined;
       call.silentTicks = 0;

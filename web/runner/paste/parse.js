@@ -10,6 +10,9 @@ export const BARE_CLASS = '$_Methods';
 const OPTIONS = { ecmaVersion: 'latest', allowImportExportEverywhere: true, allowAwaitOutsideFunction: true, checkPrivateFields: false, locations: true, preserveParens: true };
 const IMPORTS = /^(?:\s*import\b[^'"]*['"][^'"\n]*['"];?)*/;
 
+/** Returns an error for the user. @param {string} message @param {number} line */
+export const pasteError = (message, line) => Object.assign(new Error(message), { name: 'PasteError', line });
+
 /** Returns the line breaks of a text. @param {string} text */
 export const breaksOf = (text) => text.replace(/[^\n]/g, '');
 
@@ -94,5 +97,5 @@ export function parsePasted(pasted) {
     }
   }
   const message = 'This line is not valid JavaScript or TypeScript. Paste the whole function, with all its brackets.';
-  throw Object.assign(new SyntaxError(message), { line: Math.min(line, source.trimEnd().split('\n').length) });
+  throw pasteError(message, Math.min(line, source.trimEnd().split('\n').length));
 }

@@ -218,7 +218,8 @@ class Rewriter {
   MemberExpression(node) {
     const { object, property, computed, parent } = node;
     if (isTarget(node) || object.type === 'Super') return undefined;
-    if (computed && property.type !== 'Literal' && !isOptional(node)) return ` $_.index(${this.text(object)}, ${this.#after(object, property)})`;
+    if (computed && property.type !== 'Literal') return ` $_.indexed(${this.text(object)}${isOptional(node) ? ', true)?.' : ')'}(${this.#after(object, property)})`;
+    if (property.name === 'length') return ` $_.indexed(${this.text(object)}${isOptional(node) ? ', true)?.' : ')'}('length')`;
     const isInjected = object.type === 'ThisExpression' && !computed && !isCallee(node) && (!this.assigned.has(property.name) || (parent.object === node && !parent.optional && isCallee(parent)));
     return isInjected ? ` $_.same(${this.#copy(node)} ?? $_.name('this').${property.name})` : undefined;
   }
@@ -257,6 +258,7 @@ export function prepare(source) {
     functions: [...rewriter.functions.values()],
     sites: rewriter.sites,
     lines: [...rewriter.lines].sort((a, b) => a - b),
+    returns: nodes.filter((it) => it.type === 'ReturnStatement').map(lineOf),
     fields: [...new Set(read.flatMap((it) => it?.name ?? (typeof it?.value === 'string' ? it.value : [])))],
     loops: nodes.filter((it) => /While|^ForStatement/.test(it.type) && !(it.update && it.test)).map(({ loc }) => [loc.start.line, loc.end.line]),
     decorators,

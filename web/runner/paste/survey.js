@@ -2,6 +2,7 @@
 //
 // The survey is a sample of the runs, from which roles are proposed. The recording reports any call that it has missed.
 import { Run, compile } from '../../../program/kits/javascript/coordinator-saga/pasted-run.mjs';
+import { pasteError } from './parse.js';
 import { prepare } from './prepare.js';
 import { summarize } from './summary.js';
 
@@ -192,7 +193,7 @@ export async function survey(source, name) {
   await explorer.explore();
   const { learned, ...lists } = summarize(explorer);
   const { obstacle } = explorer;
-  if (obstacle && lists.calls.every((it) => it.local)) throw Object.assign(new Error(`${obstacle.message.replace(/^./, (it) => it.toUpperCase())}.`), { line: obstacle.line });
+  if (obstacle && lists.calls.every((it) => it.local)) throw pasteError(`${obstacle.message.replace(/^./, (it) => it.toUpperCase())}.`, obstacle.line);
   const prepared = `${text.slice(0, text.lastIndexOf('\n'))}\n//${JSON.stringify({ ...outline, ...learned })}`;
   return JSON.stringify({ functions, function: entry.name, prepared, ...lists });
 }

@@ -18,5 +18,6 @@ pub(super) fn write(environment: &Environment, folder: &Path) -> Result<()> {
     let mut command = esbuild(environment, &folder)?;
     command.args(["--format=esm", "--splitting", "web/editor/editor.js"]);
     run(command.arg(format!("--banner:js={NOTICE}")))?;
-    Ok(fs::write(folder.join("LICENSES.txt"), licences("web/editor")?)?)
+    let text = licences("web/editor", |name| !name.contains("esbuild"))?;
+    Ok(fs::write(folder.join("LICENSES.txt"), text)?)
 }

@@ -7,7 +7,7 @@ use anyhow::{Context, Result, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use tinyjson::JsonValue;
 
-use super::scripts::esbuild;
+use super::scripts::{esbuild, licences};
 use super::source;
 use crate::environment::Environment;
 use crate::files::root;
@@ -25,6 +25,9 @@ pub(super) const FOLDER: &str = "runner";
 pub(super) const PYTHON: &str = "runner/pyodide-";
 
 const SOURCES: &str = "web/runner";
+/// The packages and scopes in `paste.js`. Only Sucrase's command line needs its other dependencies.
+const PARSER_PACKAGES: [&str; 5] =
+    ["acorn", "sucrase", "@jridgewell/", "lines-and-columns", "ts-interface-checker"];
 /// The files that Pyodide needs, and whether each is binary. A host may rewrite the others, so they get no checksum.
 const PYTHON_FILES: [(&str, bool); 5] = [
     ("pyodide.mjs", false),
@@ -46,13 +49,24 @@ pub(super) fn write(environment: &Environment, bindings: &Path, site: &Path) -> 
     let frame = frame(&source("web/runner/runner.html")?, &source("web/runner/frame.js")?)?;
     fs::write(folder.join("runner.html"), frame)?;
     write_saga_kits(environment, &folder)?;
+    write_parser(environment, &folder)?;
     write_python(site)
+}
+
+/// Writes the module that parses and surveys pasted JavaScript and TypeScript.
+fn write_parser(environment: &Environment, folder: &Path) -> Result<()> {
+    let mut command = esbuild(environment, folder)?;
+    command.args(["--format=esm", "paste=web/runner/paste/survey.js"]);
+    run(command.arg("--banner:js=/*! Includes Acorn and Sucrase: see LICENSES.txt */"))?;
+    let is_bundled = |name: &str| PARSER_PACKAGES.iter().any(|it| name.starts_with(it));
+    Ok(fs::write(folder.join("LICENSES.txt"), licences(SOURCES, is_bundled)?)?)
 }
 
 /// Writes the kits that record sagas, without the parts that need Node.js, Temporal or the CLI.
 fn write_saga_kits(environment: &Environment, folder: &Path) -> Result<()> {
     let mut command = esbuild(environment, folder)?;
     command.args(["--format=esm", "--keep-names", "--external:*/node.mjs"]);
+    command.arg("pasted-kit=program/kits/javascript/coordinator-saga/pasted.mjs");
     run(command.arg("saga-kit=program/kits/javascript/coordinator-saga.mjs"))?;
     // Sorted, so that equal sources give an equal site.
     let mut files = BTreeMap::new();

@@ -24,11 +24,11 @@ pub(super) fn esbuild(environment: &Environment, folder: &Path) -> Result<Comman
     Ok(command)
 }
 
-/// Returns the name, version and licence text of each package that a folder locks, except esbuild.
-pub(super) fn licences(folder: &str) -> Result<String> {
+/// Returns the name, version and licence text of each bundled package that a folder locks.
+pub(super) fn licences(folder: &str, is_bundled: fn(&str) -> bool) -> Result<String> {
     let folder = root().join(folder);
     let mut text = String::new();
-    for package in lock::packages(&folder)?.iter().filter(|it| !it.name.contains("esbuild")) {
+    for package in lock::packages(&folder)?.iter().filter(|it| is_bundled(&it.name)) {
         let file = folder.join(&package.path).join("LICENSE");
         let licence =
             fs::read_to_string(&file).with_context(|| format!("cannot read {}", file.display()))?;

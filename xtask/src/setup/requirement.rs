@@ -107,7 +107,9 @@ impl Purpose {
                 let more = [PythonPackages(&python::TESTS), Packages("web/offline")];
                 [extend(Self::Programs, &more), npm::SERVED.map(Packages).into()].concat()
             }
-            Self::SagaCode => vec![NODE, Python, PythonPackages(&python::TESTS)],
+            Self::SagaCode => {
+                vec![NODE, Packages("web/runner"), Python, PythonPackages(&python::TESTS)]
+            }
             Self::Wheel => vec![NODE, Python, PythonPackages(&python::WHEEL)],
             Self::Sql => vec![NODE, Postgres],
             Self::Isolation => extend(Self::Sql, &[Packages("tests/sql")]),

@@ -44,6 +44,7 @@ export class Run extends Values {
   /** @type {Entry | undefined} The function, from the end of the top level until it has a result. */
   #entry;
   isLoading = true;
+  hasResult = false;
   #statements = 0;
   /** @type {Map<number, any>} */
   #defined = new Map();
@@ -62,7 +63,8 @@ export class Run extends Values {
       [this.isLoading, this.#entry, this.lastLine] = [false, entry, entry.line];
       const result = await call();
       // Without a result, the function may still answer from a callback.
-      if (result !== undefined) this.#entry = undefined;
+      this.hasResult = result !== undefined;
+      if (this.hasResult) this.#entry = undefined;
       this.#judge(result);
     } catch (error) {
       if (this.isLoading) this.world.stop(this.line, `the code around \`${entry.name}\` cannot run with stand-ins; paste only the function and its helpers`);

@@ -2,8 +2,8 @@
 import { digest, isObject, partsOf } from './values.mjs';
 
 /**
- * @typedef {{ id: number, name: string, line: number, end: number, parameters: (string | null)[], factory?: number, key?: string, constructs?: (string | null)[], isHidden?: boolean }} Entry A function that can be checked.
- * @typedef {{ functions: Entry[], sites: [number, string, string, number][], lines: number[], fields: string[], loops: number[][], decorators: { name: string, line: number }[] }} Outline
+ * @typedef {{ id: number, name: string, line: number, end: number, parameters: (string | null)[], factory?: number, key?: string, constructs?: (string | null)[], isAsync?: boolean, isHidden?: boolean }} Entry A function that can be checked.
+ * @typedef {{ functions: Entry[], sites: [number, string, string, number][], lines: number[], returns: number[], fields: string[], loops: number[][], decorators: { name: string, line: number }[] }} Outline
  * @typedef {{ id: string, text: string, isError?: boolean, refusal?: string, faults?: number }} Outcome How the call with this id ended.
  * @typedef {{ topic: string, line: number, outcome?: Outcome, asksIfReturned?: boolean }} Question Its topic is the same in every run.
  *
@@ -176,9 +176,10 @@ export class Values {
     return Object.keys(object).find((it) => !isUnknown(it) && this.test(this.op(key, '===', it))) ?? key;
   }
 
-  /** @param {any} object @param {any} key */
-  index(object, key) {
-    return object[this.keyIn(object, key)];
+  /** Returns a function that reads a field, so that `?.` can skip it. @param {any} object @param {boolean} [isOptional] */
+  indexed(object, isOptional) {
+    if (object == null && isOptional) return undefined;
+    return (/** @type {any} */ key) => (typeof object === 'string' || unknowns.get(object)?.force ? this.known(object) : object)[this.keyIn(object, key)];
   }
 
   /** @param {string} operator @param {any} value */
@@ -225,8 +226,8 @@ export class Values {
     if (operator[0] !== '=' || (first && second)) return first === second ? operator[0] === '=' : this.test(this.derived(operator.slice(0, 2), [a, b]));
     const other = first ? b : a;
     const truth = this.#isObject(it) || this.facts.get(`${it.key} is true`);
-    if (other == null) return !truth && !this.#ask(it, ' is set', [true, false]);
-    if (typeof other === 'boolean') return this.test(first ? a : b) === other;
+    if (other == null) return !truth && !this.#ask(it, ' is set', [true, false]) && (operator === '==' || this.#ask(it, ' is null', [true, false]) === (other === null));
+    if (typeof other === 'boolean') return this.test(first ? a : b) === other && (Boolean(it.outcome) || this.#ask(it, ' is a Boolean', [true, false]));
     const isEqual = truth !== !other && this.#ask(it, ` is ${plain(other)}`, [false, true]);
     if (isEqual && !it.key.endsWith('.length')) this.facts.set(it.key, other);
     return isEqual;

@@ -171,8 +171,10 @@ export class Pasted {
       host.print({ ...recording, name: entry.name, pasted: true, unconfirmed: !roles.confirmed, unreached });
     };
     /** @type {Recorder} */
-    const recorder = new Recorder(declareRoles(saga, outline, roles), { ...host, print, locate: () => ({ file: this.#file, line: entry.line, lines: [] }) });
+    const recorder = new Recorder(declareRoles(saga, outline, roles), { ...host, print, unreached: undefined, sources: () => new Map(), locate: () => ({ file: this.#file, line: entry.line, lines: [] }) });
     recorder.lineIn = () => run?.line ?? 0;
+    // Every test is a choice, so no run needs a replay with other values.
+    recorder.variations.add = () => {};
     for (const { name, line } of outline.decorators) {
       if (/retry|transaction|timeout/i.test(name)) recorder.problem(line, `\`${name}\` is ignored, but may change what a failure does; write its effect in the function`);
       else recorder.notes.add('Decorators are ignored');

@@ -61,12 +61,8 @@ class Walk {
       const mayFire = timer.isBackoff || (overtaken && !this.#hasOvertaken);
       edges.push({ on: 'result', call: Number(this.#started.get(timer)), index: 0, to: mayFire ? undefined : 'skip' });
     }
-    const node = this.#visit(execution, { ...changes, edges });
-    if (!node?.edges) return undefined;
-    const open = node.edges.filter(({ to }) => to === undefined);
-    const edge = this.path[this.#taken.length] ?? open[0];
-    if (this.#taken.length >= this.path.length) this.recorder.paths.push(...open.slice(1).reverse().map((other) => [...this.#taken, other]));
-    this.#taken.push(edge);
+    const edge = this.#take(execution, { ...changes, edges });
+    if (!edge) return undefined;
     const call = execution.calls.find((it) => this.#started.get(it) === edge.call);
     const timer = timers.find((it) => this.#started.get(it) === edge.call);
     this.#started.delete(call ?? /** @type {Timer} */ (timer));
@@ -84,6 +80,24 @@ class Walk {
       if (count >= FAST_FORWARD) this.#repeating = { edge, count };
     }
     return { ...edge, timer };
+  }
+
+  /** Returns one of the answers to a test of pasted code. @param {Execution} execution @param {number} line @param {unknown[]} values */
+  pick(execution, line, values) {
+    const edges = /** @type {any[]} */ (values.map((value) => ({ on: 'choice', line, value })));
+    const timers = [...execution.timers].filter((timer) => this.#started.has(timer));
+    return this.#take(execution, { ...this.#changes(execution.calls, timers), edges })?.value;
+  }
+
+  /** Visits a node, and returns the edge to follow. @param {Execution} execution @param {Node} reached */
+  #take(execution, reached) {
+    const node = this.#visit(execution, reached);
+    if (!node?.edges) return undefined;
+    const open = node.edges.filter(({ to }) => to === undefined);
+    const edge = this.path[this.#taken.length] ?? open[0];
+    if (this.#taken.length >= this.path.length) this.recorder.paths.push(...open.slice(1).reverse().map((other) => [...this.#taken, other]));
+    this.#taken.push(edge);
+    return edge;
   }
 
   /** Returns the previous outcome again, if the function has only repeated the call. @param {Execution} execution */

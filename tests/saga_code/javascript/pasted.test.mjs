@@ -1,0 +1,160 @@
+// Pasted JavaScript and TypeScript: the rewriting, the survey, and the verdicts.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { withoutTypes } from '../../../web/runner/paste/survey.js';
+import { record } from './harness.mjs';
+import { check, programOf, surveyed } from './pasting.mjs';
+
+const CHECKOUT = `async function checkout(order) {
+  const reservation = await inventory.reserve(order.items);
+  let charge;
+  try {
+    charge = await payments.charge(order.customerId, order.total);
+    await shipping.createShipment(order.id);
+  } catch (err) {
+    if (charge) await payments.refund(charge.id);
+    await inventory.release(reservation.id);
+    throw err;
+  }
+  return "confirmed";
+}
+`;
+const TYPED = `export ${CHECKOUT.replace('(order)', '(order: Order): Promise<string>').replace('let charge', 'let charge: Charge | undefined')}`;
+const STEPS = { charge: 'refund' };
+const UNDO = 'await refund(order.id).catch(() => alert(order.id));';
+
+/** Returns a function whose body starts on line 2. */
+const pasted = (body) => `async function checkout(order) {\n${body}\n}`;
+const guarded = (body, undo = UNDO) => `try { ${body} } catch (error) { ${undo} throw error; }`;
+const SOUND = guarded('await charge(order.id);');
+const namesOf = ({ calls }) => calls.filter((it) => !it.local).map((it) => it.name);
+const repeated = (line) => Array.from({ length: 14 }, (_, index) => line.replaceAll('N', index)).join('\n');
+
+for (const [language, source] of [['JavaScript', CHECKOUT], ['TypeScript', TYPED]]) {
+  test(`a checkout in ${language} gives findings without an edit`, async () => {
+    const survey = await surveyed(source);
+    assert.deepEqual(survey.calls.map(({ name, line, forward, takes }) => [line, name, forward, ...takes].join(' ')).sort(), [
+      '2 inventory.reserve true',
+      '5 payments.charge true',
+      '6 shipping.createShipment true',
+      '8 payments.refund false payments.charge',
+      '9 inventory.release false inventory.reserve',
+    ]);
+    assert.deepEqual([survey.endings, survey.refusals], [[{ line: 12, failed: false }], []]);
+    const { status, output } = check(programOf(survey, { 'inventory.reserve': 'inventory.release', 'payments.charge': 'payments.refund', 'shipping.createShipment': null }));
+    assert.equal(status, 1, output);
+  });
+}
+
+test('each form of function is found, and keeps its lines', async () => {
+  const body = '{\n  await this.pay.charge(order.id);\n}';
+  const forms = [
+    ['buy', `\uFEFFimport a, { b } from 'c'; export const buy = async ({ order }) => ${body}`.replaceAll('\n', '\r\n')],
+    ['buy', `const { a } = require('a')(process.env.KEY); exports.buy = asyncHandler(async function (order) ${body});`],
+    ['router.post /orders', `const router = express.Router(); router.post('/orders', auth, wrap(async (order, res) => ${body}));`],
+    ['app.post /orders', `module.exports = (app) => { app.post('/orders', async (order) => ${body}); };`],
+    ['handler', `export default async function (order) ${body}`],
+    ['handler', `async function (order) ${body}`],
+    ['buy', `const buy = (deps) => async (order) => ${body}`],
+    ['buy', `module.exports = { async buy(order) ${body} }`],
+    ['buy', `@Post() public async buy(@Body() order: Order): Promise<void> ${body}`],
+    ['buy', `buy: async (order) => ${body},`],
+    ['buy', `enum A { B } async function buy<T>(order = {} as T) ${body} await buy();`],
+    ['Shop.buy', `@Injectable() export class Shop extends Base { constructor(@Inject(forwardRef(() => A)) private readonly pay: Pay) { super(); } async buy(order) ${body} }`],
+    ['Shop.buy', `export default class Shop { @Inject() private pay!: Pay; buy = async (order) => ${body} }`],
+    ['Shop.buy', `class Shop { static async buy(order) ${body} }`],
+    ['buy', `function Form() { const [a, b] = useState(); const buy = async (order) => ${body}; return <a onClick={buy} />; }`],
+  ];
+  for (const [name, source] of forms) {
+    const survey = await surveyed(source, name);
+    assert.deepEqual([survey.function, namesOf(survey), survey.calls[0]?.line], [name, ['pay.charge'], 2], source);
+    assert.match(survey.prepared.split('\n')[1], /"charge"/, source);
+  }
+});
+
+test('several functions need a choice, and a syntax error has a line', async () => {
+  const { functions, function: chosen } = await surveyed('function a() {}\nclass B { c() {} }');
+  assert.deepEqual([functions, chosen], [[{ name: 'a', line: 1 }, { name: 'B.c', line: 2 }], null]);
+  await assert.rejects(surveyed(pasted('const = 1;')), { line: 2, message: /not valid/ });
+});
+
+test('a declared saga loses only its types', () => {
+  assert.equal(withoutTypes(TYPED), `export ${CHECKOUT}`);
+  assert.equal(withoutTypes("import { a } from 'b';"), "import { a } from 'b';");
+});
+
+test('every test of a stand-in is tried both ways', async () => {
+  const tests = [
+    '!order.a', 'order?.a?.b() ?? false', 'order.a * 2 + 1 > 9', "typeof order.a === 'string'", 'order instanceof Gift', "'a' in order",
+    "['a', 'b'].includes(order.a)", "new Set(['a']).has(order.a)", '/a/.test(order.a)', 'Number(order.a) >= 3', 'Array.isArray(order.a)',
+    "`${order.a}` === 'b'", "('x' + order.a).endsWith('b')", 'JSON.parse(order.a).b', '({ ...order }).a', '({ b: true })[order.a]', '({ b: true })?.[order.a]',
+    'order.items.some((it) => it.a)', 'order.items.length > 50', 'order.items.length === 0', 'Object.keys(order).length', 'Math.random() < 0.001',
+    'Date.now() > 5', 'new Date(order.a) < new Date()', '(order.a ? 1 : 2) === 2', 'process.env.A', '[order.a].every(Boolean)', 'order.a++ > 1',
+    '`${order.a}`.length > 99', '(({ a = 0 }) => a)(order)', 'order.items.reduce((sum, it) => sum + it.a, 0) > 5', 'Object.assign({}, order).a', 'order.a++',
+    'order.a !== false && !order.a', 'order.a !== true && order.a', 'order.a !== null && order.a === undefined',
+  ];
+  for (const text of tests) assert.deepEqual(namesOf(await surveyed(pasted(`if (${text}) await yes(); else await no();`))).sort(), ['no', 'yes'], text);
+  const cases = "switch (order.a) { case 'x': await a(); if (order.a !== 'x') await never(); break; case Kind.Y: await b(); break; default: await c(); }";
+  assert.deepEqual(namesOf(await surveyed(pasted(cases))).sort(), ['a', 'b', 'c']);
+});
+
+test('a chain is one call, and a general method is one for each use', async () => {
+  const body = `await db('orders').where({ id: order.id }).update({ paid: true });
+    await db.query('INSERT INTO a VALUES ($1)', [order.id]);
+    const post = (path) => fetch(\`\${base}/\${path}\`);
+    await (await post('secret')).json(); await post('other'); logger.info('done');`;
+  assert.deepEqual(namesOf(await surveyed(pasted(body))), ['db.where.update', 'db.query INSERT', 'fetch #1', 'fetch #2']);
+});
+
+const REFUSED = `let paid; ${guarded('paid = await charge(order.id);')}\nif (!paid.ok) return { ok: false };\nreturn { ok: true };`;
+const LOOP = (first, second) => `const tried = []; ${guarded(`for (const item of order.items) { ${first}; ${second}; }`, 'await Promise.all(tried.map((it) => refund(it.id).catch(() => alert(it.id))));')}`;
+const CHAIN = (undo) => `app.post('/a', ({ order }, res) => {\ncharge(order.id)\n.then(() => res.json({}))\n.catch(async () => { ${undo}\nres.status(500).end(); });\n});`;
+const VALIDATION = `const errors = [], data = {};
+  ${repeated("if (!order.aN || typeof order.aN !== 'string') throw new BadRequest('aN'); if (order.cN) data.cN = order.cN; data.dN = order.dN || 'none';")}
+  ${repeated("if (!order.bN) errors.push('bN');")}
+  if (errors.length > 0) return { errors };\n`;
+
+/** The exit status for each source. */
+const VERDICTS = [
+  ['a sound saga', 0, pasted(SOUND)],
+  ['many validation tests', 0, pasted(VALIDATION + SOUND)],
+  ['a confirmed refusal', 0, pasted(REFUSED)],
+  ['a result that is no refusal', 1, pasted(REFUSED), { refusalLines: [] }],
+  ['a class of refusals', 0, pasted(guarded('await charge(order.id);', `if (error instanceof CardDeclined) throw error; ${UNDO}`))],
+  ['an undo for only some errors', 1, pasted(guarded('await charge(order.id);', `if (error.code !== 'ETIMEDOUT') ${UNDO}`))],
+  ['an undo that needs the result', 1, pasted(`let paid; ${guarded('paid = await charge(order.id);', `if (paid) ${UNDO}`)}`)],
+  ['a loop that undoes every attempt', 0, pasted(LOOP('tried.push(item)', 'await charge(item.id)'))],
+  ['a loop that forgets the failed attempt', 1, pasted(LOOP('await charge(item.id)', 'tried.push(item)'))],
+  ['a promise chain with an undo', 0, CHAIN(UNDO)],
+  ['a promise chain without an undo', 1, CHAIN('')],
+  ['a missing await', 1, pasted(`await find(order.id); ${guarded('charge(order.id);')}`)],
+  ['a charge in a transaction', 1, pasted('await db.transaction(async (tx) => { await tx.insert(order); await charge(order.id); });')],
+];
+
+for (const [name, expected, source, overrides] of VERDICTS) {
+  test(`${name} ${expected ? 'has a defect' : 'passes'}`, async () => {
+    const { status, output } = check(programOf(await surveyed(source), STEPS, overrides));
+    assert.equal(status, expected, output);
+  });
+}
+
+test('what cannot be tried is a problem with its line', async () => {
+  const problems = [
+    ["queue.on('done', () => charge(order.other));", /runs its callback/],
+    ['await run({ onDone: () => charge(order.other) });', /never runs/],
+    ['while (await isBusy()) {}', /loop/],
+    ['if (order.a) for (;;) {}', /does not end/],
+    ['try { if (order.a) [].missing(); } catch {}', /cannot run with stand-ins/],
+  ];
+  for (const [line, message] of problems) {
+    const recording = record(programOf(await surveyed(pasted(`${line}\n${SOUND}`)), STEPS));
+    const reported = [...recording.problems, ...recording.nodes.map((it) => it.end)];
+    assert.equal(reported.find((it) => message.test(it?.message))?.line, 2, line);
+  }
+});
+
+test('nothing real runs, and unreached lines are listed', async () => {
+  const real = "require('fs').writeSync(1, 'A real step ran'); (await import('fs')).writeSync(1, 'A real step ran');";
+  const recording = record(programOf(await surveyed(pasted(`${real}\nif (1 > 2)\nreturn;\n${SOUND}`)), STEPS, { confirmed: false }));
+  assert.deepEqual([recording.unreached, recording.unconfirmed, recording.pasted, recording.problems], [[4], true, true, []]);
+});
