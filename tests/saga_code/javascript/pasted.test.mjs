@@ -117,7 +117,7 @@ const VALIDATION = `const errors = [], data = {};
 /** The exit status for each source. */
 const VERDICTS = [
   ['a sound saga', 0, pasted(SOUND)],
-  ['many validation tests', 0, pasted(VALIDATION + SOUND)],
+  ['a saga with many validation tests', 0, pasted(VALIDATION + SOUND)],
   ['a confirmed refusal', 0, pasted(REFUSED)],
   ['a result that is no refusal', 1, pasted(REFUSED), { refusalLines: [] }],
   ['a class of refusals', 0, pasted(guarded('await charge(order.id);', `if (error instanceof CardDeclined) throw error; ${UNDO}`))],

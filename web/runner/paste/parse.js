@@ -80,10 +80,10 @@ export function parsePasted(pasted) {
   const inside = (/** @type {string} */ start) => `${source.replace(IMPORTS, (imports) => `${imports};${start}`)}\n}`;
   const readings = [
     () => strip(source),
+    () => strip(`export default ${source}`),
     () => strip(inside(`class ${BARE_CLASS} extends $_.name('this') {`)),
     () => strip(inside(`const ${BARE_CLASS} = {`)),
     () => strip(source, 'jsx'),
-    () => strip(`export default ${source}`),
   ];
   let line = 1;
   for (const read of readings) {

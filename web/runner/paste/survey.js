@@ -13,7 +13,7 @@ export { withoutTypes } from './parse.js';
 
 /** Runs that reach nothing new are made only up to the first limit. */
 const RUNS = { any: 150, novel: 1_000 };
-const MAX_DECISIONS = 300;
+const MAX_REPEATS = 20;
 const MAX_FAILING_CALLS = 2;
 const MAX_ATTEMPTS = 12;
 const MAX_TIMERS = 100;
@@ -57,7 +57,7 @@ export class Trial {
 
   /** @param {Question} question @param {unknown[]} answers */
   choose(question, answers) {
-    if (this.decisions.length > MAX_DECISIONS) this.run.stop('this loop does not end with stand-ins; limit it');
+    if (this.decisions.filter((it) => it.topic === question.topic).length > MAX_REPEATS) this.run.stop('this loop does not end with stand-ins; limit it');
     const answer = this.script[this.decisions.length] ?? this.explorer.usual[question.topic] ?? answers[0];
     this.decisions.push({ ...question, answer, answers, context: [...this.failing.keys()][0] ?? '' });
     return answer;
