@@ -63,7 +63,7 @@ export function functionsOf(tree) {
       line: loc.start.line,
       end: loc.end.line,
       parameters: parametersOf(node),
-      isAsync: node.async,
+      isAsync: nodesOf(node).some((it) => it.async || /^(Promise|then|catch)$/.test(it.name)),
       factory: factory?.id,
       key: parent.key?.name ?? parent.key?.value,
       constructs: members && parametersOf(members.find((/** @type {Node} */ it) => it.kind === 'constructor')?.value),

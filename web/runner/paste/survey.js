@@ -171,7 +171,7 @@ export class Explorer {
       Promise.resolve().then(() => timer.callback()).catch(() => {});
     }
     // An async function that only returns or combines its calls awaits them all the same.
-    this.isAsync ||= Boolean(this.entry.isAsync) && trial.calls.some(({ id, use }) => use !== 'dropped' && this.awaited.has(id)) && trial.calls.every(({ id, name }) => this.awaited.has(id) || LOCAL.test(name));
+    this.isAsync ||= Boolean(this.entry.isAsync) && trial.calls.some(({ id, name }) => this.awaited.has(id) && !LOCAL.test(name));
     this.trials.push(trial);
     return trial;
   }

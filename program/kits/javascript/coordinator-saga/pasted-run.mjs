@@ -137,7 +137,7 @@ export class Run extends Values {
       if (site[2] === 'awaited') return callee(...args);
       if (/^(entries|values|reverse|toReversed|slice)$/.test(key) && args.length === 0) return this.items(self)[key]();
       if (/^(sort|toSorted)$/.test(key) && isCallback) return self;
-      return COMPUTES.test(key) ? this.derived(key, [self, ...args], { isPure: true }) : callee(...args);
+      return COMPUTES.test(key) ? this.derived(key, [self, ...args], { isPure: !/slice|toObject/.test(key) }) : callee(...args);
     };
   }
 
@@ -196,11 +196,11 @@ export class Run extends Values {
     const args = [...(it.carried ?? (unknowns.has(self) && !it.path && (it.from.length > 0 || /\]|^new /.test(it.text)) ? [self] : [])), ...given];
     this.line = line;
     if (this.isLoading || name === 'require') return callback ?? this.standIn(`${name}${variant}`);
-    if (it.isPure && use !== 'awaited') return given.length > 0 || !it.path ? this.derived(it.text, given, { isPure: true, from: it.from }) : this.fresh(name, [], { isPure: true });
+    if (it.isPure && use !== 'awaited' && !callback) return given.length > 0 || !it.path ? this.derived(it.text, given, { isPure: true, from: it.from }) : this.fresh(name, [], { isPure: true });
     if (name === 'process.exit') this.stop('`process.exit` cannot be followed in pasted code; throw an error instead');
     if (/^(res|reply|\w*response|ctx|c)\./i.test(name) && !it.outcome) for (const arg of given) this.#judge(arg);
     if (/^(next|callback|cb|done)$/.test(name) && given[0]) this.looksFailed = true;
-    if (use === 'chained' && callback?.[Symbol.toStringTag] !== 'AsyncFunction') return this.fresh(name, [self, ...given], { carried: args.filter((arg) => arg !== callback), isInTransaction: it.isInTransaction });
+    if (use === 'chained' && (!callback || /(where|select|join|set|having|orderBy)$/i.test(name))) return this.fresh(name, [self, ...given], { carried: args.filter((arg) => arg !== callback), isInTransaction: it.isInTransaction });
     const literals = [[args.find((arg) => arg !== self)].flat()[0], ...partsOf(args, 2).filter(isObject).flatMap((arg) => [arg.method, arg.status, arg.type, arg.url])];
     const literal = literals.filter((arg) => typeof arg === 'string').join(' ').replace(MARKED, '').replace(/\d+/g, '');
     const verb = /^\s*(select|insert|update|delete|begin|commit|rollback)(\s|;|$)/i.exec(literal)?.[1].toUpperCase();

@@ -248,8 +248,8 @@ export class Values {
     } catch {
       // The test guards a side that cannot be evaluated.
     }
-    // Whether a compensation receives the result of its step always matters.
-    const matters = (/** @type {any} */ it) => (unknowns.has(it) ? !text && unknowns.get(it)?.outcome?.isError === false : Object(it) === it);
+    // Whether a compensation receives an id or the result of its step always matters.
+    const matters = (/** @type {any} */ it) => (unknowns.has(it) ? !text && (unknowns.get(it)?.outcome?.isError === false || /\b_?id$/.test(plain(it))) : Object(it) === it);
     if (!values || values.some(matters)) return sides[isFirst() ? 0 : 1]();
     return this.#lazy('either', values, () => values[isFirst() ? 0 : 1], text);
   }

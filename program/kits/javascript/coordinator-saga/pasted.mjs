@@ -91,13 +91,15 @@ class Recording {
   }
 
   /** @param {Call} call @returns {Outcome | Promise<Outcome> | undefined} */
-  call({ id, name: written, use, args }) {
+  call({ id, name: written, line, use, args }) {
     const { name = written, isAwaited = false } = this.outline.calls[id] ?? {};
     if (this.roles.local?.includes(name)) return undefined;
     const declared = this.#declared(id) ?? this.run.stop(`\`${name}\` has no role; give it one`);
     // An error of a promise that is dropped does not reach the `catch` around the call.
-    const synchronous = !isAwaited && !(this.outline.isAsync && use === 'dropped');
-    if (synchronous && this.outline.isAsync) this.note(`\`${name}\` is not awaited, so it is taken to return no promise`);
+    const isAsync = this.outline.isAsync || this.outline.entry.isAsync;
+    const synchronous = !isAwaited && !(isAsync && use === 'dropped');
+    if (synchronous && isAsync && declared.role !== 'no-effect') this.problem(line, `\`${name}\` is not awaited, so its failure may go unnoticed; await it`);
+    else if (synchronous) this.note('A call that is never awaited is taken to return no promise');
     const returned = (/** @type {any} */ value) => (value instanceof Error ? { id, text: 'refused', refusal: String(value.cause) } : { id, text: String(value) });
     const threw = (/** @type {any} */ error) => ({ id, text: 'error', isError: true, refusal: error.cause });
     try {
@@ -177,8 +179,8 @@ export class Pasted {
     recorder.variations.add = () => {};
     for (const { name, line } of outline.decorators) {
       if (/retry|transaction|timeout/i.test(name)) recorder.problem(line, `\`${name}\` is ignored, but may change what a failure does; write its effect in the function`);
-      else recorder.notes.add('Decorators are ignored');
     }
+    recorder.notes.add('Decorators and wrappers of the function are ignored, and a stand-in before `?.` is present');
     installTimers(() => (host.isInExecution() ? recorder.running() : undefined), host.timersChanged);
     host.isolate(recorder, []);
     await recorder.record();
