@@ -2,6 +2,7 @@
 
 mod account;
 pub(crate) mod advice;
+mod duties;
 pub(crate) mod findings;
 mod fold;
 mod gaps;

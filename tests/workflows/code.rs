@@ -13,8 +13,10 @@ use crate::{
     generate::Random,
 };
 
-const NAMES: [&str; 6] = ["a", "b", "note", "undo_a", "undo_b", "alert"];
-const FIRST_RECOVERY: usize = 3;
+/// The second `a` and `undo_a` are other requests than the first.
+const NAMES: [&str; 8] = ["a", "b", "a", "find", "undo_a", "undo_b", "undo_a", "alert"];
+const LOOKUP: usize = 3;
+const FIRST_RECOVERY: usize = 4;
 const TIMER: usize = NAMES.len();
 
 /// The calls in progress, and the forward and the recovery call that have failed.
@@ -36,7 +38,7 @@ fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usiz
         // A step that races its own compensation, other than by a retry, can end in either order in the simulator.
         let is_racing =
             path.pending.contains(&(call + FIRST_RECOVERY)) && path.failed[0] != Some(call);
-        let may_start = call >= 2 || !(is_racing || path.succeeded.contains(&call));
+        let may_start = call >= LOOKUP || !(is_racing || path.succeeded.contains(&call));
         if path.pending.len() < 2 && !path.pending.contains(&call) && may_start {
             starts.push(call);
             path.pending.push(call);
@@ -52,12 +54,31 @@ fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usiz
         };
         return index;
     }
+    let inputs = inputs(random, path);
+    let edge = |(mut edge, next): (Value, Path)| {
+        let depth = if random.one_in(5) { 0 } else { depth - 1 };
+        edge["to"] = node(nodes, random, next, depth).into();
+        edge
+    };
+    let edges: Vec<Value> = inputs.into_iter().map(edge).collect();
+    nodes[index]["edges"] = edges.into();
+    index
+}
+
+/// Returns the edges of a node, each with the path after it.
+fn inputs(random: &mut Random, path: Path) -> Vec<(Value, Path)> {
+    if random.one_in(10) {
+        let side = |value| (json!({ "on": "choice", "line": 11, "value": value }), path.clone());
+        return [true, false].map(side).into();
+    }
     let mut inputs = Vec::new();
     for &call in &path.pending {
         let mut next = path.clone();
         next.pending.retain(|it| *it != call);
         let succeeded = [&path.succeeded[..], &[call]].concat();
         inputs.push((json!({ "on": "result", "call": call }), Path { succeeded, ..next.clone() }));
+        let missing = json!({ "on": "result", "call": call, "index": 1 });
+        inputs.extend((call == LOOKUP).then(|| (missing, next.clone())));
         let failed = &mut next.failed[usize::from(call >= FIRST_RECOVERY)];
         if call != TIMER && *failed.get_or_insert(call) == call {
             let failure =
@@ -70,14 +91,7 @@ fn node(nodes: &mut Vec<Value>, random: &mut Random, mut path: Path, depth: usiz
     if !path.is_cancelled && random.one_in(4) {
         inputs.push((json!({ "on": "cancel" }), Path { is_cancelled: true, ..path }));
     }
-    let edge = |(mut edge, next): (Value, Path)| {
-        let depth = if random.one_in(5) { 0 } else { depth - 1 };
-        edge["to"] = node(nodes, random, next, depth).into();
-        edge
-    };
-    let edges: Vec<Value> = inputs.into_iter().map(edge).collect();
-    nodes[index]["edges"] = edges.into();
-    index
+    inputs
 }
 
 fn check(seed: u64, depth: usize) -> (Workflow, MachineReview) {
@@ -89,15 +103,18 @@ fn check(seed: u64, depth: usize) -> (Workflow, MachineReview) {
             { "name": "Timeout", "kind": "timeout", "retried": true },
             { "name": "Declined", "kind": (["refusal", "negative"][random.below(2)]) },
         ]);
-        json!({ "name": name, "line": line, "attempts": 1 + random.below(2), "failures": failures })
+        json!({
+            "name": name, "line": line, "instance": if line % 4 == 3 { 2 } else { 1 },
+            "attempts": 1 + random.below(2), "repeats": random.one_in(4), "failures": failures,
+        })
     };
     let calls: Vec<Value> = (1..).zip(NAMES).map(call).chain([json!({ "line": 10 })]).collect();
     let recording = json!({
         "kit": (["python", "temporal"][random.below(2)]), "name": "saga", "file": "main.py", "line": 1,
         "declared": [
             { "name": "a", "role": "step", "compensation": "undo_a" },
-            { "name": "b", "role": "step", "compensation": "undo_b" },
-            { "name": "note", "role": "no-effect" },
+            { "name": "b", "role": "step", "compensation": "undo_b", "idempotent": true },
+            { "name": "find", "role": "no-effect", "looks_up": "a" },
             { "name": "undo_a", "role": "compensation" },
             { "name": "undo_b", "role": "compensation" },
             { "name": "alert", "role": "handover" },
@@ -122,6 +139,7 @@ fn the_simulator_reproduces_every_finding_of_code() {
                 FindingKind::FailedWorkflowTask
                 | FindingKind::WaitsForever
                 | FindingKind::MustNotCrash => Some("S5"),
+                FindingKind::AppliedTwice => Some("S2"),
                 kind => (kind.is_defect() || kind == FindingKind::MustAlert).then_some("S1"),
             };
             let is_right = property.is_none_or(|it| violated.contains(&it));
@@ -133,7 +151,7 @@ fn the_simulator_reproduces_every_finding_of_code() {
             kinds.insert(finding.kind);
         }
     }
-    assert!(kinds.len() >= 12, "{kinds:?}");
+    assert!(kinds.len() >= 13 && kinds.contains(&FindingKind::AppliedTwice), "{kinds:?}");
 }
 
 #[test]
@@ -183,6 +201,7 @@ fn reactions_that_loop_or_refer_to_nothing_are_rejected() {
         json!({ "edges": [[{ "success": 0 }, { "node": 0 }]] }),
         json!({ "edges": [[{ "success": 0 }, "retry"]] }),
         json!({ "edges": [[{ "branch": 99 }, "skip"]] }),
+        json!({ "limits": [[200, 1]] }),
         json!({ "end": { "failed": 999 } }),
         json!({ "end": { "succeeded": [0, [200], []] } }),
     ] {

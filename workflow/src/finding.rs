@@ -89,6 +89,8 @@ pub enum FindingKind {
     WaitsForever,
     /// A plain function keeps no record of its progress, so a crash of its process leaves the saga half done.
     MustNotCrash,
+    /// Recorded code replaces a request with a new one, as in a retry with a new key, and both stay in effect.
+    AppliedTwice,
 }
 
 impl FindingKind {

@@ -8,7 +8,8 @@
 //! # What counts as half done
 //!
 //! A saga that *completes* must have applied every step on its path, except one that a fallback replaced. Any other
-//! saga must leave no step applied. A saga that has handed over to a person may end in any state.
+//! saga must leave no step applied. A saga that has handed over to a person may end in any state. Recorded code
+//! has [stricter rules](Effects).
 //!
 //! Services are assumed to be idempotent unless declared otherwise, to accept a compensation with nothing to undo, and
 //! to reject a request that its compensation has overtaken. Where a run relies on one of these, the search reports a
@@ -40,7 +41,7 @@ pub use execution::{Ending, Event, Execution};
 pub use finding::{Finding, FindingKind};
 pub use ledger::{Change, Completion, HalfDone, Ledger};
 pub use origin::Origin;
-pub use reactions::{End, Input, Reaction, Reactions, Target};
+pub use reactions::{Effects, End, Input, Lookup, Reaction, Reactions, Target};
 pub use run::{EndlessRun, Injection, Outcome, Run, Script};
 pub use search::{Bounds, Search, SearchResult};
 pub use system::Move;

@@ -1,9 +1,11 @@
 //! The control flow of a saga that is written as code. Links store it as JSON, so fields and variants may only be added.
 
+mod effects;
 mod validate;
 
 use alloc::{string::String, vec, vec::Vec};
 
+pub use effects::{Effects, Lookup};
 use serde::{Deserialize, Serialize};
 
 use crate::{Execution, Interruption, Move, Run, StateId, TaskId, TaskSet, Workflow};
@@ -30,6 +32,9 @@ pub struct Reactions {
     pub choice: Option<StateId>,
     /// The reactions. Each leads only to earlier ones, and the last one starts the function.
     pub nodes: Vec<Reaction>,
+    /// The relations between the requests. A model of version 2 lacks them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub effects: Option<Effects>,
 }
 
 /// The actions of a function from one input until it waits for the next.
@@ -49,6 +54,10 @@ pub struct Reaction {
     /// The ending, which abandons the calls in progress.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub end: Option<End>,
+    /// For an ending, one of the [requests](Effects::requests) of a step, and how many of them may be in effect. Each
+    /// limit is at least 1.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub limits: Vec<(TaskId, u8)>,
 }
 
 /// An event that a function reacts to.
@@ -153,8 +162,16 @@ impl Reactions {
             nodes.push(Reaction { edges, ..node.clone() });
         }
         let Self { kit, is_durable, recovery, choice, .. } = self;
-        let (kit, recovery) = (kit.clone(), recovery.clone());
-        Self { kit, is_durable: *is_durable, is_partial: true, recovery, choice: *choice, nodes }
+        let (kit, recovery, effects) = (kit.clone(), recovery.clone(), self.effects.clone());
+        Self {
+            kit,
+            is_durable: *is_durable,
+            is_partial: true,
+            recovery,
+            choice: *choice,
+            nodes,
+            effects,
+        }
     }
 }
 

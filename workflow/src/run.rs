@@ -7,7 +7,7 @@ use thiserror::Error;
 
 use crate::{
     Ending, Event, FindingKind, HalfDone, Interruption, Move, StateId, TaskId, TaskSet, Workflow,
-    system::{Log, System},
+    system::{Log, System, agrees},
 };
 
 /// The maximum number of moves in a scripted run.
@@ -37,7 +37,7 @@ pub struct Outcome {
     pub applied: TaskSet,
     /// The effects that contradict the outcome, if any.
     pub half_done: Option<HalfDone>,
-    /// The tasks that took effect twice because they are not idempotent.
+    /// The tasks that took effect twice because they are not idempotent, or were requested anew.
     pub repeated: TaskSet,
 }
 
@@ -108,7 +108,11 @@ impl Script {
                 let default = execution.default_branch(workflow, !moves.iter().any(is_visit));
                 let place = self.choices.iter().position(|(choice, _)| *choice == state);
                 let given = place.map(|place| self.choices.remove(place).1);
-                let branch = given.filter(|it| possible.contains(it)).or(default);
+                let given =
+                    given.filter(|it| possible.contains(it) && system.may_choose(workflow, *it));
+                let mut others = default.into_iter().chain(possible.iter().copied());
+                let branch =
+                    given.or_else(|| others.find(|it| agrees(workflow, system.ledger, *it)));
                 Move::Choose { state, branch: branch.unwrap_or_default() }
             } else if let Some((interruption, _)) = self.interrupt.take_if(is_due) {
                 Move::Interrupt(interruption)
@@ -150,13 +154,14 @@ impl Run {
             system.deliver_late_requests(workflow, &mut log);
         }
         let repeated = log.reliances.iter().filter(|(kind, _)| *kind == FindingKind::NotIdempotent);
+        let doubled = system.excesses(workflow).filter_map(|it| it.iter().last());
         Outcome {
             ending: system.execution.ending(),
             is_completed: system.execution.completion(workflow).is_some(),
             is_handed_over: system.ledger.is_handed_over(workflow),
             applied: system.ledger.applied(workflow),
             half_done: system.half_done(workflow),
-            repeated: repeated.map(|(_, task)| *task).collect(),
+            repeated: repeated.map(|(_, task)| *task).chain(doubled).collect(),
             events: log.events,
         }
     }

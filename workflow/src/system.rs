@@ -25,7 +25,7 @@ pub enum Move {
 /// The state of an orchestrator, its services and the requests between them.
 ///
 /// A late request arrives only after the execution has ended. Any earlier arrival leaves the same effects as that, or
-/// as a timeout after the effect.
+/// as a timeout after the effect. Only a lookup can tell the difference, so a request may also arrive just before one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct System {
     pub(crate) execution: Execution,
@@ -38,6 +38,8 @@ pub(crate) struct System {
     pub(crate) silent: TaskSet,
     /// The awaited tasks that a newer, opposite request has overtaken. Only code compensates a call in progress.
     outrun: TaskSet,
+    /// The steps that have taken effect, and [never will again](Workflow::remembers_key).
+    spent: TaskSet,
 }
 
 /// The events and requirements that a move produces.
@@ -57,6 +59,7 @@ impl System {
             overtaken: TaskSet::EMPTY,
             silent: TaskSet::EMPTY,
             outrun: TaskSet::EMPTY,
+            spent: TaskSet::EMPTY,
         };
         system.follow(workflow, 0, log);
         system
@@ -72,6 +75,7 @@ impl System {
             overtaken: by.set(self.overtaken),
             silent: by.set(self.silent),
             outrun: by.set(self.outrun),
+            spent: by.set(self.spent),
         }
     }
 
@@ -88,6 +92,23 @@ impl System {
         }
     }
 
+    /// Returns whether the effects allow a branch of the pending choice, perhaps once a late request has arrived.
+    pub(crate) fn may_choose(&self, workflow: &Workflow, branch: u8) -> bool {
+        agrees(workflow, self.ledger, branch) || self.arrival(workflow, branch).is_some()
+    }
+
+    /// Returns the late request that has to arrive for a lookup to take a branch.
+    fn arrival(&self, workflow: &Workflow, branch: u8) -> Option<TaskId> {
+        if agrees(workflow, self.ledger, branch) {
+            return None;
+        }
+        (self.late - self.overtaken - self.spent).iter().find(|task| {
+            let mut ledger = self.ledger;
+            ledger.execute(workflow, *task);
+            agrees(workflow, ledger, branch)
+        })
+    }
+
     /// Returns whether nothing but the user can make anything happen.
     pub(crate) fn is_final(&self, workflow: &Workflow) -> bool {
         self.execution.choice().is_none()
@@ -97,6 +118,12 @@ impl System {
 
     pub(crate) fn apply(&mut self, workflow: &Workflow, next: Move, log: &mut Log) {
         let first = log.events.len();
+        if let Move::Choose { branch, .. } = next
+            && let Some(task) = self.arrival(workflow, branch)
+        {
+            self.forget(task);
+            self.execute(workflow, task, log);
+        }
         match next {
             Move::Finish { task, failure } => self.finish(workflow, task, failure, log),
             _ => self.execution.apply(workflow, next, &mut log.events),
@@ -108,8 +135,7 @@ impl System {
         let details = failure.and_then(|it| workflow.task(task).failures.get(usize::from(it)));
         match details.map(|it| it.kind) {
             Some(FailureKind::Late) => self.postpone(workflow, task),
-            // An idempotent service gives the same answer to an earlier request that arrives later.
-            Some(FailureKind::Refused) => self.forget(task),
+            Some(FailureKind::Refused) if workflow.remembers_refusal(task) => self.forget(task),
             Some(kind) if !kind.takes_effect() => {}
             _ if self.outrun.contains(task) => {
                 log.reliances.push((FindingKind::MustRejectLateRequest, task));
@@ -174,6 +200,9 @@ impl System {
         if !workflow.steps().contains(task) && !may_be_overtaken {
             self.forget(task);
         }
+        if workflow.remembers_key(task) && !self.spent.insert(task) {
+            return;
+        }
         let kind = match (self.ledger.execute(workflow, task), workflow.task(task).idempotent) {
             (Change::Repeated, None) => FindingKind::MustBeIdempotent,
             (Change::Repeated, Some(false)) => FindingKind::NotIdempotent,
@@ -202,12 +231,23 @@ impl System {
         (self.late, self.overtaken) = (TaskSet::EMPTY, TaskSet::EMPTY);
     }
 
-    /// Returns the effects that contradict the outcome, if the execution has ended and no person has taken over.
+    /// Returns the effects that contradict the outcome, if the execution has ended and no handover excuses them.
     pub(crate) fn half_done(&self, workflow: &Workflow) -> Option<HalfDone> {
-        let execution = &self.execution;
-        if execution.ending().is_none() || self.ledger.is_handed_over(workflow) {
-            return None;
-        }
-        HalfDone::of(self.ledger.applied(workflow), execution.completion(workflow))
+        let Self { execution, ledger, .. } = self;
+        execution.ending()?;
+        let completion = execution.completion(workflow);
+        workflow.half_done(ledger.applied(workflow), completion, ledger.is_handed_over(workflow))
     }
+
+    /// Returns the applied requests of each step that is in effect more often than the ending allows.
+    pub(crate) fn excesses(&self, workflow: &Workflow) -> impl Iterator<Item = TaskSet> {
+        let limits = self.execution.limits(workflow).iter();
+        limits.filter_map(|limit| workflow.excess(self.ledger.applied(workflow), *limit))
+    }
+}
+
+/// Returns `false` if a branch is the result of a lookup, and contradicts the effects.
+pub(crate) fn agrees(workflow: &Workflow, ledger: Ledger, branch: u8) -> bool {
+    let lookup = workflow.lookups().iter().find(|it| [it.found, it.missing].contains(&branch));
+    lookup.is_none_or(|it| it.answer(ledger.applied(workflow)) == branch)
 }

@@ -111,7 +111,14 @@ impl Workflow {
 
     /// Returns a copy with other reactions, which must be valid.
     pub(crate) fn replacing(&self, reactions: Reactions) -> Self {
+        let mut hosts = self.hosts.clone();
+        // Only the service of a step knows whether it is in effect.
+        for lookup in reactions.effects.iter().flat_map(|it| &it.lookups) {
+            let step = lookup.steps.first().unwrap_or(&lookup.task);
+            hosts[usize::from(lookup.task.0)] = self.service_of(*step);
+        }
         Self {
+            hosts,
             flow: self.flow.repeating(reactions.repeatable()),
             forward: self.task_ids().filter(|it| !reactions.recovery.contains(it)).collect(),
             reactions: Some(Box::new(reactions)),

@@ -43,6 +43,8 @@ struct Call {
     failure: Option<u8>,
     /// The source line of the call, or 0.
     line: u32,
+    /// In the reply to a lookup, the branch that its result selects.
+    answer: Option<u8>,
 }
 
 /// A request, or its reply.

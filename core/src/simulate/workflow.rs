@@ -37,6 +37,15 @@ struct Attempt {
     failure: Option<u8>,
     kind: Option<FailureKind>,
     hangs: bool,
+    /// For a late request, the index of the lookup before which it arrives.
+    arrival: Option<usize>,
+}
+
+impl Attempt {
+    /// Returns whether the request is still in flight when the run ends.
+    fn is_late(&self) -> bool {
+        self.arrival.is_none() && (self.end.is_none() || self.kind == Some(FailureKind::Late))
+    }
 }
 
 /// Returns a scenario that plays a run of a workflow. It contains the model, but not the source that it came from.
@@ -97,7 +106,14 @@ fn attempts(workflow: &Workflow, run: &Run) -> Vec<Attempt> {
     for index in 0..=run.moves.len() {
         for event in events.drain(..) {
             if let Happening::Called(task) = event {
-                attempts.push(Attempt { task, end: None, failure: None, kind: None, hangs: false });
+                attempts.push(Attempt {
+                    task,
+                    end: None,
+                    failure: None,
+                    kind: None,
+                    hangs: false,
+                    arrival: None,
+                });
             }
         }
         match run.moves.get(index).copied() {
@@ -113,7 +129,12 @@ fn attempts(workflow: &Workflow, run: &Run) -> Vec<Attempt> {
                     }
                 }
             }
-            Some(next) => execution.apply(workflow, next, &mut events),
+            Some(next) => {
+                if matches!(next, Move::Choose { .. }) && !workflow.lookups().is_empty() {
+                    hasten(workflow, &run.moves[..=index], &execution, &mut attempts);
+                }
+                execution.apply(workflow, next, &mut events);
+            }
             None => {}
         }
     }
@@ -127,6 +148,23 @@ fn attempts(workflow: &Workflow, run: &Run) -> Vec<Attempt> {
         }
     }
     attempts
+}
+
+/// Lets a late request arrive just before a lookup, if the last move is a result that depends on it.
+fn hasten(workflow: &Workflow, moves: &[Move], execution: &Execution, attempts: &mut [Attempt]) {
+    let [before, after] = [&moves[..moves.len() - 1], moves]
+        .map(|it| Run { moves: it.into(), loses_late_requests: true }.outcome(workflow).applied);
+    let tasks =
+        (before - after).iter().fold(after - before, |all, it| all | workflow.opposites(it));
+    let mut awaited = execution.calls(workflow);
+    for attempt in attempts.iter_mut().rev().filter(|it| tasks.contains(it.task)) {
+        if awaited.contains(attempt.task) {
+            awaited.remove(attempt.task);
+        } else if attempt.is_late() {
+            attempt.arrival = moves.len().checked_sub(2);
+            return;
+        }
+    }
 }
 
 /// Steps a simulation through a run, and records where it has to intervene.
@@ -183,8 +221,10 @@ impl Director<'_> {
     fn is_free(&self, action: &Action) -> bool {
         match action {
             Action::Advance(_) | Action::Finish(..) => true,
+            // The result of a lookup depends on the order in which requests arrive.
             Action::Deliver(id) => {
-                self.messages.contains(&Some(*id))
+                self.plan.workflow.lookups().is_empty()
+                    && self.messages.contains(&Some(*id))
                     && self.simulation.trace.messages[id.index()].to != ORCHESTRATOR
             }
             Action::Begin | Action::Fire(..) | Action::Fault(_) => false,
@@ -205,14 +245,23 @@ impl Director<'_> {
             }
             Move::Interrupt(interruption) => self.plan.timer_of(interruption),
             Move::Finish { task, .. } => {
-                let index = self.attempts.iter().position(|it| it.end == Some(self.position))?;
+                let now = Some(self.position);
+                let is_arriving = |index: &usize| {
+                    self.attempts[*index].arrival == now
+                        && (self.messages[*index].is_some()
+                            || self.serving.iter().any(|it| it.0 == *index))
+                };
+                let arriving = (0..self.attempts.len()).find(is_arriving);
+                let index =
+                    arriving.or_else(|| self.attempts.iter().position(|it| it.end == now))?;
+                let is_held = self.attempts[index].arrival > now;
                 if let Some((_, service)) = self.serving.iter().find(|it| it.0 == index) {
                     let finish = || self.simulation.finish_of(*service).ok();
                     let action =
                         if is_busy(*service) { Action::Advance(*service) } else { finish()? };
                     return Some((action, false));
                 }
-                if let Some(id) = self.messages[index] {
+                if let Some(id) = self.messages[index].filter(|_| !is_held) {
                     let to = self.simulation.trace.messages[id.index()].to;
                     return Some(if is_busy(to) {
                         (Action::Advance(to), false)
@@ -259,11 +308,11 @@ impl Director<'_> {
         let Some(attempt) = self.attempts.get(index).copied() else { return };
         self.sent += 1;
         let kind = attempt.kind;
-        let is_late = attempt.end.is_none() || kind == Some(FailureKind::Late);
-        // The search assumes that a service which refuses a retry would refuse the earlier request too.
-        let is_refused_later = self.attempts[index..]
-            .iter()
-            .any(|later| later.task == attempt.task && later.kind == Some(FailureKind::Refused));
+        let is_late = attempt.is_late();
+        let is_refused_later = self.plan.workflow.remembers_refusal(attempt.task)
+            && self.attempts[index..].iter().any(|later| {
+                later.task == attempt.task && later.kind == Some(FailureKind::Refused)
+            });
         if kind == Some(FailureKind::TimedOut)
             || is_late && (self.run.loses_late_requests || is_refused_later)
         {
@@ -289,7 +338,8 @@ impl Director<'_> {
         };
         let place = self.serving.iter().position(is_answered);
         let Some((index, _)) = place.and_then(|place| self.serving.remove(place)) else { return };
-        if self.attempts[index].kind == Some(FailureKind::TimedOutAfterEffect) {
+        let Attempt { kind, arrival, .. } = self.attempts[index];
+        if kind == Some(FailureKind::TimedOutAfterEffect) || arrival.is_some() {
             self.intervene(id, Fault::Drop);
         } else {
             self.messages[index] = Some(id);

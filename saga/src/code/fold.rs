@@ -6,11 +6,12 @@
 use std::collections::BTreeMap;
 
 use coordinator_workflow::{
-    Branch, Definition, End, Input, Kind, Reaction, Reactions, StateId, Target, TaskId, TaskSet,
-    Workflow,
+    Branch, Definition, Effects, End, Input, Kind, Lookup, Reaction, Reactions, StateId, Target,
+    TaskId, TaskSet, Workflow,
 };
 
 use super::{
+    duties::Duties,
     picture::Picture,
     recording::{self, Kit, Recording, To},
     tree::{Chosen, Edge, Event, Node, Tree},
@@ -26,6 +27,7 @@ struct Folder<'a, 'b> {
     targets: Vec<Target>,
     /// The state that names each branch of the choice.
     branches: Vec<StateId>,
+    lookups: BTreeMap<TaskId, Lookup>,
     is_too_large: bool,
 }
 
@@ -42,12 +44,17 @@ pub(super) fn fold(
         ids: BTreeMap::new(),
         targets: vec![Target::Skip; tree.nodes.len()],
         branches: vec![usual],
+        lookups: BTreeMap::new(),
         is_too_large: false,
     };
     for (index, node) in tree.nodes.iter().enumerate().rev().filter(|(_, it)| it.is_known) {
         let reaction = folder.reaction(node);
         folder.targets[index] = folder.intern(reaction);
     }
+    let mut effects = Effects::default();
+    effects.requests = tree.groups.iter().map(|it| it.iter().collect()).collect();
+    effects.forgetful = tree.tasks.select(|it| it.forgets_refusal(recording)).iter().collect();
+    effects.lookups = folder.lookups.into_values().collect();
     let Folder { mut picture, reactions: mut nodes, targets, branches, is_too_large, .. } = folder;
     if is_too_large {
         let advice = "check a part of it, or declare fewer signals and results";
@@ -66,6 +73,7 @@ pub(super) fn fold(
     reactions.is_durable = recording.kit == Kit::Temporal;
     reactions.recovery = tree.tasks.select(|it| it.is_recovery).iter().collect();
     reactions.nodes = nodes;
+    reactions.effects = Some(effects);
     let branches = branches.into_iter().map(|next| Branch { next, guard: None }).collect();
     reactions.choice = Some(picture.add("Inputs", 0, Kind::Choice { branches }));
     Ok((picture.finish(), reactions))
@@ -105,7 +113,10 @@ impl<'a> Folder<'a, '_> {
         let mut reaction = Reaction::default();
         reaction.abandons.clone_from(&node.abandons);
         reaction.calls.clone_from(&node.calls);
-        reaction.end = node.end.and_then(|end| self.end(node, end));
+        if let Some((end, limits)) = self.end(node) {
+            (reaction.end, reaction.limits) = (Some(end), limits);
+            return reaction;
+        }
         let (mut signals, usual) = (Vec::new(), self.tree.usual_edge(node).map(|it| it.event));
         let mut edges: Vec<&Edge<'_>> = node.edges.iter().collect();
         edges.sort_by_key(|it| Some(it.event) != usual);
@@ -139,10 +150,13 @@ impl<'a> Folder<'a, '_> {
         // A kit omits a timer that cannot fire next.
         for &timer in node.pending.iter().filter(|it| self.tree.tasks.get(**it).declared.is_none())
         {
-            if node.end.is_none() && reaction.edges.iter().all(|it| it.0 != Input::Success(timer)) {
+            if reaction.edges.iter().all(|it| it.0 != Input::Success(timer)) {
                 reaction.edges.push((Input::Success(timer), Target::Skip));
             }
         }
+        // A second crash of a worker would only repeat the call once more.
+        let crash = |it: &TaskId| Some(Input::Failure(*it, self.tree.tasks.get(*it).crash()?));
+        reaction.edges.extend(node.pending.iter().filter_map(crash).map(|it| (it, Target::Skip)));
         self.offer(node, reaction, signals)
     }
 
@@ -198,6 +212,9 @@ impl<'a> Folder<'a, '_> {
 
     /// Returns the continuation after a task has succeeded, which is a choice if that is worth a mention.
     fn results(&mut self, node: &Node<'a>, task: TaskId) -> Target {
+        if let Some(steps) = self.tree.tasks.sought(task) {
+            return self.lookup(node, task, steps);
+        }
         let request = self.tree.tasks.get(task);
         let usual = self.tree.usual_edge(node).map(|it| it.event);
         let mut own: Vec<(usize, &Edge<'_>)> = Vec::new();
@@ -231,6 +248,23 @@ impl<'a> Folder<'a, '_> {
         self.waiting(branches)
     }
 
+    /// Returns the continuation after a lookup of these steps, in which the search takes the branch that is true.
+    fn lookup(&mut self, node: &Node<'a>, task: TaskId, steps: TaskSet) -> Target {
+        let (name, line) = (self.picture.name(task).to_owned(), self.tree.tasks.get(task).line);
+        let [found, missing] =
+            ["the effect", "nothing"].map(|it| self.number(&format!("{name} finds {it}"), line));
+        self.lookups.insert(task, Lookup::new(task, steps, found, missing));
+        let branches = [(0, found), (1, missing)].map(|(index, branch)| {
+            let target = match node.edges.iter().find(|it| it.event == Event::Result(task, index)) {
+                Some(edge) => self.target(edge),
+                // A search that reaches a reaction without inputs is incomplete.
+                None => self.waiting(Vec::new()),
+            };
+            (Input::Branch(branch), target)
+        });
+        self.waiting(branches.into())
+    }
+
     /// Returns whether an edge leaves the runs that can succeed without a fault.
     fn is_detour(&self, node: &Node<'_>, edge: &Edge<'_>) -> bool {
         node.ahead.is_some() && self.tree.child(edge.to).is_some_and(|it| it.ahead.is_none())
@@ -244,6 +278,13 @@ impl<'a> Folder<'a, '_> {
         label: &str,
         line: u32,
     ) -> (Input, Target) {
+        let branch = self.number(label, line);
+        let is_cause = edge.is_fault || self.is_detour(node, edge);
+        (if is_cause { Input::Detour(branch) } else { Input::Branch(branch) }, self.target(edge))
+    }
+
+    /// Returns the number of the branch with a label.
+    fn number(&mut self, label: &str, line: u32) -> u8 {
         let state = self.picture.label(label, line);
         let known = self.branches.iter().position(|it| *it == state);
         if known.is_none() && self.branches.len() < Workflow::MAX_RULES {
@@ -252,26 +293,22 @@ impl<'a> Folder<'a, '_> {
         let place = self.branches.iter().position(|it| *it == state);
         self.is_too_large |= place.is_none();
         // Without a place, the whole import fails.
-        let branch = place.and_then(|it| u8::try_from(it).ok()).unwrap_or_default();
-        let is_cause = edge.is_fault || self.is_detour(node, edge);
-        (if is_cause { Input::Detour(branch) } else { Input::Branch(branch) }, self.target(edge))
+        place.and_then(|it| u8::try_from(it).ok()).unwrap_or_default()
     }
 
-    fn end(&mut self, node: &Node<'_>, end: &recording::End) -> Option<End> {
-        let state = self.picture.ending(end)?;
-        let tasks = &self.tree.tasks;
-        Some(match end {
-            recording::End::Succeeded {} => {
-                let replaced = node.called.iter().map(|it| tasks.linked(it, |it| &it.fallback));
-                let replaced = replaced.fold(TaskSet::EMPTY, |all, steps| all | steps);
-                let optional = tasks.select(|it| it.declared.is_some_and(|it| it.optional));
-                let required = node.owed - optional - replaced;
-                End::Succeeded(state, required.iter().collect(), replaced.iter().collect())
-            }
-            recording::End::Stuck { .. } => End::Stuck(state),
-            recording::End::TaskFailure { .. } => End::FailedTask(state),
+    /// Returns the ending of a node, and its limits.
+    fn end(&mut self, node: &Node<'_>) -> Option<(End, Vec<(TaskId, u8)>)> {
+        let state = self.picture.ending(node.end?)?;
+        let Duties { required, replaced, limits } = self.tree.duties(node);
+        Some(match node.end? {
+            recording::End::Succeeded {} => (
+                End::Succeeded(state, required.iter().collect(), replaced.iter().collect()),
+                limits,
+            ),
+            recording::End::Stuck { .. } => (End::Stuck(state), Vec::new()),
+            recording::End::TaskFailure { .. } => (End::FailedTask(state), Vec::new()),
             recording::End::Failed { .. } | recording::End::Unsupported { .. } => {
-                End::Failed(state)
+                (End::Failed(state), limits)
             }
         })
     }

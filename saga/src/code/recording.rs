@@ -22,7 +22,7 @@ const VERSION: u64 = 2;
 #[expect(clippy::struct_excessive_bools, reason = "these are independent fields of the format")]
 pub(super) struct Recording {
     #[serde(rename = "saga-code")]
-    version: u64,
+    pub(super) version: u64,
     pub(super) kit: Kit,
     pub(super) name: String,
     pub(super) file: String,

@@ -6,12 +6,14 @@ use coordinator_workflow::{
     self as workflow, Errors, FailureKind as Kind, Origin, Retrier, Task, TaskId, TaskSet, Workflow,
 };
 
-use super::recording::{Call, Declared, Failure, FailureKind, Recording, Role};
+use super::recording::{Call, Declared, Failure, FailureKind, Intent, Recording, Role};
 use crate::encoding::{BLIND, WAIT};
 
 /// The maximum number of failures of a call. Each becomes up to three in the model.
 pub(super) const MAX_FAILURES: usize = Workflow::MAX_RULES / 3;
 const MAX_RETRIES: u8 = 10;
+/// The error of an attempt that the engine repeats without counting it.
+const CRASH: &str = "worker crash";
 
 /// The properties that distinguish one task from another.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,6 +23,7 @@ struct Key<'a> {
     number: u32,
     is_recovery: bool,
     is_blind: bool,
+    repeats: bool,
     attempts: Option<u64>,
     failures: &'a [Failure],
 }
@@ -50,11 +53,30 @@ impl Request<'_> {
 
     /// Returns the retrier that stands for the engine's own attempts, if it makes any.
     pub(super) fn retrier(&self) -> Option<Retrier> {
+        if self.crash().is_some() {
+            return Some(Retrier { errors: Errors::Only(vec![CRASH.into()]), retries: Some(1) });
+        }
         let call = self.call.filter(|it| it.attempts != Some(1))?;
         let retried = errors(call).filter(|(failure, _)| failure.retried).filter_map(|it| it.1);
         // A larger number of retries only repeats the same states.
         let clamp = |attempts: u64| u8::try_from(attempts - 1).unwrap_or(u8::MAX).min(MAX_RETRIES);
         Some(Retrier { errors: Errors::Only(retried.collect()), retries: call.attempts.map(clamp) })
+    }
+
+    /// Returns the index of the failure after which the engine repeats a call that has one attempt, if it can.
+    pub(super) fn crash(&self) -> Option<u8> {
+        let call =
+            self.call.filter(|it| it.repeats && it.attempts == Some(1) && self.has_effect())?;
+        u8::try_from(call.failures.iter().map(|it| self.kinds(it).len()).sum::<usize>()).ok()
+    }
+
+    /// Returns whether this is a step whose service can accept an attempt after it has refused a later one.
+    pub(super) fn forgets_refusal(&self, recording: &Recording) -> bool {
+        let Some(step) = self.declared.filter(|it| it.role == Role::Step) else { return false };
+        // In version 1, idempotence includes the answer to a request that was refused.
+        let remembers = step.intended.contains(&Intent::RemembersRefusal)
+            || (recording.version == 1 && step.idempotent == Some(true));
+        !remembers && self.failures().iter().any(|it| it.kind == Kind::Refused)
     }
 
     pub(super) fn origin(&self) -> Origin {
@@ -106,13 +128,18 @@ impl Request<'_> {
                 clears: kind == Kind::Refused,
             })
         });
-        outcomes.collect()
+        let crash = self.crash().map(|_| workflow::Failure {
+            kind: Kind::TimedOutAfterEffect,
+            error: Some(CRASH.into()),
+            clears: false,
+        });
+        outcomes.chain(crash).collect()
     }
 }
 
 /// Returns the failures of a call with their errors. The model tells failures apart by name, so the names are unique.
 fn errors(call: &Call) -> impl Iterator<Item = (&Failure, Option<String>)> {
-    let mut names = Vec::new();
+    let mut names = vec![CRASH.into()];
     call.failures.iter().map(move |failure| {
         let is_error = failure.kind != FailureKind::Negative;
         (failure, is_error.then(|| unique(&failure.name, &mut names)))
@@ -149,6 +176,7 @@ impl<'a> Tasks<'a> {
             number,
             is_recovery,
             is_blind: call.blind,
+            repeats: call.repeats,
             attempts: call.attempts,
             failures: &call.failures,
         };
@@ -161,8 +189,15 @@ impl<'a> Tasks<'a> {
     /// Returns the task that is named [`WAIT`].
     pub(super) fn of_wait(&mut self, line: u32) -> Option<TaskId> {
         let (is_recovery, is_blind) = (false, false);
-        let key =
-            Key { origin: Err(0), number: 0, is_recovery, is_blind, attempts: None, failures: &[] };
+        let key = Key {
+            origin: Err(0),
+            number: 0,
+            is_recovery,
+            is_blind,
+            repeats: false,
+            attempts: None,
+            failures: &[],
+        };
         self.intern(key, Request { call: None, declared: None, number: 1, is_recovery, line })
     }
 
@@ -195,6 +230,21 @@ impl<'a> Tasks<'a> {
         })
     }
 
+    fn named(&self, name: &str) -> TaskSet {
+        self.select(|it| it.declared.is_some_and(|it| it.name == name))
+    }
+
+    /// Returns the requests that a task asks about, if it is a lookup.
+    pub(super) fn sought(&self, task: TaskId) -> Option<TaskSet> {
+        Some(self.named(self.get(task).declared?.looks_up.as_ref()?))
+    }
+
+    /// Returns the requests of each step that has several.
+    pub(super) fn groups(&self, recording: &Recording) -> Vec<TaskSet> {
+        let steps = recording.declared.iter().filter(|it| it.role == Role::Step);
+        steps.map(|it| self.named(&it.name)).filter(|it| it.len() > 1).collect()
+    }
+
     /// Returns the tasks of the model.
     pub(super) fn lower(&self) -> Vec<Task> {
         let mut names = Vec::new();
@@ -210,8 +260,9 @@ impl<'a> Tasks<'a> {
                 }
                 _ => workflow::Role::NoEffect,
             };
-            // A compensation runs in the service of its step, even if it cannot find the step's effect.
-            let host = undone.iter().next().map_or(request, |step| self.get(step)).declared;
+            // A compensation runs in the service of its step, even if it cannot find the step's effect. So does a lookup.
+            let steps = self.sought(TaskId(id)).unwrap_or(undone);
+            let host = steps.iter().next().map_or(request, |step| self.get(step)).declared;
             let other = if request.call.is_some() { "Timer" } else { "Client" };
             let service =
                 host.map(|it| it.service.clone().unwrap_or_else(|| format!("{} service", it.name)));

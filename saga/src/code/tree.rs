@@ -1,10 +1,11 @@
-//! Resolves the calls of a recording to tasks, and derives what each run owes and how it ends.
+//! Resolves the calls of a recording to tasks, and follows its runs.
 
 use std::collections::BTreeSet;
 
 use coordinator_workflow::{TaskId, TaskSet};
 
 use super::{
+    duties::Tally,
     recording::{self, Call, End, Recording, Role, To},
     tasks::Tasks,
 };
@@ -16,6 +17,8 @@ const MAX_EDGES: usize = 1_000;
 pub(super) struct Tree<'a> {
     pub(super) tasks: Tasks<'a>,
     pub(super) nodes: Vec<Node<'a>>,
+    /// The requests of each step that has several.
+    pub(super) groups: Vec<TaskSet>,
     /// The line of the first call for which the model has no room.
     pub(super) overflow: Option<u32>,
     /// The labels of the failed endings that no failure in the recovery and no handover has led to.
@@ -34,10 +37,9 @@ pub(super) struct Node<'a> {
     pub(super) end: Option<&'a End>,
     /// The steps that every successful continuation without faults calls, or `None` if there is no such continuation.
     pub(super) ahead: Option<TaskSet>,
-    /// Like `ahead`, but with the steps on every side of each choice.
-    possible: TaskSet,
-    /// The steps that the run has called, or that a fault has kept it from calling.
-    pub(super) owed: TaskSet,
+    pub(super) tally: Tally,
+    /// The tasks that have succeeded, and whose compensation has not been called since.
+    pub(super) held: TaskSet,
     pub(super) called: TaskSet,
     pub(super) has_fault: bool,
 }
@@ -77,6 +79,9 @@ struct Path<'a> {
     pending: Vec<(usize, TaskId)>,
     /// The different handovers and calls without an effect so far, which the importer numbers.
     requests: Vec<&'a Call>,
+    started: TaskSet,
+    held: TaskSet,
+    has_undone: bool,
     is_troubled: bool,
     is_cancelled: bool,
     /// The wait for a signal that a cancellation has just ended.
@@ -88,7 +93,7 @@ impl<'a> Tree<'a> {
     /// If an index is out of range, or the nodes are not a tree.
     pub(super) fn new(recording: &'a Recording) -> Result<Self, String> {
         let (tasks, nodes, routine) = (Tasks::default(), Vec::new(), BTreeSet::new());
-        let mut tree = Self { tasks, nodes, overflow: None, routine };
+        let mut tree = Self { tasks, nodes, groups: Vec::new(), overflow: None, routine };
         let mut paths: Vec<Option<Box<Path<'_>>>> = vec![None; recording.nodes.len()];
         let mut has_parent = vec![false; paths.len()];
         *paths.first_mut().ok_or("it has no nodes")? = Some(Box::default());
@@ -114,6 +119,7 @@ impl<'a> Tree<'a> {
             };
             tree.nodes.push(node);
         }
+        tree.groups = tree.tasks.groups(recording);
         tree.look_ahead();
         tree.look_back();
         Ok(tree)
@@ -142,11 +148,11 @@ impl<'a> Tree<'a> {
             if path.pending.iter().any(|it| it.1 == task) {
                 return Err("starts a request that is in progress");
             }
-            path.is_troubled |= self.tasks.get(task).role() == Some(Role::Handover);
-            path.pending.push((*index, task));
+            path.start(&self.tasks, *index, task);
             node.calls.push((task, call.line));
         }
         node.pending = path.pending.iter().map(|it| it.1).collect();
+        node.held = path.held;
         node.is_known = !matches!(own.end, Some(End::Unsupported { .. }));
         if let (Some(End::Failed { label, .. }), false) = (&own.end, path.is_troubled) {
             self.routine.insert(label);
@@ -164,11 +170,26 @@ impl<'a> Tree<'a> {
             };
             node.calls.push((wait, line));
         }
+        self.add_edges(own, &mut node, (&path, wait), paths)?;
+        Ok(node)
+    }
+
+    /// Resolves the edges of a node, given the path to it and the wait for a signal that it has started.
+    fn add_edges(
+        &self,
+        own: &'a recording::Node,
+        node: &mut Node<'a>,
+        (path, wait): (&Path<'a>, Option<TaskId>),
+        paths: &mut [Option<Box<Path<'a>>>],
+    ) -> Result<(), &'static str> {
         for edge in &own.edges {
             let mut next = path.clone();
             let resolved = self.edge(edge, &mut next)?;
             if node.edges.iter().any(|it| it.event == resolved.event) {
                 return Err("has two edges for one input");
+            }
+            if self.is_impossible(resolved.event, path) {
+                continue;
             }
             next.wait = wait.filter(|_| resolved.event == Event::Cancellation);
             if let To::Node(child) = resolved.to {
@@ -179,7 +200,7 @@ impl<'a> Tree<'a> {
             }
             node.edges.push(resolved);
         }
-        Ok(node)
+        Ok(())
     }
 
     fn edge(
@@ -199,6 +220,7 @@ impl<'a> Tree<'a> {
             _ if edge.to() == To::Retry => return Err("retries a call that has not failed"),
             recording::Edge::Result { call, index, .. } => {
                 let task = path.finish(*call)?;
+                path.held.insert(task);
                 let is_early = is_timer(task) && path.pending.iter().any(|it| !is_timer(it.1));
                 path.is_troubled |=
                     is_early && path.pending.iter().any(|it| self.tasks.get(it.1).is_recovery);
@@ -214,56 +236,13 @@ impl<'a> Tree<'a> {
         Ok(Edge { event, to: edge.to(), is_fault })
     }
 
-    fn steps(&self) -> TaskSet {
-        self.tasks.select(|it| it.role() == Some(Role::Step))
-    }
-
-    fn look_ahead(&mut self) {
-        let steps = self.steps();
-        for index in (0..self.nodes.len()).rev() {
-            let node = &self.nodes[index];
-            let usual = node.edges.iter().filter(|it| !it.is_fault);
-            let children = usual.filter_map(|it| self.child(it.to));
-            let later = match node.end {
-                Some(End::Succeeded {}) => Some((TaskSet::EMPTY, TaskSet::EMPTY)),
-                _ => {
-                    children.filter_map(|it| Some((it.ahead?, it.possible))).reduce(|one, other| {
-                        (
-                            one.0 & other.0,
-                            if node.is_choice() { one.1 | other.1 } else { one.1 & other.1 },
-                        )
-                    })
-                }
-            };
-            if let Some((ahead, possible)) = later {
-                let (own, node) = (node.tasks() & steps, &mut self.nodes[index]);
-                (node.ahead, node.possible) = (Some(ahead | own), possible | own);
-            }
-        }
-    }
-
-    fn look_back(&mut self) {
-        let steps = self.steps();
-        for index in 0..self.nodes.len() {
-            let node = &mut self.nodes[index];
-            node.called = node.called | (node.tasks() & steps);
-            node.owed = node.owed | node.called;
-            let (called, owed, ahead) = (node.called, node.owed, node.ahead.unwrap_or_default());
-            let conditional = node.possible - ahead;
-            for Edge { to, is_fault, .. } in node.edges.clone() {
-                if let To::Node(child) = to {
-                    let has_fault = is_fault || self.nodes[index].has_fault;
-                    let child = &mut self.nodes[child];
-                    child.has_fault = has_fault;
-                    // A fault that skips a choice skips its steps too, unless it leads to one side of it.
-                    let takes_a_side = child.ahead.is_some_and(|it| !(it & conditional).is_empty());
-                    let lost =
-                        if takes_a_side { TaskSet::EMPTY } else { conditional - child.possible };
-                    (child.called, child.owed) =
-                        (called, if is_fault { owed | ahead | lost } else { owed });
-                }
-            }
-        }
+    /// Returns whether the run so far rules out the result of a lookup.
+    fn is_impossible(&self, event: Event<'_>, path: &Path<'_>) -> bool {
+        let Event::Result(task, index) = event else { return false };
+        self.tasks.sought(task).is_some_and(|steps| match index {
+            0 => (steps & path.started).is_empty(),
+            _ => !path.has_undone && !(steps & path.held).is_empty(),
+        })
     }
 
     /// Returns the node that an edge leads to, if the check can follow it.
@@ -299,12 +278,24 @@ impl Node<'_> {
         self.edges.first().is_some_and(Edge::is_choice)
     }
 
-    fn tasks(&self) -> TaskSet {
+    pub(super) fn tasks(&self) -> TaskSet {
         self.calls.iter().map(|it| it.0).collect()
     }
 }
 
 impl<'a> Path<'a> {
+    /// Adds a call to those in progress.
+    fn start(&mut self, tasks: &Tasks<'_>, call: usize, task: TaskId) {
+        let role = tasks.get(task).role();
+        self.is_troubled |= role == Some(Role::Handover);
+        if role == Some(Role::Compensation) {
+            self.has_undone = true;
+            self.held = self.held - tasks.linked(task, |it| &it.compensation);
+        }
+        self.started.insert(task);
+        self.pending.push((call, task));
+    }
+
     /// Removes a call from those in progress, and returns its task.
     fn finish(&mut self, call: usize) -> Result<TaskId, &'static str> {
         let place = self.pending.iter().position(|it| it.0 == call);

@@ -196,6 +196,11 @@ const fn code(kind: FindingKind) -> Option<Texts> {
             "Temporal retries a workflow task that raises an ordinary exception, so the workflow never ends.",
             "Fix the exception, or raise an `ApplicationError` instead.",
         ],
+        FindingKind::AppliedTwice => [
+            "A step is applied twice",
+            "The function replaces a request with a new one, although the first may have taken effect.",
+            "Repeat the request with the same idempotency key, or undo it before making another.",
+        ],
         FindingKind::WaitsForever => [
             "The saga waits forever",
             "The function waits for something that can no longer happen.",

@@ -275,6 +275,11 @@ impl Execution {
         reaction(workflow, self.node()?)?.end.as_ref()
     }
 
+    /// Returns the [limits](Reaction::limits) of the ending that recorded code has reached.
+    pub fn limits<'a>(&self, workflow: &'a Workflow) -> &'a [(TaskId, u8)] {
+        self.node().and_then(|it| reaction(workflow, it)).map_or(&[], |it| &it.limits)
+    }
+
     /// Returns the task of recorded code that finishes next in a run without faults.
     pub(crate) fn usual_task(&self, workflow: &Workflow) -> Option<TaskId> {
         reaction(workflow, self.node()?)?.edges.iter().find_map(|edge| match *edge {

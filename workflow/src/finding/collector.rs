@@ -1,5 +1,6 @@
 //! Attributes each half-done ending to a cause, and keeps one run for each.
 
+mod excesses;
 mod outages;
 mod variants;
 

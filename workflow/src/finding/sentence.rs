@@ -52,6 +52,7 @@ pub(super) fn message(
             format!("The saga succeeds without {missing}{when}{rest}")
         }
         FindingKind::NoCompensation if is_code => format!("{stay}: nothing undoes it{when}"),
+        FindingKind::AppliedTwice => format!("A step is applied twice{when}: {stay}"),
         FindingKind::WaitsForever => format!("The saga waits forever{when}{rest}"),
         FindingKind::FailedWorkflowTask => format!(
             "The workflow never ends{rest}: it raises {name}{when}, which fails the workflow task forever"

@@ -27,6 +27,7 @@ impl Reactions {
         let is_valid = self.kit.len() <= MAX_KIT
             && !failures.any(Failure::hangs)
             && self.recovery.iter().all(|it| exists(definition, *it))
+            && self.effects.iter().all(|it| it.is_valid(definition.tasks.len()))
             && nodes.all(|(index, node)| node.is_valid(definition, index, branches));
         let invalid = || Invalid::whole("a reaction refers to something that does not exist");
         is_valid.then_some(()).ok_or_else(invalid)
@@ -59,6 +60,8 @@ impl Reaction {
         self.abandons.iter().chain(self.calls.iter().map(|(task, _)| task)).all(exists)
             && self.edges.iter().all(is_edge)
             && self.successors().all(|next| next < index)
+            && self.limits.len() <= definition.tasks.len()
+            && self.limits.iter().all(|(step, limit)| exists(step) && *limit > 0)
             && self.end.iter().all(is_end)
     }
 }

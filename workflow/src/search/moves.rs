@@ -40,7 +40,8 @@ impl Search {
                 let choices = cost.choices.saturating_add((!workflow.is_usual(next)).into());
                 (next, Cost { choices, ..cost })
             };
-            return branches.iter().map(choose).collect();
+            let possible = branches.iter().filter(|it| system.may_choose(workflow, **it));
+            return possible.map(choose).collect();
         }
         let one_more = Cost { failures: cost.failures.saturating_add(1), ..cost };
         let mut moves = Vec::new();

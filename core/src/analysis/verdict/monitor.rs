@@ -175,7 +175,7 @@ impl Monitor {
                 }
             }
             Memory::Saga(observed) => observed.observe(setup, event, step),
-            Memory::Workflow(observed) => observed.observe(event, step),
+            Memory::Workflow(observed) => observed.observe(setup, event, step),
         }
     }
 

@@ -2,7 +2,9 @@
 //!
 //! The other properties of sagas do not apply, because a workflow chooses its own order and may skip steps.
 
-use coordinator_workflow::{self as workflow, Completion, TaskId, TaskSet};
+use alloc::vec::Vec;
+
+use coordinator_workflow::{Completion, TaskId, TaskSet};
 
 use super::{
     HalfDone, Place, PropertyKind, SagaReason, StepCounts, Termination, Unfinished, faults::Faults,
@@ -10,7 +12,7 @@ use super::{
 };
 use crate::{
     event::Event,
-    protocol::{Decision, Note, PropertyInfo, ProtocolFamily},
+    protocol::{Decision, Note, PropertyInfo, ProtocolFamily, Setup},
 };
 
 const SAGA: &[PropertyInfo] = ProtocolFamily::Saga.info().properties;
@@ -30,12 +32,14 @@ pub(super) struct Observations {
     is_handed_over: bool,
     pub(super) applied: TaskSet,
     completion: Completion,
+    /// The number of requests of a step that the ending allows to be in effect.
+    limits: Vec<(TaskId, u8)>,
     half_done: Option<HalfDone<u32>>,
     doubled: Option<(Place<u32>, bool)>,
 }
 
 impl Observations {
-    pub(super) fn observe(&mut self, event: &Event, at: u32) {
+    pub(super) fn observe(&mut self, setup: &Setup, event: &Event, at: u32) {
         self.faults.observe(event);
         // A plain function writes nothing.
         self.has_begun |=
@@ -52,14 +56,19 @@ impl Observations {
                 }
             }
             Note::Marked { step, .. } => _ = self.completion.required.insert(TaskId(step)),
+            Note::Unmarked { saga: limit @ 1.., step } => self.limits.push((TaskId(step), limit)),
             Note::Unmarked { step, .. } => _ = self.completion.replaced.insert(TaskId(step)),
             Note::Parked { .. } => self.is_handed_over = true,
             Note::Ended { decision, .. } => self.ended = Some(decision),
             _ => return,
         }
-        let Some(decision) = self.ended.filter(|_| !self.is_handed_over) else { return };
+        let (Some(decision), Some(workflow)) = (self.ended, setup.workflow()) else { return };
+        let excess = self.limits.iter().find_map(|it| workflow.excess(self.applied, *it));
+        if let Some(TaskId(step)) = excess.and_then(|it| it.iter().last()) {
+            self.doubled.get_or_insert((Place { saga: 0, step, at }, false));
+        }
         let completion = (decision == Decision::Commit).then_some(self.completion);
-        if let Some(wrong) = workflow::HalfDone::of(self.applied, completion)
+        if let Some(wrong) = workflow.half_done(self.applied, completion, self.is_handed_over)
             && let Some(TaskId(step)) = wrong.missing.iter().chain(wrong.applied.iter()).next()
         {
             let mut counts = StepCounts::default();

@@ -40,8 +40,13 @@ pub(crate) const ANY_WORKFLOW: ProtocolInfo = ProtocolInfo {
 /// The length of the timers for a deadline and a cancellation. A run reaches it only if nothing else can happen.
 pub(crate) const INTERRUPT_TIMEOUTS: u8 = u8::MAX;
 
-/// The latest version of the model. Version 2 adds the reactions of recorded code, and is written only for those.
-const VERSION: u32 = 2;
+/// The latest version of the model. Version 2 adds the reactions of recorded code, and version 3 adds their effects.
+const VERSION: u32 = 3;
+
+/// Returns the earliest version that can store a model.
+fn version_of(reactions: Option<&Reactions>) -> u32 {
+    reactions.map_or(1, |it| if it.effects.is_some() { VERSION } else { 2 })
+}
 
 const PLAIN_ASSUMPTIONS: &str = "The function saves no state, so it does not continue after a crash. Services are \
     idempotent unless declared otherwise, and reject a request that its compensation has overtaken.";
@@ -82,7 +87,7 @@ impl Program {
         let (definition, reactions) =
             (workflow.definition().clone(), workflow.reactions().cloned());
         let is_plain = reactions.as_ref().is_some_and(|it| !it.is_durable);
-        let version = if reactions.is_some() { VERSION } else { 1 };
+        let version = version_of(reactions.as_ref());
         let file = File { workflow: version, definition, reactions, decisions };
         let text = serde_json::to_string(&file).expect("it is plain data") + "\n";
         let reply = |id| TimerInfo {
@@ -123,10 +128,14 @@ impl Program {
             return Err(invalid(&format_args!("version {version} needs a newer release")));
         }
         let file: File = serde_json::from_str(text).map_err(|it| invalid(&it))?;
-        let workflow = match (version, file.reactions) {
-            (1, None) => Workflow::new(file.definition),
-            (2.., Some(reactions)) => Workflow::with_reactions(file.definition, reactions),
-            _ => return Err(invalid(&"version 2, and no other, must have `reactions`")),
+        if version != version_of(file.reactions.as_ref()) {
+            return Err(invalid(
+                &"a model has `reactions` from version 2, and `effects` from version 3",
+            ));
+        }
+        let workflow = match file.reactions {
+            None => Workflow::new(file.definition),
+            Some(reactions) => Workflow::with_reactions(file.definition, reactions),
         };
         Ok(Self::of_workflow(workflow.map_err(|it| invalid(&it))?, file.decisions))
     }

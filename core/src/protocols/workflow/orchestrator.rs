@@ -79,7 +79,7 @@ impl Orchestrator {
             events.push(Event::Abandoned(call.task));
             execution.finish(workflow, call.task, call.failure, &mut events);
         }
-        self.choose(plan, &mut events);
+        self.choose(plan, finished.and_then(|it| it.answer), &mut events);
         let requests = self.follow(plan, &events, finished, out);
         self.save(workflow, &requests, out);
         for (call, again) in requests {
@@ -103,14 +103,15 @@ impl Orchestrator {
         Interruption::ALL.into_iter().filter(is_possible).map(|it| plan.timer_of(it)).collect()
     }
 
-    /// Takes the prescribed branch of each pending choice, or else the default one.
-    fn choose(&mut self, plan: &Plan, events: &mut Vec<Event>) {
+    /// Takes the prescribed branch of each pending choice, or else the default one. A lookup's answer overrides both.
+    fn choose(&mut self, plan: &Plan, mut answer: Option<u8>, events: &mut Vec<Event>) {
         let Some(execution) = &mut self.execution else { return };
         for _ in 0..MAX_CHOICES {
             let Some((state, possible)) = execution.choice() else { return };
             let mut given = plan.decisions.choices.iter().filter(|it| it.0 == state);
             let visit = count(&mut self.visits, state, given.clone().count().max(1));
             let given = given.nth(visit.into()).map(|it| it.1).filter(|it| possible.contains(it));
+            let given = answer.take().filter(|it| possible.contains(it)).or(given);
             let branch = given.or_else(|| execution.default_branch(&plan.workflow, visit == 0));
             execution.choose(&plan.workflow, branch.unwrap_or_default(), events);
         }
@@ -142,7 +143,8 @@ impl Orchestrator {
                     let limit = given.map(|it| usize::from(it.1) + 1).max().unwrap_or(0);
                     let failure = plan.failure(task, count(&mut self.attempts, task, limit));
                     let line = self.execution.as_ref().map(|it| it.line_of(&plan.workflow, task));
-                    let call = Call { task, number, failure, line: line.unwrap_or_default() };
+                    let line = line.unwrap_or_default();
+                    let call = Call { task, number, failure, line, answer: None };
                     self.calls.push(call);
                     requests.push((call, retried.is_some()));
                 }
@@ -174,6 +176,10 @@ impl Orchestrator {
                 execution.completion(workflow).unwrap_or_default();
             required.iter().for_each(|step| out.note(Note::Marked { saga: 0, step: step.0 }));
             replaced.iter().for_each(|step| out.note(Note::Unmarked { saga: 0, step: step.0 }));
+            // A workflow has one saga, so that field holds the limit, which is 0 for a replaced step.
+            for &(step, limit) in execution.limits(workflow) {
+                out.note(Note::Unmarked { saga: limit, step: step.0 });
+            }
             out.note(Note::Ended { transaction: 0, decision });
         }
     }

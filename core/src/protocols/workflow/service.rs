@@ -86,7 +86,9 @@ impl Service {
         let is_idempotent = workflow.task(task).idempotent != Some(false);
         let applied = Note::Applied { saga: 0, step: task.0 };
         let undone = |step: TaskId| Note::Compensated { saga: 0, step: step.0 };
-        let notes = match self.ledger.execute(workflow, task) {
+        let is_spent = workflow.remembers_key(task) && self.latest.iter().any(|it| it.0 == task);
+        let change = if is_spent { Change::Repeated } else { self.ledger.execute(workflow, task) };
+        let notes = match change {
             Change::None => None,
             Change::Repeated if is_idempotent => Some(vec![]),
             Change::Repeated if !workflow.steps().contains(task) => {
@@ -112,7 +114,8 @@ impl Service {
             }
         }
         let has_failed = kind_of(workflow, call) == Some(FailureKind::FailedAfterEffect);
-        let call = Call { failure: call.failure.filter(|_| has_failed), ..call };
+        let answer = workflow.look_up(task, self.ledger);
+        let call = Call { failure: call.failure.filter(|_| has_failed), answer, ..call };
         let suffix = if has_failed { " failed" } else { " done" };
         out.send(ORCHESTRATOR, Message::new(workflow, call, suffix));
     }

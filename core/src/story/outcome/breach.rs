@@ -113,6 +113,9 @@ fn of_saga(trace: &Trace, at: u32, property: &Property) -> Option<String> {
             let ((name, did), count) =
                 (words(place.step, compensation), Count::of(trace, at + 1, place.saga, place.step));
             let count = if compensation { count.undone } else { count.done };
+            if count == 1 && !compensation && trace.setup.workflow().is_some() {
+                return Some(format!("Both {name} and an earlier request are in effect."));
+            }
             format!("Now {name} has been {did} {}.", times(count))
         }
         Saga::OutOfOrder { later, .. } => {

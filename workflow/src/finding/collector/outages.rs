@@ -41,6 +41,9 @@ impl Collector {
         (outage, exit): (Option<TaskId>, Option<StateId>),
         witness: Witness,
     ) {
+        self.add_excesses(workflow, system, witness);
+        // After a handover, somebody knows of the outage.
+        let outage = outage.filter(|_| !system.ledger.is_handed_over(workflow));
         let exit = match (outage, system.execution.ending()) {
             (Some(_), Some(Ending::Succeeded)) => Exit::Success,
             (Some(_), Some(Ending::Failed)) => exit.map_or(Exit::Uncaught, Exit::Raised),

@@ -1,0 +1,144 @@
+//! Derives the effects that each run of a recording must have, and those that it must not exceed.
+//!
+//! A fault cannot add to the effects that a saga wants. If a run makes more requests of a step than it could have made
+//! without the fault, the further ones replace earlier ones. That tells a retry with a new key from the next item.
+
+use std::{cmp::Reverse, collections::BTreeSet};
+
+use coordinator_workflow::{TaskId, TaskSet};
+
+use super::{
+    recording::{End, Role, To},
+    tree::{Edge, Node, Tree},
+};
+
+/// The facts from which the duties of a node follow.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Tally {
+    /// Like [`Node::ahead`], but with the steps on every side of each choice.
+    possible: TaskSet,
+    /// The steps that any continuation without faults calls.
+    reachable: TaskSet,
+    /// The steps that the run has called, or that a fault has kept it from calling.
+    owed: TaskSet,
+    /// For each step, the requests that the run could have made without the first fault that followed one of them.
+    planned: TaskSet,
+    /// The requests that were not planned, and that come from the line of an earlier request of their step.
+    redone: TaskSet,
+}
+
+/// The effects that an ending expects. Only `limits` applies to one that reports a failure.
+pub(super) struct Duties {
+    pub(super) required: TaskSet,
+    /// The steps that a fallback has replaced.
+    pub(super) replaced: TaskSet,
+    /// A request of each step that was made anew, and the number of that step's requests that may be in effect.
+    pub(super) limits: Vec<(TaskId, u8)>,
+}
+
+impl Tree<'_> {
+    fn steps(&self) -> TaskSet {
+        self.tasks.select(|it| it.role() == Some(Role::Step))
+    }
+
+    /// Derives the facts about the continuations of each node.
+    pub(super) fn look_ahead(&mut self) {
+        let steps = self.steps();
+        for index in (0..self.nodes.len()).rev() {
+            let node = &self.nodes[index];
+            let own = node.tasks() & steps;
+            let usual = node.edges.iter().filter(|it| !it.is_fault);
+            let children = usual.filter_map(|it| self.child(it.to));
+            let reachable = children.clone().fold(own, |all, it| all | it.tally.reachable);
+            let join = |one: (TaskSet, TaskSet), other: (TaskSet, TaskSet)| {
+                (one.0 & other.0, if node.is_choice() { one.1 | other.1 } else { one.1 & other.1 })
+            };
+            let later = match node.end {
+                Some(End::Succeeded {}) => Some((TaskSet::EMPTY, TaskSet::EMPTY)),
+                _ => children.filter_map(|it| Some((it.ahead?, it.tally.possible))).reduce(join),
+            };
+            let node = &mut self.nodes[index];
+            node.tally.reachable = reachable;
+            if let Some((ahead, possible)) = later {
+                (node.ahead, node.tally.possible) = (Some(ahead | own), possible | own);
+            }
+        }
+    }
+
+    /// Derives the facts about the run to each node. Call this after [`Self::look_ahead`].
+    pub(super) fn look_back(&mut self) {
+        let steps = self.steps();
+        for index in 0..self.nodes.len() {
+            let redone = self.redone(&self.nodes[index]);
+            let node = &mut self.nodes[index];
+            node.called = node.called | (node.tasks() & steps);
+            node.tally.owed = node.tally.owed | node.called;
+            node.tally.redone = node.tally.redone | redone;
+            let Node { called, tally, has_fault, .. } = *node;
+            let ahead = node.ahead.unwrap_or_default();
+            let conditional = tally.possible - ahead;
+            let begun =
+                self.groups.iter().filter(|it| meet(**it, called) && !meet(**it, tally.planned));
+            let planned =
+                begun.fold(tally.planned, |all, it| all | (*it & (called | tally.reachable)));
+            for Edge { to, is_fault, .. } in node.edges.clone() {
+                let To::Node(child) = to else { continue };
+                let child = &mut self.nodes[child];
+                let Tally { possible, reachable, .. } = child.tally;
+                (child.called, child.has_fault) = (called, has_fault || is_fault);
+                child.tally = Tally { possible, reachable, ..tally };
+                if is_fault {
+                    // A fault that skips a choice skips its steps too, unless it leads to one side of it.
+                    let takes_a_side = child.ahead.is_some_and(|it| meet(it, conditional));
+                    let lost = if takes_a_side { TaskSet::EMPTY } else { conditional - possible };
+                    (child.tally.owed, child.tally.planned) = (tally.owed | ahead | lost, planned);
+                }
+            }
+        }
+    }
+
+    /// Returns the calls that a node adds to [`Tally::redone`], given the steps that were called before it.
+    fn redone(&self, node: &Node<'_>) -> TaskSet {
+        let is_redone = |(task, line): &&(TaskId, u32)| {
+            let group = self.groups.iter().find(|it| it.contains(*task));
+            let group = group.filter(|it| meet(**it, node.tally.planned));
+            let earlier = group.copied().unwrap_or_default() & node.called;
+            earlier.iter().any(|it| self.tasks.get(it).line == *line)
+        };
+        node.calls.iter().filter(is_redone).map(|it| it.0).collect::<TaskSet>() - node.tally.planned
+    }
+
+    /// Returns the duties of a run that ends at a node.
+    pub(super) fn duties(&self, node: &Node<'_>) -> Duties {
+        let tasks = &self.tasks;
+        let count =
+            |set: TaskSet| set.iter().map(|it| tasks.get(it).number).collect::<BTreeSet<_>>().len();
+        let replaced = node.called.iter().map(|it| tasks.linked(it, |it| &it.fallback));
+        let mut replaced = replaced.fold(TaskSet::EMPTY, |all, steps| all | steps);
+        let (mut owed, mut limits) = (node.tally.owed, Vec::new());
+        for &group in &self.groups {
+            let (made, planned) = (group & node.called, count(group & node.tally.planned));
+            // A handler may also use a step for a purpose of its own, as when it saves another status.
+            let is_retry =
+                meet(made, ((made & node.tally.planned) - node.held) | node.tally.redone);
+            if planned == 0 || count(made) <= planned || !is_retry {
+                continue;
+            }
+            let wanted = planned.saturating_sub(count(group & replaced));
+            let mut kept: Vec<TaskId> = (made - replaced).iter().collect();
+            kept.sort_by_key(|it| Reverse((node.held.contains(*it), *it)));
+            kept.truncate(wanted);
+            match (kept.first(), u8::try_from(wanted)) {
+                (Some(step), Ok(limit)) => limits.push((*step, limit)),
+                _ => replaced = replaced | made,
+            }
+            owed = (owed - group) | kept.into_iter().collect();
+        }
+        let optional = tasks.select(|it| it.declared.is_some_and(|it| it.optional));
+        Duties { required: owed - optional - replaced, replaced, limits }
+    }
+}
+
+fn meet(one: TaskSet, other: TaskSet) -> bool {
+    !(one & other).is_empty()
+}
