@@ -57,26 +57,29 @@ function decoratorLength(text) {
   return name;
 }
 
-/** Parses JavaScript without its decorators, which Acorn rejects. @param {string} code */
-function parseUndecorated(code) {
+/** Removes decorators, which Acorn rejects. Its tokenizer stops at each `@` outside strings and comments. @param {string} code */
+function undecorated(code) {
   /** @type {{ name: string, line: number }[]} */
   const decorators = [];
-  for (;;) {
+  for (let start = 0; start < code.length; ) {
     try {
-      return { code, decorators, tree: /** @type {Node} */ (parse(code, OPTIONS)) };
+      Array.from(tokenizer(code.slice(start), OPTIONS));
+      break;
     } catch (error) {
-      const { pos, loc } = /** @type {any} */ (error);
-      if (code[pos] !== '@') throw error;
+      const pos = start + /** @type {any} */ (error).pos;
+      start = code[pos] === '@' ? pos : pos + 1;
+      if (code[pos] !== '@') continue;
       const text = code.slice(pos, pos + decoratorLength(code.slice(pos)));
-      decorators.push({ name: text.split('(')[0], line: loc.line });
+      decorators.push({ name: text.split('(')[0], line: breaksOf(code.slice(0, pos)).length + 1 });
       code = code.slice(0, pos) + breaksOf(text) + code.slice(pos + text.length);
     }
   }
+  return { source: code, decorators };
 }
 
 /** Parses a file, or members of a class or an object. Throws an error with a `line` if it is none of them. @param {string} pasted */
 export function parsePasted(pasted) {
-  const source = pasted.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n').replace(/^#!.*/, '');
+  const { source, decorators } = undecorated(pasted.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n').replace(/^#!.*/, ''));
   const inside = (/** @type {string} */ start) => `${source.replace(IMPORTS, (imports) => `${imports};${start}`)}\n}`;
   const readings = [
     () => strip(source),
@@ -88,10 +91,11 @@ export function parsePasted(pasted) {
   let line = 1;
   for (const read of readings) {
     try {
-      const parsed = parseUndecorated(read());
+      const code = read();
+      const tree = /** @type {Node} */ (parse(code, OPTIONS));
       // The link is not enumerable, so that it does not count as a child.
-      for (const value of nodesOf(parsed.tree)) for (const child of childrenOf(value)) Object.defineProperty(child, 'parent', { value, configurable: true });
-      return parsed;
+      for (const value of nodesOf(tree)) for (const child of childrenOf(value)) Object.defineProperty(child, 'parent', { value, configurable: true });
+      return { code, tree, decorators };
     } catch (error) {
       line = Math.max(line, /** @type {any} */ (error).loc?.line ?? 1);
     }
