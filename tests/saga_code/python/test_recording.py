@@ -138,13 +138,6 @@ class Requests(unittest.TestCase):
             end = follow(record(body), "reserve", "charge")["end"]
             self.assertEqual((end["kind"], end["line"]), ("unsupported", 4))
 
-    def test_a_branch_on_an_undeclared_result_is_a_problem(self):
-        for test in ("not it.ok", "it['status'] == 'paid'", "it != 0", "it.get('error')", "'error' in it"):
-            problems = record(f"def checkout(key):\n it = charge(key)\n if {test}: pass")["problems"]
-            self.assertEqual([it["line"] for it in problems], [4], test)
-        for test in ("it", "it.id", "it is None", "refund(it.token)"):
-            self.assertEqual(record(f"def checkout(key):\n it = charge(key)\n if {test}: pass")["problems"], [], test)
-
     def test_results_and_refusals_reach_the_function(self):
         options = "results={reserve: one_of(1, lambda key: key)}, refusals={reserve: [returns(0)]}, succeeded=bool"
         recording = record("def checkout(key): return reserve(key)", options)

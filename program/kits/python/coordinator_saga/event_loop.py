@@ -28,10 +28,14 @@ class Timer:
 
 
 class Loop(asyncio.AbstractEventLoop):
+    is_hidden = False
+    """Whether a synchronous function is running, for which there is no running loop."""
+
     def __init__(self, file: str, reject: Callable[[str], NoReturn], in_thread: Callable[..., Any]) -> None:
         self.reject = reject
         self.now = 0.0
         self.epoch = 0
+        self.draws = 0
         self.is_stopped = False
         self.ready: deque[asyncio.Handle] = deque()
         self._file = file
@@ -85,6 +89,17 @@ class Loop(asyncio.AbstractEventLoop):
             asyncio._set_running_loop(outer)
             if outer and task:
                 asyncio._enter_task(outer, task)
+
+    @contextmanager
+    def hidden(self) -> Iterator[None]:
+        """Hides the loop, because libraries such as Django refuse to block one."""
+        asyncio._set_running_loop(None)
+        Loop.is_hidden = True
+        try:
+            yield
+        finally:
+            Loop.is_hidden = False
+            asyncio._set_running_loop(self)
 
     def _close_generator(self, generator: Any) -> None:
         if not self.is_stopped:

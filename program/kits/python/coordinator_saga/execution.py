@@ -5,13 +5,16 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import inspect
+import random
 import sys
+from contextlib import nullcontext
 from dataclasses import dataclass
 from types import CodeType, FrameType, FunctionType
 from typing import Any, NoReturn
 
 from . import lines
 from .base import BaseSaga
+from .branches import Branches
 from .declaration import DeclarationError, Declared
 from .event_loop import Loop
 from .explorer import Explorer
@@ -42,13 +45,14 @@ class Setup:
     watchdog: Watchdog
     hooks: dict[FunctionType, Hook]
     failures: dict[Declared, tuple[Failure, ...]]
+    branches: Branches | None = None
 
 
 class Execution:
     def __init__(self, setup: Setup, respond: Respond) -> None:
         self._setup = setup
         self._file = setup.code.co_filename
-        self._respond = respond
+        self._respond = setup.branches.watching(respond) if setup.branches else respond
         self.loop = Loop(self._file, self.reject, self._start_in_thread)  # type: ignore[abstract]
         self._copies: dict[int, Any] = {}
         self._starts: list[Call] = []
@@ -61,6 +65,9 @@ class Execution:
     def run(self) -> None:
         saga = self._setup.saga
         self._setup.watchdog.restart()
+        if self._setup.branches:
+            self._setup.branches.restart()
+        random.seed(0)
         args = [fresh(it, self._copies) for it in saga.args]
         function = fresh(saga.function, self._copies)
         with self.loop.running():
@@ -75,9 +82,12 @@ class Execution:
             raise self._error
 
     async def _call(self, function: Any, args: list[Any]) -> None:
+        setup = self._setup
+        is_async = setup.code.co_flags & inspect.CO_COROUTINE or any(it.is_async for it in setup.hooks.values())
         try:
             try:
-                result = function(*args)
+                with nullcontext() if is_async else self.loop.hidden():
+                    result = function(*args)
                 if inspect.isawaitable(result):
                     result = await result
             except (Exception, asyncio.CancelledError, SystemExit) as error:
@@ -85,6 +95,8 @@ class Execution:
             else:
                 if not self.loop.is_stopped:
                     self._end = self._setup.saga.ending(result, self._setup.watchdog.return_line)
+                    if setup.branches:
+                        setup.branches.judge(setup.saga.succeeded, result, setup.watchdog.return_line)
         except BaseException as error:
             self._abort(error)
 
@@ -101,6 +113,10 @@ class Execution:
     def _line(self) -> int:
         waiting = lines.of_coroutine(self._file, self._main.get_coro())
         return lines.of_call(self._file, self.loop.stack()) or waiting
+
+    def running_lines(self) -> list[int]:
+        """Returns the lines that the function is at, followed by its first, or none if the run is over."""
+        return [] if self.loop.is_stopped else [*self.loop.stack(), self._setup.code.co_firstlineno]
 
     def reject(self, message: str) -> NoReturn:
         """Ends the run as unsupported."""

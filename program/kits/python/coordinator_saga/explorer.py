@@ -33,6 +33,8 @@ class Explorer:
         self.notes: set[str] = set()
         self.reached: set[str | None] = set()
         """The names of the calls that any run has made."""
+        self.unreached: list[int] = []
+        """The lines of the function that no run has reached."""
         self._bounds = bounds
         self._file = file
         self._line = line
@@ -67,7 +69,8 @@ class Explorer:
 
     def to_json(self) -> dict[str, object]:
         problems = [{"line": line, "message": message} for message, line in self._problems.items()]
-        return {**tree.to_json(self._nodes), "notes": sorted(self.notes), "problems": problems}
+        unreached = {"unreached": self.unreached} if self.unreached else {}
+        return {**tree.to_json(self._nodes), "notes": sorted(self.notes), "problems": problems, **unreached}
 
     def _execute(self, runtime: Runtime, path: _Path) -> None:
         run = Run(self._bounds, self.notes, Requests(self._given_results), self._report_here)

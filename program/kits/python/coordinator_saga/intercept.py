@@ -170,13 +170,16 @@ def _subclasses(base: type) -> set[type]:
     return found.union(*map(_subclasses, found))
 
 
-def _overrides(method: Any) -> list[FunctionType]:
-    """Returns the methods of subclasses that take the place of `method`."""
+def owners(method: Any) -> list[type]:
+    """Returns the classes that define or inherit `method`."""
     if not isinstance(method, FunctionType) or "." not in method.__qualname__.rpartition("<locals>.")[2]:
         return []
-    name = method.__name__
-    owners = [it for it in _subclasses(object) if _member(it, name) is method]
-    members = [_member(it, name) for owner in owners for it in _subclasses(owner)]
+    return [it for it in _subclasses(object) if _member(it, method.__name__) is method]
+
+
+def _overrides(method: Any) -> list[FunctionType]:
+    """Returns the methods of subclasses that take the place of `method`."""
+    members = [_member(it, method.__name__) for owner in owners(method) for it in _subclasses(owner)]
     return [it for it in members if isinstance(it, FunctionType) and it is not method]
 
 

@@ -1,12 +1,16 @@
-"""Gives the user's code a virtual clock, and keeps it from starting threads, processes or another event loop."""
+"""Gives the user's code a virtual clock and seeded random values, and keeps it from starting threads or event loops."""
 
 from __future__ import annotations
 
 import asyncio
 import functools
+import hashlib
+import os
+import random
 import sys
 import threading
 import time
+import uuid
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any
@@ -27,6 +31,14 @@ def patched(current: Callable[[], Loop]) -> Iterator[None]:
     def reject(message: str) -> Callable[..., None]:
         return lambda *args, **kwargs: current().reject(message)
 
+    def draw(size: int) -> bytes:
+        current().draws += 1
+        return hashlib.shake_128(b"%d" % current().draws).digest(size)
+
+    def urandom(size: int, original: Callable[[int], bytes] = os.urandom) -> bytes:
+        # This reaches every reference to `uuid4`, such as a default factory.
+        return draw(size) if sys._getframe(2).f_globals is vars(uuid) else original(size)
+
     # The start differs between processes, which exposes an id that is made from the time.
     wall, steady = clock(time.time()), clock(1000.0)
     replacements: list[tuple[Any, str, Any]] = [
@@ -36,11 +48,15 @@ def patched(current: Callable[[], Loop]) -> Iterator[None]:
         (time, "monotonic", steady),
         (time, "monotonic_ns", lambda: int(steady() * 1e9)),
         (time, "perf_counter", steady),
+        (random, "_urandom", draw),
+        (os, "urandom", urandom),
+        *((uuid, it, lambda *args, **kwargs: uuid.uuid4()) for it in ("uuid1", "uuid6", "uuid7") if hasattr(uuid, it)),
         (asyncio, "run", reject(_LOOP)),
         (asyncio.BaseEventLoop, "run_until_complete", reject(_LOOP)),
         (threading.Thread, "start", reject(_THREAD)),
     ]
     with ExitStack() as stack:
+        stack.callback(random.setstate, random.getstate())
         by_original = {}
         for owner, name, replacement in replacements:
             original = getattr(owner, name)
@@ -63,7 +79,7 @@ def _in_this_thread(replacement: Callable[..., Any], original: Callable[..., Any
 
     @functools.wraps(original)
     def choose(*args: Any, **kwargs: Any) -> Any:
-        is_recording = threading.get_ident() == thread and isinstance(asyncio._get_running_loop(), Loop)
+        is_recording = threading.get_ident() == thread and (Loop.is_hidden or type(asyncio._get_running_loop()) is Loop)
         return (replacement if is_recording else original)(*args, **kwargs)
 
     return choose

@@ -10,6 +10,18 @@ from typing import Any, NoReturn
 from .values import is_standard_library
 
 
+def is_id(name: str) -> bool:
+    return name == "id" or name.endswith(("_id", "Id", "ID"))
+
+
+def untried(name: str) -> str:
+    """Returns the problem that a test of the placeholder of the call `name` causes."""
+    return (
+        f"the function tests the result of `{name}`, which is not declared; "
+        "declare it in `results`, and a result that reports a failure in `refusals` with `returns(...)`"
+    )
+
+
 class Placeholder(str):
     """A string whose fields and items are equal strings. It calls `on_test` if the user's code branches on it."""
 
@@ -23,7 +35,7 @@ class Placeholder(str):
         return placeholder
 
     def _field(self, name: object) -> Placeholder:
-        return Placeholder.of(self, self._on_test, str(name) == "id" or str(name).endswith(("_id", "Id", "ID")))
+        return Placeholder.of(self, self._on_test, is_id(str(name)))
 
     def _tested(self) -> None:
         file = sys._getframe(2).f_code.co_filename

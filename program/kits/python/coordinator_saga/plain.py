@@ -14,12 +14,14 @@ from types import CodeType
 from typing import Any
 
 from .base import BaseSaga
+from .branches import Branches
 from .declaration import DeclarationError, Declared, Returns
 from .execution import TIMEOUT, Execution, Setup
 from .explorer import Explorer
 from .intercept import Hook, intercepting, name_of, qualify
 from .patches import patched
 from .runtime import Failure, Respond
+from .undeclared import Undeclared, report_decorators
 from .watchdog import Stop, Watchdog
 
 
@@ -40,6 +42,7 @@ class Saga(BaseSaga):
         decorated = ", ".join(f"`{it.name}`" for it in declared if hasattr(it.target, "__wrapped__"))
         if decorated:
             explorer.notes.add(f"A decorator is part of its call, and is not checked: {decorated}")
+        report_decorators(explorer, declared, code.co_filename)
         thread = threading.get_ident()
         execution: Execution
 
@@ -54,15 +57,19 @@ class Saga(BaseSaga):
             execution = Execution(setup, respond)
             execution.run()
 
-        watchdog = Watchdog(code, lambda message: execution.give_up(message))
+        branches = Branches(explorer, code)
+        undeclared = Undeclared(explorer, declared, code, lambda: execution.running_lines())
+        watchdog = Watchdog(code, lambda message: execution.give_up(message), branches.trace, undeclared.profile)
         with intercepting(declared, on_call) as hooks, _reporting_lost_calls(explorer, hooks, code.co_filename):
-            setup = Setup(self, code, explorer, watchdog, hooks, failures)
+            setup = Setup(self, code, explorer, watchdog, hooks, failures, branches)
             with patched(lambda: execution.loop), watchdog.watching():
                 try:
                     explorer.explore(runtime)
                 finally:
                     # A suspended generator may still call a step from its `finally` block.
                     gc.collect()
+        branches.finish()
+        undeclared.finish()
 
     def _check_arguments(self, declared: list[Declared]) -> None:
         if any(it.target == self.function for it in declared):

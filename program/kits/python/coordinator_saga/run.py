@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from .matching import MAX_REQUESTS, Request, Requests, Unsupported
-from .placeholder import Placeholder
+from .placeholder import Placeholder, untried
 from .runtime import Call, Failure, Input, Reaction
 from .tree import Edge, Entry, Node
 from .values import Snapshot, digest
@@ -244,10 +244,7 @@ class Run:
             return Input("result", call, call.result)
         if declared.results:
             return Input("result", call, declared.sample(declared.results[index], call.args, call.kwargs))
-        message = (
-            f"the function tests the result of `{declared.name}`, which is not declared; "
-            "declare it in `results`, and a result that reports a failure in `refusals` with `returns(...)`"
-        )
+        message = untried(declared.name)
         return Input("result", call, Placeholder.of(f"{declared.name}-{instance}", lambda: self.report(message)))
 
 

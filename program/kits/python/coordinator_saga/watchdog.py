@@ -31,7 +31,9 @@ class Stop(BaseException):
 class Watchdog:
     """Calls `on_stall(message)` if the user's code runs for too long after `restart`, and then unwinds that code."""
 
-    def __init__(self, code: CodeType, on_stall: Callable[[str], None]) -> None:
+    def __init__(self, code: CodeType, on_stall: Callable[[str], None], trace: Any = None, profile: Any = None):
+        """`trace` also gets the trace events of the user's code, and `profile` is set as the profiler."""
+        self._trace, self._profile = trace, profile
         self.return_line = 0
         """The line at which `code` has last returned."""
         self._code = code
@@ -53,11 +55,14 @@ class Watchdog:
         """Calls a function of the kit. Before Python 3.12, tracing also slows the frames that are not traced."""
         if sys.version_info >= (3, 12):
             return function(*args)
+        profiler = sys.getprofile()
         sys.settrace(None)
+        sys.setprofile(None)
         try:
             return function(*args)
         finally:
             sys.settrace(self._on_call)
+            sys.setprofile(profiler)
 
     @contextmanager
     def watching(self) -> Iterator[None]:
@@ -66,14 +71,16 @@ class Watchdog:
         if has_alarm:
             handler = signal.signal(signal.SIGALRM, self._on_alarm)
             alarm = signal.setitimer(signal.ITIMER_REAL, MAX_SECONDS, MAX_SECONDS)
-        tracer = sys.gettrace()
+        tracer, profiler = sys.gettrace(), sys.getprofile()
         self._is_watching = True
         sys.settrace(self._on_call)
+        sys.setprofile(self._profile)
         try:
             yield
         finally:
             self._is_watching = False
             sys.settrace(tracer)
+            sys.setprofile(profiler if callable(profiler) else None)
             if has_alarm:
                 signal.setitimer(signal.ITIMER_REAL, *alarm)
                 signal.signal(signal.SIGALRM, handler or signal.SIG_DFL)
@@ -86,9 +93,14 @@ class Watchdog:
             raise Stop
 
     def _on_call(self, frame: FrameType, event: str, argument: object) -> Any:
-        return self._on_event if _is_users(frame.f_code.co_filename) else None
+        if not _is_users(frame.f_code.co_filename):
+            return None
+        self._on_event(frame, event, argument)
+        return self._on_event
 
     def _on_event(self, frame: FrameType, event: str, argument: object) -> None:
+        if self._trace and not self._is_stopping:
+            self._trace(frame, event, argument)
         if event == "return" and frame.f_code is self._code:
             self.return_line = frame.f_lineno
         if event != "line":
