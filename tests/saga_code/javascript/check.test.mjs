@@ -28,13 +28,14 @@ test('changed', () => { inputs[0][1] = false; return assert.rejects(sound.check(
   assert.match(stdout, /pass 6/);
 });
 
-test('a source map gives the lines of the source', () => {
-  const code = 'async function pay() {\nawait shop.charge();\n}';
+test('a source map gives the lines of the source, even after a function is wrapped', () => {
+  // The compiled module has one line, and each line of the source takes 32 columns of it.
+  const lines = ['async function charge() {}', 'async function pay() {', 'await charge();', '}'];
+  const map = btoa(JSON.stringify({ version: 3, sources: ['pay.ts'], names: [], mappings: 'AAAA,gCACA,gCACA,gCACA;' }));
   const { stdout } = run(process.execPath, ['--enable-source-maps', 'pay.mjs'], {
-    'pay.ts': `type Id = string;\n${code}`,
-    'pay.mjs.map': JSON.stringify({ version: 3, sources: ['pay.ts'], names: [], mappings: 'AACA;AACA;AACA;' }),
-    'pay.mjs': `${code}\nimport { Saga } from './coordinator-saga.mjs'; const shop = { async charge() {} };
-await new Saga(pay, { calls: { shop }, steps: { 'shop.charge': null } }).record();\n//# ${'sourceMappingURL'}=pay.mjs.map`,
+    'pay.ts': lines.join('\n'),
+    'pay.mjs': `${lines.map((line) => line.padEnd(32)).join('')}\nimport { Saga } from './coordinator-saga.mjs';
+await new Saga(pay, { calls: { charge }, steps: { charge: null } }).record();\n//# ${'sourceMappingURL'}=data:application/json;base64,${map}`,
   });
   const recording = JSON.parse(stdout);
   assert.deepEqual([recording.file, recording.line, follow(recording).started[0].line], ['pay.ts', 2, 3]);

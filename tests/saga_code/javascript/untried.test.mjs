@@ -30,6 +30,7 @@ for (const [name, body, message, line = 3] of [
   ['two flags', guarded(`${PAID}if (paid.large && !paid.verified) return false;`), /`verified`/],
   ['destructured fields', "const { kind, land } = await shop.charge(id);\nif (kind === 'a' && land === 'b') return false;", /`kind`/],
   ['a computed number', guarded(`${PAID}if (paid.fee * 2 > 80) return false;`), /`fee`/],
+  ['a difference', guarded(`${PAID}if (paid.sum - paid.due) return false;`), /`due`/],
   ['a test in another module', guarded(`${PAID}if (isBad(paid.risk)) return false;`), /`risk`/],
   ['a result that is spread', guarded('\nconst state = { ...(await shop.charge(id)) }; if (state.held) return false;'), /`shop.charge`/],
   ['a misspelt id', undone('paid?.idd'), /`idd`/],

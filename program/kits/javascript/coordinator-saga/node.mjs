@@ -116,6 +116,7 @@ function locate(saga) {
   post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   located = inspect(saga).location;
   const { file, line } = placeOf(located?.scriptId, located?.lineNumber, located?.columnNumber);
+  ensure(!scripts.get(located?.scriptId)?.includes('?filePath='), 'tsx hides the source of CommonJS code from an ES module; declare the saga in a .ts file that loads the kit with import(), or compile it with tsc');
   ensure(file, 'the source of the function cannot be found; pass a function that is defined in a file');
   return { file, line, lines: fs.readFileSync(file, 'utf8').split('\n') };
 }

@@ -38,15 +38,25 @@ function wrapped(text) {
   return METHOD.test(text) ? text.replace(/\)\s*\{/, (start) => `${start} ${HOOKS}.guard();`) : `${HOOKS}.wrap(${text})`;
 }
 
-/** Wraps the functions with the given texts in a module's source. @param {string} source @param {string[]} texts */
-export function instrument(source, texts) {
+/**
+ * Wraps the functions with the given texts in a module's source.
+ * @param {string} source
+ * @param {string[]} texts
+ * @param {(end: number, growth: number) => void} [onWrap] Receives the offset at which a function ends, and the growth of its last line.
+ */
+export function instrument(source, texts, onWrap) {
   const patterns = texts.filter((text) => source.includes(text)).map((text) => {
     const literal = text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
     // The text must not be a part of a longer function, such as `x => x` in `async x => x + 1`.
     const end = text.endsWith('}') ? '' : String.raw`(?=\s*(?:[;,)}\]]|$|/[/*])|[ \t\r]*\n\s*[\w$])`;
     return String.raw`(?<![\w$.'"]|\basync\s+)${literal}${end}`;
   });
-  return patterns.length > 0 ? source.replace(new RegExp(patterns.join('|'), 'g'), wrapped) : source;
+  if (patterns.length === 0) return source;
+  return source.replace(new RegExp(patterns.join('|'), 'g'), (text, offset) => {
+    const [before, after] = [text, wrapped(text)].map((it) => it.length - it.lastIndexOf('\n'));
+    onWrap?.(offset + text.length, after - before);
+    return wrapped(text);
+  });
 }
 
 /** @param {Function} value */

@@ -6,6 +6,7 @@ import { framesOf, placeholder } from './values.mjs';
 
 /** @typedef {{ path: string, name: string, fields: string[], lines: Set<number>, hasFields: boolean }} Part A result, or a field of one. */
 
+const LARGE = 1e13;
 const MAX_LITERALS = 30;
 const MAX_FIELD_DEPTH = 8;
 /** The names of fields on which code usually branches. */
@@ -13,11 +14,12 @@ const STATUS = /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code
 const LITERAL = String.raw`['"\x60][^'"\x60\n]*['"\x60]|-?\b\d[\d.]*|\bnull\b|\bundefined\b`;
 const OPERATOR = String.raw`(?:[=!]==?(?!=)|\s[<>]=?\s|\sinstanceof\s)`;
 
-/** Returns whether code compares an operand, other than with null. @param {string} code @param {string} operand A pattern. */
+/** Returns whether code compares an operand, other than with null, or looks it up in a table. @param {string} code @param {string} operand A pattern. */
 function compares(code, operand) {
   const left = String.raw`${operand}\s*${OPERATOR}(?!\s*(?:null|undefined)\b)`;
   const right = String.raw`(?:${OPERATOR}|['"] in |(?:\bswitch|\.includes|\.has|\.test)\s*\()\s*${operand}(?![\w$.]|\?\.)`;
-  return new RegExp(`${left}|${right}`).test(code.replace(/(^|\s)\/\/.*/, ''));
+  const index = String.raw`[\w)]\[${operand}(?<![iI]d)\](?!\s*=[^=])`;
+  return new RegExp(`${left}|${right}|${index}`).test(code.replace(/(^|\s)\/\/.*/, ''));
 }
 
 /** @param {string} name */
@@ -53,7 +55,10 @@ export class Samples {
     const part = (fields) => {
       const path = [`${name}:${line}`, ...fields].join('.');
       if (!variation) this.#use(path, name, fields, line);
-      if (isVaried && (variation.path ? variation.path === path : this.#parts.get(path)?.hasFields === false)) return variation.value;
+      if (isVaried && (variation.path ? variation.path === path : this.#parts.get(path)?.hasFields === false)) {
+        // Large numbers differ from each other, so that their differences are large too.
+        return [LARGE, -LARGE].includes(variation.value) ? variation.value * ([...this.#parts.keys()].indexOf(path) + 1) : variation.value;
+      }
       /** @param {string} field */
       const read = (field) => {
         // The kit itself reads these two.
@@ -110,7 +115,9 @@ export class Samples {
 
   /** Returns the parts of a call's result that the code may use. @param {Call} call */
   partsOf({ declared, line }) {
-    return [...this.#parts.values()].filter(({ path }) => `${path}.`.startsWith(`${declared.name}:${line}.`));
+    const parts = [...this.#parts.values()].filter(({ path }) => `${path}.`.startsWith(`${declared.name}:${line}.`));
+    const seemsUnused = parts.length === 1 && /^\s*await [^()=]+\([^()]*\)(\.catch\(.*)?;/.test(this.recorder.place.lines[line - 1]);
+    return parts.map((part) => ({ ...part, seemsUnused }));
   }
 
   /** Returns the values that take the place of a placeholder in replays. */
@@ -121,7 +128,7 @@ export class Samples {
     // A result that is spread into another object has no field that is read.
     const fields = [...this.code.matchAll(new RegExp(String.raw`\.(?!then|to[A-Z])(\w+)\b(?!\()(?:\s*[=!]==?\s*(${LITERAL}))?`, 'g'))];
     const record = Object.fromEntries(fields.map(([, key, literal]) => [key, literal ? valueOf(literal) : true]));
-    return [...new Set([false, undefined, true, 1e15, -1e15, ['item'], () => true, record, ...literals])];
+    return [...new Set([false, undefined, true, LARGE, -LARGE, ['item'], new Error('failed'), () => true, record, ...literals])];
   }
 
   /** @param {string} path */

@@ -77,6 +77,9 @@ function draw(execution) {
   return ((bits ^ (bits >>> 16)) >>> 0) / 2 ** 32;
 }
 
+/** @param {() => number} random */
+const uuid = (random) => 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => Math.floor(random() * 16).toString(16));
+
 /** Replaces the sources of random values that an object has. @param {Replace} replace @param {unknown} owner */
 function seed(replace, owner) {
   /** @param {Execution} execution @param {ArrayBufferView} array */
@@ -89,7 +92,7 @@ function seed(replace, owner) {
     return random === undefined ? draw(execution) : random + draw(execution) / 1e6;
   });
   replace(owner, 'getRandomValues', fill);
-  replace(owner, 'randomUUID', (execution) => 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => Math.floor(draw(execution) * 16).toString(16)));
+  replace(owner, 'randomUUID', (execution) => uuid(() => draw(execution)));
   replace(owner, 'randomBytes', (execution, size, callback) => {
     const bytes = fill(execution, globals.Buffer.alloc(size));
     return callback ? globals.queueMicrotask(() => callback(null, bytes)) : bytes;
@@ -120,6 +123,8 @@ export function installTimers(running, changed) {
     if (clear) globals[`clear${kind}`] = (/** @type {unknown} */ timer) => (timer instanceof Timer ? timer.close() : clear(timer));
   }
   installClocks(running, replace);
+  // The page's sandbox is not a secure context, so it lacks this function.
+  globals.crypto.randomUUID ??= () => uuid(Math.random);
   seed(replace, Math);
   seed(replace, globals.crypto);
   replace(globals.AbortSignal, 'timeout', (execution, delay) => {

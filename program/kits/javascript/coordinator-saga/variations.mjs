@@ -12,7 +12,7 @@ import { Samples } from './samples.mjs';
  * @typedef {object} Variation
  * @property {number} [at] The index of the input that is varied. By default, every result is.
  * @property {string} [path] The result or field that has `value`. By default, all do whose fields the code never reads.
- * @property {unknown} [value]
+ * @property {any} [value]
  * @property {boolean} [fails] Whether the call fails instead.
  * @property {number} [leap] The milliseconds that pass with the input, or at the start if its index is -1.
  * @property {number} [random] The approximate value of `Math.random()`.
@@ -166,20 +166,28 @@ export class Variations {
     });
     for (const value of parts.length > 0 ? values : []) {
       // One replay tries a value in all places, but `a && !b` needs one for each.
-      const matters = value === false || run.difference(await this.#replay(run, { value })) >= 0;
-      for (const { at, path, hasFields } of parts) {
-        const isTried = hasFields ? value === false || this.samples.compared.includes(value) : matters;
-        if (isTried && (await this.#branches(run, { at, path, value }, hasFields))) return this.samples.problem(path);
+      const everywhere = await this.#replay(run, { value });
+      const matters = run.difference(everywhere) >= 0;
+      let isExplained = !matters;
+      for (const { at, path, hasFields, seemsUnused } of parts) {
+        const isTried = (value === false && !seemsUnused) || (hasFields ? this.samples.compared.includes(value) : matters);
+        const replay = isTried ? await this.#replay(run, { at, path, value }) : run;
+        if (run.difference(replay) < 0) continue;
+        if (await this.#isNew(run, replay, { at, path, value }, hasFields)) return this.samples.problem(path);
+        isExplained = true;
       }
+      // Only several values together lead to the branch. Equal ids may instead have made two requests equal.
+      if (isExplained || everywhere.steps.at(-1)?.text === 'unsupported') continue;
+      const earlier = parts.filter(({ at, seemsUnused }) => !seemsUnused && run.inputs[at].position < run.difference(everywhere));
+      const { path, at } = earlier.at(-1) ?? parts[0];
+      if (await this.#isNew(run, everywhere, { at, path, value }, false)) return this.samples.problem(path);
     }
     return undefined;
   }
 
-  /** @param {Trace} run @param {{ at: number, path: string, value: any }} variation @param {boolean} hasFields */
-  async #branches(run, { at, path, value }, hasFields) {
-    const replay = await this.#replay(run, { at, path, value });
+  /** @param {Trace} run @param {Trace} replay @param {{ at: number, path: string, value: any }} variation @param {boolean} hasFields */
+  async #isNew(run, replay, { at, path, value }, hasFields) {
     const position = run.difference(replay);
-    if (position < 0) return false;
     // The twin lacks the same fields, so only a test of the value itself tells them apart.
     const twin = new Proxy({}, { get: (_, key) => (key === 'then' || key === 'emit' || typeof key === 'symbol' ? undefined : value[key]) });
     if (hasFields && replay.difference(await this.#replay(run, { at, path, value: twin })) < 0) return false;
