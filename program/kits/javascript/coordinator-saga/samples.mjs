@@ -35,7 +35,7 @@ export class Samples {
   /** @type {Map<string, Part>} */
   #parts = new Map();
   /** @type {Set<string>} */
-  #inspected = new Set();
+  uses = new Set();
 
   /** @param {Recorder} recorder */
   constructor(recorder) {
@@ -77,8 +77,8 @@ export class Samples {
     const { recorder } = this;
     const field = fields.at(-1);
     const stack = field ? new Error().stack : '';
-    if (this.#inspected.has(path + stack)) return;
-    this.#inspected.add(path + stack);
+    if (this.uses.has(path + stack)) return;
+    this.uses.add(path + stack);
     const line = recorder.lineIn(stack) || callLine;
     const part = this.#parts.get(path) ?? { path, name, fields, lines: new Set(), hasFields: false };
     this.#parts.set(path, part);

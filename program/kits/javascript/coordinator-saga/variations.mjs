@@ -107,10 +107,10 @@ function replaying(run) {
 }
 
 export class Variations {
-  /** @type {Trace[]} Runs that together have every pair of consecutive steps. */
+  /** @type {Trace[]} Runs that together have every pair of consecutive steps, every reading and every use of a result. */
   #runs = [];
   /** @type {Set<string>} */
-  #pairs = new Set();
+  #covered = new Set();
   /** @type {Set<string>} */
   #summaries = new Set();
 
@@ -123,9 +123,11 @@ export class Variations {
   /** @param {Trace} run */
   add(run) {
     if (!run.hasEnded) return;
-    const { size } = this.#pairs;
-    for (const { text, edge, position } of run.inputs) this.#pairs.add(`${text} ${edge.on} ${edge.index} ${run.steps[position + 1].text}`);
-    if (this.#pairs.size > size) this.#runs.push(run);
+    const { size } = this.#covered;
+    for (const { text, edge, position } of run.inputs) this.#covered.add(`${text} ${edge.on} ${edge.index} ${run.steps[position + 1].text}`);
+    for (const { source, line } of run.readings) this.#covered.add(`${source} ${line}`);
+    this.#covered.add(`${this.samples.uses.size} uses`);
+    if (this.#covered.size > size) this.#runs.push(run);
     if (run.readings.length > 0) this.#summaries.add(run.summary());
   }
 
