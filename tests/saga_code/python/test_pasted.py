@@ -57,7 +57,7 @@ def program(source, **roles):
 
 
 def function(body):
-    return "def checkout(order):\n" + textwrap.indent(body, "    ")
+    return "def checkout(self, order):\n" + textwrap.indent(body, "    ")
 
 
 def before_stack(lines):
@@ -117,11 +117,20 @@ class Surveys(unittest.TestCase):
     def test_what_cannot_be_followed_is_a_problem_with_its_line(self):
         for body, expected in {
             "try: chr(order.a)\nexcept Exception: pass": "3: this line cannot run with stand-ins",
+            "while True: pass": "3: this loop does not end",
             "retry(lambda: ship(order))": "3: `retry` is a stand-in",
         }.items():
             with self.subTest(body):
                 self.assertIn(expected, str(problems(record(function(f"charge()\n{body}"), steps={"charge": None}))))
         self.assertIn("`ticket` has no role", str(problems(record(STACK, steps=ROLES["steps"], no_effect=[]))))
+
+    def test_the_standard_library_takes_stand_ins(self):
+        for body in (
+            "with contextlib.suppress(MailError): mail(order)", "ship(dataclasses.asdict(order), [1] + order.a)",
+            "self.undo.append(lambda: refund())\nself.undo.pop()()", "first, *rest = order.a\nship(*rest, **first)",
+        ):
+            with self.subTest(body):
+                self.assertEqual(problems(record(function(f"charge()\n{body}"))), [])
 
     def test_validation_does_not_multiply_the_runs(self):
         checks = (

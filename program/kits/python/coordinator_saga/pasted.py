@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from types import CodeType
 from typing import Any
 
@@ -41,13 +41,15 @@ def survey(source: str, function: str | None = None) -> str:
         SyntaxError: `source` is not Python.
     """
     parsed = Source(source, function)
-    found: dict[str, object] = {"calls": [], "endings": [], "refusals": []}
-    if parsed.function:
-        runner = Runner(parsed, Explorer(Bounds(1, 1), FILE, 0))
-        with runner.watching():
-            found = Survey(runner, set()).to_json()
+    found = _survey(parsed).to_json() if parsed.function else {"calls": [], "endings": [], "refusals": []}
     functions = [{"name": name, "line": it.lineno} for name, it in parsed.functions.items()]
     return json.dumps({"functions": functions, "function": parsed.function, **found})
+
+
+def _survey(source: Source, fallible: Iterable[str] = ()) -> Survey:
+    runner = Runner(source, Explorer(Bounds(1, 1), FILE, 0))
+    with runner.watching():
+        return Survey(runner, set(fallible))
 
 
 class Pasted(BaseSaga):
@@ -100,21 +102,27 @@ class Pasted(BaseSaga):
         if parsed.function is None:
             raise DeclarationError(f"`function` must name one of the source's functions: {list(parsed.functions)}")
         if not self._options["steps"]:
-            self.declared_line = parsed.definition.lineno
-            raise DeclarationError(f"no call of `{parsed.function}` has an effect, so there is nothing to check")
+            empty = f"no call of `{parsed.function}` has an effect, so there is nothing to check"
+            self.declared_line, message = _survey(parsed).runner.rejection or (parsed.definition.lineno, empty)
+            raise DeclarationError(message)
         code = parsed.statements[0].replace(co_filename=self.declared_file, co_firstlineno=parsed.definition.lineno)
         return parsed.function, code
 
     def _record(self, bounds: Bounds) -> dict[str, object]:
         self._reached: set[int] = set()
         recording = super()._record(bounds)
-        unreached = sorted(self._parsed.lines - self._reached)
+        reached = self._reached
+        unreached = sorted(line for it in self._parsed.lines.values() if it & reached for line in it - reached)
         return {**recording, "judged": True, "pasted": True, "unconfirmed": not self.confirmed, "unreached": unreached}
 
     def _explore(self, explorer: Explorer, declared: list[Declared], code: CodeType) -> None:
-        runner = Runner(self._parsed, Explorer(Bounds(1, 1), FILE, 0))
         calls = {it.name: it for it in declared}
-        runs = 0
+        found = _survey(self._parsed, calls)
+        runner, runs = found.runner, 0
+        runner.explorer = explorer
+        for use, name in reversed(found.names.items()):
+            if name in calls:
+                calls[name].line = runner.line(use)
 
         def runtime(respond: Respond) -> None:
             nonlocal runs
@@ -124,11 +132,6 @@ class Pasted(BaseSaga):
             self._reached |= world.reached
 
         with runner.watching():
-            found = Survey(runner, set(calls))
-            for use, name in reversed(found.names.items()):
-                if name in calls:
-                    calls[name].line = runner.line(use)
-            runner.explorer = explorer
             explorer.explore(runtime)
 
 

@@ -15,7 +15,7 @@ from .execution import Execution, Setup
 from .explorer import Explorer
 from .pasted_source import FILE, Source
 from .pasted_values import show
-from .pasted_world import Use, World
+from .pasted_world import ENDLESS, Use, World
 from .runtime import Call, Input, Reaction, Respond, failed, unsupported
 from .watchdog import Stop, Watchdog
 
@@ -27,6 +27,7 @@ class Runner:
         self.source, self.explorer = source, explorer
         self.awaited: set[Use] = set()
         self.has_stalled = False
+        self.rejection: tuple[int, str] | None = None
         self._watchdog = Watchdog(source.statements[0], self._stall)
 
     @contextmanager
@@ -43,7 +44,7 @@ class Runner:
 
     def _stall(self, message: str) -> None:
         self.has_stalled = True
-        self._execution.give_up("this loop does not end with stand-ins; give it a limit")
+        self._execution.give_up(ENDLESS)
 
     def line(self, use: Use) -> int:
         """Returns the innermost line that names a call, which a helper for retries does not."""
@@ -72,7 +73,8 @@ class Running(World):
 
     def reject(self, message: str, line: int = 0) -> NoReturn:
         innermost = self.stack()[0]
-        self.execution.reject_at(line or innermost, message)
+        self.runner.rejection = (line or innermost, message)
+        self.execution.reject_at(*self.runner.rejection)
 
 
 class _Execution(Execution):

@@ -74,8 +74,10 @@ class Scope(Values):
         return functools.partial(function, *values, **named)
 
     def _argument(self, function: Any, name: str) -> Any:
-        parameter = inspect.signature(function).parameters.get(name) if ATTEMPTS.search(name) else None
-        return parameter.default if parameter and type(parameter.default) is int else self.named(name)
+        parameter = inspect.signature(function).parameters.get(name)
+        default = parameter and parameter.default
+        is_kept = (type(default) is int and ATTEMPTS.search(name)) or repr(default) == "<factory>"
+        return default if is_kept else self.named(name)
 
     def _self(self, owner: Any) -> Any:
         if owner is None:
@@ -91,6 +93,9 @@ class Scope(Values):
         for name, it in vars(instance).items():
             if isinstance(it, StandIn):
                 vars(instance)[name] = changed(it, name=f"self.{name}")
+        for name in re.findall(r"self\.(\w+)\.append\(", "".join(self.source.text)):
+            if isinstance(getattr(instance, name), StandIn) and name not in vars(instance):
+                vars(instance)[name] = []
         self.shared += [*vars(instance).values(), *vars(owner).values()]
         return instance
 

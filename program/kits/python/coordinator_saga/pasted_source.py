@@ -16,6 +16,7 @@ CHANGING = {"datetime", "random", "secrets", "time", "uuid"}
 COMPUTING = {*CHANGING, *"base64 decimal hashlib hmac json logging math re string traceback".split()}
 """The modules whose stand-ins need no role."""
 LOGGING = re.compile(r"(.*[._])?(log|logger|logging)\.(debug|info|warn|warning|error|exception|critical)|print", re.I)
+_USUAL_IMPORTS = {"Decimal": "decimal", "print": "logging", "timedelta": "datetime", "uuid4": "uuid"}
 _DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 
 
@@ -41,10 +42,10 @@ class Source:
         self.defined = {it.name for it in nodes if isinstance(it, (*_DEFINITIONS, ast.ClassDef))}
         self.raised = {ast.unparse(it.exc).split("(")[0] for it in nodes if isinstance(it, ast.Raise) and it.exc}
         self.returns = {it.lineno: ast.unparse(it) for it in nodes if isinstance(it, ast.Return)}
-        self.modules = {"Decimal": "decimal", "uuid4": "uuid", "print": "logging", **{it: it for it in COMPUTING}}
+        self.modules = {**_USUAL_IMPORTS, **{it: it for it in COMPUTING}}
         """The module of each imported name."""
-        self.lines: set[int] = set()
-        """The lines of the function's statements."""
+        self.lines: dict[ast.AST, set[int]] = {}
+        """The lines of each function's statements."""
         body = ast.fix_missing_locations(_Rewriter(self, nodes).visit(tree)).body
         # The code inherits `annotations` from this module, so its own are not evaluated.
         flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
@@ -117,22 +118,22 @@ class _Rewriter(ast.NodeTransformer):
             callee = ast.unparse(parent.func).rpartition(".")[2]
             is_foreign = "." in ast.unparse(parent.func) or isinstance(self._parents[parent], (ast.Return, ast.Raise))
             return "sent" if is_foreign and callee not in {*self._source.defined, "extend", "update"} else "read"
-        return "sent" if isinstance(parent, ast.Return) and self._scope(parent)[0] else "read"
+        return "sent" if isinstance(parent, ast.Return) and self._scope(parent)[1] else "read"
 
-    def _scope(self, node: Any) -> tuple[bool, bool]:
-        """Returns whether a statement belongs to the chosen function, and whether it is outside `finally`."""
+    def _scope(self, node: Any) -> tuple[Any, bool]:
+        """Returns the definition around a statement, and whether the statement can end the chosen function."""
         parent = self._parents.get(node)
         if parent is None or isinstance(parent, (*_DEFINITIONS, ast.ClassDef)):
-            return parent is not None and parent is self._source.definition, True
-        is_own, can_end = self._scope(parent)
-        return is_own, can_end and node not in getattr(parent, "finalbody", ())
+            return parent, parent is self._source.definition
+        definition, can_end = self._scope(parent)
+        return definition, can_end and (isinstance(node, ast.Return) or node not in getattr(parent, "finalbody", ()))
 
     def visit(self, node: Any) -> Any:
-        is_own, can_end = self._scope(node) if isinstance(node, ast.stmt) else (False, False)
-        if not is_own:
+        definition, can_end = self._scope(node) if isinstance(node, ast.stmt) else (None, False)
+        if not isinstance(definition, _DEFINITIONS):
             return super().visit(node)
-        self._source.lines.add(node.lineno)
-        mark = ast.Expr(_hook("reach", node, node.lineno, can_end or isinstance(node, ast.Return)))
+        self._source.lines.setdefault(definition, set()).add(node.lineno)
+        mark = ast.Expr(_hook("reach", node, node.lineno, can_end))
         return [ast.copy_location(mark, node), super().visit(node)]
 
     def _site(self) -> int:
@@ -223,7 +224,8 @@ class _Rewriter(ast.NodeTransformer):
         return node
 
     def _shape(self, target: Any) -> Any:
-        return tuple(map(self._shape, target.elts)) if hasattr(target, "elts") else getattr(target, "id", "")
+        name: str = getattr(target, "id", "")
+        return tuple(map(self._shape, target.elts)) if hasattr(target, "elts") else name
 
     def visit_Assign(self, node: ast.Assign) -> Any:
         self.generic_visit(node)

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from .execution import TIMEOUT
 from .pasted_execution import Runner, Running
 from .pasted_values import StandIn, plain, show
-from .pasted_world import IN_TRANSACTION, VERDICT, Made, Place, Use
+from .pasted_world import ENDLESS, IN_TRANSACTION, VERDICT, Made, Place, Use
 
 MAX_RUNS = 600
 # A loop that repeats a test or a failed call this often is taken to have no limit.
@@ -73,7 +73,7 @@ class Trial(Running):
     def perform(self, made: Made, is_async: bool) -> None:
         count = self.count(made.use)
         if count > 2 * MAX_REPEATS:
-            self.reject("this loop does not end; give it a limit")
+            self.reject(ENDLESS)
         self.calls.append((made, count > 1, self._context()))
         self.survey.after.setdefault(made.use, set()).add(self.faults[-1].use if self.faults else None)
         kind = self.plan.get((made.use, count > 1), self.plan.get((made.use, False)))

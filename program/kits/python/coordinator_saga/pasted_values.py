@@ -134,6 +134,8 @@ def _arithmetic(name: str) -> Any:
     def apply(self: StandIn, *others: Any) -> Any:
         if name in ("add", "radd") and isinstance(others[0], str):
             return f"{self}{others[0]}" if name == "add" else f"{others[0]}{self}"
+        if name in ("add", "radd") and isinstance(others[0], list):
+            return [*self, *others[0]] if name == "add" else [*others[0], *self]
         value = self._world_.derive(name, self, *others)
         if name in ("add", "sub") and type(others[0]) is int:
             text, added = self._term_.size or (self._term_.text, 0)

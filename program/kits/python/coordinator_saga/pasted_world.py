@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import builtins
+import contextlib
 import functools
 import inspect
 import re
 import sys
 from abc import abstractmethod
 from collections import Counter
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from types import FunctionType, MethodType
 from typing import Any, NamedTuple
@@ -18,6 +20,8 @@ from .pasted_scope import TRANSACTION, Scope
 from .pasted_source import CHANGING, COMPUTING, FILE, LOGGING, Source
 from .pasted_values import ATTEMPTS, MARKED, StandIn, Term, changed, is_unknown, plain, show
 
+MAX_ITERATIONS = 10_000
+ENDLESS = "this loop does not end with stand-ins; give it a limit"
 IN_TRANSACTION = " in a transaction"
 VERDICT = re.compile(r"\.(ok|success|succeeded|approved)$")
 _READING = re.compile(
@@ -26,7 +30,8 @@ _READING = re.compile(
 )
 _LOCAL = re.compile(
     r"_|now|utcnow|today|jsonify|render|render_template|redirect|reverse|url_for|flash|make_response|sleep|cursor"
-    r"|filter|filter_by|exclude|where|order_by|select|select_related|select_for_update|with_for_update|scalars"
+    r"|filter|filter_by|exclude|where|order_by|select|select_related|select_for_update|with_for_update"
+    r"|fetch(one|all)"
 )
 _DATABASE = re.compile(r".*\.objects\..*|.*\.save|(.*\.)?(session|db|conn|connection|cur|cursor|tx)\.\w+")
 _COMPUTATIONS = "abs bool bytes divmod float format hasattr hash int len max min pow round sum type".split()
@@ -137,6 +142,8 @@ class World(Scope):
         return False
 
     def test(self, value: Any, site: int, usual: bool, is_loop: bool = False) -> bool:
+        if is_loop and self.count(site) > MAX_ITERATIONS:
+            self.reject(ENDLESS)
         if not isinstance(value, StandIn):
             return bool(value)
         term = value._term_
@@ -177,6 +184,13 @@ class World(Scope):
             self.expect(made, name or kinds)
         return self.base(name, True) if name else kinds
 
+    @contextlib.contextmanager
+    def _suppress(self, kinds: tuple[Any, ...]) -> Iterator[None]:
+        try:
+            yield
+        except self.caught(kinds):
+            pass
+
     def callee(self, function: Any, site: int, variable: str, use: str) -> Any:
         """Returns what to call in place of `function`. `use` is the kind of syntax that takes the result."""
         if isinstance(function, StandIn):
@@ -197,6 +211,10 @@ class World(Scope):
             timed = {"sleep": 0, "timeout": 0, "wait_for": 1, "Semaphore": 0}.get(name)
             args = tuple(it if not is_unknown(it) else 2 if n == timed else _wait(it) for n, it in enumerate(args))
             kwargs = {key: 2 if is_unknown(it) else it for key, it in kwargs.items()}
+        elif function is contextlib.suppress:
+            return self._suppress(args)
+        elif name in ("asdict", "astuple", "replace") and owner is None and is_unknown(args[0]):
+            return self.derive(name, *args, *kwargs.values())
         elif function is isinstance and isinstance(args[0], BaseException):
             return isinstance(args[0], self.caught(args[1], args[0]))
         elif isinstance(owner, dict) and name == "get":
@@ -310,11 +328,14 @@ class World(Scope):
             return self._transactions[-1][1].append(args[0]) if self._transactions else args[0]()
         if method == "sync_to_async" and args:
             return functools.partial(self._in_thread, args[0])
+        if method.startswith("execute_activity") and args and isinstance(args[0], StandIn):
+            self.report("Temporal's retries are not tried in pasted code; use `coordinator_saga.temporal`")
+            return self._in_thread(*args, *kwargs.get("args", ()))
         if method == "run_in_threadpool":
             return self._in_thread(*args, **kwargs)
         for it in (*args, *(it for key, it in kwargs.items() if key not in ("key", "default"))):
             if isinstance(it, (FunctionType, MethodType, functools.partial)) or inspect.iscoroutine(it):
-                if not self.is_loading:
+                if not self.is_loading and method not in ("add_task", "enqueue"):
                     self.report(f"`{callee._term_.name}` is a stand-in, so the function that it gets never runs; "
                                 "paste its definition too, or call that function directly")
         return NotImplemented
@@ -326,6 +347,7 @@ class World(Scope):
         is_reading = _READING.fullmatch(method) and use != "Expr"
         is_local = bool(is_class or is_reading or _LOCAL.fullmatch(method) or LOGGING.fullmatch(name))
         is_local |= receiver == "messages" and method in ("error", "info", "success", "warning")
+        is_local |= kwargs.get("commit") is False or (method.startswith("scalar") and not args)
         arguments = {**{str(place): it for place, it in enumerate(args)}, **kwargs}
         first = next(iter(arguments.values()), None)
         if isinstance(first, StandIn) and first._term_.call and not first._term_.result:
