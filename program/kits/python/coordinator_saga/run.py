@@ -127,7 +127,7 @@ class Run:
         arguments = digest(call.text)
         entry = Entry(declared.name, call.line, instance, arguments, recovery, blind, call.attempts, call.failures)
         key = Key(declared.name, instance, recovery or declared.role in ("compensation", "handover"))
-        return Pending(call, entry, key, request)
+        return Pending(call, entry._replace(repeats=call.repeats), key, request)
 
     def _calls(self) -> list[Pending]:
         return [it for it in self.pending if it.call.declared]

@@ -40,6 +40,8 @@ class Call:
     """For a test or a loop of pasted code, which blocks like a call, its outcomes. The first is the usual one."""
     result: str | None = None
     """The text of the result, if the runtime makes its own stand-in."""
+    repeats: bool = False
+    """Whether the engine can repeat the call even if it has one attempt."""
 
     def __post_init__(self) -> None:
         # The function may change the arguments before the explorer sees the call.

@@ -19,10 +19,13 @@ class Entry(NamedTuple):
     blind: bool = False
     attempts: int | None = 1
     failures: tuple[Failure, ...] = ()
+    repeats: bool = False
 
     def to_json(self) -> dict[str, object]:
         failures = [{"name": it.name, "kind": it.kind, "retried": it.retried} for it in self.failures]
         fields = {**self._asdict(), "failures": failures}
+        if not self.repeats:
+            del fields["repeats"]
         return {key: value for key, value in fields.items() if key != "name" or value is not None}
 
 
