@@ -156,9 +156,10 @@ fn the_simulator_reproduces_every_finding_of_code() {
 
 #[test]
 fn a_link_has_the_reactions_and_the_same_defects() {
-    for seed in seeds(5) {
+    for seed in seeds(8) {
         let (workflow, review) = check(seed, 3);
-        let scenario = workflow_scenario(&workflow, &review.report.defects[0].run).unwrap();
+        let Some(defect) = review.report.defects.first() else { continue };
+        let scenario = workflow_scenario(&workflow, &defect.run).unwrap();
         assert_eq!(Scenario::from_text(&scenario.to_text()).unwrap(), scenario);
         let opened = Link::parse(&Link::new(scenario).shareable().unwrap()).unwrap().scenario;
         let opened = opened.program.as_ref().unwrap().workflow().unwrap().clone();
@@ -169,6 +170,27 @@ fn a_link_has_the_reactions_and_the_same_defects() {
         };
         assert_eq!(messages(&again.machines[0]), messages(&review));
     }
+}
+
+#[test]
+fn a_model_without_effects_keeps_version_2_and_its_rules() {
+    let mut excused = 0;
+    for seed in seeds(20) {
+        let (workflow, review) = check(seed, 3);
+        let mut reactions = workflow.reactions().unwrap().clone();
+        reactions.effects = None;
+        let released = Workflow::with_reactions(workflow.definition().clone(), reactions).unwrap();
+        for defect in &review.report.defects {
+            let outcome = defect.run.outcome(&workflow);
+            if outcome.is_handed_over && outcome.half_done.is_some() {
+                assert_eq!(defect.run.outcome(&released).half_done, None);
+                let scenario = workflow_scenario(&released, &defect.run).unwrap();
+                assert!(scenario.program.as_ref().unwrap().text().starts_with(r#"{"workflow":2,"#));
+                excused += 1;
+            }
+        }
+    }
+    assert!(excused > 0);
 }
 
 #[test]
