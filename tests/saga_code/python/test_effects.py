@@ -27,6 +27,7 @@ def checkout(key):
             return status(attempt)
         except Exception:
             %s
+    raise RuntimeError("no attempt is left")
 """
 HANDLER = """
 def checkout(key):
