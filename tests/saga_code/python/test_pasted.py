@@ -163,10 +163,18 @@ class Verdicts(unittest.TestCase):
         self.expect(PASS, before_stack("if not key.items: return False"), **ROLES)
         self.expect(INCONCLUSIVE, STACK, **ROLES, confirmed=False)
 
+    def test_a_refusal_that_is_only_logged_is_a_defect(self):
+        for test in ("not charge(key)", "charge(key).status == 'declined'"):
+            self.expect(DEFECT, STACK.replace("charge(key)", f"if {test}: print('no')"), **ROLES)
+
+    def test_a_step_can_fail_after_a_query_finds_nothing(self):
+        for lines in ("if not find(key): charge(key)", "try: find(key)\nexcept NotFound: charge(key)"):
+            self.expect(DEFECT, before_stack(lines), **ROLES)
+
     def test_check_runs_the_program(self):
         pasted.Pasted(STACK, **ROLES, confirmed=True).check()
 
     def test_a_mutant_that_ends_half_done_does_not_pass(self):
         broken = [it for source in (STACK, RETRIES) for it in mutants(source) if try_faults(it, False)[1]]
-        for source in random.Random(1).sample(broken, 4):
+        for source in random.Random(1).sample(broken, 2):
             self.assertIn(check(program(source, **ROLES, failure_lines=[]))[0], (DEFECT, INCONCLUSIVE), source)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from types import CodeType
 from typing import Any
@@ -14,7 +13,7 @@ from .execution import TIMEOUT
 from .explorer import Explorer
 from .pasted_execution import Runner, Running
 from .pasted_source import FILE, Source
-from .pasted_survey import MAX_REPEATS, Refusal, Survey, looks_failed
+from .pasted_survey import HAS_RETURNED, MAX_REPEATS, Refusal, Survey, looks_failed
 from .pasted_values import MARKED, StandIn, plain
 from .pasted_world import IN_TRANSACTION, Made, Place
 from .run import Bounds
@@ -31,7 +30,6 @@ _REPEATS = (
     f"A loop that could repeat it {MAX_REPEATS} times is taken to have no limit, and ends after 2 repeats"
 )
 _TRANSACTIONS = "A write in a transaction takes effect only with `transaction.commit`"
-_HAS_RETURNED = re.compile(r"(Eq\()?\$(\.(\w+_)?id)?(?(1), None\))")
 
 
 def survey(source: str, function: str | None = None) -> str:
@@ -159,8 +157,12 @@ class _Recorded(Running):
         self._last[place] = self.execution.block(choice).value
         return self._last[place]
 
+    def _is_query(self, made: Made) -> bool:
+        """A query that finds nothing is a choice. As a failure, it would keep the later steps from failing."""
+        return self._declared(made).role == "no-effect"
+
     def _refusals(self, made: Made) -> dict[str, Refusal]:
-        tests = self._survey.refusals.get(made.use, {})
+        tests = {} if self._is_query(made) else self._survey.refusals.get(made.use, {})
         return {question: it for question, it in tests.items() if it.line in self._saga.refusal_lines}
 
     def answer(self, made: Made, question: str, site: int, usual: bool) -> bool:
@@ -169,7 +171,7 @@ class _Recorded(Running):
             return refused.answers[question]
         if refusal:
             return refusal.answers[question] == bool(refused)
-        if not refused and _HAS_RETURNED.fullmatch(question) and self._declared(made).role == "step":
+        if not refused and HAS_RETURNED.fullmatch(question) and self._declared(made).role == "step":
             is_recovering = any(it.has_failed for it in self.made[self.made.index(made):])
             if is_recovering or (site, *self.stack()) not in self._survey.deciding:
                 return question.startswith("$")
@@ -189,7 +191,7 @@ class _Recorded(Running):
         failures = [Failure("Exception", "error", cause=Exception), Failure("TimeoutError", "timeout", cause=TIMEOUT)]
         for name, (cause, line) in self._survey.classes.get(made.use, {}).items():
             kind = "timeout" if "Timeout" in name else "refusal" if line in self._saga.refusal_lines else "error"
-            if cause is not TIMEOUT:
+            if cause is not TIMEOUT and not (kind == "refusal" and self._is_query(made)):
                 failures.append(Failure(name, kind, cause=cause))
         for number, question in enumerate(self._refusals(made), 1):
             failures.append(Failure("Refused" + f" {number}" * (number > 1), "negative", cause=returns(question)))
@@ -216,6 +218,10 @@ class _Recorded(Running):
             self._refused[made] = self._refusals(made)[event.value]
         elif event.failure:
             raise self.exception(event.failure.cause, made)
+        elif self._is_query(made):
+            for cause, line in self._survey.classes.get(made.use, {}).values():
+                if line in self._saga.refusal_lines and self.decide((0, line, *made.use.place), (False, True)):
+                    raise self.exception(cause, made)
 
     def is_success(self, result: object) -> bool:
         if self.last_line in self._saga.failure_lines:

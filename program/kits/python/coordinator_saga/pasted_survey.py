@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import re
+import sys
 from collections import Counter, deque
 from typing import Any, NamedTuple
 
 from .execution import TIMEOUT
 from .pasted_execution import Runner, Running
-from .pasted_values import StandIn, plain, show
-from .pasted_world import ENDLESS, IN_TRANSACTION, VERDICT, Made, Place, Use
+from .pasted_values import StandIn, plain, refusing, show
+from .pasted_world import ENDLESS, IN_TRANSACTION, Made, Place, Use
 
 MAX_RUNS = 600
 # A loop that repeats a test or a failed call this often is taken to have no limit.
 MAX_REPEATS = 64
+HAS_RETURNED = re.compile(r"(Eq\()?\$(\.(\w+_)?id)?(?(1), None\))")
 _UNDOING = re.compile("refund|release|cancel|roll_?back|revert|undo|void|compensat|restore|error|fail", re.I)
 _FAILURE = re.compile(
     r"^(return )?[(\[]?False|(ok|success)'?(: |=)False|\b[45]\d\d\b|_[45]\d\d_"
@@ -64,7 +66,14 @@ class Trial(Running):
         value: bool = self.choose(site, (usual, not usual))
         if not any(it in self.made[self.made.index(made):] for it in self.faults):
             self.questions.append((made, (site, *self.stack()), {**made.answers, question: value}))
+            if HAS_RETURNED.fullmatch(question) and (made is not self.made[-1] or not self._follows(made)):
+                self.survey.late.add((made.use, question))
         return value
+
+    def _follows(self, made: Made) -> bool:
+        """Returns whether the current line is neither in a handler nor in a `finally` block after a call."""
+        between = self.source.text[made.use.place[1]:self.stack()[0]]
+        return sys.exc_info()[1] is None and not any(it.strip().startswith("finally:") for it in between)
 
     def is_local(self, made: Made) -> bool:
         self.survey.uses.setdefault(made.use, made)
@@ -115,6 +124,8 @@ class Survey:
         self.classes: dict[Use, dict[str, tuple[Any, int]]] = {}
         self.usual: dict[Place, Any] = {}
         self.endless: set[Place] = set()
+        self.late: set[tuple[Use, str]] = set()
+        """The tests that probably only ask whether an earlier call has returned."""
         best = max(self._search(False), key=Trial.rank)
         self.usual = {place: it[0] for (place, is_later), it in best.choices.items() if not is_later}
         self.uses = {**{it.use: it for it in best.made}, **self.uses}
@@ -164,7 +175,9 @@ class Survey:
         endings: dict[int, bool] = {}
         for it in (it for it in self.trials if it.has_returned):
             text = returns.get(it.last_line, "")
-            is_early = it.work()[0] < forward or it.work()[1] > undoing or text in ("return", "return None")
+            is_refused = any(refusing(test) == value for made in it.made for test, value in made.answers.items())
+            is_short = it.work()[0] < forward and bool(text or is_refused)
+            is_early = is_short or it.work()[1] > undoing or text in ("return", "return None")
             is_usual = text not in ("", "return", "return None") and text == returns.get(best.last_line)
             is_failed = it.looks_failed or bool((it.faults or is_early) and not _SUCCESS.search(text))
             is_failed &= it is not best and not (is_usual and it.work()[0] >= forward and not it.faults)
@@ -214,7 +227,7 @@ class Survey:
         refusals: dict[Use, dict[str, Refusal]] = {}
         for (use, question, value), refusal in sides.items():
             this, other = (use, question, value) in continuing, (use, question, not value) in continuing
-            if other > this or (other == this and not value and VERDICT.search(question)):
+            if other > this or (other == this and value == refusing(question) and (use, question) not in self.late):
                 refusals.setdefault(use, {})[question] = refusal
         return refusals
 
@@ -244,8 +257,8 @@ class Survey:
         }
         for use, tests in self.refusals.items():
             for question, it in tests.items():
-                is_likely = re.search(r"\$(,|$)|status|error|declin|fail", question) or VERDICT.search(question)
-                refusals[it.line, self.names[use]] = bool(is_likely)
+                is_likely = refusing(question) == it.answers[question] or "status" in question
+                refusals[it.line, self.names[use]] = is_likely
         return {
             "calls": list(calls.values()),
             "endings": [{"line": line, "failed": it} for line, it in sorted(self.endings.items())],

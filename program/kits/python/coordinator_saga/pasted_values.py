@@ -179,6 +179,15 @@ def show(value: object) -> str:
     return re.sub("[‹›]", "", repr(value if isinstance(value, StandIn) else plain(value)))
 
 
+def refusing(question: str) -> bool | None:
+    """Returns the outcome that seems to report a refusal, for a test in which `$` is the result of a call."""
+    if re.search(r"error|fail|declin|reject|denied|^(Eq|In|Gt)\(.*\b([45]\d\d|[23]99)\b", question, re.I):
+        return not question.endswith(", None)")
+    if re.search(r"^\$$|\b(ok|(is_)?succe\w+|approved|paid|20[01]|[34]00)\b", question, re.I):
+        return False
+    return True if question == "Eq($, None)" else None
+
+
 def is_unknown(value: object) -> bool:
     return isinstance(value, StandIn) or (isinstance(value, str) and "‹" in value)
 

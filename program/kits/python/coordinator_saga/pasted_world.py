@@ -18,12 +18,11 @@ from typing import Any, NamedTuple
 
 from .pasted_scope import TRANSACTION, Scope
 from .pasted_source import CHANGING, COMPUTING, FILE, LOGGING, Source
-from .pasted_values import ATTEMPTS, MARKED, StandIn, Term, changed, is_unknown, plain, show
+from .pasted_values import ATTEMPTS, MARKED, StandIn, Term, changed, is_unknown, plain, refusing, show
 
 MAX_ITERATIONS = 10_000
 ENDLESS = "this loop does not end with stand-ins; give it a limit"
 IN_TRANSACTION = " in a transaction"
-VERDICT = re.compile(r"\.(ok|success|succeeded|approved)$")
 _READING = re.compile(
     r"(is|has|to|as)_\w+|json|dict|text|model_dump\w*|items|keys|values|copy|[lr]?strip|lower|upper|title|split|join"
     r"|format|encode|decode|(starts|ends)with|is(digit|alpha|alnum|oformat)|strftime|quantize|getlist|get_json|getenv"
@@ -151,9 +150,9 @@ class World(Scope):
             outcome = None if is_loop else self._implied(term)
             usual ^= term.is_negated
             if outcome is None and term.result:
-                if self._is_probing:
-                    raise _Undecided(not VERDICT.search(term.text))
                 question = term.result.question(term.text)
+                if self._is_probing:
+                    raise _Undecided(refusing(question) is None)
                 outcome = term.result.answers[question] = self.answer(term.result, question, site, usual)
             self.facts[term.text] = self.choose(site, (usual, not usual)) if outcome is None else outcome
             if term.equates and self.facts[term.text]:
