@@ -52,6 +52,17 @@ class Declarations(unittest.TestCase):
         """)
         self.assertEqual(follow(recording, "Hold.run", "Pay.run")["end"], {"kind": "succeeded"})
 
+    def test_a_declared_exit_suppresses_nothing(self):
+        recording = record("""
+            class Atomic:
+                def __enter__(self): pass
+                def __exit__(self, *error): os._exit(70)
+            def checkout():
+                with Atomic(): raise OSError
+            saga = Saga(checkout, steps={Atomic.__exit__: None})
+        """)
+        self.assertEqual(follow(recording, "__exit__")["end"]["kind"], "failed")
+
     def test_errors_keep_the_timeout_of_wait_for(self):
         body = "async def checkout(key): await asyncio.wait_for(charge(key), 5)"
         recording = record(body, "errors={charge: []}", "async ")

@@ -14,7 +14,7 @@ from typing import Any
 from .declaration import Declared
 from .explorer import Explorer
 from .intercept import resolve
-from .origins import Ambient, Evaluation, Marks, Origin, derived
+from .origins import Ambient, Evaluation, Marks, Origin, derived, is_plain
 from .placeholder import Placeholder, untried
 from .runtime import Input, Reaction, Respond
 from .source import is_own, last_name, peek, statements
@@ -138,7 +138,7 @@ class Branches:
             self._leave(current, frame.f_lineno)
         if frame.f_code.co_filename == self._main:
             self._reached.add(frame.f_lineno)
-        if nodes and self._visits[place] < MAX_VISITS:
+        if nodes and self._visits[place] < MAX_VISITS and (self._marks.values or not all(map(is_plain, nodes))):
             if frame not in self._frames:
                 self._frames[frame] = Evaluation(frame, nodes, self._marks, self._main, self._on_test)
             self._frames[frame].visit()

@@ -254,5 +254,16 @@ class Evaluation:
 
 
 @functools.cache
+def is_plain(statement: ast.AST) -> bool:
+    """Returns whether a statement at most passes variables to a call, so that it tests and computes nothing."""
+    call = getattr(statement, "value", None) if isinstance(statement, ast.Expr) else None
+    call = call.value if isinstance(call, ast.Await) else call
+    if not isinstance(call, ast.Call):
+        return not expressions(statement)
+    parts = [getattr(call.func, "value", call.func), *call.args, *(it.value for it in call.keywords)]
+    return last_name(call.func) not in _DRAWS and all(isinstance(it, (ast.Name, ast.Constant)) for it in parts)
+
+
+@functools.cache
 def _lambdas(statement: ast.AST) -> list[ast.expr]:
     return [it.body for part in expressions(statement) for it in ast.walk(part) if isinstance(it, ast.Lambda)]

@@ -18,7 +18,7 @@ from .branches import Branches
 from .declaration import DeclarationError, Declared, Returns
 from .execution import TIMEOUT, Execution, Setup
 from .explorer import Explorer
-from .intercept import Hook, intercepting, name_of, qualify
+from .intercept import Hook, intercepting, name_of, qualify, resolve
 from .patches import patched
 from .runtime import Failure, Respond
 from .undeclared import Undeclared, report_decorators
@@ -38,6 +38,11 @@ class Saga(BaseSaga):
 
     def _explore(self, explorer: Explorer, declared: list[Declared], code: CodeType) -> None:
         self._check_arguments(declared)
+        for call in declared:
+            target = resolve(call.target)
+            if target and target.function.__name__ in ("__exit__", "__aexit__"):
+                # A placeholder is true, so it would suppress the exception of the block.
+                call.results = call.results or (None,)
         failures = {it: _failures(it) for it in declared}
         decorated = ", ".join(f"`{it.name}`" for it in declared if hasattr(it.target, "__wrapped__"))
         if decorated:

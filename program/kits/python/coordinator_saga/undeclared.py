@@ -47,8 +47,8 @@ class Undeclared:
         _install_audit_hook()
 
     def profile(self, frame: FrameType, event: str, argument: Any) -> None:
-        if event == "c_call" and argument.__name__ in _METHODS:
-            if _is_connection(getattr(argument, "__self__", None)):
+        if event == "c_call":
+            if argument.__name__ in _METHODS and _is_connection(getattr(argument, "__self__", None)):
                 self.on_io(frame, argument.__qualname__)
         elif event == "call":
             code = frame.f_code
@@ -80,7 +80,9 @@ class Undeclared:
         frames = self._caller(frame)
         if frames and (lines := self._lines()):
             if len(frames) > 1:
-                name = getattr(frames[-2].f_code, "co_qualname", frames[-2].f_code.co_name).rpartition(">.")[2]
+                # A nested function is usually a wrapper, whose name the user does not know.
+                names = [getattr(it.f_code, "co_qualname", it.f_code.co_name) for it in frames[-2::-1]]
+                name = next((it for it in names if "<" not in it), name)
             self._explorer.report(lines[0], f"`{name}` does I/O but is not declared, {_REMEDY}")
 
     def finish(self) -> None:
