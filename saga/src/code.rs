@@ -6,6 +6,7 @@ mod duties;
 pub(crate) mod findings;
 mod fold;
 mod gaps;
+mod matching;
 mod notes;
 mod picture;
 mod recording;
@@ -94,6 +95,7 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
             "`accepted` must have at most {MAX_ACCEPTED} findings, each with a reason"
         )));
     }
+    let recording = matching::resolve(recording)?;
     let tree = Tree::new(&recording).map_err(recording::malformed)?;
     let mut gaps = gaps::find(&recording, &tree, bounds, difference);
     gaps.truncate(gaps::MAX_GAPS);

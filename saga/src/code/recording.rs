@@ -1,20 +1,17 @@
 //! The recording format, which `docs/recording-format.md` specifies.
 
-use std::fmt::Display;
+mod parse;
+
+use std::{collections::BTreeMap, fmt::Display};
 
 use serde::Deserialize;
 
 use super::CodeError;
-use crate::{Error, error::printable};
 
 /// The maximum size of a kit's output, in bytes.
 pub const MAX_RECORDING: usize = 64 << 20;
 /// The start of the line that holds a recording.
 pub(crate) const PREFIX: &str = "{\"saga-code\":";
-const MAX_NODES: usize = 200_000;
-const MAX_DECLARED: usize = 1_000;
-const MAX_NOTES: usize = 100;
-const VERSION: u64 = 2;
 
 /// The runs of a function, as a tree.
 #[derive(Deserialize, PartialEq, Eq)]
@@ -45,6 +42,11 @@ pub(super) struct Recording {
     pub(super) declared: Vec<Declared>,
     pub(super) calls: Vec<Call>,
     pub(super) nodes: Vec<Node>,
+    #[serde(default)]
+    pub(super) values: Evidence<Vec<Value>>,
+    /// The list of the function's arguments, as an index into `values`.
+    #[serde(default)]
+    pub(super) inputs: Evidence<Option<usize>>,
     #[serde(default)]
     pub(super) notes: Vec<String>,
     #[serde(default)]
@@ -105,13 +107,17 @@ pub(super) enum Role {
 }
 
 /// A call, or a timer if it has no name.
-#[derive(Deserialize, PartialEq, Eq)]
+#[derive(Clone, Deserialize, PartialEq, Eq)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct Call {
     pub(super) name: Option<String>,
     pub(super) line: u32,
     pub(super) instance: u32,
     pub(super) arguments: String,
+    /// The arguments by name, as an index into the recording's `values`.
+    pub(super) values: Evidence<Option<usize>>,
+    #[serde(skip)]
+    pub(super) scope: Scope,
     pub(super) recovery: bool,
     pub(super) blind: bool,
     pub(super) attempts: Option<u64>,
@@ -120,7 +126,7 @@ pub(super) struct Call {
     pub(super) failures: Vec<Failure>,
 }
 
-#[derive(Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Failure {
     pub(super) name: String,
@@ -141,6 +147,8 @@ pub(super) enum FailureKind {
 #[derive(Default, Deserialize, PartialEq, Eq)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct Node {
+    /// The result that leads to this node, as an index into the recording's `values`.
+    pub(super) result: Evidence<Option<usize>>,
     pub(super) abandons: Vec<usize>,
     pub(super) starts: Vec<usize>,
     pub(super) edges: Vec<Edge>,
@@ -227,20 +235,45 @@ pub(super) struct Problem {
 #[derive(Default, Deserialize, Eq)]
 pub(super) struct Text(pub(super) String);
 
-/// The fields that every version has.
+/// Data for the matcher alone. The digests of the arguments cover it, so two recordings are equal whatever it is.
+#[derive(Clone, Default, Deserialize)]
+pub(super) struct Evidence<T>(pub(super) T);
+
+/// An argument or a result. Its parts are indices of earlier values.
 #[derive(Deserialize)]
-struct Header {
-    #[serde(rename = "saga-code")]
-    version: u64,
-    error: Option<Fatal>,
+#[serde(untagged)]
+pub(super) enum Value {
+    Missing,
+    Opaque(#[expect(dead_code, reason = "a Boolean identifies no request")] bool),
+    Text(String),
+    List(Vec<usize>),
+    Fields(BTreeMap<String, usize>),
 }
 
-#[derive(Deserialize)]
-struct Fatal {
-    file: Option<String>,
-    #[serde(default)]
-    line: u32,
-    message: String,
+/// The requests of its steps that a compensation undoes.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Scope {
+    /// Those that have the compensation's `instance`.
+    #[default]
+    Numbered,
+    All,
+    /// Those with these steps and numbers.
+    Only(Vec<(String, u32)>),
+}
+
+impl<T> PartialEq for Evidence<T> {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl<T> Eq for Evidence<T> {}
+
+impl Value {
+    pub(super) fn fields(&self) -> impl Iterator<Item = (&str, usize)> {
+        let fields = if let Self::Fields(fields) = self { Some(fields) } else { None };
+        fields.into_iter().flatten().map(|(name, value)| (name.as_str(), *value))
+    }
 }
 
 impl PartialEq for Text {
@@ -256,6 +289,8 @@ impl Default for Call {
             line: 0,
             instance: 1,
             arguments: String::new(),
+            values: Evidence(None),
+            scope: Scope::Numbered,
             recovery: false,
             blind: false,
             attempts: Some(1),
@@ -296,87 +331,7 @@ pub(super) fn malformed(why: impl Display) -> CodeError {
 }
 
 impl Recording {
-    /// Finds and parses the recording in the output of a kit.
-    pub(super) fn parse(output: &str) -> Result<Self, CodeError> {
-        if output.len() > MAX_RECORDING {
-            let limit = MAX_RECORDING >> 20;
-            let advice = "check a part of the saga, or allow fewer failures";
-            return Err(CodeError::new(format!("the recording exceeds {limit} MiB: {advice}")));
-        }
-        // The program may have printed text without a line break before it.
-        let mut lines = output.lines().filter_map(|line| Some(&line[line.find(PREFIX)?..]));
-        let json = lines.next().ok_or_else(|| {
-            CodeError::new(
-                "the program printed no recording: declare a `Saga`, and call its `record()`",
-            )
-        })?;
-        if lines.next().is_some() {
-            let advice =
-                "call `record()` for one saga, and check each other one in a run of its own";
-            return Err(CodeError::new(format!(
-                "the program printed several recordings: {advice}"
-            )));
-        }
-        let Header { version, error } = serde_json::from_str(json).map_err(malformed)?;
-        if !(1..=VERSION).contains(&version) {
-            return Err(CodeError::new(format!(
-                "the recording has version {version}, but this release reads versions up to {VERSION}: upgrade Coordinator"
-            )));
-        }
-        if let Some(Fatal { file, line, message }) = error {
-            let file = file.filter(|it| !it.is_empty()).map(|it| printable(&it));
-            return Err(CodeError { file, error: Error::new(line, 0, message) });
-        }
-        let recording: Self = serde_json::from_str(json).map_err(malformed)?;
-        recording.validate().map_err(malformed)?;
-        Ok(recording)
-    }
-
     pub(super) fn declared(&self, name: &str) -> Option<&Declared> {
         self.declared.iter().find(|it| it.name == name)
-    }
-
-    /// Checks the limits and the names. The tree checks the indices.
-    fn validate(&self) -> Result<(), String> {
-        for (count, limit, things) in [
-            (self.nodes.len(), MAX_NODES, "nodes"),
-            (self.calls.len(), MAX_NODES, "calls"),
-            (self.declared.len(), MAX_DECLARED, "declared calls"),
-            (self.unreached.len(), MAX_NODES, "unreached lines"),
-            (self.notes.len(), MAX_NOTES, "notes"),
-        ] {
-            if count > limit {
-                return Err(format!("it has {count} {things}, but the limit is {limit}"));
-            }
-        }
-        let has_role = |name: &Option<String>, role| {
-            name.as_ref().is_none_or(|it| self.declared(it).is_some_and(|it| it.role == role))
-        };
-        for (index, own) in self.declared.iter().enumerate() {
-            let is_linked = own.compensation.is_some() || own.fallback.is_some();
-            if self.declared[..index].iter().any(|it| it.name == own.name)
-                || !has_role(&own.compensation, Role::Compensation)
-                || !has_role(&own.fallback, Role::Step)
-                || !has_role(&own.looks_up, Role::Step)
-                || (own.looks_up.is_some() && own.role != Role::NoEffect)
-                || (is_linked && own.role != Role::Step)
-            {
-                return Err(format!("the declaration of `{}` contradicts another", own.name));
-            }
-        }
-        for call in &self.calls {
-            match &call.name {
-                Some(name) if self.declared(name).is_none() => {
-                    return Err(format!("`{name}` is not declared"));
-                }
-                _ if call.attempts == Some(0)
-                    || call.failures.len() > super::tasks::MAX_FAILURES =>
-                {
-                    return Err("a call has no attempt, or too many failures".into());
-                }
-                _ => {}
-            }
-        }
-        Ok(())
     }
 }

@@ -6,7 +6,7 @@ use coordinator_workflow::{
     self as workflow, Errors, FailureKind as Kind, Origin, Retrier, Task, TaskId, TaskSet, Workflow,
 };
 
-use super::recording::{Call, Declared, Failure, FailureKind, Intent, Recording, Role};
+use super::recording::{Call, Declared, Failure, FailureKind, Intent, Recording, Role, Scope};
 use crate::encoding::{BLIND, WAIT};
 
 /// The maximum number of failures of a call. Each becomes up to three in the model.
@@ -24,6 +24,7 @@ struct Key<'a> {
     is_recovery: bool,
     is_blind: bool,
     repeats: bool,
+    scope: Option<&'a Scope>,
     attempts: Option<u64>,
     failures: &'a [Failure],
 }
@@ -98,6 +99,17 @@ impl Request<'_> {
         let number = items.first().map(|it| format!("[{it}]")).unwrap_or_default();
         let blind = if lacks_id { BLIND } else { "" };
         format!("{name}{number}{blind}")
+    }
+
+    fn covers(&self, step: &Self) -> bool {
+        let is_step = |(name, number): &(String, u32)| {
+            *number == step.number && step.declared.is_some_and(|it| it.name == *name)
+        };
+        match self.call.map(|it| &it.scope) {
+            Some(Scope::All) => true,
+            Some(Scope::Only(requests)) => requests.iter().any(is_step),
+            Some(Scope::Numbered) | None => self.number == step.number,
+        }
     }
 
     fn has_effect(&self) -> bool {
@@ -177,6 +189,7 @@ impl<'a> Tasks<'a> {
             is_recovery,
             is_blind: call.blind,
             repeats: call.repeats,
+            scope: Some(&call.scope),
             attempts: call.attempts,
             failures: &call.failures,
         };
@@ -195,6 +208,7 @@ impl<'a> Tasks<'a> {
             is_recovery,
             is_blind,
             repeats: false,
+            scope: None,
             attempts: None,
             failures: &[],
         };
@@ -221,12 +235,12 @@ impl<'a> Tasks<'a> {
         (0..=u8::MAX).zip(&self.all).filter(|(_, it)| test(it)).map(|(id, _)| TaskId(id)).collect()
     }
 
-    /// Returns the steps whose declaration names a task in `link`, and that have the task's number.
+    /// Returns the steps whose declaration names a task in `link`, and that are in the task's scope.
     pub(super) fn linked(&self, task: TaskId, link: fn(&Declared) -> &Option<String>) -> TaskSet {
         let own = self.get(task);
         let Some(name) = own.declared.map(|it| &it.name) else { return TaskSet::EMPTY };
         self.select(|it| {
-            it.number == own.number && it.declared.is_some_and(|it| link(it).as_ref() == Some(name))
+            own.covers(it) && it.declared.is_some_and(|it| link(it).as_ref() == Some(name))
         })
     }
 

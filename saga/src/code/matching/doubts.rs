@@ -1,0 +1,191 @@
+//! Finds the reasons why a compensation may not undo the request that it refers to.
+
+use std::collections::BTreeSet;
+
+use super::{
+    comparison::Comparison,
+    ledger::{Progress, Request},
+    values::{Part, Set, is_id_name, is_position},
+};
+use crate::{
+    code::recording::{Intent, Kit},
+    error::quoted,
+};
+
+/// The names of the arguments and fields in which some run passes a step's result to its compensation.
+pub(super) type Filled<'a> = BTreeSet<&'a str>;
+
+impl<'a> Comparison<'a, '_> {
+    /// Returns the names of the arguments and fields that have a request's result.
+    pub(super) fn filled(&self, request: &Request<'_>) -> Filled<'a> {
+        let (values, issued) = (self.values, self.issued(request));
+        let parts = self.given.parts.iter().filter(|_| !issued.is_empty());
+        parts
+            .filter(|it| values.mentions(&values.ids([it.value]), &issued))
+            .map(|it| it.name)
+            .collect()
+    }
+
+    /// Returns whether the compensation lacks the value by which it would find a request.
+    pub(super) fn is_blind(&self, request: &Request<'_>, filled: &Filled<'_>) -> bool {
+        let (values, ids, missing) = (self.values, &self.given.ids, &self.given.missing);
+        if self.has_result(request) {
+            return false;
+        }
+        // An object that the step got too, such as an order, may have a field for the result.
+        let sent = &values.content(request.arguments).missing;
+        let unset: Filled<'_> = sent.iter().map(|it| it.name).collect();
+        if missing
+            .iter()
+            .any(|it| filled.contains(it.name) && (it.depth == 1 || !unset.contains(it.name)))
+        {
+            return true;
+        }
+        if values.overlap(ids, &request.ids(values)) {
+            return false;
+        }
+        let is_queried = values.overlap(ids, &values.ids(self.ledger.queried.iter().copied()));
+        let needs_result = !filled.is_empty() && !is_queried;
+        if missing.is_empty() {
+            return needs_result && !request.has_returned();
+        }
+        if missing.iter().any(|it| it.depth == 1 && is_id_name(it.name)) {
+            return true;
+        }
+        if request.has_returned() {
+            // Any other value may be derived from the result.
+            return ids.iter().all(|it| values.is_missing(*it));
+        }
+        // A value that the saga has anyway, such as the id of the order, may be enough to find the request.
+        let known = self.ledger.requests.iter().filter_map(|it| it.arguments);
+        needs_result
+            || !(is_queried
+                || values.overlap(ids, &values.ids(known.chain(self.recording.inputs.0))))
+    }
+
+    /// Returns the message of a gap, if the compensation may do something other than undo a request.
+    pub(super) fn doubt(&self, request: &Request<'_>) -> Option<String> {
+        let (name, step) = (quoted(&self.declared.name), quoted(request.step));
+        let is_intended = |it| self.declared.intended.contains(&it);
+        if let Some(other) = self.confused_with(request) {
+            Some(format!(
+                "{name} gets a value of {}, so it may undo the wrong thing: pass it an id from the arguments or the \
+                 result of {step}",
+                quoted(other)
+            ))
+        } else if !is_intended(Intent::OtherAmount) && self.has_other_amount(request) {
+            Some(format!(
+                "{name} gets another amount than {step}, so it may undo too little or too much: pass both the same \
+                 amount, or {}",
+                self.declaration("other-amount")
+            ))
+        } else if !is_intended(Intent::AfterRefusal) && self.reverses_refusal(request) {
+            Some(format!(
+                "{name} gets an amount but no key after {step} was refused, so it may give back what was never taken: \
+                 skip it after a refusal, pass both calls a key, or {}",
+                self.declaration("after-refusal")
+            ))
+        } else {
+            None
+        }
+    }
+
+    fn declaration(&self, intent: &str) -> String {
+        let name = &self.declared.name;
+        match self.recording.kit {
+            _ if self.recording.pasted => format!("declare `{intent}` as intended"),
+            Kit::JavaScript => format!("declare `intended: {{ '{name}': ['{intent}'] }}`"),
+            Kit::Python | Kit::Temporal => format!("declare `intended={{{name}: [\"{intent}\"]}}`"),
+        }
+    }
+
+    /// Returns another step if the compensation has a value of that step in place of one of its own.
+    fn confused_with(&self, request: &Request<'_>) -> Option<&'a str> {
+        let values = self.values;
+        if self.has_result(request) {
+            return None;
+        }
+        let (own, sent) = (request.ids(values), values.ids(request.arguments));
+        let (fields, sent_fields) =
+            (values.fields(self.arguments), values.fields(request.arguments));
+        let is_object = |it: usize| self.is_input(it) && values.text(it).is_none();
+        // An input such as the whole order identifies the step, although it also has the values of other steps.
+        let has_order =
+            fields.iter().any(|it| is_object(it.1) && values.overlap(&values.ids([it.1]), &own));
+        if has_order && !sent_fields.iter().any(|it| is_object(it.1)) {
+            return None;
+        }
+        let shared = values.among(&own, &self.given.ids);
+        let foreign = &self.given.ids - &values.among(&self.given.ids, &own);
+        let is_alike =
+            fields.len() == sent_fields.len() || shared.iter().all(|it| values.is_number(*it));
+        let names: Filled<'_> =
+            sent_fields.iter().map(|it| it.0).filter(|it| !is_position(it)).collect();
+        let replaced: Set = fields
+            .iter()
+            .filter(|it| names.contains(it.0) && foreign.contains(&it.1))
+            .map(|it| it.1)
+            .collect();
+        let is_confused = |other: &&Request<'_>| {
+            let theirs = other.ids(values);
+            let is_theirs = |ids: &Set| values.among(ids, &theirs) == *ids;
+            let is_swapped = is_alike
+                && !is_theirs(&sent)
+                && (is_theirs(&shared) || !replaced.is_disjoint(&theirs));
+            values.overlap(&foreign, &theirs) && (shared.is_empty() || is_swapped)
+        };
+        let others = self.ledger.requests.iter().filter(|it| it.step != request.step);
+        others
+            .filter(|it| it.is_made() || self.given.missing.is_empty())
+            .find(is_confused)
+            .map(|it| it.step)
+    }
+
+    /// Returns whether the compensation and the request each have an amount that the other lacks.
+    fn has_other_amount(&self, request: &Request<'_>) -> bool {
+        let values = self.values;
+        let (given, sent) = (&self.given.amounts, &values.content(request.arguments).amounts);
+        let returned: Set = request
+            .outputs()
+            .flat_map(|it| values.content(Some(it)).depths.keys())
+            .copied()
+            .collect();
+        let is_returned = |it: &Part<'_>| values.mentions(&Set::from([it.value]), &returned);
+        let lacks = |amounts: &[Part<'_>], one: &Part<'_>| {
+            !amounts.iter().any(|it| values.is_same_amount(it.value, one.value))
+        };
+        given.first().map(|it| it.depth) == sent.first().map(|it| it.depth)
+            && given.iter().any(|it| lacks(sent, it) && !is_returned(it))
+            && sent.iter().any(|it| lacks(given, it))
+    }
+
+    /// Returns whether the compensation of a refused request only says where to put an amount.
+    fn reverses_refusal(&self, request: &Request<'_>) -> bool {
+        let values = self.values;
+        // A service can only ignore a repeated request if it can identify requests.
+        if request.progress != Progress::Refused
+            || self.declared.idempotent == Some(true)
+            || self.has_result(request)
+        {
+            return false;
+        }
+        let amounts: Set = self.given.amounts.iter().map(|it| it.value).collect();
+        let is_record = |it: &Part<'_>| {
+            it.name == "id" || self.is_input(it.value) && values.text(it.value).is_none()
+        };
+        let has_amount = self.given.amounts.first().is_some_and(|it| match it.depth {
+            // A single number is more likely an id.
+            1 => self.given.ids != amounts || amounts.len() > 1,
+            2 => !self.given.parts.iter().any(is_record),
+            _ => false,
+        });
+        let shared = values.among(&(&self.given.ids - &amounts), &request.ids(values));
+        let others: Vec<_> =
+            self.ledger.requests.iter().filter(|it| it.step != request.step).collect();
+        // An id that every step gets identifies the saga, rather than an account.
+        let is_key = shared.iter().any(|it| values.is_named_id(*it))
+            && !others.is_empty()
+            && others.iter().all(|it| values.overlap(&shared, &it.ids(values)));
+        has_amount && shared.len() < 2 && !is_key
+    }
+}

@@ -1,0 +1,100 @@
+//! Applies the inputs of a run to its ledger.
+
+use super::{
+    Matcher, Path, Pending,
+    ledger::{Ledger, Progress},
+};
+use crate::{
+    CodeError,
+    code::recording::{Edge, FailureKind, Role, To},
+};
+
+impl<'a> Matcher<'a> {
+    /// Applies an edge of a node, and returns the new index of the call that it ends.
+    pub(super) fn follow(
+        &self,
+        node: usize,
+        edge: &Edge,
+        path: &mut Path<'a>,
+    ) -> Result<Option<usize>, CodeError> {
+        let is_call = |it: usize| self.declared.get(it).is_some_and(Option::is_some);
+        let is_fault = match edge {
+            Edge::Failure { .. } | Edge::Cancel { .. } => true,
+            Edge::Result { call, .. } => {
+                !is_call(*call) && path.pending.iter().any(|it| is_call(it.matched.call))
+            }
+            _ => false,
+        };
+        if is_fault && !path.ledger.has_fault {
+            self.expect(node, &mut path.ledger)?;
+        }
+        let (Edge::Result { call, index, to } | Edge::Failure { call, index, to }) = *edge else {
+            return Ok(None);
+        };
+        let pending = path.finish(call)?;
+        if matches!(edge, Edge::Result { .. }) {
+            let child = if let To::Node(it) = to { self.recording.nodes.get(it) } else { None };
+            self.returned(&pending, index, child.and_then(|it| it.result.0), &mut path.ledger);
+        } else if pending.is_first
+            && let Some(failure) = self.recording.calls[call].failures.get(index)
+            && matches!(failure.kind, FailureKind::Refusal | FailureKind::Negative)
+        {
+            path.ledger.requests[pending.requests[0]].progress = Progress::Refused;
+        }
+        Ok(Some(pending.index))
+    }
+
+    fn returned(
+        &self,
+        pending: &Pending,
+        sample: usize,
+        result: Option<usize>,
+        ledger: &mut Ledger<'a>,
+    ) {
+        let role = self.declared[pending.matched.call].map(|it| it.role);
+        if role == Some(Role::NoEffect) {
+            ledger.queried.extend(result);
+        }
+        for index in &pending.requests {
+            // A lookup may have one sample result for all requests, which then stands for the latest.
+            for other in ledger.requests.iter_mut().filter(|it| it.found == result) {
+                other.found = other.found.filter(|_| role != Some(Role::NoEffect));
+            }
+            let request = &mut ledger.requests[*index];
+            match role {
+                Some(Role::Step) => {
+                    request.progress =
+                        if sample == 0 { Progress::Returned } else { Progress::Polled };
+                    request.results.extend(result);
+                }
+                Some(Role::Compensation) => request.is_undone |= !pending.matched.blind,
+                _ => request.found = result.filter(|_| sample == 0),
+            }
+        }
+    }
+
+    /// Adds the requests that the run would make after a node without a fault. A rollback may cover those too.
+    fn expect(&self, mut node: usize, ledger: &mut Ledger<'a>) -> Result<(), CodeError> {
+        let mut usual = ledger.clone();
+        for request in usual.requests.iter_mut().filter(|it| it.is_made()) {
+            request.progress = Progress::Returned;
+        }
+        let nodes = &self.recording.nodes;
+        while let Some(To::Node(next)) = nodes[node].edges.first().map(Edge::to)
+            && (node + 1..nodes.len()).contains(&next)
+        {
+            node = next;
+            self.spend(1 + nodes[node].starts.len())?;
+            for call in &nodes[node].starts {
+                if let Some(step) = self.declared[*call].filter(|it| it.role == Role::Step) {
+                    self.spend(usual.requests.len())?;
+                    let index = usual.request(step, &self.recording.calls[*call]);
+                    ledger.requests.extend(usual.requests.get(ledger.requests.len()).cloned());
+                    usual.requests[index].progress = Progress::Returned;
+                }
+            }
+        }
+        ledger.has_fault = true;
+        Ok(())
+    }
+}
