@@ -106,6 +106,16 @@ test('a chain is one call, and a general method is one for each use', async () =
   assert.deepEqual(namesOf(await surveyed(pasted(body))), ['db.where.update', 'db.query INSERT', 'fetch #1', 'fetch #2']);
 });
 
+test('a function that only logs is a call, and bad news leads to a failure', async () => {
+  const source = `${pasted("if ((await charge(order)).status === 'PAID') return 'yes';\nawait release(order); return 'no';")}
+    async function charge({ id }) { console.log(id); return { status: 'PAID' }; }
+    if (!process.env.KEY) throw new Error('no key');`;
+  const survey = await surveyed(source);
+  assert.deepEqual(namesOf(survey), ['charge', 'release']);
+  assert.deepEqual(survey.endings, [{ line: 2, failed: false }, { line: 3, failed: true }]);
+  assert.deepEqual(survey.refusals, [{ line: 2, call: 'charge', likely: true }]);
+});
+
 const REFUSED = `let paid; ${guarded('paid = await charge(order.id);')}\nif (!paid.ok) return { ok: false };\nreturn { ok: true };`;
 const LOOP = (first, second) => `const tried = []; ${guarded(`for (const item of order.items) { ${first}; ${second}; }`, 'await Promise.all(tried.map((it) => refund(it.id).catch(() => alert(it.id))));')}`;
 const CHAIN = (undo) => `app.post('/a', ({ order }, res) => {\ncharge(order.id)\n.then(() => res.json({}))\n.catch(async () => { ${undo}\nres.status(500).end(); });\n});`;

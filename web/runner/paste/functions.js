@@ -4,6 +4,8 @@ import { BARE_CLASS, isFunction, nodesOf, unwrapped } from './parse.js';
 /** @import { Node } from './parse.js' */
 /** @import { Entry } from '../../../program/kits/javascript/coordinator-saga/pasted-values.mjs' */
 
+const IDLE = /^((console|Math|Date|JSON|Promise)\b.*|Error|setTimeout|sleep|delay|resolve|reject)$/;
+
 /** Returns the names in an expression, as in `db.orders.where.update`. @param {Node} given @returns {string} */
 export function pathOf(given) {
   const node = unwrapped(given);
@@ -41,6 +43,15 @@ function isProduct(node, outer) {
   return node.async && !outer.async && (!node.parent.callee || /^use[A-Z]/.test(pathOf(node.parent.callee)));
 }
 
+/** Returns whether a function only pretends to be a service, by logging or waiting. @param {Node} node */
+export function isMock(node) {
+  const inner = nodesOf(node.body);
+  const calls = inner.filter((it) => it.callee || it.tag).map(pathOf);
+  const isIdle = calls.every((it) => IDLE.test(it)) && !inner.some((it) => /^(Assignment|Update)Expression/.test(it.type));
+  const pretends = inner.length === 1 || calls.some((it) => /^(console\.|setTimeout|sleep|delay)/.test(it));
+  return node.async && !node.expression && isIdle && pretends && !/sleep|delay|wait|pause|backoff|timeout/i.test(nameOf(node));
+}
+
 /** @param {Node} tree */
 export function functionsOf(tree) {
   /** @type {Map<Node, Entry>} */
@@ -50,6 +61,8 @@ export function functionsOf(tree) {
     const outer = enclosing(node);
     const isEnum = parent.parent?.callee === parent && parent.parent.arguments[0]?.operator === '||';
     if (isEnum || node.generator || parent.computed || /^(constructor|get|set)$/.test(parent.kind) || parent.key?.type === 'PrivateIdentifier') continue;
+    // A short callback at the top level, such as a rule of a schema, is no saga.
+    if (parent.callee && !node.async && !nodesOf(node).some((it) => it.callee && !IDLE.test(pathOf(it)))) continue;
     if (outer && !(found.has(outer) && isProduct(node, outer))) continue;
     const factory = found.get(outer);
     if (factory && (outer.body === node || parent.type === 'ReturnStatement')) factory.isHidden = true;
@@ -63,6 +76,7 @@ export function functionsOf(tree) {
       line: loc.start.line,
       end: loc.end.line,
       parameters: parametersOf(node),
+      isHidden: isMock(node),
       isAsync: nodesOf(node).some((it) => it.async || /^(Promise|then|catch)$/.test(it.name)),
       factory: factory?.id,
       key: parent.key?.name ?? parent.key?.value,

@@ -1,7 +1,7 @@
 // Rewrites pasted code so that the kit sees its tests, loops and calls, which a proxy alone cannot observe.
 //
 // The result calls the methods of `$_`, a `Run` of the kit. It keeps every line, and its last line is the kit's `Outline`.
-import { functionsOf, pathOf } from './functions.js';
+import { functionsOf, isMock, pathOf } from './functions.js';
 import { breaksOf, childrenOf, isFunction, nodesOf, parsePasted, unwrapped } from './parse.js';
 
 /** @import { Node } from './parse.js' */
@@ -118,7 +118,12 @@ class Rewriter {
 
   /** @param {Node} node */
   BlockStatement(node) {
-    const { type, param } = node.parent;
+    const { type, param, params } = node.parent;
+    const name = this.functions.get(node.parent)?.name;
+    if (name && isMock(node.parent)) {
+      const args = /** @type {Node[]} */ (params).flatMap(nodesOf).filter((it) => it.name && (it.parent.key !== it || it.parent.shorthand));
+      return `{ return $_.name(${quote(name)})(${[...new Set(args.map((it) => it.name))]});${breaksOf(this.code.slice(node.start, node.end))} }`;
+    }
     const start = type === 'CatchClause' ? `$_.caught(${param ? (param.name ?? '') : '$_error'});` : node.body.length === 0 && /While|^For/.test(type) ? this.#mark(node) : '';
     return `${type === 'CatchClause' && !param ? '($_error) ' : ''}{${start}${this.#hoisted(node)}${this.#copy(node).slice(1)}`;
   }
@@ -153,6 +158,8 @@ class Rewriter {
   /** Avoids doubling the runs for a test that only logs, selects a value, or adds to a list of complaints. @param {Node} node */
   IfStatement(node) {
     const { test, consequent, alternate } = node;
+    // The module has passed its own checks of the configuration.
+    if (node.parent.type === 'Program' && !alternate && nodesOf(consequent).some((it) => it.type === 'ThrowStatement')) return ';';
     const only = alternate ? undefined : (consequent.body?.length === 1 ? consequent.body[0] : consequent).expression;
     const withTest = (/** @type {string} */ text) => this.#copy(node, (child) => child === test && text);
     const list = (only?.callee?.property?.name === 'push' && only.arguments.every(isPure) ? only.callee : only?.right?.type === 'Literal' ? only.left : undefined)?.object?.name;

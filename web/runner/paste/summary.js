@@ -30,7 +30,7 @@ function callsOf(explorer) {
 function endingsOf({ trials, best, outline }) {
   const returned = trials.filter((it) => it.hasReturned && !it.isStopped);
   const usual = [...(best?.work ?? [])];
-  const isEarly = (/** @type {Trial} */ { run, work }) => run.looksFailed !== false && (run.faults > 0 || (outline.returns.includes(run.lastLine) && (!run.hasResult || [...work].every((id) => usual.includes(id))) && usual.some((id) => !work.has(id))));
+  const isEarly = (/** @type {Trial} */ { run, work, setbacks }) => run.looksFailed !== false && (run.faults > 0 || (run.hasResult && setbacks > Number(best?.setbacks)) || (outline.returns.includes(run.lastLine) && (!run.hasResult || [...work].every((id) => usual.includes(id))) && usual.some((id) => !work.has(id))));
   return [...new Set(returned.map((it) => it.run.lastLine))].sort((a, b) => a - b).map((line) => {
     const runs = returned.filter((it) => it.run.lastLine === line);
     const failed = line !== best?.run.lastLine && runs.every((it) => it.run.looksFailed ?? (!it.isClean || isEarly(it)));

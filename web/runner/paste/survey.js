@@ -12,13 +12,15 @@ export { withoutTypes } from './parse.js';
 /** @import { Entry, Outline, Question } from '../../../program/kits/javascript/coordinator-saga/pasted-values.mjs' */
 
 /** Runs that reach nothing new are made only up to the first limit. */
-const RUNS = { any: 150, novel: 1_000 };
+const RUNS = { any: 100, novel: 1_000 };
 const MAX_REPEATS = 20;
 const MAX_FAILING_CALLS = 2;
 const MAX_ATTEMPTS = 12;
 const MAX_TIMERS = 100;
 /** The calls that only compute, wait or answer the caller, even if they are awaited. */
 const LOCAL = /(^|\.)_?(log|logger|bcrypt(js)?|argon2|crypto)\.|^(res|reply|(Next)?Response|response)\.|\.(json|text|formData)$|^(next|callback|cb|done|sleep|delay|wait)$/;
+const GOOD = /(\.ok|success|succeeded|approved) is true$| is (ok|succe\w+|paid|approved|completed|confirmed|200|201)$/i;
+const BAD = /(error|failed) is true$| is (error|fail\w*|declined|rejected)$/i;
 
 /** One run, which follows a script and then takes the usual answers. */
 export class Trial {
@@ -58,7 +60,7 @@ export class Trial {
   /** @param {Question} question @param {unknown[]} answers */
   choose(question, answers) {
     if (this.decisions.filter((it) => it.topic === question.topic).length > MAX_REPEATS) this.run.stop('this loop does not end with stand-ins; limit it');
-    const answer = this.script[this.decisions.length] ?? this.explorer.usual[question.topic] ?? answers[0];
+    const answer = this.script[this.decisions.length] ?? answers.find((it) => it === this.explorer.usual[question.topic]) ?? answers[0];
     this.decisions.push({ ...question, answer, answers, context: [...this.failing.keys()][0] ?? '' });
     return answer;
   }
@@ -81,6 +83,11 @@ export class Trial {
   /** Whether it has returned, without a fault or a report of failure. */
   get isClean() {
     return this.hasReturned && !this.isStopped && this.failing.size === 0 && !this.run.looksFailed;
+  }
+
+  /** The number of its errors, and of results that look like bad news. */
+  get setbacks() {
+    return this.run.faults + this.decisions.filter(({ topic, outcome, answer }) => outcome && (answer ? BAD : GOOD).test(topic)).length;
   }
 
   /** The ids of its calls that are not local. */
@@ -129,9 +136,9 @@ export class Explorer {
       this.hasFaults = hasFaults;
       await this.#pass();
       const clean = this.trials.filter((it) => it.isClean);
-      this.best = clean.sort((a, b) => a.run.faults - b.run.faults || b.run.lastLine - a.run.lastLine || b.work.size - a.work.size)[0];
+      this.best = clean.sort((a, b) => a.setbacks - b.setbacks || b.run.lastLine - a.run.lastLine || b.work.size - a.work.size)[0];
       // A last line that follows a successful `return` is usually the one that gives up.
-      const longer = clean.find((it) => it.run.faults === 0 && it.work.size > Number(this.best?.work.size) && [...(this.best?.work ?? [])].every((id) => it.work.has(id)));
+      const longer = clean.find((it) => it.setbacks === 0 && it.work.size > Number(this.best?.work.size) && [...(this.best?.work ?? [])].every((id) => it.work.has(id)));
       if (longer && this.best?.run.looksFailed !== false && this.best?.run.hasResult === false) this.best = longer;
       this.usual = Object.fromEntries((this.best?.decisions ?? []).filter((it) => !it.topic.endsWith(' fails')).map((it) => [it.topic, it.answer]));
     }
@@ -144,7 +151,7 @@ export class Explorer {
     const seen = new Set();
     this.trials = [];
     while (this.trials.length < RUNS.novel) {
-      const script = novel.shift() ?? (this.trials.length < RUNS.any ? others.shift() : undefined);
+      const script = novel.shift() ?? ((this.hasFaults || !this.best) && this.trials.length < RUNS.any ? others.shift() : undefined);
       if (!script) return;
       const { decisions } = await this.#try(script);
       for (const [index, { topic, line, context, answer, answers }] of decisions.entries()) {

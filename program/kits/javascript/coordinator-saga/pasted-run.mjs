@@ -209,7 +209,9 @@ export class Run extends Values {
     const transaction = this.#transactions.findLast((open) => it.isInTransaction || handles.some((handle) => handle && open.handles.includes(handle)));
     const call = { id: transaction ? `${id}|inside` : id, name: verb && GENERIC.test(name) ? `${name} ${verb}` : name, line, use, args, takes: [], isInTransaction: Boolean(transaction) };
     transaction?.values.push(...args);
-    const ignored = partsOf(args, 3).filter((arg) => typeof arg === 'function' && !unknowns.has(/** @type {any} */ (arg)) && arg !== callback);
+    // The fields of a new record identify the call that saves it.
+    if (it.made && name.endsWith('.save')) it.from.push(id);
+    const ignored = partsOf(/\.find\w*$/.test(name) ? [] : args, 3).filter((arg) => typeof arg === 'function' && !unknowns.has(/** @type {any} */ (arg)) && arg !== callback);
     if (ignored.some((arg) => /\$_\.(method|callee)/.test(String(arg)))) this.world.problem(line, `a function that is passed to \`${name}\` never runs; call it directly, or paste the code of \`${name}\` too`);
     return callback && !String(callback).startsWith('class') ? this.#withCallback(call, self, callback) : this.#call(call, transaction);
   }
@@ -218,7 +220,8 @@ export class Run extends Values {
   #withCallback(call, self, callback) {
     const { name, line, id } = call;
     const awaited = (args = call.args) => Promise.resolve(this.#call({ ...call, use: 'awaited', args: args.filter((arg) => arg !== callback) }));
-    if (/^[^(=]*\(\s*(e|\w*err(or)?\d?)\b|^(async )?err(or)?\b/i.test(String(callback)) && !/\.(on|once)$/.test(name)) return void awaited().then((result) => callback(null, result), (error) => callback(error));
+    const takesError = /^[^(=]*\(\s*(e|\w*err(or)?\d?)\b|^(async )?err(or)?\b/i.test(String(callback)) && !/\.(on|once)$/.test(name);
+    if (takesError || /\.(commit|rollback)$/.test(name)) return void awaited().then((result) => callback(null, result), (error) => callback(error));
     if (/transaction(al)?$|\.tx$/i.test(name)) {
       this.world.note('The calls on a transaction take effect together, when its callback has returned');
       const open = { id, handles: [this.fresh('transaction', [], { isInTransaction: true }), /session/i.test(name) && self], values: [] };

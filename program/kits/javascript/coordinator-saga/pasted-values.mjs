@@ -156,15 +156,20 @@ export class Values {
     const it = unknowns.get(value);
     if (value == null) this.world.unset?.(line);
     if (!it) return Boolean(value);
-    if (it.key.endsWith('.length')) return this.items(it.owner).length > 0;
     return this.#isObject(it) || (this.facts.get(`${it.key} is set`) !== false && this.#ask(it, ' is true', [true, false]));
+  }
+
+  /** Chooses a number of items or attempts. @param {Unknown} it @returns {number} */
+  #count(it) {
+    const truth = this.facts.get(`${it.key} is true`);
+    return truth === false ? 0 : this.#ask(it, '', /(retry|retries|[^n]tries|attempts?)(_?count|_?limit)?$/i.test(it.text) ? [2, 1] : truth ? [1, 2] : [1, 0, 2]);
   }
 
   /** Returns the items of a loop. @param {any} given @returns {any} */
   items(given) {
     const it = unknowns.get(given);
     if (!it) return given;
-    return it.force ? this.items(it.force()) : Array.from({ length: this.#ask(it, '.length', [1, 0, 2]) }, (_, index) => given[index]);
+    return it.force ? this.items(it.force()) : Array.from({ length: this.#count({ ...it, key: `${it.key}.length` }) }, (_, index) => given[index]);
   }
 
   keys = (/** @type {any} */ value) => (unknowns.has(value) ? Object.fromEntries(this.items(value).map((/** @type {any} */ it) => [it, it])) : value);
@@ -196,7 +201,7 @@ export class Values {
     if (/^([=!]==?|[<>]=?|in|instanceof)$/.test(operator)) return this.#lazy(operator, [a, b], () => this.#compare(a, operator, b, isBound));
     if (operator === '+' && (typeof a === 'string' || typeof b === 'string')) return a + b;
     const it = unknowns.get(a);
-    if (operator === '-' && b === 1 && it && (it.key.endsWith('.length') || this.facts.has(it.key))) return this.#ask(it, '', [1, 0, 2]) - 1;
+    if (operator === '-' && b === 1 && it && (it.key.endsWith('.length') || this.facts.has(it.key))) return this.#count(it) - 1;
     return this.derived(operator, [a, b]);
   }
 
@@ -207,7 +212,7 @@ export class Values {
     const known = this.known(value);
     const it = unknowns.get(known);
     if (!it || typeof other !== 'number' || !(isBound || (other < 2 && it.key.endsWith('.length')))) return known;
-    return this.#ask(it, '', /retr|tries|attempt/i.test(it.text) ? [2, 1] : [1, 0, 2]);
+    return other === 0 && !isBound ? Number(this.test(known)) : this.#count(it);
   }
 
   /** @param {any} left @param {string} operator @param {any} right @param {boolean} [isBound] @returns {boolean} */

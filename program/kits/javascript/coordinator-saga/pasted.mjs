@@ -183,6 +183,8 @@ export class Pasted {
     recorder.notes.add('Decorators and wrappers of the function are ignored, and a stand-in before `?.` is present');
     installTimers(() => (host.isInExecution() ? recorder.running() : undefined), host.timersChanged);
     host.isolate(recorder, []);
+    // The source reports its own lines, and stack traces are slow.
+    Reflect.set(Error, 'stackTraceLimit', 0);
     await recorder.record();
   }
 }
