@@ -137,6 +137,7 @@ const VERDICTS = [
   ['a loop that forgets the failed attempt', 1, pasted(LOOP('await charge(item.id)', 'tried.push(item)'))],
   ['a promise chain with an undo', 0, CHAIN(UNDO)],
   ['a promise chain without an undo', 1, CHAIN('')],
+  ['an assertion after a step', 1, pasted(`${SOUND} assert(order.total > 0);`)],
   ['a missing await', 1, pasted(`await find(order.id); ${guarded('charge(order.id);')}`)],
   ['a charge in a transaction', 1, pasted('await db.transaction(async (tx) => { await tx.insert(order); await charge(order.id); });')],
 ];

@@ -197,6 +197,7 @@ export class Run extends Values {
     this.line = line;
     if (this.isLoading || name === 'require') return callback ?? this.standIn(`${name}${variant}`);
     if (it.isPure && use !== 'awaited' && !callback) return given.length > 0 || !it.path ? this.derived(it.text, given, { isPure: true, from: it.from }) : this.fresh(name, [], { isPure: true });
+    if (/^(assert(\.ok)?|invariant)$/.test(name) && !this.test(given[0])) throw new Error('An assertion failed');
     if (name === 'process.exit') this.stop('`process.exit` cannot be followed in pasted code; throw an error instead');
     if (/^(res|reply|\w*response|ctx|c)\./i.test(name) && !it.outcome) for (const arg of given) this.#judge(arg);
     if (/^(next|callback|cb|done)$/.test(name) && given[0]) this.looksFailed = true;

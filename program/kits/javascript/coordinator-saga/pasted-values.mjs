@@ -161,6 +161,7 @@ export class Values {
 
   /** Chooses a number of items or attempts. @param {Unknown} it @returns {number} */
   #count(it) {
+    this.world.note('A loop over a stand-in has at most 2 items or attempts');
     const truth = this.facts.get(`${it.key} is true`);
     return truth === false ? 0 : this.#ask(it, '', /(retry|retries|[^n]tries|attempts?)(_?count|_?limit)?$/i.test(it.text) ? [2, 1] : truth ? [1, 2] : [1, 0, 2]);
   }
