@@ -108,7 +108,7 @@ test('a chain is one call, and a general method is one for each use', async () =
 
 test('a function that only logs is a call, and bad news leads to a failure', async () => {
   const source = `${pasted("if ((await charge(order)).status === 'PAID') return 'yes';\nawait release(order); return 'no';")}
-    async function charge({ id }) { console.log(id); return { status: 'PAID' }; }
+    async function charge({ id }) { console.info(id); return { status: 'PAID' }; }
     if (!process.env.KEY) throw new Error('no key');`;
   const survey = await surveyed(source);
   assert.deepEqual(namesOf(survey), ['charge', 'release']);
