@@ -3,7 +3,7 @@
 use coordinator_core::{
     scenario::{Link, Scenario},
     simulate::workflow_scenario,
-    workflow::{FindingKind, Workflow},
+    workflow::{FindingKind, Injection, Move, Run, Script, Workflow},
 };
 use coordinator_saga::{Checker, MachineReview, Settings, Verdict};
 use serde_json::{Value, json};
@@ -152,6 +152,36 @@ fn the_simulator_reproduces_every_finding_of_code() {
         }
     }
     assert!(kinds.len() >= 13 && kinds.contains(&FindingKind::AppliedTwice), "{kinds:?}");
+}
+
+#[test]
+fn the_simulator_delivers_a_late_request_before_the_lookup_that_finds_it() {
+    const LATE: u8 = 4;
+    let mut arrivals = 0;
+    for seed in seeds(40) {
+        let (workflow, _) = check(seed, 3);
+        let choice = workflow.reactions().unwrap().choice.unwrap();
+        let applied = |moves: &[Move]| {
+            Run { moves: moves.into(), loses_late_requests: true }.outcome(&workflow).applied
+        };
+        for (task, branch) in workflow.task_ids().flat_map(|it| (0..8).map(move |own| (it, own))) {
+            let failures = vec![Injection { task, failure: Some(LATE), times: None }];
+            let script = Script { failures, choices: vec![(choice, branch); 4], interrupt: None };
+            let run = Run { loses_late_requests: true, ..script.run(&workflow).unwrap() };
+            let is_arrival = |(place, next): (usize, &Move)| {
+                matches!(next, Move::Choose { .. })
+                    && applied(&run.moves[..place]) != applied(&run.moves[..=place])
+            };
+            if run.moves.iter().enumerate().any(is_arrival) {
+                let violated = play(&workflow, &run, seed);
+                let is_half_done = run.outcome(&workflow).half_done.is_some();
+                let agrees = violated.contains(&"S5") || violated.contains(&"S1") == is_half_done;
+                assert!(agrees, "seed {seed}: {:?}", run.describe(&workflow));
+                arrivals += 1;
+            }
+        }
+    }
+    assert!(arrivals > 0);
 }
 
 #[test]
