@@ -69,7 +69,7 @@ export class Saga {
     } catch (error) {
       const frames = framesOf(this.#stack).map(({ url, line }) => ({ file: host.fileOf(url), line }));
       const place = frames.find(({ file }) => file && !/coordinator-saga(\.mjs|[/\\]\w+\.mjs)$/.test(file));
-      host.print({ 'saga-code': 1, error: { ...place, message: error instanceof DeclarationError ? error.message : describe(error) } });
+      host.print({ 'saga-code': 2, error: { ...place, message: error instanceof DeclarationError ? error.message : describe(error) } });
     }
     return new Promise(() => {});
   }

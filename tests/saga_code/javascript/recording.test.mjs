@@ -60,16 +60,6 @@ test('only a retry loop without a limit is recorded as one', () => {
   assert.deepEqual([isUnlimited('true'), isUnlimited('true', ''), isUnlimited('n < 50'), isUnlimited('Date.now() < start + 60000')], [true, true, false, false]);
 });
 
-test('a compensation is matched with its own request, and arguments are restored', () => {
-  const body = 'const items = order.items.splice(0);\ntry { for (const item of items) await reserve(order.id, item); } catch { for (const item of items.reverse()) await release(order.id, item.sku); }';
-  assert.deepEqual(follow(record(program(body)), 'reserve').started.map(({ name, instance }) => name + instance), ['reserve1', 'release2', 'release1']);
-});
-
-test('a compensation without the result of its step is blind', () => {
-  const isBlind = (args) => follow(record(program(`let payment;\ntry { payment = await charge(order); } catch { await refund(${args}); }`)), 'charge').started[1].blind;
-  assert.deepEqual(['payment?.id', 'payment, order.amount', 'payment, order.id'].map(isBlind), [true, true, false]);
-});
-
 test('results and refusals reach the function', () => {
   const options = "results: { charge: oneOf('paid', 'held') }, refusals: { charge: [returns('no'), RangeError] }, errors: { charge: [] }, succeeded: (it) => it === 'paid'";
   const { nodes, calls } = record(program('return charge(order);', { options }));
@@ -99,7 +89,6 @@ test('imported functions, CommonJS exports and methods are replaced, and open ha
 
 for (const [name, body, message] of [
   ['too many concurrent calls', 'await Promise.all([1, 2, 3, 4, 5].map((item) => reserve(item)));', /more than 4/],
-  ['an ambiguous compensation', 'await reserve(1); await reserve(2); await release(order);', /several requests/],
   ['real I/O', "await process.getBuiltinModule('fs').promises.stat('.');", /real I\/O/],
   ['an argument that changes', 'await charge(globalThis.key = (globalThis.key ?? 0) + 1);', /arguments of `charge` differ/],
   ['state that outlives a run', 'globalThis.runs = (globalThis.runs ?? 0) + 1; await (runs > 2 ? charge() : reserve());', /behaves differently/],

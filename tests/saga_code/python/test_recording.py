@@ -82,62 +82,6 @@ class Interception(unittest.TestCase):
 
 
 class Requests(unittest.TestCase):
-    def test_a_compensation_is_matched_to_its_item(self):
-        recording = record("""
-            def checkout(key):
-                order = {"items": ["a", "b"]}
-                try:
-                    for item in order["items"]: reserve(order, item)
-                except Exception:
-                    release({"sku": "b"}, order)
-        """)
-        self.assertEqual(started(recording, "reserve", "reserve!")[0]["instance"], 2)
-        self.assertEqual(started(recording, "reserve!")[0]["instance"], 2)
-
-    def test_an_ambiguous_compensation_is_unsupported(self):
-        recording = record("def checkout(key):\n reserve(key, 'a'); reserve(key, 'b')\n release(key)")
-        self.assertEqual(follow(recording, "reserve", "reserve")["end"]["line"], 4)
-
-    def test_a_compensation_without_the_result_is_blind(self):
-        recording = record("""
-            def checkout(key):
-                payment = None
-                try:
-                    payment = charge(key).id
-                    reserve(key)
-                except Exception:
-                    refund(payment)
-        """)
-        self.assertTrue(started(recording, "charge!")[0]["blind"])
-        self.assertFalse(started(recording, "charge", "reserve!")[0]["blind"])
-
-    def test_a_missing_id_is_blind_in_any_form(self):
-        body = """
-            def checkout(key):
-                payment = None
-                try:
-                    payment = charge("card")
-                    reserve(key)
-                except Exception:
-                    refund(%s)
-        """
-        for arguments, after_failure, after_result in (
-            ("{'payment': {'id': payment}}", True, False),
-            ("f'/charges/{payment}'", True, False),
-            ("payment, key", True, False),
-            ("None", True, True),
-            ("key, None", False, False),
-        ):
-            recording = record(body % arguments)
-            blind = [started(recording, *it)[0]["blind"] for it in (["charge!"], ["charge", "reserve!"])]
-            self.assertEqual(blind, [after_failure, after_result], arguments)
-
-    def test_a_compensation_with_a_value_of_another_step_is_unsupported(self):
-        for arguments in ("held", "'bob', 100"):
-            body = f"def checkout(key):\n held = reserve('bob', 100); charge('alice', 100)\n refund({arguments})"
-            end = follow(record(body), "reserve", "charge")["end"]
-            self.assertEqual((end["kind"], end["line"]), ("unsupported", 4))
-
     def test_results_and_refusals_reach_the_function(self):
         options = "results={reserve: one_of(1, lambda key: key)}, refusals={reserve: [returns(0)]}, succeeded=bool"
         recording = record("def checkout(key): return reserve(key)", options)

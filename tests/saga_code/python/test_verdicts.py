@@ -11,7 +11,7 @@ from sound import SOUND
 from support import DEFECT, INCONCLUSIVE, KITS, PASS, check, program
 
 # A mutant may be inconclusive instead of defective if it cannot succeed, or if the kit gives one of these reasons.
-UNSUPPORTED = ("the same request is still in progress", "shares a value with none", "may undo the wrong thing")
+UNSUPPORTED = ("the same request is still in progress", "could undo several requests", "may undo the wrong thing")
 
 
 class Verdicts(unittest.TestCase):

@@ -35,7 +35,6 @@ import { isObject, partsOf } from './values.mjs';
  * @property {Function} [selects] Tests the arguments of a call.
  * @property {unknown[]} [results]
  * @property {Failure[]} failures
- * @property {string} [undoes]
  * @property {boolean} [synchronous]
  * @property {Record<string, unknown>} fields Further fields of the recording.
  */
@@ -222,7 +221,7 @@ export function declare(saga, options) {
   };
   for (const [step, compensation] of Object.entries(options.steps)) {
     add(step, 'step');
-    if (compensation !== null) add(compensation, 'compensation').undoes = step;
+    if (compensation !== null && calls.get(compensation)?.role !== 'compensation') add(compensation, 'compensation');
   }
   for (const name of options.noEffect ?? []) add(name, 'no-effect');
   for (const name of options.handovers ?? []) add(name, 'handover');

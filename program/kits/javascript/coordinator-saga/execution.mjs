@@ -18,6 +18,7 @@ import { Trace } from './variations.mjs';
  * @property {unknown[]} args
  * @property {number} id Its index in the recording's `calls`.
  * @property {string} key Identifies its request.
+ * @property {string} hash The digest of its arguments.
  * @property {number} line
  * @property {boolean} isRecovery
  * @property {unknown[]} results The results that its request has had.
@@ -44,6 +45,8 @@ export class Execution {
   randomDraws = 0;
   trace = new Trace();
   isOver = false;
+  /** @type {number | undefined} The index of the latest result in the recording's `values`, until a node has it. */
+  result;
   /** Whether a call has failed or been compensated, or a timer has overtaken one. */
   isRecovering = false;
   /** @type {Ending | undefined} The function's own ending. Calls may still be in progress. */
@@ -86,8 +89,9 @@ export class Execution {
     };
     const threw = (/** @type {unknown} */ error) => void (this.#ending = this.#failed(error));
     try {
-      this.requests.inputs = typeof args === 'function' ? args() : args;
-      const result = Reflect.apply(saga, thisArg, this.requests.inputs);
+      const inputs = typeof args === 'function' ? args() : args;
+      this.recorder.inputs ??= this.recorder.values.add(inputs);
+      const result = Reflect.apply(saga, thisArg, inputs);
       if (isThenable(result)) Promise.resolve(result).then(returned, threw);
       else returned(result);
     } catch (error) {
@@ -171,11 +175,11 @@ export class Execution {
   #deliver(call, { on, index }) {
     this.calls = this.calls.filter((other) => other !== call);
     if (on === 'result') {
-      const result = this.#result(call.declared, index, call.args, call.key, call.line);
+      // Equal items get different ids.
+      const isItem = call.declared.role === 'step' && call.results.length > 0 && !this.isRecovering && !call.declared.fields.idempotent;
+      const result = this.#result(call.declared, index, call.args, isItem ? `${call.key}x${call.results.length + 1}` : call.key, call.line);
       call.results.push(result);
-      if (call.declared.role === 'step' && call.results.length === 2) {
-        this.recorder.notes.add(`\`${call.declared.name}\` succeeds twice with equal arguments, which count as one request that one compensation undoes`);
-      }
+      if (['step', 'no-effect'].includes(call.declared.role)) this.result = this.recorder.values.add(result);
       return call.resolve(result);
     }
     this.isRecovering = true;
@@ -236,25 +240,16 @@ export class Execution {
 
   /** Equal calls that have nothing to undo get separate numbers while they overlap. @param {Declared} declared @param {unknown[]} args */
   #request({ name, role }, args) {
+    if (role === 'compensation') return this.requests.find(name, args, this.requests.shared(name, args));
     for (let hash = digest(args); ; hash += '+') {
       const found = this.requests.find(name, args, hash);
-      if (role === 'step' || role === 'compensation' || !this.calls.some(({ key }) => key === `${name}-${found.instance}`)) return found;
+      if (role === 'step' || !this.calls.some(({ key }) => key === `${name}-${found.instance}`)) return found;
     }
-  }
-
-  /** Finds the request that a compensation undoes, or ends the run. @param {Declared} declared @param {string} step @param {unknown[]} args @param {number} line */
-  #undone({ name }, step, args, line) {
-    const found = this.requests.undone(step, args);
-    if (!found) return void this.unsupported(line, `\`${name}\` could undo several requests of \`${step}\`; pass it a value that only one of them has`);
-    const { instance, blind, lacksId, hasResult, other } = found;
-    if (other) return void this.unsupported(line, `\`${name}\` has a value of \`${other}\`, but none that identifies \`${step}\`; pass it an id from the arguments or the result of \`${step}\``);
-    if (hasResult) this.recorder.needResult.add(name);
-    return { instance, blind, lacksId };
   }
 
   /** @param {Declared} declared @param {unknown[]} args @returns {Call | undefined} */
   #begin(declared, args) {
-    const { name, role, undoes } = declared;
+    const { name, role } = declared;
     const line = this.recorder.lineIn(new Error().stack, declared);
     this.#callCount += 1;
     if (this.#callCount > MAX_CALLS + (this.isOver ? GRACE_CALLS : 0)) {
@@ -264,22 +259,20 @@ export class Execution {
     if (this.isOver) return undefined;
     this.#lastLine = line;
     this.#beforeFailure = undefined;
-    const { request, instance: own } = this.#request(declared, args);
-    request.isMade = true;
-    const target = undoes ? this.#undone(declared, undoes, args, line) : { instance: own, blind: false };
-    if (!target) return undefined;
+    const { request, instance } = this.#request(declared, args);
+    const hash = role === 'compensation' ? digest(args) : request.digest;
     if (this.calls.length === MAX_CONCURRENT) return void this.unsupported(line, `more than ${MAX_CONCURRENT} calls are in progress at once; use a smaller input`);
-    const key = `${name}-${target.instance}`;
-    if (this.calls.some((other) => other.key === key)) {
+    const key = `${name}-${instance}`;
+    if (this.calls.some((other) => other.key === key && other.hash === hash)) {
       return void this.unsupported(line, `\`${name}\` repeats a request that is still in progress; cancel the first with an AbortSignal`);
     }
     const isUsual = this.recorder.baseline?.of(name).some((it) => it.digest === request.digest);
     const recovery = role === 'no-effect' && this.isRecovering && !isUsual;
     this.isRecovering ||= role === 'compensation';
     const failures = declared.failures.map(({ name, kind }) => ({ name, kind }));
-    const id = this.recorder.intern({ name, line, ...target, arguments: request.digest, recovery, failures });
+    const id = this.recorder.intern({ name, line, instance, arguments: hash, values: this.recorder.values.add({ ...args }), recovery, failures });
     const isRecovery = recovery || role === 'compensation' || role === 'handover';
-    const call = { declared, args, id, key, line, isRecovery, results: request.results, resolve() {}, reject() {} };
+    const call = { declared, args, id, key, hash, line, isRecovery, results: request.results, resolve() {}, reject() {} };
     this.calls.push(call);
     return call;
   }

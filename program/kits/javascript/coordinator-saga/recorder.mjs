@@ -2,7 +2,7 @@
 import { withTimeout } from './declaration.mjs';
 import { Execution } from './execution.mjs';
 import { isAsync } from './replace.mjs';
-import { describe, framesOf, isThenable, snapshot } from './values.mjs';
+import { Table, describe, framesOf, isThenable, snapshot } from './values.mjs';
 import { Variations } from './variations.mjs';
 
 /** @import { Host } from './browser.mjs' */
@@ -11,7 +11,7 @@ import { Variations } from './variations.mjs';
 /** @import { Requests } from './requests.mjs' */
 /** @import { Timer } from './timers.mjs' */
 
-/** @typedef {{ abandons: number[], starts: number[], edges?: Edge[], end?: Ending }} Node */
+/** @typedef {{ result?: number, abandons: number[], starts: number[], edges?: Edge[], end?: Ending }} Node */
 
 const MAX_EXECUTIONS = 50_000;
 const MAX_NODES = 190_000;
@@ -171,6 +171,7 @@ class Walk {
   /** Adds a node, or compares it with the one that an earlier execution has added. @param {Execution} execution @param {Node} node */
   #visit(execution, node) {
     const { nodes, calls } = this.recorder;
+    [node.result, execution.result] = [execution.result, undefined];
     const via = this.#taken.at(-1);
     const index = via ? via.to : nodes.length > 0 ? 0 : undefined;
     if (index === undefined) {
@@ -180,7 +181,7 @@ class Walk {
     }
     const known = nodes[Number(index)];
     /** @param {Node} it */
-    const shape = (it) => JSON.stringify([it.starts.map((id) => ({ ...calls[id], arguments: '' })), it.edges?.length]);
+    const shape = (it) => JSON.stringify([it.starts.map((id) => ({ ...calls[id], arguments: '', values: 0 })), it.edges?.length]);
     const changed = calls[node.starts.find((id, position) => id !== known?.starts[position]) ?? known?.starts[0]];
     if (!known || shape(known) !== shape(node)) {
       this.recorder.problem(changed?.line ?? 0, `the function behaves differently when it is run again with the same outcomes; ${REMEDY}`);
@@ -207,14 +208,15 @@ class Walk {
 export class Recorder {
   /** @type {Node[]} */
   nodes = [];
-  /** @type {{ line: number, name?: string, blind?: boolean, lacksId?: boolean }[]} */
+  /** @type {{ line: number, name?: string }[]} */
   calls = [];
   /** @type {Edge[][]} The paths that remain to be followed. */
   paths = [[]];
   /** @type {Set<string>} */
   notes = new Set();
-  /** @type {Set<string | undefined>} The compensations that receive their step's result in some run. */
-  needResult = new Set();
+  values = new Table();
+  /** @type {number | undefined} The index of the function's arguments in `values`. */
+  inputs;
   /** @type {Requests | undefined} The requests of the run without faults. */
   baseline;
   /** Whether the function returns no promise, so that its calls need not either. */
@@ -365,7 +367,7 @@ export class Recorder {
   #recording() {
     const { saga, calls, succeeded, accepted, infallible } = this.declaration;
     return {
-      'saga-code': 1,
+      'saga-code': 2,
       kit: 'javascript',
       name: saga.name.replace(/^bound /, '') || 'saga',
       file: this.place.file,
@@ -374,7 +376,9 @@ export class Recorder {
       infallible: infallible || undefined,
       accepted: accepted.length > 0 ? accepted : undefined,
       declared: [...calls.values()].map(({ name, role, fields }) => ({ name, role, ...fields })),
-      calls: this.calls.map(({ lacksId, ...call }) => (lacksId && this.needResult.has(call.name) ? { ...call, blind: true } : call)),
+      values: this.values.toJSON(),
+      inputs: this.inputs,
+      calls: [...this.calls],
       nodes: this.nodes.map((node) => ({ ...node, edges: node.edges?.filter(({ to }) => to !== undefined) })),
       notes: [...this.notes],
     };

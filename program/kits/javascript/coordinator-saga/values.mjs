@@ -4,6 +4,8 @@
 export const globals = /** @type {any} */ (globalThis);
 
 const MAX_DEPTH = 12;
+/** The limits on the depth of a recorded value, and on the length of a text in it. */
+const [RECORDED_DEPTH, MAX_TEXT] = [6, 1_000];
 const MAX_MESSAGE = 300;
 
 /** The text that each placeholder stands for. @type {WeakMap<object, string>} */
@@ -63,19 +65,45 @@ export function digest(value) {
   return `${(high >>> 0).toString(36)}-${(low >>> 0).toString(36)}`;
 }
 
-/** @param {unknown} value */
-export const isEmpty = (value) => value === undefined || value === null || value === '' || entriesOf(value)?.length === 0;
-
 /** Returns the values, and those nested in them down to a depth. @param {unknown[]} values @returns {unknown[]} */
 export function partsOf(values, depth = 4) {
   const nested = depth > 0 ? values.flatMap((value) => entriesOf(value)?.map(([, item]) => item) ?? []) : [];
   return nested.length > 0 ? [...values, ...partsOf(nested, depth - 1)] : values;
 }
 
-/** Returns the parts of values that could identify a request. @param {unknown[]} values @param {number} [depth] */
-export function identifiers(values, depth) {
-  const parts = partsOf(values, depth).filter((part) => !isEmpty(part) && typeof part !== 'boolean' && typeof part !== 'function');
-  return new Set(parts.map((part) => canonical(part)));
+/** Returns the texts of the parts of values that have no parts. @param {unknown[]} values */
+export const scalarsOf = (values) => partsOf(values).filter((part) => !entriesOf(part)).map((part) => canonical(part));
+
+/** The recording's `values`, in which equal values have one index. */
+export class Table {
+  /** @type {Map<string, number>} */
+  #indices = new Map();
+
+  /** Returns the index of a value as it is now. @param {unknown} value @param {unknown[]} [parents] @returns {number} */
+  add(value, parents = []) {
+    // The importer reads UTF-8, which has no lone surrogates.
+    const json = JSON.stringify(this.#encode(value, parents)).replace(/\\\\|\\ud[89a-f]../g, (it) => (it.length > 2 ? '?' : it));
+    if (!this.#indices.has(json)) this.#indices.set(json, this.#indices.size);
+    return Number(this.#indices.get(json));
+  }
+
+  /** @param {any} value @param {unknown[]} parents */
+  #encode(value, parents) {
+    const entries = entriesOf(value);
+    if (value === undefined || value === null || value === '' || entries?.length === 0) return null;
+    if (!placeholders.has(value) && (['boolean', 'function'].includes(typeof value) || ArrayBuffer.isView(value))) return true;
+    if (!entries) {
+      const text = placeholders.get(value) ?? String(value instanceof Date ? value.getTime() : value);
+      return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)} ${digest(text)}` : text;
+    }
+    if (parents.includes(value) || parents.length >= RECORDED_DEPTH) return true;
+    const parts = entries.map(([key, item]) => [typeof key === 'string' ? key : digest(key), this.add(item, [...parents, value])]);
+    return Array.isArray(value) || value instanceof Set ? parts.map(([, part]) => part) : Object.fromEntries(parts.sort());
+  }
+
+  toJSON() {
+    return [...this.#indices.keys()].map((json) => JSON.parse(json));
+  }
 }
 
 /**

@@ -19,6 +19,7 @@ from .declaration import DeclarationError, Declared, Finding, acceptances, decla
 from .explorer import Explorer
 from .run import Bounds
 from .runtime import Ending, failed
+from .values import snapshot_if_small
 from .values import TooLarge
 
 # unittest leaves the frames of this module out of the traceback of a failed check.
@@ -116,13 +117,13 @@ class BaseSaga(ABC):
         try:
             bounds = Bounds(_bound(step_failures, "STEP"), _bound(compensation_failures, "COMPENSATION"))
             with _silence():
-                return {"saga-code": 1, **self._record(bounds)}
+                return {"saga-code": 2, **self._record(bounds)}
         except DeclarationError as error:
             message = " ".join(str(error).split())
         except TooLarge:
             message = "an argument or a result is too large to compare; use a smaller sample"
         place = {"file": _relative(self.declared_file), "line": self.declared_line}
-        return {"saga-code": 1, "error": {**place, "message": message}}
+        return {"saga-code": 2, "error": {**place, "message": message}}
 
     def _record(self, bounds: Bounds) -> dict[str, object]:
         name, code = self._definition()
@@ -146,6 +147,7 @@ class BaseSaga(ABC):
         accepted = acceptances(self._options["accepted"], declared)
         explorer = Explorer(bounds, code.co_filename, code.co_firstlineno)
         explorer.notes.update(f"`{it.name}` is declared to have no errors" for it in declared if it.errors == ())
+        explorer.inputs = explorer.values.add(snapshot_if_small(self.args))
         self._explore(explorer, declared, code)
         place = {"name": name, "file": _relative(code.co_filename), "line": code.co_firstlineno}
         roles = {"judged": self.succeeded is not None, "declared": [it.to_json() for it in declared]}

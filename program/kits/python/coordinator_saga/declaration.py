@@ -80,7 +80,6 @@ class Declared:
     name: str
     role: str
     compensation: Declared | None = None
-    undoes: Declared | None = None
     fallback: Declared | None = None
     optional: bool = False
     idempotent: bool = False
@@ -141,6 +140,8 @@ def declare(options: Mapping[str, Any], name_of: Any) -> list[Declared]:
     def add(target: object, role: str) -> Declared:
         for other in calls:
             if other.target == target:
+                if role == other.role == "compensation":
+                    return other
                 roles = f"as {_ROLES[other.role]} and again as {_ROLES[role]}"
                 raise DeclarationError(f"`{other.name}` is declared {roles}; select each use with `where(...)`")
         calls.append(Declared(target, name_of(target), role))
@@ -157,7 +158,6 @@ def declare(options: Mapping[str, Any], name_of: Any) -> list[Declared]:
         step = add(target, "step")
         if compensation is not None:
             step.compensation = add(compensation, "compensation")
-            step.compensation.undoes = step
     if not calls:
         raise DeclarationError("`steps` is empty; map each step to its compensation, or to None if it has none")
     for option, role in (("no_effect", "no-effect"), ("handovers", "handover")):

@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from . import lines, retries, tree
 from .declaration import Declared
-from .matching import Request, Requests, Unsupported
-from .run import Bounds, Run
+from .run import Bounds, Request, Run, Unsupported
 from .runtime import Input, Reaction, Runtime, unsupported
 from .tree import Edge, Node
+from .values import Table
 
 MAX_EXECUTIONS = 50_000
 MAX_NODES = 190_000
@@ -35,10 +35,12 @@ class Explorer:
         """The names of the calls that any run has made."""
         self.unreached: list[int] = []
         """The lines of the function that no run has reached."""
+        self.values = Table()
+        self.inputs: int | None = None
+        """The index of the function's arguments in `values`."""
         self._bounds = bounds
         self._file = file
         self._line = line
-        self._given_results: set[Declared] = set()
         self._nodes: list[Node] = []
         self._problems: dict[str, int] = {}
         self._unexplored = [_Path(Edge("start"), None)]
@@ -68,12 +70,13 @@ class Explorer:
         self.give_up(self._line, "the function has too many runs; lower the bounds, or use fewer concurrent calls")
 
     def to_json(self) -> dict[str, object]:
+        runs = {"values": self.values.to_json(), "inputs": self.inputs, **tree.to_json(self._nodes)}
         problems = [{"line": line, "message": message} for message, line in self._problems.items()]
         unreached = {"unreached": self.unreached} if self.unreached else {}
-        return {**tree.to_json(self._nodes), "notes": sorted(self.notes), "problems": problems, **unreached}
+        return {**runs, "notes": sorted(self.notes), "problems": problems, **unreached}
 
     def _execute(self, runtime: Runtime, path: _Path) -> None:
-        run = Run(self._bounds, self.notes, Requests(self._given_results), self._report_here)
+        run = Run(self._bounds, self.notes, self.values, self._report_here)
         walk = self._walk(run, path)
         next(walk)
         errors: list[Exception] = []
@@ -92,7 +95,7 @@ class Explorer:
         if errors:
             raise errors[0]
         if self._expected is None:
-            self._expected = run.requests.made
+            self._expected = run.made
 
     def _walk(self, run: Run, target: _Path) -> Generator[Input | None, Reaction, None]:
         """Replays the path to `target`, and then adds nodes along their first edges until the run ends."""
@@ -108,7 +111,7 @@ class Explorer:
                     return
                 first, path = self._nodes[path.edge.to].edges[0], replay.pop()
                 if path.edge is not first:
-                    run.is_first, run.requests.expected = False, self._expected or {}
+                    run.is_first, run.expected = False, self._expected or {}
             else:
                 self._add(run, node, reaction, path)
                 if node.end:
@@ -134,6 +137,7 @@ class Explorer:
 
     def _add(self, run: Run, node: Node, reaction: Reaction, path: _Path) -> None:
         path.edge.to = len(self._nodes)
+        node.result = self.values.add(run.result)
         self._nodes.append(node)
         self.reached.update(it.name for it in node.starts)
         edges = [] if node.end else run.edges(reaction)

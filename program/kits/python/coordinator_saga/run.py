@@ -6,25 +6,40 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from .matching import MAX_REQUESTS, Request, Requests, Unsupported
+from .declaration import Declared
 from .placeholder import Placeholder, untried
 from .runtime import Call, Failure, Input, Reaction
 from .tree import Edge, Entry, Node
-from .values import Snapshot, digest
+from .values import Snapshot, Table, digest, snapshot_if_small
 
 MAX_CONCURRENT = 4
+MAX_REQUESTS = 100
 VARIED_FAILURES = 2
 VARIED_RESULTS = 2
 
 RETRIES = "After the first failures of a call that the code repeats, it either succeeds or fails in the same way again"
 POLLING = f"After {VARIED_RESULTS} calls, a repeated request returns its first declared result or the previous one"
-REPEATS = "Calls of a step with equal arguments are one request, which one compensation undoes"
 TIMERS = (
     "Apart from pauses after a failure, at most one timer in a run fires while a call is in progress. "
     "If it cancels the call, that counts as a failure"
 )
 SIGNALS = "Each signal arrives at most once, and at most one in a run arrives while a call is in progress"
 BLOCKED = "A call does not finish while a synchronous call blocks the function, or if it is cancelled as it starts"
+
+
+class Unsupported(Exception):
+    """The run cannot be followed beyond a call."""
+
+    def __init__(self, call: Call, message: str) -> None:
+        super().__init__(message)
+        self.line = call.line
+
+
+class Request(NamedTuple):
+    """The calls of a run that the bounds count as one, with the scalars of their arguments and results."""
+
+    instance: int
+    scalars: set[str]
 
 
 class Bounds(NamedTuple):
@@ -63,10 +78,15 @@ class Pending:
 
 
 class Run:
-    def __init__(self, bounds: Bounds, notes: set[str], requests: Requests, report: Callable[[str], None]) -> None:
+    def __init__(self, bounds: Bounds, notes: set[str], values: Table, report: Callable[[str], None]) -> None:
         self.bounds = bounds
         self.notes = notes
-        self.requests = requests
+        self.values = values
+        self.made: dict[Declared, dict[str, Request]] = {}
+        self.expected: dict[Declared, dict[str, Request]] = {}
+        """The requests of the first run, which has no faults."""
+        self.result: Snapshot | None = None
+        """The result that the latest input has delivered."""
         self.report = report
         self.pending: list[Pending] = []
         self.history: list[Call] = []
@@ -106,28 +126,33 @@ class Run:
     def _start_call(self, call: Call) -> Pending:
         declared = call.declared
         assert declared is not None
-        request, blind, recovery = None, False, False
         busy = [it for it in self.pending if it.call.declared is declared]
-        if declared.undoes:
-            instance, blind = self.requests.undone_by(call, declared.undoes)
-            self.is_disturbed = True
-        else:
-            request = self.requests.number(declared, call.text, call.arguments)
-            while declared.role != "step" and any(it.request is request for it in busy):
-                request = self.requests.number(declared, f"{request.text} again", call.arguments)
-            instance = request.instance
+        made = self.made.setdefault(declared, {})
+        scalars = {scalar for it in call.arguments.values() for scalar in it.scalars}
+        text = self._shared(declared, scalars) if declared.role == "compensation" else call.text
+        while declared.role in ("no-effect", "handover") and any(it.request is made.get(text) for it in busy):
+            text += " again"
+        request = made.setdefault(text, Request(len(made) + 1, scalars))
+        instance, recovery = request.instance, False
+        self.is_disturbed |= declared.role == "compensation"
         if declared.role == "no-effect" and self.is_disturbed and not self.is_first:
-            recovery = call.text not in self.requests.expected.get(declared, {})
-        if any(it.key.instance == instance for it in busy):
+            recovery = call.text not in self.expected.get(declared, {})
+        if any(it.request is request and it.call.text == call.text for it in busy):
             raise Unsupported(call, f"`{declared.name}` is called while the same request is still in progress")
         if instance > MAX_REQUESTS:
             raise Unsupported(call, f"`{declared.name}` is called with more than {MAX_REQUESTS} different arguments")
         if len(self._calls()) >= MAX_CONCURRENT:
             raise Unsupported(call, f"more than {MAX_CONCURRENT} calls are in progress at once; use fewer items")
-        arguments = digest(call.text)
-        entry = Entry(declared.name, call.line, instance, arguments, recovery, blind, call.attempts, call.failures)
+        arguments, values = digest(call.text), self.values.add_arguments(call.arguments)
+        entry = Entry(declared.name, call.line, instance, arguments, recovery, values, call.attempts, call.failures)
         key = Key(declared.name, instance, recovery or declared.role in ("compensation", "handover"))
         return Pending(call, entry._replace(repeats=call.repeats), key, request)
+
+    def _shared(self, compensation: Declared, scalars: set[str]) -> str:
+        """Returns what a compensation shares with its steps, so that a retry with another reason is no new failure."""
+        steps = [it for it in (*self.expected.items(), *self.made.items()) if it[0].compensation is compensation]
+        known = {(step, text): it.scalars for step, requests in steps for text, it in requests.items()}
+        return repr(sorted(scalars & set().union(*known.values()))) if len(known) > 1 else ""
 
     def _calls(self) -> list[Pending]:
         return [it for it in self.pending if it.call.declared]
@@ -198,6 +223,7 @@ class Run:
 
     def take(self, edge: Edge) -> Input:
         """Applies the input of an edge, and returns it for the runtime."""
+        self.result = None
         if edge.on == "choice":
             return Input(edge.on, value=edge.index)
         pending = self.find(edge)
@@ -219,12 +245,13 @@ class Run:
             self.early.add("timer")
             self.is_disturbed = True
         self.returned[pending.key] = Outcomes(total, edge.index, len(self.history))
-        result = self.result_input(pending.call, edge.index, pending.key.instance)
-        if pending.request and pending.call.declared and pending.call.declared.role == "step":
-            if pending.request.has_returned:
-                self.notes.add(REPEATS)
-            pending.request.has_returned = True
-            pending.request.results |= Snapshot(result.value).scalars
+        declared, instance = pending.call.declared, pending.key.instance
+        # Equal items get different ids.
+        is_item = declared and declared.role == "step" and total > 1 and not (self.is_disturbed or declared.idempotent)
+        result = self.result_input(pending.call, edge.index, f"{instance}x{total}" if is_item else instance)
+        if pending.request and declared and declared.role in ("step", "no-effect"):
+            self.result = Snapshot(result.value) if declared.role == "step" else snapshot_if_small(result.value)
+            pending.request.scalars.update(self.result.scalars if self.result else ())
         return result
 
     def count_timeout(self, reaction: Reaction) -> bool:
@@ -238,7 +265,7 @@ class Run:
             self.notes.add(TIMERS)
         return bool(allowed) or not keys
 
-    def result_input(self, call: Call, index: int, instance: int) -> Input:
+    def result_input(self, call: Call, index: int, instance: int | str) -> Input:
         declared = call.declared
         if declared is None or call.result:
             return Input("result", call, call.result)

@@ -68,7 +68,7 @@ def record(*, is_importing: bool) -> None:
     if replaced:
         message = f"the test replaced `{replaced[0]}`, but the check would call the original; declare the original"
         error = {"file": saga.declared_file, "line": saga.declared_line, "message": message}
-        recording = {"saga-code": 1, "error": error}
+        recording = {"saga-code": 2, "error": error}
     else:
         recording = saga.recording()
     line = json.dumps(recording, separators=(",", ":"))

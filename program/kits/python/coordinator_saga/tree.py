@@ -16,7 +16,7 @@ class Entry(NamedTuple):
     instance: int = 1
     arguments: str = ""
     recovery: bool = False
-    blind: bool = False
+    values: int | None = None
     attempts: int | None = 1
     failures: tuple[Failure, ...] = ()
     repeats: bool = False
@@ -48,6 +48,7 @@ class Node:
     starts: list[Entry]
     end: Ending | None
     edges: list[Edge] = field(default_factory=list)
+    result: int | None = None
 
 
 def to_json(nodes: list[Node]) -> dict[str, object]:
@@ -66,12 +67,13 @@ def to_json(nodes: list[Node]) -> dict[str, object]:
 
     def node_json(node: Node) -> dict[str, object]:
         fields = {
+            "result": node.result,
             "abandons": [number(it) for it in node.abandons],
             "starts": [number(it) for it in node.starts],
             "edges": [edge_json(it) for it in node.edges if it.to is not None],
             "end": node.end,
         }
-        return {key: value for key, value in fields.items() if value}
+        return {key: value for key, value in fields.items() if value or value == 0}
 
     tree = [node_json(it) for it in nodes]
     return {"calls": [it.to_json() for it in calls], "nodes": tree}

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import enum
 import hashlib
 import inspect
+import json
 import os
 import re
 import sys
@@ -16,8 +18,8 @@ from types import SimpleNamespace
 from typing import Any
 
 MAX_VALUES = 100_000
+MAX_TEXT = 1_000
 _ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
-_NONE = re.compile(r"\bNone\b")
 _LIBRARY = os.path.dirname(inspect.__file__)
 
 
@@ -26,16 +28,17 @@ class TooLarge(Exception):
 
 
 class Snapshot:
-    """The content of a value at one moment, without addresses or the order of sets and dictionaries."""
+    """The content of a value at one moment, without addresses or the order of sets and dictionaries.
+
+    `content` is None if the value is empty, True if it identifies nothing, a text, or a list or dictionary of contents.
+    """
 
     def __init__(self, value: object) -> None:
         self.scalars: set[str] = set()
         """The strings, numbers and other indivisible values in it."""
-        self.has_gap = False
-        """Whether any part of it is None or empty, or a string in which None was formatted."""
         self._size = 0
         try:
-            self.text = self._describe(value, ())
+            self.text, self.content = self._describe(value, ())
         except RecursionError:
             raise TooLarge from None
 
@@ -43,46 +46,93 @@ class Snapshot:
     def digest(self) -> str:
         return digest(self.text)
 
-    def _describe(self, value: Any, parents: tuple[int, ...]) -> str:
+    def _describe(self, value: Any, parents: tuple[int, ...]) -> tuple[str, object]:
         self._size += 1
         if self._size > MAX_VALUES:
             raise TooLarge
-        if value is None or (isinstance(value, (str, bytes, list, tuple, dict, set)) and not value):
-            self.has_gap = True
-            return "set()" if isinstance(value, set) else repr(value)
-        if isinstance(value, bool):
-            return repr(value)
-        if isinstance(value, str) and _NONE.search(value):
-            self.has_gap = True
-        if isinstance(value, (str, int, float, enum.Enum)):
-            self.scalars.add(_without_addresses(str(value)))
-            return _without_addresses(repr(value))
+        # `isinstance` reads `__class__`, which evaluates a lazy object.
+        kind = type(value)
+        if value is None or (issubclass(kind, (str, bytes, list, tuple, dict, set)) and not value):
+            return "set()" if issubclass(kind, set) else repr(value), None
+        if kind is bool:
+            return repr(value), True
+        if issubclass(kind, (str, int, float, enum.Enum)):
+            return self._scalar(value)
         if id(value) in parents:
-            return "..."
+            return "...", True
         return self._describe_parts(value, (*parents, id(value)))
 
-    def _describe_parts(self, value: Any, parents: tuple[int, ...]) -> str:
-        kind = type(value).__name__
-        if isinstance(value, (list, tuple, deque)):
-            return f"[{', '.join([self._describe(it, parents) for it in value])}]"
-        if isinstance(value, BaseException):
-            members = getattr(value, "exceptions", None) if kind.endswith("ExceptionGroup") else None
-            return f"{kind}({_without_addresses(str(value))!r}){self._describe(members, parents) if members else ''}"
+    def _scalar(self, value: object) -> tuple[str, object]:
+        text = _without_addresses(str.__str__(str(value)))
+        self.scalars.add(text)
+        return _without_addresses(repr(value)), text
+
+    def _describe_parts(self, value: Any, parents: tuple[int, ...]) -> tuple[str, object]:
+        kind, name = type(value), type(value).__name__
+        if issubclass(kind, (list, tuple, deque, Set)):
+            items = [self._describe(it, parents) for it in value]
+            if issubclass(kind, Set):
+                items.sort(key=lambda it: it[0])
+            text = ", ".join(it[0] for it in items)
+            return f"{{{text}}}" if issubclass(kind, Set) else f"[{text}]", [it[1] for it in items]
+        if issubclass(kind, BaseException):
+            members = getattr(value, "exceptions", None) if name.endswith("ExceptionGroup") else None
+            inner = self._describe(members, parents)[0] if members else ""
+            return f"{name}({_without_addresses(str(value))!r}){inner}", True
         fields = _fields(value)
-        if fields:
-            parts = [f"{name}={self._describe(it, parents)}" for name, it in fields.items()]
-            return f"{kind}({', '.join(sorted(parts))})"
-        if isinstance(value, Mapping):
+        if fields is not None:
+            parts = {key: self._describe(fields[key], parents) for key in sorted(fields)}
+            text = ", ".join(f"{key}={it[0]}" for key, it in parts.items())
+            return f"{name}({text})", {key: it[1] for key, it in parts.items()} or True
+        if issubclass(kind, Mapping):
             # A key is usually the name of a field, which identifies no request.
-            parts = [f"{_key_text(key)}: {self._describe(it, parents)}" for key, it in value.items()]
-            return f"{{{', '.join(sorted(parts))}}}"
-        if isinstance(value, Set):
-            return f"{{{', '.join(sorted(self._describe(it, parents) for it in value))}}}"
-        text = repr(value)
-        if text.startswith("<"):
-            return str(getattr(value, "__qualname__", kind))
-        self.scalars.add(_without_addresses(str(value)))
-        return _without_addresses(text)
+            pairs = [(_key_text(key), *self._describe(it, parents)) for key, it in value.items()]
+            pairs.sort(key=lambda it: it[:2])
+            text = ", ".join(f"{key}: {it}" for key, it, _ in pairs)
+            return f"{{{text}}}", {key.strip("'"): it for key, _, it in pairs}
+        if repr(value).startswith("<"):
+            return str(getattr(value, "__qualname__", name)), True
+        return self._scalar(value)
+
+
+def snapshot_if_small(value: object) -> Snapshot | None:
+    """Returns the snapshot of a value that the importer can do without, or None if it is too large or unreadable."""
+    try:
+        return Snapshot(value)
+    except Exception:
+        return None
+
+
+class Table:
+    """The recording's `values`, in which equal values have one index."""
+
+    def __init__(self) -> None:
+        self._indices: dict[str, int] = {}
+        self._known: dict[str, int] = {}
+
+    def add(self, value: Snapshot | None) -> int | None:
+        if value and value.text not in self._known:
+            self._known[value.text] = self._encode(value.content)
+        return self._known[value.text] if value else None
+
+    def add_arguments(self, arguments: Mapping[str, Snapshot]) -> int:
+        return self._index({name: self.add(arguments[name]) for name in sorted(arguments)})
+
+    def _encode(self, content: object) -> int:
+        if isinstance(content, list):
+            content = [self._encode(it) for it in content]
+        elif isinstance(content, dict):
+            content = {key: self._encode(it) for key, it in content.items()}
+        elif isinstance(content, str):
+            suffix = f" {digest(content)}" if len(content) > MAX_TEXT else ""
+            content = content[:MAX_TEXT].encode(errors="replace").decode() + suffix
+        return self._index(content)
+
+    def _index(self, row: object) -> int:
+        return self._indices.setdefault(json.dumps(row), len(self._indices))
+
+    def to_json(self) -> list[object]:
+        return [json.loads(it) for it in self._indices]
 
 
 def _key_text(key: object) -> str:
@@ -93,12 +143,39 @@ def _without_addresses(text: str) -> str:
     return _ADDRESS.sub("", text) if " at 0x" in text else text
 
 
-def _fields(value: object) -> dict[str, object]:
-    """Returns the attributes of an object, unless it is a container or the internals of the standard library."""
+def _fields(value: Any) -> dict[str, object] | None:
+    """Returns the stored attributes of an object, unless it is a container or the internals of the standard library."""
     slots = _slots(type(value))  # type: ignore[arg-type]
     if slots is None:
-        return {}
-    return {**getattr(value, "__dict__", {}), **{it: getattr(value, it) for it in slots if hasattr(value, it)}}
+        return None
+    fields: dict[str, Any] = {}
+    for name in ("__dict__", *slots):
+        # `getattr` would call `__getattr__`, which may load the attribute.
+        with contextlib.suppress(AttributeError):
+            stored = object.__getattribute__(value, name)
+            fields.update(stored if name == "__dict__" else {name: stored})
+    bases = _orm_bases(type(value))  # type: ignore[arg-type]
+    return _orm_fields(value, bases, fields) if bases or "_sa_instance_state" in fields else fields or None
+
+
+def _orm_fields(value: Any, bases: set[str], fields: dict[str, Any]) -> dict[str, object]:
+    """Returns the data in an object of Django or SQLAlchemy, without its caches and connections, and without a query."""
+    if "Model" in bases or "_sa_instance_state" in fields:
+        internal = ("_sa_", "_state", "_prefetched_", "_django_")
+        return {name: it for name, it in fields.items() if not name.startswith(internal)}
+    if "ClauseElement" in bases:
+        with contextlib.suppress(Exception):
+            return {**value.compile().params, "sql": str(value)}
+    if "QuerySet" in bases:
+        return {"model": fields["model"], "where": value.query.where}
+    data = ("model", "instance", "children", "negated", "lhs", "rhs", "value", "_wrapped", "_args", "_data")
+    return {name: fields[name] for name in data if name in fields}
+
+
+@cache
+def _orm_bases(kind: type) -> set[str]:
+    modules = ("django.db.", "django.utils.functional", "sqlalchemy.")
+    return {it.__name__ for it in kind.__mro__ if it.__module__.startswith(modules)}
 
 
 @cache

@@ -1,0 +1,117 @@
+"""Tests how the importer matches the requests that the kit records."""
+
+import json
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from support import record
+
+STEPS = "steps={reserve: release, charge: refund}, errors={release: [], refund: []}"
+ITEMS = "steps={reserve: release}, errors={release: []}"
+SHARED = "steps={reserve: release, charge: release}, errors={release: []}"
+WALLET = "steps={debit: credit}, errors={credit: []}"
+BODY = """
+def debit(wallet, amount, key=None): ...
+def credit(wallet, amount, key=None): ...
+def checkout(key):
+    held = paid = None; done = []; order = {"items": ["a", "b"]}
+    try:
+        %s
+    except Exception:
+        %s
+        raise
+"""
+
+
+def recording(forward: str, rollback: str, options: str) -> str:
+    body = BODY % tuple(it.replace("\n", "\n        ") for it in (forward, rollback))
+    # The calls are defined after the body, so the declaration is made on first use.
+    saga = f"class saga: recording = lambda *bounds: Saga(checkout, args=['o-1'], {options}).recording(*bounds)"
+    return json.dumps(record(body + saga), separators=(",", ":"))
+
+
+def outcome(forward: str, rollback: str, options: str) -> str:
+    """Returns "pass", or the kinds of the defects and the messages of the gaps."""
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "recording")
+        file.write_text(recording(forward, rollback, options), encoding="utf-8")
+        command = [os.environ["COORDINATOR"], "saga", "check", "--json", "--exec", "--", "cat", str(file)]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode in (0, 2):
+        return done.stderr if done.returncode else "pass"
+    (machine,) = json.loads(done.stdout)["machines"]
+    return str([f"defect {it['kind']}" for it in machine["defects"]] + [it["message"] for it in machine["gaps"]])
+
+
+class Matching(unittest.TestCase):
+    def expect(self, forward, options, cases):
+        for rollback, expected in cases.items():
+            with self.subTest(forward=forward, rollback=rollback):
+                self.assertRegex(outcome(forward, rollback, options), "^pass$" if expected == "pass" else expected)
+
+    def test_a_compensation_is_matched_to_its_item(self):
+        self.expect("for it in order['items']: reserve(order, it)", ITEMS, {
+            "for it in 'ba': release({'sku': it}, order)": "pass",
+            "for it in 'bb': release({'sku': it}, order)": "defect",
+            "release(order)": "could undo several requests",
+        })
+        self.expect("for it in 'ab': reserve(key, it)", ITEMS, {"for it in 'ab': release(f'/{key}/{it}')": "pass"})
+
+    def test_a_missing_id_is_blind_in_any_form(self):
+        forms = ("paid", "{'payment': {'id': paid}}", "f'/charges/{paid}'", "paid, key", "None", "'card', paid")
+        cases = {f"release(key); refund({it})": "lost-input" for it in forms}
+        self.expect("paid = charge('card'); reserve(key)", STEPS, cases)
+        self.expect("reserve(1)", ITEMS, {"release(key, None)": "pass"})
+
+    def test_a_value_of_another_step_is_a_gap(self):
+        cases = {f"release('bob', 100); refund({it})": "gets a value of `reserve`" for it in ("held", "'bob', 100")}
+        self.expect("held = reserve('bob', 100); charge('alice', 100)", STEPS, cases)
+
+    def test_equal_items_are_separate_requests(self):
+        forward = "for it in 'aa': done.append(it); reserve(it)"
+        self.expect(forward, ITEMS, {"for it in done: release(it)": "pass", "release('a')": "defect"})
+        self.expect(forward, ITEMS + ", idempotent=[reserve]", {"release('a')": "pass"})
+        refused = "steps={reserve: release}, errors={release: [], reserve: []}, refusals={reserve: [KeyError]}"
+        self.expect("for it in 'aaa': done.append(reserve(it))", refused, {
+            "for it in done: release(it)": "pass",
+            "for it in done: release(done[0])": "defect",
+        })
+
+    def test_a_retry_is_the_same_request(self):
+        forward = "try: reserve(key); charge(key)\nexcept Exception: reserve(key); charge(key)"
+        self.expect(forward, STEPS, {"release(key); refund(key)": "pass"})
+
+    def test_a_retry_with_another_reason_can_fail_again(self):
+        rollback = "for it in 'ab':\n try: release(it, 'first')\n except Exception:\n  try: release(it, 'again')"
+        self.expect("for it in 'ab': reserve(it)", "steps={reserve: release}, handovers=[ticket]", {
+            rollback + "\n  except Exception: ticket(key)": "pass",
+        })
+
+    def test_another_amount_must_be_intended(self):
+        self.expect("debit(key, 130)", WALLET, {"credit(key, 100)": "other-amount", "credit(key, -130.0)": "pass"})
+        self.expect("debit(key, 130)", WALLET + ", intended={credit: ['other-amount']}", {"credit(key, 100)": "pass"})
+
+    def test_an_amount_after_a_refusal_needs_a_key(self):
+        options = WALLET + ", refusals={debit: [KeyError]}"
+        self.expect("debit('w', 50, key)", options, {"credit('w', 50)": "after-refusal", "credit('w', 50, key)": "pass"})
+        self.expect("debit('w', 50)", options + ", intended={credit: ['after-refusal']}", {"credit('w', 50)": "pass"})
+
+    def test_one_compensation_serves_several_steps(self):
+        self.expect("reserve(key, 'a'); reserve(key, 'b'); charge(key, 'c')", SHARED, {
+            "release(key)": "pass",
+            "for it in 'abc': release(key, it)": "pass",
+            "for it in 'ab': release(key, it)": "defect",
+            "release(key, 'other')": "could undo several requests",
+        })
+        self.expect("held = reserve(key); paid = charge(key)", SHARED, {"release(held); release(paid)": "defect"})
+
+    def test_the_result_of_a_lookup_identifies_its_request(self):
+        options = (
+            "steps={reserve: release}, no_effect=[status], errors={reserve: [OSError], release: [], status: []},"
+            "results={status: lookup(reserve, found='r-1', missing=None)}"
+        )
+        rollback = "for it in %r:\n held = status(it)\n if held: release(held)"
+        self.expect("for it in 'ab': reserve(it)", options, {rollback % "ab": "pass", rollback % "aa": "defect"})
