@@ -215,9 +215,9 @@ impl<'a> Matcher<'a> {
                 && (it.instance, it.blind, &it.scope)
                     == (matched.instance, matched.blind, &matched.scope)
         };
-        if let Some(own) = self.declared[index].filter(|it| {
-            matches!(it.role, Role::Step | Role::Compensation) || it.looks_up.is_some()
-        }) && path.pending.iter().any(|it| is_same(&it.matched))
+        if let Some(own) =
+            self.declared[index].filter(|it| matches!(it.role, Role::Step | Role::Compensation))
+            && path.pending.iter().any(|it| is_same(&it.matched))
         {
             return Err(format!(
                 "{} is called while the same request is still in progress",
@@ -253,7 +253,9 @@ impl<'a> Matcher<'a> {
         self.decisions.insert(key, (selection.clone(), blind));
         matched.blind = blind;
         let is_lookup = own.looks_up.is_some();
-        matched.instance = 1;
+        if !is_lookup {
+            matched.instance = 1;
+        }
         match selection {
             Selection::All(requests) => {
                 matched.scope = Scope::All;
@@ -262,7 +264,7 @@ impl<'a> Matcher<'a> {
             Selection::Only(requests) => {
                 let named = |it: &usize| (ledger.requests[*it].step.to_owned(), ledger.number(*it));
                 let named: Vec<(String, u32)> = requests.iter().map(named).collect();
-                if steps.len() > 1 {
+                if steps.len() > 1 || (is_lookup && !named.is_empty()) {
                     matched.scope = Scope::Only(named);
                 } else if let Some((_, number)) = named.first() {
                     matched.instance = *number;
@@ -293,16 +295,18 @@ impl<'a> Matcher<'a> {
         let comparison = Comparison { recording, values, ledger, declared, arguments, given };
         let selection = comparison.select(steps);
         let mut is_blind = false;
-        if let (Selection::Only(requests), Role::Compensation) = (&selection, declared.role) {
+        if let Selection::Only(requests) = &selection {
             let filled = self.filled.entry(&declared.name).or_default();
             for request in requests.iter().map(|it| &ledger.requests[*it]) {
                 filled.extend(comparison.filled(request));
                 is_blind |= comparison.is_blind(request, filled);
-                if !is_blind && request.is_made() && self.changes.doubts.len() < MAX_GAPS {
-                    self.changes.doubts.extend(comparison.doubt(request).map(|it| (call.line, it)));
+                if request.is_made() && self.changes.doubts.len() < MAX_GAPS {
+                    self.changes
+                        .doubts
+                        .extend(comparison.doubt(request, is_blind).map(|it| (call.line, it)));
                 }
             }
         }
-        (selection, is_blind)
+        (selection, is_blind && declared.role == Role::Compensation)
     }
 }

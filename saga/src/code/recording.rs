@@ -250,10 +250,10 @@ pub(super) enum Value {
     Fields(BTreeMap<String, usize>),
 }
 
-/// The requests of its steps that a compensation undoes.
+/// The requests of its steps that a compensation undoes, or that a lookup asks about.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Scope {
-    /// Those that have the compensation's `instance`.
+    /// Those that have the compensation's `instance`. For a lookup, all of them.
     #[default]
     Numbered,
     All,

@@ -250,7 +250,13 @@ impl<'a> Tasks<'a> {
 
     /// Returns the requests that a task asks about, if it is a lookup.
     pub(super) fn sought(&self, task: TaskId) -> Option<TaskSet> {
-        Some(self.named(self.get(task).declared?.looks_up.as_ref()?))
+        let own = self.get(task);
+        let all = self.named(own.declared?.looks_up.as_ref()?);
+        Some(if matches!(own.call?.scope, Scope::Only(_)) {
+            self.select(|it| own.covers(it))
+        } else {
+            all
+        })
     }
 
     /// Returns the requests of each step that has several.

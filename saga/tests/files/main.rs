@@ -16,6 +16,7 @@ mod origins;
 mod paste;
 mod privacy;
 mod reader;
+mod recordings;
 mod report;
 mod sarif;
 mod schema;

@@ -9,15 +9,16 @@ mod targets;
 
 use std::{fs, io, path::Path};
 
-use targets::{goals, lab, links, sagas, scenarios, wire};
+use targets::{goals, lab, links, recordings, sagas, scenarios, wire};
 
-const TARGETS: [&Target; 6] = [
+const TARGETS: [&Target; 7] = [
     &links::TARGET,
     &scenarios::TARGET,
     &goals::TARGET,
     &lab::TARGET,
     &wire::TARGET,
     &sagas::TARGET,
+    &recordings::TARGET,
 ];
 
 /// A parser to fuzz.

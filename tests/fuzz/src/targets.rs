@@ -3,6 +3,7 @@
 pub(crate) mod goals;
 pub(crate) mod lab;
 pub(crate) mod links;
+pub(crate) mod recordings;
 pub(crate) mod sagas;
 pub(crate) mod scenarios;
 pub(crate) mod wire;

@@ -96,7 +96,7 @@ class Matching(unittest.TestCase):
 
     def test_an_amount_after_a_refusal_needs_a_key(self):
         options = WALLET + ", refusals={debit: [KeyError]}"
-        self.expect("debit('w', 50, key)", options, {"credit('w', 50)": "after-refusal", "credit('w', 50, key)": "pass"})
+        self.expect("debit('w', 5, key)", options, {"credit('w', 5)": "after-refusal", "credit('w', 5, key)": "pass"})
         self.expect("debit('w', 50)", options + ", intended={credit: ['after-refusal']}", {"credit('w', 50)": "pass"})
 
     def test_one_compensation_serves_several_steps(self):
@@ -115,3 +115,4 @@ class Matching(unittest.TestCase):
         )
         rollback = "for it in %r:\n held = status(it)\n if held: release(held)"
         self.expect("for it in 'ab': reserve(it)", options, {rollback % "ab": "pass", rollback % "aa": "defect"})
+        self.expect("held = reserve(key)", options, {"held = status(held)\nif held: release(held)": "gets no id"})

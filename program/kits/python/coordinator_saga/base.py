@@ -19,8 +19,7 @@ from .declaration import DeclarationError, Declared, Finding, acceptances, decla
 from .explorer import Explorer
 from .run import Bounds
 from .runtime import Ending, failed
-from .values import snapshot_if_small
-from .values import TooLarge
+from .values import TooLarge, snapshot_if_small
 
 # unittest leaves the frames of this module out of the traceback of a failed check.
 __unittest = True

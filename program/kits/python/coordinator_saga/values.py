@@ -159,7 +159,7 @@ def _fields(value: Any) -> dict[str, object] | None:
 
 
 def _orm_fields(value: Any, bases: set[str], fields: dict[str, Any]) -> dict[str, object]:
-    """Returns the data in an object of Django or SQLAlchemy, without its caches and connections, and without a query."""
+    """Returns the data in an object of Django or SQLAlchemy, without its caches and connections. No query runs."""
     if "Model" in bases or "_sa_instance_state" in fields:
         internal = ("_sa_", "_state", "_prefetched_", "_django_")
         return {name: it for name, it in fields.items() if not name.startswith(internal)}
@@ -168,6 +168,8 @@ def _orm_fields(value: Any, bases: set[str], fields: dict[str, Any]) -> dict[str
             return {**value.compile().params, "sql": str(value)}
     if "QuerySet" in bases:
         return {"model": fields["model"], "where": value.query.where}
+    if "_where_criteria" in fields:
+        return {"where": fields["_where_criteria"]}
     data = ("model", "instance", "children", "negated", "lhs", "rhs", "value", "_wrapped", "_args", "_data")
     return {name: fields[name] for name in data if name in fields}
 

@@ -94,11 +94,8 @@ impl<'a> Comparison<'a, '_> {
         let or_all =
             |some: Vec<usize>, all: &[usize]| if some.is_empty() { all.to_vec() } else { some };
         let mut found = or_all(self.filter(all, |it| it.arguments == self.arguments), all);
-        let receiver = |it| values.fields(it).into_iter().find(|it| it.0 == "self");
-        found = or_all(
-            self.filter(&found, |it| receiver(it.arguments) == receiver(self.arguments)),
-            &found,
-        );
+        let receiver = &values.content(values.receiver(self.arguments)).parts;
+        found = or_all(self.holders(&found, &receiver[..receiver.len().min(1)]), &found);
         let is_telling =
             |it: &&Part<'_>| it.depth > 0 && !values.content(Some(it.value)).ids.is_empty();
         let parts: Vec<Part<'_>> = self.given.parts.iter().filter(is_telling).copied().collect();
@@ -122,6 +119,7 @@ impl<'a> Comparison<'a, '_> {
             |own: &Set| related.iter().all(|it| values.spend(it.len()) && it.is_subset(own));
         let best = found.iter().zip(&related).filter(|it| is_best(it.1)).map(|it| *it.0);
         found = or_all(best.collect(), &found);
+        found = or_all(self.holders(&found, receiver), &found);
         or_all(self.holders(&found, &self.given.amounts), &found)
     }
 
@@ -129,11 +127,7 @@ impl<'a> Comparison<'a, '_> {
     /// has contains every request's item, but less directly.
     fn holders(&self, among: &[usize], parts: &[Part<'_>]) -> Vec<usize> {
         let sources = |request: &Request<'_>| -> Vec<&Content<'_>> {
-            request
-                .outputs()
-                .chain(request.arguments)
-                .map(|it| self.values.content(Some(it)))
-                .collect()
+            request.sources(self.values).map(|it| self.values.content(Some(it))).collect()
         };
         let sources: Vec<_> = among.iter().map(|it| sources(self.get(*it))).collect();
         let mut holders: Set = among.iter().copied().collect();

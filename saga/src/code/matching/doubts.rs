@@ -63,11 +63,16 @@ impl<'a> Comparison<'a, '_> {
                 || values.overlap(ids, &values.ids(known.chain(self.recording.inputs.0))))
     }
 
-    /// Returns the message of a gap, if the compensation may do something other than undo a request.
-    pub(super) fn doubt(&self, request: &Request<'_>) -> Option<String> {
+    /// Returns the message of a gap, if the call may do something other than undo or find a request.
+    pub(super) fn doubt(&self, request: &Request<'_>, is_blind: bool) -> Option<String> {
         let (name, step) = (quoted(&self.declared.name), quoted(request.step));
         let is_intended = |it| self.declared.intended.contains(&it);
-        if let Some(other) = self.confused_with(request) {
+        if self.declared.looks_up.is_some() {
+            let advice = "pass both calls an id that exists before the step";
+            is_blind.then(|| format!("{name} gets no id by which to find {step}: {advice}"))
+        } else if is_blind {
+            None
+        } else if let Some(other) = self.confused_with(request) {
             Some(format!(
                 "{name} gets a value of {}, so it may undo the wrong thing: pass it an id from the arguments or the \
                  result of {step}",

@@ -54,7 +54,12 @@ impl Request<'_> {
     }
 
     pub(super) fn ids(&self, values: &Values<'_>) -> Set {
-        values.ids(self.outputs().chain(self.arguments))
+        values.ids(self.sources(values))
+    }
+
+    /// Returns the values by which a call can refer to this request.
+    pub(super) fn sources(&self, values: &Values<'_>) -> impl Iterator<Item = usize> {
+        self.outputs().chain(self.arguments).chain(values.receiver(self.arguments))
     }
 }
 

@@ -154,6 +154,11 @@ impl<'a> Values<'a> {
         fields
     }
 
+    /// Returns the object on which a method is called. It is not part of the content of the arguments.
+    pub(super) fn receiver(&self, arguments: Option<usize>) -> Option<usize> {
+        self.fields(arguments).into_iter().find(|it| it.0 == "self").map(|it| it.1)
+    }
+
     pub(super) fn is_missing(&self, value: usize) -> bool {
         let is_script = self.recording.kit == Kit::JavaScript;
         let names: &[&str] = if is_script { &["undefined", "null"] } else { &["None"] };

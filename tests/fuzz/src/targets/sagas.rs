@@ -13,7 +13,7 @@ use crate::{Target, checks, samples};
 pub(crate) const TARGET: Target = Target { name: "sagas", run, seeds, sources: &["saga/src"] };
 
 /// The memory limit of a search, which keeps it short.
-const SEARCH_BYTES: u64 = 20_000;
+pub(super) const SEARCH_BYTES: u64 = 20_000;
 
 fn run(input: &[u8]) -> bool {
     let (source, saved, document) = match import(input) {
@@ -69,7 +69,7 @@ fn check_round_trip(assumptions: &Assumptions) {
 }
 
 /// Checks that a message is safe to print on a terminal.
-fn check_message(message: &str) {
+pub(super) fn check_message(message: &str) {
     assert!(!message.is_empty() && !message.contains(char::is_control), "{message:?}");
 }
 
