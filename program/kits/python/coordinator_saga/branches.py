@@ -47,6 +47,7 @@ class Branches:
         self._outcomes: dict[Site, object] = {}
         self._fresh: set[Declared] = set()
         """The calls that have returned since the last fault."""
+        self._started: Declared | None = None
         self._failed: Declared | None = None
         """The call that has just failed, until one other than its compensation starts."""
 
@@ -54,6 +55,8 @@ class Branches:
         """Returns a function like `respond` that also notes each call and its outcome."""
         def watched(reaction: Reaction) -> Input | None:
             started = [it.declared for it in reaction.starts if it.declared]
+            if any(it.declared for it in reaction.abandons):
+                self._fresh.clear()
             is_rollback = bool(started) and started[0].role in ("compensation", "handover")
             for site, (line, only_skips) in self._guards.items():
                 if is_rollback and only_skips:
@@ -64,10 +67,14 @@ class Branches:
             self._visits.clear()
             if self._failed and any(it is not self._failed.compensation for it in started):
                 self._failed = None
+            self._started = started[-1] if started else self._started
             event = respond(reaction)
             declared = event.call.declared if event and event.call else None
             if event and (event.failure or event.on == "cancel"):
                 self._fresh, self._failed = set(), declared
+            elif event and event.call and not declared and self._started not in self._fresh:
+                # A timer overtakes the latest call.
+                self._failed = self._started
             elif event and declared and type(event.value) is Placeholder:
                 self.mark(event.value, declared)
             return event
@@ -77,6 +84,7 @@ class Branches:
     def mark(self, value: object, declared: Declared) -> None:
         """Notes that a call returns `value` in place of a declared result."""
         self._fresh.add(declared)
+        self._failed = None if self._failed is declared else self._failed
         if isinstance(value, str):
             self._marks.texts[str(value)] = declared
         else:
@@ -117,9 +125,10 @@ class Branches:
 
     def trace(self, frame: FrameType, event: str, argument: Any) -> None:
         """Takes an event of `sys.settrace`."""
-        if self._visits.get((frame.f_code.co_filename, frame.f_lineno)) == MAX_VISITS and frame not in self._frames:
+        file = frame.f_code.co_filename
+        if self._visits.get((file, frame.f_lineno)) == MAX_VISITS and frame not in self._frames:
             return
-        table = self._statements(frame.f_code.co_filename)
+        table = self._statements(file)
         try:
             if table and event == "line":
                 self._on_line(frame, table.get(frame.f_lineno, []))
@@ -173,7 +182,9 @@ class Branches:
                 self._marks.add(frame.f_locals.get(name), name, derived(origin, frame.f_locals.get(name)))
 
     def _return(self, name: str, origin: Origin | None) -> None:
-        for waiting in list(self._frames.values()):
+        for waiting in [it for it in self._frames.values() if name in it.callees]:
+            if origin and isinstance(last := waiting.nodes[-1], ast.stmt):
+                self._marks.next_statements.add((origin.source, (last.end_lineno or 0) + 1, last.col_offset))
             waiting.returned[name] = origin
             waiting.visit()
 

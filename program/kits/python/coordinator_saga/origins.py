@@ -42,6 +42,8 @@ class Marks:
     def __init__(self) -> None:
         self.texts: dict[str, Declared] = {}
         self.values: dict[tuple[int, str], tuple[object, Origin | None]] = {}
+        self.next_statements: set[tuple[object, int, int]] = set()
+        """The source of each result, and the line and the column of a statement that would directly follow its call."""
 
     def add(self, value: object, name: str, origin: Origin | None) -> None:
         key = _key(value, name)
@@ -52,7 +54,7 @@ class Marks:
     def of(self, value: Any, name: str = "") -> Origin | None:
         if issubclass(type(value), str) and str.__str__(value) in self.texts:
             return Origin(self.texts[str.__str__(value)], type(value) is not Placeholder or value._is_id)
-        return self.values.get(_key(value, name), (None, None))[1]
+        return self.values.get(_key(value, name), (None, None))[1] if self.values else None
 
 
 def _key(value: Any, name: str) -> tuple[int, str]:
@@ -83,6 +85,7 @@ class Evaluation:
         """The origins of arguments, by the function's name and their place or keyword."""
         self.values: dict[Any, Origin | None] = {}
         """The origin of the value of each statement."""
+        self.callees: set[str] = set()
         self.tests_clock = False
         self._marks, self._main, self._on_test = marks, main, on_test
 
@@ -143,7 +146,7 @@ class Evaluation:
 
     def _origin(self, node: ast.AST) -> Origin | None:
         """Reports the tests in an expression, and returns the origin of its value."""
-        if isinstance(node, (ast.Constant, ast.Lambda)):
+        if isinstance(node, (ast.Constant, ast.Lambda, ast.expr_context)):
             return None
         origin = self._marks.of(peek(node, self.frame), last_name(node))
         if origin or isinstance(node, ast.Name):
@@ -169,11 +172,13 @@ class Evaluation:
         elif isinstance(node, ast.comprehension):
             for it in (node.iter, *node.ifs):
                 self._test(it, it is not node.iter)
-        elif isinstance(node, ast.Attribute) and type(peek(node, self.frame)) is property:
-            return self.returned.get(node.attr)
+        elif isinstance(node, ast.Attribute) and self.returned.get(node.attr):
+            return self.returned[node.attr]
         elif isinstance(node, ast.Attribute) and node.attr == "int" and "uuid4(" in ast.unparse(node):
             return Origin(Ambient.CHANCE)
         else:
+            # An attribute may be a property.
+            self.callees.add(last_name(node))
             origin = self._any(ast.iter_child_nodes(node))
         if isinstance(node, (ast.JoinedStr, ast.FormattedValue)):
             return origin
@@ -199,12 +204,18 @@ class Evaluation:
         callee = peek(node, self.frame)
         while type(callee) in (functools.partial, MethodType):
             callee = getattr(callee, "func", None) or callee.__func__
+        if callable(callee) and not isinstance(callee, type) and type(type(callee).__call__) is FunctionType:
+            callee = type(callee).__call__
         if type(callee) is FunctionType:
-            return callee.__name__, callee.__code__.co_name == "stub" or is_own(callee.__code__.co_filename, self._main)
+            code = callee.__code__
+            if is_own(code.co_filename, self._main):
+                return code.co_name, True
+            return callee.__name__, code.co_name == "stub"
         return callee.__name__ if type(callee) is BuiltinFunctionType else last_name(node), False
 
     def _call(self, node: ast.Call, is_awaited: bool = False) -> Origin | None:
         name, is_followed = self._callee(node.func)
+        self.callees.add(name)
         arguments: list[tuple[Any, ast.expr]] = [*enumerate(node.args), *((it.arg, it.value) for it in node.keywords)]
         origins = {(name, place): self._origin(it) for place, it in arguments}
         self.passed.update(origins)
@@ -212,9 +223,14 @@ class Evaluation:
         receiver = self._result(owner) if name == "result" else self._origin(owner)
         if is_followed or name in self.returned:
             return self.returned.get(name)
+        if receiver and name.startswith("raise_") and not isinstance(owner, (ast.Call, ast.Await)):
+            # Directly after the call, `raise_for_status()` is the same as a failure of the call.
+            if (receiver.source, node.lineno, node.col_offset) not in self._marks.next_statements:
+                self._test(node.func)
         if is_awaited:
             # A function such as `wait_for` or `to_thread` passes on the result of another.
             inner = [self._callee(getattr(it, "func", it))[0] for it in node.args]
+            self.callees.update(inner)
             return next(filter(None, map(self.returned.get, inner)), None)
         if name == "now" or (_CLOCK.fullmatch(name) and not arguments) or (last_name(owner), name) == _FORMAT:
             return receiver if type(peek(owner, self.frame)) is datetime.datetime else Origin(Ambient.CLOCK)
@@ -261,7 +277,8 @@ def is_plain(statement: ast.AST) -> bool:
     if not isinstance(call, ast.Call):
         return not expressions(statement)
     parts = [getattr(call.func, "value", call.func), *call.args, *(it.value for it in call.keywords)]
-    return last_name(call.func) not in _DRAWS and all(isinstance(it, (ast.Name, ast.Constant)) for it in parts)
+    is_special = last_name(call.func) in _DRAWS or last_name(call.func).startswith("raise_")
+    return not is_special and all(isinstance(it, (ast.Name, ast.Constant)) for it in parts)
 
 
 @functools.cache

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import ast
-import builtins
 import inspect
 import os
 import re
 from contextlib import suppress
 from functools import cache
-from types import FrameType, MemberDescriptorType
+from types import FrameType, MemberDescriptorType, ModuleType
 from typing import Any
 
 from .values import is_standard_library
@@ -71,6 +70,7 @@ def _calls(node: ast.AST) -> list[str]:
     return [it for it in names if it not in ("len", "str", "repr", "round", "int") and not it.startswith("time.")]
 
 
+@cache
 def last_name(node: Any) -> str:
     """Returns the name of a variable, an attribute or a constant key, or else an empty string."""
     node = node.slice if isinstance(node, ast.Subscript) else node
@@ -80,7 +80,7 @@ def last_name(node: Any) -> str:
 def peek(node: ast.AST, frame: FrameType) -> Any:
     """Returns the value of a variable, or of an attribute or item of one, or else `UNKNOWN`."""
     if isinstance(node, ast.Name):
-        return frame.f_locals.get(node.id, frame.f_globals.get(node.id, vars(builtins).get(node.id, UNKNOWN)))
+        return frame.f_locals.get(node.id, frame.f_globals.get(node.id, frame.f_builtins.get(node.id, UNKNOWN)))
     if isinstance(node, ast.Attribute):
         return _attribute(peek(node.value, frame), node.attr)
     if isinstance(node, ast.Subscript):
@@ -98,6 +98,10 @@ def peek(node: ast.AST, frame: FrameType) -> Any:
 
 def _attribute(owner: object, name: object) -> Any:
     if owner is UNKNOWN or type(name) is not str:
+        return UNKNOWN
+    if type(owner) is ModuleType:
+        return vars(owner).get(name, UNKNOWN)
+    if type(owner) in (list, dict, str):
         return UNKNOWN
     if issubclass(type(owner), tuple) and name in getattr(owner, "_fields", ()):
         return getattr(owner, name)

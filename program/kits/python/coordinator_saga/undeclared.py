@@ -6,10 +6,9 @@ import ast
 import inspect
 import io
 import linecache
-import re
 import sys
 from collections.abc import Callable, Iterator
-from functools import cache
+from functools import cache, partial
 from types import CodeType, FrameType, FunctionType, MethodType
 from typing import Any
 
@@ -18,10 +17,11 @@ from .explorer import Explorer
 from .intercept import owners, resolve
 from .source import is_own, last_name, nodes
 
-_EVENTS = re.compile(
-    r"open|sqlite3\.connect|subprocess\.Popen|socket\.(bind|connect|send\w+|getaddrinfo|gethostby\w+)|shutil\.\w+"
-    r"|os\.(system|exec|fork|\w*spawn|kill|remove|rename|mkdir|rmdir|\w*link|truncate|chmod|chown|listdir|scandir)"
-)
+_EVENTS = """
+    open sqlite3.connect subprocess.Popen socket.bind socket.connect socket.sendto socket.sendmsg socket.getaddrinfo
+    socket.gethostbyname socket.gethostbyaddr os.system os.exec os.fork os.spawn os.posix_spawn os.kill os.remove
+    os.rename os.mkdir os.rmdir os.link os.symlink os.truncate os.chmod os.chown os.listdir os.scandir
+""".split()
 _METHODS = {
     "execute", "executemany", "executescript", "callproc", "commit", "rollback", "__exit__", "send", "sendall",
     "recv", "recv_into", "read", "readline", "readlines", "write", "writelines",
@@ -95,14 +95,15 @@ class Undeclared:
 
 @cache
 def _install_audit_hook() -> None:
-    def on_event(event: str, arguments: object) -> None:
+    def on_event(event: str, listener: object) -> None:
         # A hook cannot be removed, so it acts only while a profiler of the kit is set.
-        profiler = getattr(sys.getprofile(), "__self__", None) if is_io(event) else None
+        profiler = getattr(sys.getprofile(), "__self__", None)
         if isinstance(profiler, Undeclared):
             profiler.on_io(sys._getframe(1), event)
 
-    is_io = cache(_EVENTS.fullmatch)
-    sys.addaudithook(on_event)
+    # Even `id()` is audited. With a property for each event of I/O, the other events run no Python code.
+    listener = type("Listener", (), {it: property(partial(on_event, it)) for it in _EVENTS})()
+    sys.addaudithook(partial(getattr, listener))
 
 
 def _stack(frame: FrameType | None) -> Iterator[FrameType]:
