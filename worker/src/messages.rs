@@ -27,7 +27,7 @@ use serde::{Deserialize, Serialize};
 use crate::{safeguard::Safeguard, saga};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 26;
+pub const VERSION: u32 = 27;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;

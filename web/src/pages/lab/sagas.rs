@@ -1,8 +1,10 @@
 //! The page Check my saga: the source of a definition or a function, its findings, the step graph and a run.
 
 mod acceptance;
+mod account;
 mod annotations;
 mod assumptions;
+mod calls;
 mod check;
 mod code;
 mod details;
@@ -12,11 +14,13 @@ mod headline;
 mod hooks;
 mod keys;
 mod opening;
+mod pasted;
 mod played;
 mod repair;
 mod run_pane;
 mod start;
 mod state;
+mod test_file;
 mod toolbar;
 
 use coordinator_learn::solution::Language as Code;
@@ -35,6 +39,7 @@ use crate::{
     routes::{self, lab::Opened},
 };
 use annotations::Annotations;
+use calls::Calls;
 use findings::Findings;
 pub(super) use opening::use_dropped_saga;
 use opening::{DropZone, Dropped};
@@ -81,12 +86,9 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
     let layout = classes!(
         "saga-parts",
         (!has_source).then_some("is-shared"),
+        state.is_pasted().then_some("is-pasted"),
         state.check.is_stale().then_some("is-stale"),
     );
-    let panes = [Pane::Findings, Pane::Source, Pane::Steps].into_iter();
-    let panes = panes.filter(|it| *it != Pane::Source || has_source);
-    let tabs: Vec<_> =
-        panes.map(|it| (it.name(), it == state.front, on(&state, Action::Front(it)))).collect();
     let title = if is_starting { "Check my saga".into() } else { state.title() };
     let exported = state.played.as_ref().filter(|_| !is_starting).map(Played::exported);
     let shared = state.clone();
@@ -98,7 +100,7 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
                 { files_menu::unreadable(&state.saved, &send) }
                 { frame::notice(state.notice.as_deref(), toolbar::remedy(&state), &send) }
                 if !is_starting && state.front != Pane::Run {
-                    { frame::pane_tabs(&tabs) }
+                    { frame::pane_tabs(&tabs(&state)) }
                 }
             </div>
             if is_starting {
@@ -110,6 +112,9 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
                 if has_source {
                     { source_pane(&state, &annotations, on_change) }
                 }
+                if let Some(pasted) = state.calls() {
+                    <Calls {pasted} is_stale={!pasted.describes(&state.draft)} dispatch={&dispatch} />
+                }
                 if state.front == Pane::Run {
                     { run_pane::run(&state, player.as_ref()) }
                 }
@@ -118,6 +123,15 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
             <DropZone {dispatch} dropped={props.dropped.clone()} />
         </Frame>
     }
+}
+
+/// Returns the tabs of a narrow screen.
+fn tabs(state: &Store) -> Vec<(&'static str, bool, Callback<MouseEvent>)> {
+    let source = state.shared.is_none().then_some(Pane::Source);
+    let panes =
+        [Some(Pane::Findings), source, state.calls().map(|_| Pane::Calls), Some(Pane::Steps)];
+    let tab = |it: Pane| (it.name(), it == state.front, on(state, Action::Front(it)));
+    panes.into_iter().flatten().map(tab).collect()
 }
 
 /// Renders the editor. It stays mounted while another pane is in front, so that it keeps its undo history.

@@ -57,7 +57,7 @@ pub(super) fn Accept(props: &AcceptProps) -> Html {
                     <label for="saga-reason">{ "Why is this risk acceptable?" }</label>
                     <input id="saga-reason" ref={input} type="text" required=true pattern={r".*\S.*"}
                         maxlength={MAX_REASON.to_string()} autocomplete="off" />
-                    <p class="about">{ "The defect stays listed, but no longer fails the check. The reason is saved with your assumptions, and links omit it." }</p>
+                    <p class="about">{ "The defect stays listed, but no longer fails the check. The reason is saved with your file, and links omit it." }</p>
                     <div class="saga-actions">
                         <button type="submit">{ "Accept" }</button>
                         <button type="button" {onclick}>{ "Cancel" }</button>
@@ -80,7 +80,7 @@ pub(super) fn list(props: &FindingsProps, machine: &Machine) -> Html {
                 }
                 <div class="saga-actions">
                     { props.button("Watch the accepted run", "", Action::Watch(Some(index))) }
-                    if props.has_assumptions() {
+                    if props.can_accept() {
                         { props.button("Withdraw", "", Action::Withdraw(acceptance.clone())) }
                     }
                     { props.line(finding.line) }
@@ -100,6 +100,7 @@ pub(super) fn warnings(props: &FindingsProps, machine: &Machine) -> Html {
     let review = &machine.review;
     let saved = props.check.saved.iter().filter(|_| props.has_assumptions());
     let saved = saved.flat_map(|it| it.acceptances(&review.report.name));
+    let saved = saved.chain(props.pasted().into_iter().flat_map(|it| &it.roles.accepted));
     let unmatched = saved.filter(|it| review.accepted.iter().all(|used| used.acceptance != **it));
     let buttons = unmatched.map(|it| {
         let name = format!("Withdraw “{}”", it.reason);

@@ -30,7 +30,12 @@ impl Annotations {
         let question = machine.review.questions.iter().map(|it| it.line).chain(gaps).next();
         let line = check.selected_finding().map(|it| it.line).or(question).filter(|it| *it > 0);
         let is_defect = check.finding.is_some_and(|it| machine.is_defect(it));
-        lines.extend(line.map(|it| (it, if is_defect { "is-cause" } else { "to-edit" }, None)));
+        let mark = match check.finding.and_then(|it| machine.account(it)?.mark.as_ref()) {
+            Some((line, text)) => Some((*line, "crashed", Some(text.replace('`', "")))),
+            None => line.map(|it| (it, if is_defect { "is-cause" } else { "to-edit" }, None)),
+        };
+        let line = mark.as_ref().map(|it| it.0);
+        lines.extend(mark);
         let fix = check.finding.and_then(|it| machine.fix(it));
         let changes = fix.map(|it| preview(&it.diff)).unwrap_or_default();
         let nearest = changes.iter().map(|it| it.0).min_by_key(|it| it.abs_diff(line.unwrap_or(0)));

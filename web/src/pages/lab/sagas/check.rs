@@ -4,15 +4,15 @@ use std::{mem, rc::Rc};
 
 use coordinator_core::workflow::{FindingKind, Workflow};
 use coordinator_saga::{
-    Assumption, Assumptions, Error, FindingReport, Fix, MachineReport, MachineReview, Review,
-    Verdict,
+    Account, Assumption, Assumptions, Error, FindingReport, Fix, MachineReport, MachineReview,
+    Review, Verdict,
 };
 use coordinator_worker::{
     messages::{Reply, Unread},
     saga::{Answer, MachineResult},
 };
 
-use super::{code::Obstacle, repair::Repaired};
+use super::{code::Obstacle, pasted::Pasted, repair::Repaired};
 use crate::platform::worker;
 
 /// A state machine and its result.
@@ -23,17 +23,18 @@ pub(super) struct Machine {
     /// The encoded attachment of a link to this machine. A link that came without one has none.
     pub(super) attachment: Option<String>,
     pub(super) is_pending: bool,
+    accounts: Vec<Option<Account>>,
 }
 
 impl Machine {
     fn new((result, review): (MachineResult, &MachineReview)) -> Self {
-        let MachineResult { definition, reactions, attachment, is_pending } = result;
+        let MachineResult { definition, reactions, attachment, is_pending, accounts } = result;
         let workflow = definition.map(|it| match reactions {
             Some(reactions) => Workflow::with_reactions(it, reactions),
             None => Workflow::new(it),
         });
         let workflow = workflow.and_then(Result::ok).map(Rc::new);
-        Self { workflow, review: review.clone(), attachment, is_pending }
+        Self { workflow, review: review.clone(), attachment, is_pending, accounts }
     }
 
     pub(super) const fn report(&self) -> &MachineReport {
@@ -58,6 +59,11 @@ impl Machine {
     /// Returns the finding that a plain function does not survive a crash, and its position.
     pub(super) fn crash(&self) -> Option<(usize, &FindingReport)> {
         self.findings().enumerate().find(|it| it.1.kind == FindingKind::MustNotCrash)
+    }
+
+    /// Returns the account of a finding, if it is a defect of code.
+    pub(super) fn account(&self, finding: usize) -> Option<&Account> {
+        self.accounts.get(finding)?.as_ref()
     }
 
     /// Returns the edit that removes a finding.
@@ -133,6 +139,8 @@ pub(super) struct Check {
     pub(super) is_fixing: bool,
     /// The parsed assumptions of the open draft, if they are known.
     pub(super) saved: Option<Rc<Assumptions>>,
+    /// The latest survey of code without a declaration. It outlasts a syntax error.
+    pub(super) pasted: Option<Rc<Pasted>>,
     pub(super) machines: Vec<Rc<Machine>>,
     /// The name of the selected machine. It outlasts a syntax error.
     selected: Option<String>,

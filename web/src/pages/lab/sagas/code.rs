@@ -1,13 +1,17 @@
 //! Records a saga that is written as code, and explains what prevents that.
 
+use std::rc::Rc;
+
 use coordinator_learn::solution::Language;
-use coordinator_saga::{Error, Settings};
+use coordinator_saga::{Error, paste::Survey};
 use coordinator_worker::saga::Input;
 use yew::prelude::*;
 
 use super::{
+    Store,
     check::Problem,
     findings::{FindingsProps, prose},
+    pasted::{Pasted, SavedRoles},
     state::Action,
 };
 use crate::{
@@ -19,27 +23,6 @@ use crate::{
     widgets::controls::footer::manual_link,
 };
 
-const PYTHON_DECLARATION: &str = r#"from coordinator_saga import Saga
-
-saga = Saga(
-    checkout,
-    args=["order-1"],
-    steps={reserve: release, charge: refund},
-)
-
-if __name__ == "__main__":
-    saga.record()"#;
-
-const JAVASCRIPT_DECLARATION: &str = "import { Saga } from './coordinator-saga.mjs';
-
-const saga = new Saga(checkout, {
-  args: ['order-1'],
-  calls: { reserve, release, charge, refund },
-  steps: { reserve: 'release', charge: 'refund' },
-});
-
-await saga.record();";
-
 const TEMPORAL_COMMANDS: &str = "python3 -m pip install temporalio
 coordinator saga new temporal --output mine
 coordinator saga check --exec -- python3 mine/main.py";
@@ -48,7 +31,8 @@ coordinator saga check --exec -- python3 mine/main.py";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Obstacle {
     MissingPython,
-    Undeclared(Language),
+    NoFunction,
+    SeveralFunctions,
     Temporal(Language),
 }
 
@@ -60,18 +44,14 @@ impl Obstacle {
             ["import ", "from ", "} from "].iter().any(|it| line.starts_with(it))
                 && modules.iter().any(|it| line.contains(it))
         };
-        if source.lines().any(imports_temporal) {
-            return Some(Self::Temporal(language));
-        }
-        let kit =
-            if language == Language::Python { "coordinator_saga" } else { "coordinator-saga" };
-        (!source.contains(kit)).then_some(Self::Undeclared(language))
+        source.lines().any(imports_temporal).then_some(Self::Temporal(language))
     }
 
     pub(super) const fn headline(self) -> &'static str {
         match self {
             Self::MissingPython => "Download Python to check this function",
-            Self::Undeclared(_) => "Declare the steps of this function",
+            Self::NoFunction => "This code has no function to check",
+            Self::SeveralFunctions => "Which function is the saga?",
             Self::Temporal(Language::Python) => "Check Temporal workflows from the command line",
             Self::Temporal(Language::JavaScript) => "Temporal’s TypeScript SDK is not supported",
         }
@@ -81,15 +61,46 @@ impl Obstacle {
 /// Runs the code in the sandbox, and returns its recordings for the search.
 pub(super) async fn record(
     language: Language,
-    source: &str,
-    Settings { bounds, .. }: Settings,
+    state: &Store,
     monitor: &Monitor,
 ) -> Result<Input, Problem> {
-    if let Some(obstacle) = Obstacle::of(language, source) {
+    if let Some(obstacle) = Obstacle::of(language, &state.draft.source) {
         return Err(Problem::Obstacle(obstacle));
     }
-    let outputs = runner::record(language, source, [bounds.steps, bounds.compensations], monitor);
-    outputs.await.map(Input::Code).map_err(|error| match error.line {
+    let program = if state.is_pasted() {
+        declare(language, state, monitor).await?.into()
+    } else {
+        state.draft.source.clone()
+    };
+    let bounds = state.settings.bounds;
+    let outputs = runner::record(language, &program, [bounds.steps, bounds.compensations], monitor);
+    outputs.await.map(Input::Code).map_err(|error| problem(language, error))
+}
+
+/// Surveys a pasted function unless only its roles have changed, and returns the program that records it.
+async fn declare(language: Language, state: &Store, monitor: &Monitor) -> Result<String, Problem> {
+    let draft = &state.draft;
+    let survey = if let Some(known) = state.check.pasted.as_ref().filter(|it| it.describes(draft)) {
+        known.survey.clone()
+    } else {
+        let saved = SavedRoles::of(draft);
+        let json = runner::survey(language, &draft.source, saved.function(), monitor).await;
+        let json = json.map_err(|error| problem(language, error))?;
+        Survey::parse(&json).map_err(Problem::Definition)?.into()
+    };
+    let pasted = Rc::new(Pasted::new(draft, survey));
+    state.dispatch(Action::Surveyed(state.check.revision, pasted.clone()));
+    match pasted.survey.function() {
+        Some(_) => Ok(pasted.program()),
+        None if pasted.survey.functions().is_empty() => {
+            Err(Problem::Obstacle(Obstacle::NoFunction))
+        }
+        None => Err(Problem::Obstacle(Obstacle::SeveralFunctions)),
+    }
+}
+
+fn problem(language: Language, error: runner::Error) -> Problem {
+    match error.line {
         _ if error.needs_python => Problem::Obstacle(Obstacle::MissingPython),
         Some(line) => {
             // The page shows the line separately, and the file may have another name.
@@ -98,19 +109,19 @@ pub(super) async fn record(
             Problem::Definition(Error::new(line, 0, message))
         }
         None => Problem::Worker(error.message),
-    })
+    }
 }
 
 /// Renders the instructions for an obstacle.
 pub(super) fn instructions(props: &FindingsProps, obstacle: Obstacle) -> Html {
-    let declare = "Add this at the end of the file, with your own function, sample arguments and calls. \
-        `steps` pairs each step with the call that undoes it. The declared calls are replaced, so they never run";
     let (text, code) = match obstacle {
         Obstacle::MissingPython => {
             return python::download(&props.python, props.dispatch.reform(Action::Python));
         }
-        Obstacle::Undeclared(Language::Python) => (declare, Some(PYTHON_DECLARATION)),
-        Obstacle::Undeclared(Language::JavaScript) => (declare, Some(JAVASCRIPT_DECLARATION)),
+        Obstacle::SeveralFunctions => return html! {},
+        Obstacle::NoFunction => {
+            ("Paste a whole function, method or route handler, including its first line", None)
+        }
         Obstacle::Temporal(Language::Python) => (
             "The check needs Temporal’s SDK, which does not run here. Run these commands, and declare your own \
              workflow in `mine/main.py`. Each finding has a link that opens in this page",
@@ -152,15 +163,17 @@ mod tests {
     use crate::pages::lab::saved::{EXERCISES, examples};
 
     #[test]
-    fn only_a_declared_plain_function_is_run() {
+    fn a_temporal_workflow_is_not_run() {
         let python = |source| Obstacle::of(Language::Python, source);
-        assert_eq!(python("def checkout(): pass"), Some(Obstacle::Undeclared(Language::Python)));
         let temporal = "from coordinator_saga.temporal import Saga";
         assert_eq!(python(temporal), Some(Obstacle::Temporal(Language::Python)));
-        assert_eq!(python(&format!("# No temporalio here.\n{PYTHON_DECLARATION}")), None);
-        assert_eq!(Obstacle::of(Language::JavaScript, JAVASCRIPT_DECLARATION), None);
+        assert_eq!(python("# No temporalio here.\ndef checkout(): pass"), None);
+    }
+
+    #[test]
+    fn only_the_exercises_have_declarations() {
         let drafts = examples().chain(EXERCISES).map(Draft::of_template);
-        let code = drafts.filter_map(|it| Some(Obstacle::of(it.language()?, &it.source)));
-        assert_eq!(code.collect::<Vec<_>>(), [None; 4]);
+        let code = drafts.filter(|it| it.language().is_some()).map(|it| it.is_undeclared());
+        assert_eq!(code.collect::<Vec<_>>(), [true, true, false, false]);
     }
 }

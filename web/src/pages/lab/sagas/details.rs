@@ -10,6 +10,7 @@ use super::{
     emit,
     findings::{FindingsProps, card, prose},
     state::{Action, Detail},
+    test_file,
 };
 use crate::{
     pages::lab::{files_menu::download, saved::MAX_FAILURES},
@@ -42,6 +43,7 @@ pub(super) fn view(props: &FindingsProps) -> Html {
             { machine.map(|machine| match detail {
                 Detail::Requirements => requirements(props, machine),
                 Detail::Scope => scope(props, machine),
+                Detail::Test => test_file::instructions(props).unwrap_or_default(),
             }) }
         </>
     }

@@ -7,8 +7,11 @@ use yew::prelude::*;
 
 use super::{
     acceptance::{self, Accept},
+    account, calls,
     check::{Check, Machine, Problem},
-    code, details, emit, played,
+    code, details, emit,
+    pasted::Pasted,
+    played,
     state::{Action, Detail, Pane},
 };
 use crate::{
@@ -37,6 +40,19 @@ impl FindingsProps {
         self.draft.as_ref().is_some_and(|it| it.language().is_none())
     }
 
+    /// Returns the survey of the source, if that is code without a declaration.
+    pub(super) fn pasted(&self) -> Option<&Pasted> {
+        self.check
+            .pasted
+            .as_deref()
+            .filter(|_| self.draft.as_ref().is_some_and(Draft::is_undeclared))
+    }
+
+    /// Returns whether the page has somewhere to save an acceptance.
+    pub(super) fn can_accept(&self) -> bool {
+        self.has_assumptions() || self.pasted().is_some()
+    }
+
     pub(super) fn button(&self, name: &str, class: &'static str, action: Action) -> Html {
         html! { <button type="button" {class} onclick={emit(&self.dispatch, action)}>{ name }</button> }
     }
@@ -62,6 +78,7 @@ pub(super) fn Findings(props: &FindingsProps) -> Html {
     html! {
         <section class="saga-findings" aria-label="Findings" tabindex="0">
             { machines(check, dispatch) }
+            { calls::functions(props) }
             if !check.is_stale() && check.is_searching() {
                 <p class="saga-card saga-progress">
                     <span>{ format!("Searching: {} states", labels::grouped(check.states.into())) }</span>
@@ -202,6 +219,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
                 { message("", &other, &props.button("Watch that run", "", Action::Front(Pane::Run))) }
             }
             { repaired(props, !cards.is_empty()) }
+            { calls::caveat(props) }
             { summary }
             if !cards.is_empty() {
                 <ol aria-label="Findings">{ for cards.iter().map(|it| card(props, machine, it)) }</ol>
@@ -223,6 +241,8 @@ pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize])
     let title = |(place, index): (usize, &usize)| {
         let finding = machine.findings().nth(*index)?;
         let onclick = emit(&props.dispatch, Action::SelectFinding(*index));
+        let account = machine.account(*index);
+        let message = account.map_or(&finding.message, |it| &it.headline);
         let is_selected = selected == Some(*index);
         Some(html! {
             <>
@@ -230,9 +250,9 @@ pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize])
                     <p class="about">{ "The same edit also fixes:" }</p>
                 }
                 <button type="button" class="saga-message" aria-pressed={is_selected.to_string()} {onclick}>
-                    { format!("{}.", finding.message) }
+                    { format!("{message}.") }
                 </button>
-                { is_selected.then(|| cause(finding)) }
+                { is_selected.then(|| account.map_or_else(|| cause(finding), account::view)) }
             </>
         })
     };
@@ -269,8 +289,16 @@ fn cause(finding: &FindingReport) -> Html {
 
 /// Renders the edit or the advice for a finding, and its buttons.
 fn remedy(props: &FindingsProps, index: usize, finding: &FindingReport, fix: Option<&Fix>) -> Html {
-    let can_accept = props.has_assumptions()
+    let can_accept = props.can_accept()
         && props.check.machine().is_some_and(|it| it.review.acceptance(index, "").is_some());
+    let accept = can_accept.then(|| {
+        html! { <Accept key={finding.message.as_str()} finding={index} dispatch={&props.dispatch} /> }
+    });
+    // Code has no edit to apply, which leaves room in the first row.
+    let account = props.check.machine().and_then(|it| it.account(index));
+    let (watch, beside, below) =
+        if account.is_some() { ("primary", accept, None) } else { ("", None, accept) };
+    let line = account.and_then(|it| it.mark.as_ref()).map_or(finding.line, |it| it.0);
     html! {
         <>
             <p><b>{ "Fix: " }</b>{ prose(fix.map_or(&finding.fix, |it| &it.title)) }</p>
@@ -283,14 +311,13 @@ fn remedy(props: &FindingsProps, index: usize, finding: &FindingReport, fix: Opt
                 } else if props.check.is_fixing {
                     <button type="button" disabled=true>{ "Looking for an edit…" }</button>
                 }
-                { props.button("Watch this run", "", Action::Watch(Some(index))) }
-                { props.line(finding.line) }
+                { props.button("Watch this run", watch, Action::Watch(Some(index))) }
+                { beside }
+                { props.line(line) }
             </div>
             <div class="saga-more">
                 { fix.map(|it| diff(&it.diff)) }
-                if can_accept {
-                    <Accept key={finding.message.as_str()} finding={index} dispatch={&props.dispatch} />
-                }
+                { below }
             </div>
         </>
     }
@@ -339,7 +366,11 @@ pub(super) fn prose(text: &str) -> Html {
     let starts_with_word =
         text.split(' ').next().is_some_and(|it| it.bytes().all(|it| it.is_ascii_lowercase()));
     let text = if starts_with_word { labels::capitalized(text) } else { text.into() };
-    let text = if text.ends_with(['.', '?']) { text } else { text + "." };
+    with_code(&if text.ends_with(['.', '?']) { text } else { text + "." })
+}
+
+/// Renders text with the parts in backticks as code.
+pub(super) fn with_code(text: &str) -> Html {
     if text.matches('`').count() % 2 == 1 {
         return html! { text };
     }

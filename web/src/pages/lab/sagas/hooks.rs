@@ -49,7 +49,7 @@ pub(super) fn use_check(state: &Store) -> Callback<MouseEvent> {
 async fn check(state: Store, job: LongJob, monitor: Monitor) {
     let (revision, settings) = (state.check.revision, state.settings);
     let input = match state.language() {
-        Some(language) => code::record(language, &state.draft.source, settings, &monitor).await,
+        Some(language) => code::record(language, &state, &monitor).await,
         None => Ok(state.input()),
     };
     match input {
@@ -111,6 +111,7 @@ pub(super) fn use_refocus(state: &Store) {
     let selector = match state.front {
         Pane::Start => "#saga-paste",
         Pane::Run => ".saga-back",
+        Pane::Calls => ".saga-calls",
         Pane::Source | Pane::Findings | Pane::Steps => ".saga-findings",
     };
     use_effect_with(state.refocus, move |count| {

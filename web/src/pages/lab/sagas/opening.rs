@@ -44,7 +44,7 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
                 say(
                     &dispatch,
                     &format!(
-                        "{name} is not a text file. Open a YAML, JSON, Python or JavaScript file."
+                        "{name} is not a text file. Open a YAML, JSON, Python, JavaScript or TypeScript file."
                     ),
                 );
             }

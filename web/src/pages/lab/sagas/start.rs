@@ -51,7 +51,7 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
     html! {
         <div class="saga-start">
             <form {onsubmit}>
-                <label for={PASTE_BOX}>{ "Paste a Python or JavaScript function, a Step Functions or Seata definition, or a saga file" }</label>
+                <label for={PASTE_BOX}>{ "Paste a Python, JavaScript or TypeScript function, a Step Functions or Seata definition, or a saga file" }</label>
                 <textarea id={PASTE_BOX} ref={field} spellcheck="false" autocapitalize="off"
                     placeholder="Paste code, JSON or YAML here, or drop a file anywhere on the page." />
                 <div class="saga-actions">

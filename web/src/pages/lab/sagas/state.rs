@@ -1,8 +1,10 @@
 //! The state of the saga view, and its reducer.
 
+mod action;
 mod editing;
 mod opening;
 mod recording;
+mod roles;
 mod selection;
 #[cfg(test)]
 mod tests;
@@ -14,12 +16,12 @@ use coordinator_core::{
     workflow::{StateId, Workflow},
 };
 use coordinator_learn::solution::Language;
-use coordinator_saga::{Acceptance, Assumption, Settings};
+use coordinator_saga::Settings;
 use coordinator_worker::saga::Input;
 use yew::Reducible;
 
 use super::{
-    check::{Check, FindingKey, Problem},
+    check::{Check, FindingKey},
     played::Played,
     repair::Repair,
 };
@@ -30,9 +32,10 @@ use crate::{
         saved::{Draft, Location, SavedDocument, Storage},
     },
     platform::worker::Answer,
-    routes::{self, saga::Content},
+    routes,
     run::store::Action as RunAction,
 };
+pub(super) use action::Action;
 
 /// A pane. Narrow screens show one at a time, and wide ones show the run in place of the source and the findings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,6 +43,8 @@ pub(super) enum Pane {
     /// The paste box and the examples, which fill the page.
     Start,
     Source,
+    /// The roles of the calls of a pasted function.
+    Calls,
     Findings,
     Steps,
     Run,
@@ -50,6 +55,7 @@ impl Pane {
         match self {
             Self::Start => "Start",
             Self::Source => "Source",
+            Self::Calls => "Calls",
             Self::Findings => "Findings",
             Self::Steps => "Steps",
             Self::Run => "Run",
@@ -63,6 +69,8 @@ pub(super) enum Detail {
     Requirements,
     /// The assumptions, the answers and the bounds.
     Scope,
+    /// The commands that run the copied test.
+    Test,
 }
 
 /// A link that is shown instead of the user's draft.
@@ -82,59 +90,6 @@ pub(super) enum Offer {
     UndoFix(Draft),
     /// Discards the assumptions that were kept.
     Reset,
-}
-
-/// An action on the view's state.
-#[derive(Clone, Debug)]
-pub(super) enum Action {
-    /// Opens the content of a URL.
-    Open(Content),
-    /// Opens a template, an earlier version or pasted text.
-    Replace(Draft),
-    /// Opens a definition, the text of an assumptions file, or both.
-    OpenFiles {
-        definition: Option<Draft>,
-        assumptions: Option<Rc<str>>,
-    },
-    /// Applies an edit in the editor.
-    Type(String),
-    /// Changes the assumption about a task.
-    Assume(String, Assumption),
-    /// Goes back to the inferred assumptions.
-    ResetAssumptions,
-    /// Saves the answer to the question with this claim, or removes it.
-    Answer(String, Option<bool>),
-    /// Accepts the defect at this position, for a reason.
-    Accept(usize, String),
-    Withdraw(Acceptance),
-    /// Applies the edit that removes a finding.
-    ApplyFix(usize),
-    UndoFix,
-    /// Leaves the repaired run for the first finding.
-    NextFinding,
-    Configure(Settings),
-    /// Checks the same input again.
-    Retry,
-    /// Takes the worker's reply about a revision.
-    Heard(u32, Box<Answer>),
-    /// Takes the reason why the code of a revision could not be recorded.
-    Unrecorded(u32, Problem),
-    Python(Python),
-    SelectMachine(usize),
-    SelectFinding(usize),
-    /// Plays the run of a finding, or else the run without failures.
-    Watch(Option<usize>),
-    ShowLine(u32),
-    ShowState(StateId),
-    ShowDetail(Option<Detail>),
-    Front(Pane),
-    Frame(Command),
-}
-
-impl From<Command> for Action {
-    fn from(command: Command) -> Self {
-        Self::Frame(command)
-    }
 }
 
 /// The state of the view.
@@ -267,7 +222,9 @@ impl State {
             self.restart();
         }
         let is_tab = |it| matches!(it, Pane::Source | Pane::Findings | Pane::Steps);
-        if !is_tab(mem::replace(&mut self.front, pane)) || !is_tab(pane) {
+        let before = mem::replace(&mut self.front, pane);
+        // The calls take the focus, because a button among the findings also leads to them.
+        if !(is_tab(before) || before == Pane::Calls) || !is_tab(pane) {
             self.refocus();
         }
         if let Some(played) = &mut self.played {
@@ -288,6 +245,12 @@ impl State {
             self.front = Pane::Source;
             self.jump = (self.jump.0.wrapping_add(1), line);
         }
+    }
+
+    fn show_state(&mut self, id: StateId) {
+        let workflow = self.workflow();
+        let state = workflow.as_ref().and_then(|it| it.definition().states.get(usize::from(id.0)));
+        self.show_line(state.map_or(0, |it| it.line));
     }
 
     fn configure(&mut self, settings: Settings) {
@@ -323,7 +286,13 @@ impl State {
             Action::Unrecorded(revision, problem) if revision == self.check.revision => {
                 self.fail(problem);
             }
-            Action::Heard(..) | Action::Unrecorded(..) => {}
+            Action::Surveyed(revision, pasted) if revision == self.check.revision => {
+                Rc::make_mut(&mut self.check).pasted = Some(pasted);
+            }
+            Action::Heard(..) | Action::Unrecorded(..) | Action::Surveyed(..) => {}
+            Action::SelectFunction(name) => self.select_function(&name),
+            Action::ChooseRole(row, option) => self.change_roles(|it, _| it.choose(&row, option)),
+            Action::ConfirmRoles => self.confirm_roles(),
             Action::Python(python) => self.set_python(python),
             Action::SelectMachine(index) => {
                 Rc::make_mut(&mut self.check).select_machine(index);
@@ -336,14 +305,9 @@ impl State {
                 self.show(Pane::Run);
             }
             Action::ShowLine(line) => self.show_line(line),
-            Action::ShowState(id) => {
-                let workflow = self.workflow();
-                let state =
-                    workflow.as_ref().and_then(|it| it.definition().states.get(usize::from(id.0)));
-                self.show_line(state.map_or(0, |it| it.line));
-            }
+            Action::ShowState(id) => self.show_state(id),
             Action::ShowDetail(detail) => {
-                self.detail = detail;
+                (self.front, self.detail) = (Pane::Findings, detail);
                 self.refocus();
             }
             Action::Front(pane) => self.show(pane),

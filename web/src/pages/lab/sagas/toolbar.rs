@@ -13,6 +13,7 @@ use super::{
     on,
     opening::open_files,
     state::{Action, Offer, Pane, State},
+    test_file,
 };
 use crate::{
     pages::lab::{
@@ -55,6 +56,7 @@ pub(super) fn view(state: &Store, dispatch: &Callback<Action>) -> Html {
                     <Menu {versions} {open} dispatch={dispatch.clone()} />
                     if !is_starting {
                         { file_picker("Open another file", dispatch) }
+                        { test_file::button(state, dispatch) }
                         <button type="button" disabled={!is_ready} onclick={copy_report(state, dispatch)}>{ "Copy report" }</button>
                     }
                 </div>
@@ -81,7 +83,9 @@ fn origin(state: &State) -> Html {
         Some(shared) => shared.attachment.as_ref().map(|_| review.format.name()),
         None => review.code.is_none().then(|| review.format.name()),
     });
-    let format = state.language().map(Language::name).or(format);
+    let format = state.language().and_then(|_| state.draft.language_name()).or(format);
+    let stand_ins =
+        state.is_pasted().then_some("Its calls are replaced by stand-ins, so nothing real runs. ");
     let format = format.map(|it| format!(", {it}")).unwrap_or_default();
     let name = format!("{}{format}. ", state.title());
     html! {
@@ -89,9 +93,9 @@ fn origin(state: &State) -> Html {
             <span class="tag">{ "Shared link" }</span>{ name }{ "The link has no source. " }
             <a href={routes::saga::home()}>{ "Back to my saga" }</a>
         } else if state.draft.is_example() {
-            <span class="tag doubt">{ "Example" }</span>{ name }
+            <span class="tag doubt">{ "Example" }</span>{ name }{ stand_ins }
         } else {
-            { name }{ "The file stays in your browser." }
+            { name }{ stand_ins.unwrap_or("The file stays in your browser.") }
         }
     }
 }
@@ -156,6 +160,9 @@ fn Menu(props: &MenuProps) -> Html {
         item(&label, "", dispatch.reform(move |_| files_menu::download(&name, &source).into()))
     });
     let command_line = match open.as_ref().and_then(Draft::language) {
+        _ if open.as_ref().is_some_and(Draft::is_undeclared) => {
+            "To check it in a terminal or in CI, choose “Copy as a test”"
+        }
         Some(Language::Python) => {
             "To check it in a terminal or in CI, start with `coordinator saga new python`"
         }

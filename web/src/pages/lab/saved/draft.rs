@@ -21,6 +21,8 @@ pub(in crate::pages::lab) struct Draft {
     pub(in crate::pages::lab) source: Rc<str>,
     /// The text of the assumptions file. Empty if every assumption is inferred.
     pub(in crate::pages::lab) assumptions: Rc<str>,
+    /// The roles and acceptances of code without a declaration, as JSON. Empty until the user chooses one.
+    pub(in crate::pages::lab) roles: Rc<str>,
 }
 
 /// The stored form of a [`Draft`].
@@ -29,6 +31,8 @@ struct Stored {
     name: String,
     source: String,
     assumptions: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    roles: String,
     /// The bounds on failing steps and compensations. Earlier versions have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     bounds: Option<[u8; 2]>,
@@ -42,7 +46,7 @@ struct Stored {
 impl Draft {
     pub(in crate::pages::lab) fn new(name: &str, source: &str) -> Self {
         let source = source.replace("\r\n", "\n").replace('\r', "\n").into();
-        Self { name: name.into(), source, assumptions: "".into() }
+        Self { name: name.into(), source, assumptions: "".into(), roles: "".into() }
     }
 
     /// Creates a draft from text that has no file name.
@@ -66,7 +70,7 @@ impl Draft {
 
     /// Reads a stored draft and its settings. Text in any other form becomes the source, so that it is not lost.
     pub(super) fn decode(text: &str) -> (Self, Option<Settings>) {
-        let Ok(Stored { name, source, assumptions, bounds, outage, strict }) =
+        let Ok(Stored { name, source, assumptions, roles, bounds, outage, strict }) =
             serde_json::from_str(text)
         else {
             return (Self::unnamed(text), None);
@@ -77,16 +81,23 @@ impl Draft {
             (settings.outage, settings.strict) = (outage != Some(false), strict == Some(true));
             settings
         });
-        (Self { assumptions: assumptions.into(), ..Self::new(&name, &source) }, settings)
+        (
+            Self {
+                assumptions: assumptions.into(),
+                roles: roles.into(),
+                ..Self::new(&name, &source)
+            },
+            settings,
+        )
     }
 
     pub(super) fn encode(&self, settings: Option<Settings>) -> String {
-        let [name, source, assumptions] =
-            [&self.name, &self.source, &self.assumptions].map(ToString::to_string);
+        let [name, source, assumptions, roles] =
+            [&self.name, &self.source, &self.assumptions, &self.roles].map(ToString::to_string);
         let bounds = settings.map(|it| [it.bounds.steps, it.bounds.compensations]);
         let outage = settings.map(|it| it.outage).filter(|it| !it);
         let strict = settings.map(|it| it.strict).filter(|it| *it);
-        serde_json::to_string(&Stored { name, source, assumptions, bounds, outage, strict })
+        serde_json::to_string(&Stored { name, source, assumptions, roles, bounds, outage, strict })
             .expect("strings serialise")
     }
 
@@ -98,6 +109,19 @@ impl Draft {
     /// Returns the language of the source, unless it is a definition.
     pub(in crate::pages::lab) fn language(&self) -> Option<Language> {
         syntax::language(&self.name, &self.source)
+    }
+
+    /// Returns the name of the language. TypeScript has its own, although it runs as JavaScript.
+    pub(in crate::pages::lab) fn language_name(&self) -> Option<&'static str> {
+        Some(match self.language()? {
+            Language::JavaScript if syntax::is_typescript(&self.name, &self.source) => "TypeScript",
+            language => language.name(),
+        })
+    }
+
+    /// Returns whether the source is code that does not use a kit.
+    pub(in crate::pages::lab) fn is_undeclared(&self) -> bool {
+        self.language().is_some() && !syntax::uses_kit(&self.source)
     }
 
     /// Returns whether the source is an unchanged example or exercise.
@@ -119,12 +143,14 @@ impl Draft {
 
     /// Returns whether the draft contains nothing of the user's.
     pub(super) fn is_disposable(&self) -> bool {
-        self.assumptions.is_empty() && (self.is_blank() || self.is_example())
+        self.assumptions.is_empty()
+            && (self.is_blank() || self.is_example() && self.roles.is_empty())
     }
 }
 
 fn default_name(source: &str) -> &'static str {
     match syntax::language("", source) {
+        Some(Language::JavaScript) if syntax::is_typescript("", source) => "main.ts",
         Some(language) => language.file_name(),
         None if source.trim_start().starts_with('{') => "saga.json",
         None => "saga.yaml",

@@ -13,14 +13,42 @@ macro_rules! code {
     };
 }
 
+/// Functions as a user would paste them. Each has a defect.
 const FUNCTIONS: &[Template] = &[
-    code!("python", "A checkout function in Python", "checkout.py", "kits/python/saga.py"),
-    code!(
-        "javascript",
-        "A checkout function in JavaScript",
-        "checkout.mjs",
-        "kits/javascript/saga.mjs"
-    ),
+    Template {
+        id: "python",
+        name: "A checkout function in Python",
+        file_name: "checkout.py",
+        source: r#"def checkout(order: Order) -> None:
+    inventory.reserve(order.id, order.items)
+    try:
+        payments.charge(order.id, order.total)
+    except Exception:
+        inventory.release(order.id)
+        raise
+    shipping.ship(order.id)
+    emails.send(order.customer, "confirmed")
+"#,
+    },
+    Template {
+        id: "javascript",
+        name: "A checkout function in JavaScript",
+        file_name: "checkout.mjs",
+        source: "async function checkout(order) {
+  let charge;
+  try {
+    await inventory.reserve(order.id, order.items);
+    charge = await payments.charge(order.id, order.total);
+    await shipping.ship(order.id);
+  } catch (error) {
+    await shipping.cancel(order.id);
+    if (charge) await payments.refund(charge.id);
+    await inventory.release(order.id);
+    throw error;
+  }
+}
+",
+    },
 ];
 
 /// The exercises that lessons link to. No menu lists them.

@@ -12,16 +12,72 @@ pub(super) fn language(name: &str, source: &str) -> Option<Language> {
     }
     let by_name = || match &*name.rsplit_once('.')?.1.to_ascii_lowercase() {
         "py" => Some(Syntax::Code(Language::Python)),
-        "js" | "mjs" => Some(Syntax::Code(Language::JavaScript)),
+        "js" | "mjs" | "cjs" | "ts" | "mts" | "cts" => Some(Syntax::Code(Language::JavaScript)),
         _ => None,
     };
     // A line of a docstring or a comment can look like any language, but hardly like the import of a kit.
     let kits = ["coordinator_saga", "coordinator-saga.mjs"];
     let imports = source.lines().filter(|line| kits.iter().any(|it| line.contains(it)));
-    match imports.chain(source.lines()).find_map(of_line).or_else(by_name)? {
+    match imports
+        .chain(source.lines())
+        .find_map(of_line)
+        .or_else(|| of_excerpt(source))
+        .or_else(by_name)?
+    {
         Syntax::Code(language) => Some(language),
         Syntax::Other => None,
     }
+}
+
+/// Returns whether code names a kit outside its comments.
+pub(super) fn uses_kit(source: &str) -> bool {
+    statements(source).any(|it| it.contains("coordinator_saga") || it.contains("coordinator-saga"))
+}
+
+/// Returns whether JavaScript has types. Only its label depends on this.
+pub(super) fn is_typescript(name: &str, source: &str) -> bool {
+    let starts =
+        ["interface ", "type ", "enum ", "import type ", "private ", "public ", "protected "];
+    let has_type = |line: &str| {
+        let line = line.trim_start_matches("export ");
+        // A colon after the first parameter, or after the name of a variable.
+        let mut names = ["(", "let ", "const "].into_iter().flat_map(|it| line.split(it).skip(1));
+        starts.iter().any(|it| line.starts_with(it))
+            || line.contains("): ") && line.ends_with('{')
+            || names.any(|it| after_name(it).is_some_and(|it| it.starts_with(": ")))
+    };
+    matches!(name.rsplit('.').next(), Some("ts" | "mts" | "cts"))
+        || statements(source).any(has_type)
+}
+
+/// Returns the trimmed lines that are neither blank nor comments.
+fn statements(source: &str) -> impl Iterator<Item = &str> {
+    source.lines().map(str::trim).filter(|it| !it.is_empty() && !it.starts_with(['#', '/', '*']))
+}
+
+/// Returns the text after a leading identifier.
+fn after_name(text: &str) -> Option<&str> {
+    let rest = text.trim_start_matches(|it: char| it.is_alphanumeric() || it == '_' || it == '$');
+    (rest.len() < text.len()).then_some(rest)
+}
+
+/// Recognises a class, a method or a route handler at any indentation, unless the text starts as YAML or JSON does.
+fn of_excerpt(source: &str) -> Option<Syntax> {
+    let first = statements(source).next()?;
+    if first.starts_with(['-', '%', '[', '<']) || first.split([' ', '(']).next()?.ends_with(':') {
+        return None;
+    }
+    statements(source).find_map(|line| {
+        let modifiers = ["public ", "private ", "protected ", "static ", "override ", "async "];
+        let head = modifiers.iter().fold(line, |rest, it| rest.trim_start_matches(it));
+        let is_method = after_name(head).is_some_and(|it| it.starts_with(['(', '<']))
+            && (head != line || line.ends_with(") {") || line.contains("): "));
+        let is_handler = ["=> {", "function (", "function(", "async function "]
+            .iter()
+            .any(|it| line.contains(it));
+        of_line(line)
+            .or_else(|| (is_method || is_handler).then_some(Syntax::Code(Language::JavaScript)))
+    })
 }
 
 enum Syntax {
@@ -51,6 +107,14 @@ mod tests {
     use super::*;
 
     #[test]
+    fn types_are_told_from_object_literals() {
+        for typed in ["function a(b: B) {", "let a: A;", "async a(): Promise<void> {"] {
+            assert!(is_typescript("", typed), "{typed}");
+        }
+        assert!(!is_typescript("a.js", "const a = b({ type: c ? d(e) : f });"));
+    }
+
+    #[test]
     fn the_text_decides_before_the_name() {
         let (python, javascript) = (Some(Language::Python), Some(Language::JavaScript));
         for (name, source, expected) in [
@@ -64,6 +128,12 @@ mod tests {
             ),
             ("a.JS", "checkout();\n", javascript),
             ("a.py", "", python),
+            ("", "    @atomic\n    def pay(self):\n        pass\n", python),
+            ("", "class Shop:\n    async def pay(self):\n        pass\n", python),
+            ("a.py", "  private async pay(\n    order: Order,\n  ) {}\n", javascript),
+            ("", "pay(order) {\n  charge(order);\n}\n", javascript),
+            ("", "app.post('/pay/:id', async (req, res) => {\n});\n", javascript),
+            ("", "public void pay(Order order) {\n  charge(order);\n}\n", None),
             ("a.yaml", "Resources:\n  Code: |\n    def handler():\n", None),
             ("stack.py", "from aws_cdk import aws_stepfunctions\n", None),
             ("", "package main\nimport \"fmt\"\n", None),

@@ -10,6 +10,11 @@ use crate::pages::lab::{
     saved::Draft,
 };
 
+/// Compares two acceptances without their reasons, which a report may have made printable.
+fn is_same_defect(one: &Acceptance, other: &Acceptance) -> bool {
+    one.kind == other.kind && one.tasks == other.tasks
+}
+
 impl State {
     /// Applies an edit in the editor.
     pub(super) fn edit(&mut self, source: &str) {
@@ -76,13 +81,23 @@ impl State {
         let Some(acceptance) = machine.and_then(|it| it.review.acceptance(finding, reason)) else {
             return;
         };
-        self.assume(|check| check.save(|saved, name| saved.accept(name, acceptance)));
+        if self.is_pasted() {
+            self.change_roles(|roles, _| roles.accepted.push(acceptance));
+        } else {
+            self.assume(|check| check.save(|saved, name| saved.accept(name, acceptance)));
+        }
         self.followed = None;
         self.refocus();
     }
 
     pub(super) fn withdraw(&mut self, acceptance: &Acceptance) {
-        self.assume(|check| check.save(|saved, name| saved.revoke(name, acceptance)));
+        if self.is_pasted() {
+            self.change_roles(|roles, _| {
+                roles.accepted.retain(|it| !is_same_defect(it, acceptance))
+            });
+        } else {
+            self.assume(|check| check.save(|saved, name| saved.revoke(name, acceptance)));
+        }
         self.followed = None;
         self.refocus();
     }

@@ -77,7 +77,8 @@ impl State {
         let keeps = assumptions.is_none() && is_own && !open.assumptions.is_empty();
         let assumptions =
             if keeps { open.assumptions.clone() } else { assumptions.unwrap_or_default() };
-        self.replace(&Draft { assumptions, ..draft });
+        let roles = if is_own { open.roles.clone() } else { "".into() };
+        self.replace(&Draft { assumptions, roles, ..draft });
         self.detail = detail;
         if keeps {
             let replaced = self.notice.as_deref().unwrap_or_default();

@@ -1,7 +1,7 @@
 #![cfg(test)]
 
 use coordinator_core::scenario::MAX_TITLE;
-use coordinator_saga::{TEMPLATES, TaskRole, Verdict};
+use coordinator_saga::{Assumption, TEMPLATES, TaskRole, Verdict};
 use coordinator_worker::{JobQueue, messages::Request};
 
 use super::*;
@@ -10,7 +10,7 @@ use crate::{
         sagas::headline::{self, Tone},
         saved::Memory,
     },
-    routes::lab::Opened,
+    routes::{lab::Opened, saga::Content},
 };
 
 /// A saga that is safe until two attempts at a compensation fail.

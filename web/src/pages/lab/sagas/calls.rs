@@ -1,0 +1,122 @@
+//! The roles of a pasted function's calls, and the choice of the function.
+
+use std::rc::Rc;
+
+use coordinator_saga::paste::Row;
+use yew::prelude::*;
+
+use super::{
+    emit,
+    findings::{FindingsProps, with_code},
+    pasted::Pasted,
+    state::{Action, Pane},
+};
+use crate::{run::model::labels, widgets::controls::field::SelectField};
+
+#[derive(PartialEq, Properties)]
+pub(super) struct CallsProps {
+    pub(super) pasted: Rc<Pasted>,
+    /// Whether the rows belong to an earlier text or another function.
+    pub(super) is_stale: bool,
+    pub(super) dispatch: Callback<Action>,
+}
+
+/// Renders a drop-down list for each role, and the button that confirms them all.
+#[component]
+pub(super) fn Calls(CallsProps { pasted, is_stale, dispatch }: &CallsProps) -> Html {
+    // A row stays in its list when its role changes, so that it keeps the focus.
+    let folded = use_memo(pasted.survey.clone(), |_| {
+        let minor = pasted.rows.iter().filter(|it| it.is_minor && !is_in_doubt(it));
+        minor.map(|it| (it.label.clone(), it.line)).collect::<Vec<_>>()
+    });
+    let is_folded = |row: &Row| folded.iter().any(|it| it.0 == row.label && it.1 == row.line);
+    let (minor, major): (Vec<_>, Vec<_>) =
+        pasted.rows.iter().enumerate().partition(|it| is_folded(it.1));
+    let list = |rows: &[(usize, &Row)]| {
+        html! { <ul>{ for rows.iter().map(|it| row(it.0, it.1, dispatch)) }</ul> }
+    };
+    let about = if pasted.is_confirmed() {
+        "You have confirmed these roles. They are saved with the text."
+    } else {
+        "Proposed from the code. Correct any that is wrong; a pass needs your confirmation."
+    };
+    html! {
+        <section class="saga-calls" aria-labelledby="saga-calls" tabindex="-1" inert={*is_stale}>
+            <h2 id="saga-calls">{ "What its calls do" }</h2>
+            <p class="about">{ about }</p>
+            { list(&major) }
+            if !minor.is_empty() {
+                <details>
+                    <summary>{ labels::count(minor.len(), "more row that rarely needs a change", "more rows that rarely need a change") }</summary>
+                    { list(&minor) }
+                </details>
+            }
+            if !pasted.is_confirmed() {
+                <div class="saga-actions">
+                    <button type="button" onclick={emit(dispatch, Action::ConfirmRoles)}>{ "These are right" }</button>
+                </div>
+            }
+        </section>
+    }
+}
+
+const fn is_in_doubt(row: &Row) -> bool {
+    row.is_doubtful && !row.is_confirmed
+}
+
+fn row(index: usize, row: &Row, dispatch: &Callback<Action>) -> Html {
+    let (id, own) = (format!("saga-role-{index}"), Rc::new(row.clone()));
+    let choices: Vec<AttrValue> = row.options.iter().map(|it| it.replace('`', "").into()).collect();
+    let onchange = dispatch.reform(move |option| Action::ChooseRole(own.clone(), option));
+    html! {
+        <li class={classes!(is_in_doubt(row).then_some("is-doubtful"))}>
+            <label for={id.clone()}>
+                { with_code(&row.label) }{ " " }<small>{ format!("line {}", row.line) }</small>
+                if is_in_doubt(row) {
+                    { " " }<b>{ "Check this" }</b>
+                }
+            </label>
+            <SelectField {id} {choices} chosen={row.selected} {onchange} />
+        </li>
+    }
+}
+
+/// Renders the choice between the functions of a file: buttons until one is chosen, and then a drop-down list.
+pub(super) fn functions(props: &FindingsProps) -> Option<Html> {
+    let pasted = props.pasted().filter(|it| it.functions().count() > 1)?;
+    let label = |(name, line)| format!("{name}, line {line}");
+    let Some(chosen) = pasted.functions().position(|it| Some(it.0) == pasted.survey.function())
+    else {
+        let buttons = pasted.functions();
+        let buttons =
+            buttons.map(|it| props.button(&label(it), "", Action::SelectFunction(it.0.into())));
+        return Some(html! {
+            <div class="saga-card saga-question" role="group" aria-label="Functions">
+                <p>{ "This file has several functions. Choose the one that runs the whole saga." }</p>
+                <div class="saga-actions">{ for buttons }</div>
+            </div>
+        });
+    };
+    let choices: Vec<AttrValue> = pasted.functions().map(|it| label(it).into()).collect();
+    let names: Vec<String> = pasted.functions().map(|it| it.0.into()).collect();
+    let onchange = props
+        .dispatch
+        .filter_reform(move |it: usize| names.get(it).cloned().map(Action::SelectFunction));
+    Some(html! {
+        <div class="saga-function">
+            <label for="saga-function">{ "Function" }</label>
+            <SelectField id="saga-function" {choices} {chosen} {onchange} />
+        </div>
+    })
+}
+
+/// Renders the note that the result rests on roles that the user has not confirmed.
+pub(super) fn caveat(props: &FindingsProps) -> Option<Html> {
+    props.pasted().filter(|it| !it.is_confirmed())?;
+    Some(html! {
+        <p class="saga-caveat">
+            { "This result rests on proposed roles. " }
+            { props.button("Review the roles", "plain", Action::Front(Pane::Calls)) }
+        </p>
+    })
+}

@@ -1,0 +1,77 @@
+//! The actions of the saga view.
+
+use std::rc::Rc;
+
+use coordinator_core::workflow::StateId;
+use coordinator_saga::{Acceptance, Assumption, Settings, paste::Row};
+
+use super::{Detail, Pane};
+use crate::{
+    pages::lab::{
+        frame::Command,
+        python::Python,
+        sagas::{check::Problem, pasted::Pasted},
+        saved::Draft,
+    },
+    platform::worker::Answer,
+    routes::saga::Content,
+};
+
+/// An action on the view's state.
+#[derive(Clone, Debug)]
+pub(in super::super) enum Action {
+    /// Opens the content of a URL.
+    Open(Content),
+    /// Opens a template, an earlier version or pasted text.
+    Replace(Draft),
+    /// Opens a definition, the text of an assumptions file, or both.
+    OpenFiles {
+        definition: Option<Draft>,
+        assumptions: Option<Rc<str>>,
+    },
+    /// Applies an edit in the editor.
+    Type(String),
+    /// Changes the assumption about a task.
+    Assume(String, Assumption),
+    /// Goes back to the inferred assumptions.
+    ResetAssumptions,
+    /// Saves the answer to the question with this claim, or removes it.
+    Answer(String, Option<bool>),
+    /// Accepts the defect at this position, for a reason.
+    Accept(usize, String),
+    Withdraw(Acceptance),
+    /// Applies the edit that removes a finding.
+    ApplyFix(usize),
+    UndoFix,
+    /// Leaves the repaired run for the first finding.
+    NextFinding,
+    Configure(Settings),
+    /// Checks the same input again.
+    Retry,
+    /// Takes the worker's reply about a revision.
+    Heard(u32, Box<Answer>),
+    /// Takes the reason why the code of a revision could not be recorded.
+    Unrecorded(u32, Problem),
+    /// Takes the survey of a revision.
+    Surveyed(u32, Rc<Pasted>),
+    SelectFunction(String),
+    /// Selects the option at this position in a row.
+    ChooseRole(Rc<Row>, usize),
+    ConfirmRoles,
+    Python(Python),
+    SelectMachine(usize),
+    SelectFinding(usize),
+    /// Plays the run of a finding, or else the run without failures.
+    Watch(Option<usize>),
+    ShowLine(u32),
+    ShowState(StateId),
+    ShowDetail(Option<Detail>),
+    Front(Pane),
+    Frame(Command),
+}
+
+impl From<Command> for Action {
+    fn from(command: Command) -> Self {
+        Self::Frame(command)
+    }
+}
