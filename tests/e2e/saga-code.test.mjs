@@ -10,6 +10,7 @@ import { DEFECTS, SAGA, cards, findings, pick, verdict } from './harness/saga.mj
 import { suite } from './harness/suite.mjs';
 
 const SURVIVES_FAILURES = /^No .*crash/;
+const CHARGE_STAYS = /^If charge .*stays applied/;
 const UNREADABLE = 'The file cannot be checked';
 
 /** Returns the model answer of the exercise, which registers the refund before the charge. */
@@ -28,7 +29,7 @@ suite('a saga that is written as code', (test) => {
   test('in JavaScript has a defect, passes once fixed, and shares its findings without its code', async ({ page, url, browserContext }) => {
     const text = await openExercise(page, url, 'JavaScript');
     await verdict(page, DEFECTS);
-    await cards(page).getByText(/^charge stays applied/).first().waitFor();
+    await cards(page).getByText(CHARGE_STAYS).first().waitFor();
     await page.getByRole('region', { name: 'Steps' }).getByRole('button', { name: /^charge, line 10,.*stays applied/ }).waitFor();
     await assertAccessible(page);
     const link = await sharedLink(page);
@@ -47,7 +48,7 @@ suite('a saga that is written as code', (test) => {
     await other.keyboard.press('End');
     await other.getByRole('link', { name: 'Open the findings' }).click();
     await verdict(other, DEFECTS);
-    await cards(other).getByRole('button', { name: /^charge stays applied/, pressed: true }).waitFor();
+    await cards(other).getByRole('button', { name: CHARGE_STAYS, pressed: true }).waitFor();
     await cards(other).getByText(/^Fix: Register refund before/).waitFor();
     assert.equal(await other.locator('iframe').count(), 0, 'a link starts no runner');
   }, STILL);
@@ -56,7 +57,7 @@ suite('a saga that is written as code', (test) => {
     const text = await openExercise(page, url, 'Python');
     await verdict(page, 'Download Python to check this function');
     await button(page, /^Download Python/).click();
-    await cards(page).getByText(/^charge stays applied/).first().waitFor();
+    await cards(page).getByText(CHARGE_STAYS).first().waitFor();
     await setSource(page, solved(text));
     await verdict(page, SURVIVES_FAILURES);
 
@@ -65,13 +66,16 @@ suite('a saga that is written as code', (test) => {
     await eventually(async () => assert.deepEqual(await markedLines(page, 'has-error'), [1]));
     await button(page, 'Files').click();
     await button(page, /^A checkout function in Python/).click();
-    await verdict(page, SURVIVES_FAILURES);
+    await verdict(page, DEFECTS);
   }, STILL);
 
   test('gets instructions or an error instead of an earlier verdict', async ({ page, open }) => {
     await page.addInitScript(setTimeLimits, { record: 600 });
     await open(`${SAGA}/javascript`);
-    await verdict(page, SURVIVES_FAILURES);
+    await verdict(page, DEFECTS);
+    await open(`${SAGA}/lost-money-javascript`);
+    await page.getByText(/lost-money\.mjs, JavaScript/).waitFor();
+    await verdict(page, DEFECTS);
     const text = await source(page);
     await setSource(page, `let = = 1;\n${text}`);
     await verdict(page, UNREADABLE);
@@ -84,9 +88,7 @@ suite('a saga that is written as code', (test) => {
     await setSource(page, text.replace('await saga.record();', ''));
     await findings(page).getByText(/add await saga.record\(\);/).waitFor();
 
-    await pick(page, file('mine.py', 'def checkout(order):\n    charge(order)\n'));
-    await verdict(page, 'Declare the steps of this function');
-    await setSource(page, 'from temporalio import workflow\n');
+    await pick(page, file('mine.py', 'from temporalio import workflow\n'));
     await findings(page).getByText(/coordinator saga check --exec/).waitFor();
   }, STILL);
 });

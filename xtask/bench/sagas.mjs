@@ -1,5 +1,6 @@
-// The time from opening a saga file to its verdict, and the memory that the check takes.
+// The time from opening a saga file or pasting a function to its verdict, and the memory that the check takes.
 import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
+import { cards, paste } from '../../tests/e2e/harness/saga.mjs';
 import { peakMegabytes } from './programs.mjs';
 
 const VIEWPORT = { width: 1280, height: 800 };
@@ -8,19 +9,64 @@ const CASES = [
   { what: '10 steps, three of them in parallel', steps: 10, parallel: [4, 5, 6], milliseconds: 1_000 },
   { what: '100 sequential steps', steps: 100, parallel: [], milliseconds: 10_000, megabytes: 512 },
 ];
+const PASTE_GOAL_MS = 3_000;
+/** Each returns a function that registers a compensation only after its step, which is a defect. */
+const FUNCTIONS = {
+  Python: (services) => `def checkout(order):
+    undo = []
+    try:
+${services.map((it) => `        ${it}.reserve(order.id)\n        undo.append(lambda: ${it}.release(order.id))`).join('\n')}
+    except Exception:
+        for step in reversed(undo):
+            step()
+        raise
+`,
+  TypeScript: (services) => `async function checkout(order: Order) {
+  const undo = [];
+  try {
+${services.map((it) => `    await ${it}.reserve(order.id);\n    undo.push(() => ${it}.release(order.id));`).join('\n')}
+  } catch (error) {
+    for (const step of undo.reverse()) await step();
+    throw error;
+  }
+}
+`,
+};
 
 export async function measureSagas(launch, url) {
   const rows = [];
-  for (const saga of CASES) {
+  const files = CASES.map((saga) => (browser) => measureSaga(browser, url, saga));
+  const functions = Object.keys(FUNCTIONS).map((language) => (browser) => measurePaste(browser, url, language));
+  for (const measure of [...files, ...functions]) {
     // A new browser, so that the peak memory belongs to one case.
     const browser = await launch();
     try {
-      rows.push(...(await measureSaga(browser, url, saga)));
+      rows.push(...(await measure(browser)));
     } finally {
       await browser.close();
     }
   }
   return rows;
+}
+
+async function measurePaste(browser, url, language) {
+  const page = await browser.newPage({ viewport: VIEWPORT, serviceWorkers: 'block' });
+  page.setDefaultTimeout(PATIENCE_MS);
+  // An example loads the interpreter.
+  await page.goto(`${url}lab.html#/saga/${language === 'Python' ? 'python' : 'javascript'}`);
+  if (language === 'Python') await page.getByRole('button', { name: /^Download Python/ }).click();
+  await cards(page).first().waitFor();
+  const times = [];
+  for (let round = 1; round <= ROUNDS; round += 1) {
+    const services = ['flights', 'hotels', 'cars', 'tables', 'seats'].map((it) => it + round);
+    const start = performance.now();
+    await paste(page, FUNCTIONS[language](services));
+    await page.waitForFunction((name) => document.querySelector('.saga-finding')?.textContent?.includes(name), services[0]);
+    times.push(performance.now() - start);
+  }
+  const median = times.sort((one, other) => one - other)[Math.floor(ROUNDS / 2)];
+  const what = `a ${language} function of 5 steps: from pasting it to its findings`;
+  return [{ what, goal: `under ${PASTE_GOAL_MS} ms`, measured: `${median.toFixed(0)} ms`, ok: median < PASTE_GOAL_MS }];
 }
 
 async function measureSaga(browser, url, saga) {

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 /** @typedef {import('playwright-core').Page} Page */
 
 export const SAGA = 'lab.html#/saga';
-export const DEFECTS = /^This saga can end half done/;
+export const DEFECTS = /^This (saga|function) can end half done/;
 export const PASSED = 'No run within the bounds ends half done';
 
 /** @param {string} name */
@@ -29,3 +29,18 @@ export const verdict = (page, name) => page.getByRole('heading', { level: 1, nam
  * @param {...{name: string, mimeType: string, buffer: Buffer}} files
  */
 export const pick = (page, ...files) => page.getByLabel(/^Open (a|another) file/).setInputFiles(files);
+
+/** @param {Page} page */
+export const calls = (page) => page.getByRole('region', { name: 'What its calls do' });
+
+/**
+ * Pastes text outside any field, which opens it as a new file.
+ * @param {Page} page
+ * @param {string} text
+ */
+export const paste = (page, text) =>
+  page.evaluate((data) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', data);
+    document.body.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+  }, text);

@@ -1,0 +1,144 @@
+// Check my saga with functions that have no declaration. If `COORDINATOR` names the CLI, it checks the copied tests.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { assertAccessible } from './harness/axe.mjs';
+import { markedLines, setSource } from './harness/editor.mjs';
+import { sharedLink } from './harness/header.mjs';
+import { DEVICES } from './harness/layout.mjs';
+import { PASTED } from './harness/pasted.mjs';
+import { eventually, setTimeLimits } from './harness/patience.mjs';
+import { button, stage } from './harness/play.mjs';
+import { STILL, showsSource } from './harness/programs.mjs';
+import { DEFECTS, SAGA, calls, cards, findings, paste, verdict } from './harness/saga.mjs';
+import { suite } from './harness/suite.mjs';
+
+const PASSED = /^No .*crash/;
+const SOUND = `async function pay(order) {
+  if (false) {
+    order = null;
+  }
+  try {
+    await payments.charge(order.id, 'hunter2');
+  } catch (error) {
+    await payments.refund(order.id).catch(() => operators.alert(order.id));
+    throw error;
+  }
+}
+`;
+const METHODS = `  async cancel(id: string) {
+    await this.rooms.release(id);
+  }
+
+  async book(id: string) {
+    await this.rooms.reserve(id, 'hunter2');
+  }
+`;
+
+const caveat = (page) => findings(page).getByText('This result rests on proposed roles.');
+const unsettled = (page) => page.locator('h1.limit').waitFor();
+
+async function start(page, open, text) {
+  await page.addInitScript(setTimeLimits, { record: 600 });
+  await open(SAGA);
+  await page.getByLabel(/^Paste a Python/).fill(text);
+  await button(page, /^Check$/).click();
+}
+
+async function copy(page, name, notice) {
+  await button(page, name).click();
+  await page.getByText(notice).waitFor();
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+
+/** Copies the test, runs the commands that the page shows, and compares their result with the page's. */
+async function checkCopiedTest(page, status) {
+  const headline = await page.getByRole('heading', { level: 1 }).textContent();
+  const test = await copy(page, 'Copy as a test', 'Copied the test.');
+  assert.match(test, /Pasted\(/);
+  const [create, check] = (await findings(page).locator('pre').allTextContents()).map((it) => it.split(' ').slice(1));
+  await button(page, 'Back to the findings').click();
+  const cli = process.env.COORDINATOR;
+  if (!cli) return;
+  const cwd = mkdtempSync(join(tmpdir(), 'coordinator-'));
+  try {
+    spawnSync(cli, create, { cwd });
+    writeFileSync(join(cwd, check.at(-1)), test);
+    const result = spawnSync(cli, check.toSpliced(2, 0, '--json'), { cwd, encoding: 'utf8' });
+    assert.equal(result.status, status, result.stderr);
+    const [machine] = JSON.parse(result.stdout).machines;
+    assert.equal(machine.headline, headline);
+    assert.equal(machine.defects.length, await findings(page).locator('.is-defect').count());
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+suite('a pasted function', (test) => {
+  test('has findings in each language, without an edit', async ({ page, open }) => {
+    await start(page, open, PASTED['booking.py']);
+    await button(page, /^Download Python/).click();
+    await verdict(page, DEFECTS);
+    for (const [name, text] of Object.entries(PASTED)) {
+      await paste(page, text);
+      await showsSource(page, text);
+      await verdict(page, DEFECTS);
+      await caveat(page).waitFor();
+      const language = { js: 'JavaScript', ts: 'TypeScript', py: 'Python' }[name.slice(-2)];
+      await page.getByText(`, ${language}. Its calls are replaced`).waitFor();
+      await cards(page).getByRole('definition').getByText('stays applied').first().waitFor();
+      await eventually(async () => assert.equal((await markedLines(page, 'crashed')).length, 1));
+      await checkCopiedTest(page, 1);
+    }
+    await assertAccessible(page);
+    await button(page, 'Watch this run').click();
+    await stage(page).waitFor();
+  }, STILL);
+
+  test('passes only with confirmed roles, which belong to its own text', async ({ page, open, browserContext }) => {
+    await start(page, open, SOUND);
+    await unsettled(page);
+    const other = await (await browserContext()).newPage();
+    await other.goto(await sharedLink(page));
+    await unsettled(other);
+
+    await button(page, 'Review the roles').press('Enter');
+    await calls(page).and(page.locator(':focus')).waitFor();
+    await button(page, 'These are right').press('Enter');
+    await verdict(page, PASSED);
+    await page.reload();
+    await verdict(page, PASSED);
+    await showsSource(page, SOUND);
+    await checkCopiedTest(page, 0);
+    await button(page, 'What was checked').click();
+    await findings(page).getByText(/line 3\b/i).waitFor();
+    await button(page, 'Back to the findings').click();
+
+    for (const text of [SOUND.replace('pay(', 'tip('), SOUND.replaceAll('order', 'bill')]) {
+      await setSource(page, text);
+      await unsettled(page);
+      await caveat(page).waitFor();
+      await setSource(page, `// An edit.\n${SOUND}`);
+      await verdict(page, PASSED);
+    }
+  }, STILL);
+
+  test('is chosen among several, and keeps its roles and accepted risks, on a phone', async ({ page, open }) => {
+    await start(page, open, METHODS);
+    await verdict(page, 'Which function is the saga?');
+    await button(page, /book, line 5$/).tap();
+    await button(page, 'Accept this risk…').tap();
+    await page.getByLabel('Why is this risk acceptable?').fill('It "expires"');
+    await button(page, /^Accept$/).tap();
+    await unsettled(page);
+    await page.reload();
+    await findings(page).getByText('It "expires"').waitFor();
+    await button(page, 'Withdraw').tap();
+    await verdict(page, DEFECTS);
+    await button(page, 'Review the roles').tap();
+    await calls(page).getByLabel(/rooms\.reserve/).selectOption({ label: 'Leaves nothing to undo' });
+    await unsettled(page);
+  }, { ...STILL, ...DEVICES.phone });
+});
