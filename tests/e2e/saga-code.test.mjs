@@ -10,7 +10,7 @@ import { DEFECTS, SAGA, cards, findings, pick, verdict } from './harness/saga.mj
 import { suite } from './harness/suite.mjs';
 
 const SURVIVES_FAILURES = /^No .*crash/;
-const CHARGE_STAYS = /^If charge .*stays applied/;
+const CHARGE_STAYS = /^If charge .*stays? applied/;
 const UNREADABLE = 'The file cannot be checked';
 
 /** Returns the model answer of the exercise, which registers the refund before the charge. */

@@ -5,8 +5,8 @@ use coordinator_core::{
     workflow::{Definition, FindingKind, Reactions},
 };
 use coordinator_saga::{
-    Account, Assumptions, Attachment, Checker, Error, Machine, MachineReview, Review, Settings,
-    Verdict, suggest_fixes,
+    Assumptions, Attachment, Checker, Error, Machine, MachineReview, Review, Settings, Verdict,
+    suggest_fixes,
 };
 use serde::{Deserialize, Serialize};
 
@@ -67,8 +67,6 @@ pub struct MachineResult {
     pub attachment: Option<String>,
     /// Whether the search of this machine has yet to end.
     pub is_pending: bool,
-    /// The account of each defect, if the saga is written as code.
-    pub accounts: Vec<Option<Account>>,
 }
 
 impl Answer {
@@ -183,9 +181,7 @@ impl SagaCheck {
                 }
                 Origin::Link(attachment) => attachment.clone(),
             });
-            let account = |defect| result.account(machine.workflow()?, defect);
             MachineResult {
-                accounts: (0..result.report.defects.len()).map(account).collect(),
                 definition: machine.workflow().map(|it| it.definition().clone()),
                 reactions: machine.workflow().and_then(|it| it.reactions().cloned()),
                 attachment: attachment.as_ref().map(Attachment::encode),

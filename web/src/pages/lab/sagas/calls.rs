@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::{
     emit,
-    findings::{FindingsProps, with_code},
+    findings::FindingsProps,
     pasted::Pasted,
     state::{Action, Pane},
 };
@@ -25,11 +25,13 @@ pub(super) struct CallsProps {
 #[component]
 pub(super) fn Calls(CallsProps { pasted, is_stale, dispatch }: &CallsProps) -> Html {
     // A row stays in its list when its role changes, so that it keeps the focus.
-    let folded = use_memo(pasted.survey.clone(), |_| {
-        let minor = pasted.rows.iter().filter(|it| it.is_minor && !is_in_doubt(it));
-        minor.map(|it| (it.label.clone(), it.line)).collect::<Vec<_>>()
-    });
-    let is_folded = |row: &Row| folded.iter().any(|it| it.0 == row.label && it.1 == row.line);
+    let first = use_memo(pasted.survey.clone(), |_| pasted.rows.clone());
+    let is_folded = |row: &Row| {
+        let is_same = |it: &&Row| {
+            (&it.label, it.line, it.options.first()) == (&row.label, row.line, row.options.first())
+        };
+        first.iter().find(is_same).unwrap_or(row).is_minor
+    };
     let (minor, major): (Vec<_>, Vec<_>) =
         pasted.rows.iter().enumerate().partition(|it| is_folded(it.1));
     let list = |rows: &[(usize, &Row)]| {
@@ -66,12 +68,12 @@ const fn is_in_doubt(row: &Row) -> bool {
 
 fn row(index: usize, row: &Row, dispatch: &Callback<Action>) -> Html {
     let (id, own) = (format!("saga-role-{index}"), Rc::new(row.clone()));
-    let choices: Vec<AttrValue> = row.options.iter().map(|it| it.replace('`', "").into()).collect();
+    let choices: Vec<AttrValue> = row.options.iter().map(|it| it.clone().into()).collect();
     let onchange = dispatch.reform(move |option| Action::ChooseRole(own.clone(), option));
     html! {
         <li class={classes!(is_in_doubt(row).then_some("is-doubtful"))}>
             <label for={id.clone()}>
-                { with_code(&row.label) }{ " " }<small>{ format!("line {}", row.line) }</small>
+                <code>{ &row.label }</code>{ " " }<small>{ format!("line {}", row.line) }</small>
                 if is_in_doubt(row) {
                     { " " }<b>{ "Check this" }</b>
                 }
@@ -99,9 +101,9 @@ pub(super) fn functions(props: &FindingsProps) -> Option<Html> {
     };
     let choices: Vec<AttrValue> = pasted.functions().map(|it| label(it).into()).collect();
     let names: Vec<String> = pasted.functions().map(|it| it.0.into()).collect();
-    let onchange = props
-        .dispatch
-        .filter_reform(move |it: usize| names.get(it).cloned().map(Action::SelectFunction));
+    let onchange = props.dispatch.reform(move |it: usize| {
+        Action::SelectFunction(names.get(it).cloned().unwrap_or_default())
+    });
     Some(html! {
         <div class="saga-function">
             <label for="saga-function">{ "Function" }</label>

@@ -23,18 +23,17 @@ pub(super) struct Machine {
     /// The encoded attachment of a link to this machine. A link that came without one has none.
     pub(super) attachment: Option<String>,
     pub(super) is_pending: bool,
-    accounts: Vec<Option<Account>>,
 }
 
 impl Machine {
     fn new((result, review): (MachineResult, &MachineReview)) -> Self {
-        let MachineResult { definition, reactions, attachment, is_pending, accounts } = result;
+        let MachineResult { definition, reactions, attachment, is_pending } = result;
         let workflow = definition.map(|it| match reactions {
             Some(reactions) => Workflow::with_reactions(it, reactions),
             None => Workflow::new(it),
         });
         let workflow = workflow.and_then(Result::ok).map(Rc::new);
-        Self { workflow, review: review.clone(), attachment, is_pending, accounts }
+        Self { workflow, review: review.clone(), attachment, is_pending }
     }
 
     pub(super) const fn report(&self) -> &MachineReport {
@@ -63,7 +62,7 @@ impl Machine {
 
     /// Returns the account of a finding, if it is a defect of code.
     pub(super) fn account(&self, finding: usize) -> Option<&Account> {
-        self.accounts.get(finding)?.as_ref()
+        self.review.accounts.get(finding)
     }
 
     /// Returns the edit that removes a finding.

@@ -180,9 +180,24 @@ fn repaired(props: &FindingsProps, has_findings: bool) -> Option<Html> {
     })
 }
 
+fn other_run(props: &FindingsProps) -> Html {
+    let whose = if props.draft.is_some() {
+        "The run that you have changed"
+    } else {
+        "The run in this link"
+    };
+    let text =
+        format!("{whose} is not among the findings, and may be outside the bounds of the check");
+    message("", &text, &props.button("Watch that run", "", Action::Front(Pane::Run)))
+}
+
 fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let (report, questions, cards) = (machine.report(), &machine.review.questions, machine.cards());
     let gaps = &machine.review.gaps;
+    let caveat = calls::caveat(props);
+    // The last gap repeats the caveat, so it appears only if there is nothing else to say.
+    let is_repeated = caveat.is_some() && gaps.last().is_some_and(|it| it.line == 0);
+    let shown = gaps.len() - usize::from(is_repeated && !cards.is_empty());
     let calm = || props.button("Watch a run without failures", "", Action::Watch(None));
     let summary = match report.verdict {
         Verdict::Invalid => message("is-error", &report.summary, &props.line(report.line)),
@@ -206,25 +221,16 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
         Verdict::Defects if report.summary.contains(';') => message("", &report.summary, &html! {}),
         Verdict::Passed | Verdict::Inconclusive | Verdict::Defects => html! {},
     };
-    let whose = if props.draft.is_some() {
-        "The run that you have changed"
-    } else {
-        "The run in this link"
-    };
-    let other =
-        format!("{whose} is not among the findings, and may be outside the bounds of the check");
     html! {
         <>
-            if props.has_other_run {
-                { message("", &other, &props.button("Watch that run", "", Action::Front(Pane::Run))) }
-            }
+            { props.has_other_run.then(|| other_run(props)) }
             { repaired(props, !cards.is_empty()) }
-            { calls::caveat(props) }
+            { caveat }
             { summary }
             if !cards.is_empty() {
                 <ol aria-label="Findings">{ for cards.iter().map(|it| card(props, machine, it)) }</ol>
             }
-            { for gaps.iter().map(|it| message("is-gap", &it.message, &props.line(it.line))) }
+            { for gaps.iter().take(shown).map(|it| message("is-gap", &it.message, &props.line(it.line))) }
             if report.verdict == Verdict::Passed {
                 { crash(props, machine) }
             }
@@ -242,7 +248,8 @@ pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize])
         let finding = machine.findings().nth(*index)?;
         let onclick = emit(&props.dispatch, Action::SelectFinding(*index));
         let account = machine.account(*index);
-        let message = account.map_or(&finding.message, |it| &it.headline);
+        // An account explains a short run, which then needs no list of its failures.
+        let is_told = account.is_some_and(|it| !it.reason.is_empty()) && finding.failures.len() < 3;
         let is_selected = selected == Some(*index);
         Some(html! {
             <>
@@ -250,9 +257,12 @@ pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize])
                     <p class="about">{ "The same edit also fixes:" }</p>
                 }
                 <button type="button" class="saga-message" aria-pressed={is_selected.to_string()} {onclick}>
-                    { format!("{message}.") }
+                    { format!("{}.", finding.message) }
                 </button>
-                { is_selected.then(|| account.map_or_else(|| cause(finding), account::view)) }
+                if is_selected {
+                    { (!is_told).then(|| cause(finding)) }
+                    { account.map(account::view) }
+                }
             </>
         })
     };
@@ -366,11 +376,7 @@ pub(super) fn prose(text: &str) -> Html {
     let starts_with_word =
         text.split(' ').next().is_some_and(|it| it.bytes().all(|it| it.is_ascii_lowercase()));
     let text = if starts_with_word { labels::capitalized(text) } else { text.into() };
-    with_code(&if text.ends_with(['.', '?']) { text } else { text + "." })
-}
-
-/// Renders text with the parts in backticks as code.
-pub(super) fn with_code(text: &str) -> Html {
+    let text = if text.ends_with(['.', '?']) { text } else { text + "." };
     if text.matches('`').count() % 2 == 1 {
         return html! { text };
     }
