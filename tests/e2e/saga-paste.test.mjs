@@ -55,7 +55,7 @@ async function copy(page, name, notice) {
 
 /** Copies the test, runs the commands that the page shows, and compares their result with the page's. */
 async function checkCopiedTest(page, status) {
-  const headline = await page.getByRole('heading', { level: 1 }).textContent();
+  const headline = await page.locator('h1.answer').textContent();
   const test = await copy(page, 'Copy as a test', 'Copied the test.');
   assert.match(test, /Pasted\(/);
   const [create, check] = (await findings(page).locator('pre').allTextContents()).map((it) => it.split(' ').slice(1));
@@ -138,7 +138,7 @@ suite('a pasted function', (test) => {
     await button(page, 'Withdraw').tap();
     await verdict(page, DEFECTS);
     await button(page, 'Review the roles').tap();
-    await calls(page).getByLabel(/rooms\.reserve/).selectOption({ label: 'Leaves nothing to undo' });
+    await calls(page).getByLabel(/^rooms\.reserve/).selectOption({ label: 'Leaves nothing to undo' });
     await unsettled(page);
   }, { ...STILL, ...DEVICES.phone });
 });
