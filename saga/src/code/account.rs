@@ -4,7 +4,7 @@ use coordinator_workflow::{
     Execution, FailureKind, Finding, FindingKind, Move, Script, TaskId, TaskSet, Workflow,
 };
 
-use crate::{Account, Fate};
+use crate::{Account, Fate, encoding::source_name};
 
 /// The number of events that a headline names.
 const MAX_CLAUSES: usize = 3;
@@ -125,6 +125,9 @@ pub(super) fn headline(workflow: &Workflow, finding: &Finding) -> Option<String>
     let harm = match finding.kind {
         Kind::IgnoredFailure if !finding.missing.is_empty() => {
             format!("the {subject} succeeds without {}", workflow.names(finding.missing))
+        }
+        Kind::AppliedTwice => {
+            format!("{} can be applied twice", source_name(workflow, finding.state?))
         }
         _ if finding.applied.is_empty() || finding.run.outcome(workflow).is_completed => {
             return None;

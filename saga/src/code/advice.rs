@@ -1,6 +1,6 @@
 //! The advice for the findings of recorded code.
 
-use coordinator_workflow::{Event, Finding, FindingKind, Move, TaskId, Workflow};
+use coordinator_workflow::{Event, FailureKind, Finding, FindingKind, Move, TaskId, Workflow};
 
 use super::{
     account::{Attempt, usual_steps},
@@ -16,8 +16,10 @@ pub(super) struct Words {
     handover: &'static str,
     /// The instruction for marking a result as a failure.
     failure: &'static str,
-    /// The sentence that follows the advice to make a call idempotent.
+    /// Additions to the advice that need a declaration.
     idempotent: &'static str,
+    lookup: &'static str,
+    refusal: &'static str,
     /// The means of retrying a compensation.
     retry: &'static str,
     /// A handler for every error.
@@ -33,6 +35,8 @@ impl Words {
             handover: "list that call in `handovers`",
             failure: "declare `succeeded`",
             idempotent: ". Then list it in `idempotent`",
+            lookup: ", or find it with a query that is declared as a `lookup`",
+            refusal: ". If its service refuses every copy of a refused request, list `remembers-refusal` in `intended`",
             retry: "in a loop",
             catch: "`except Exception`",
             determinism: "pass ids and times in `args`, get them from a declared call, and sort sets",
@@ -63,6 +67,8 @@ impl Words {
             handover: "give that call the role “Alerts a person”",
             failure: "give that line the role “Reports a failure”",
             idempotent: "",
+            lookup: "",
+            refusal: "",
             ..words
         };
         let is_pasted = workflow.task_ids().any(|it| origin(workflow, it).is_stand_in);
@@ -75,7 +81,8 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
     let words = Words::of_workflow(workflow)?;
     let task = finding.state.and_then(|it| workflow.callee(it));
     let name = task.map_or("", |it| declared_name(workflow, it));
-    let Words { optional, handover, failure, idempotent, retry, .. } = words;
+    let Words { handover, idempotent, refusal, retry, .. } = words;
+    let is_late = task.is_some_and(|it| outlives_refusal(workflow, finding, it));
     Some(match finding.kind {
         FindingKind::MustBeIdempotent | FindingKind::NotIdempotent => format!(
             "Send an idempotency key with {name}, and return the first result for a repeated key{idempotent}"
@@ -95,10 +102,13 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
             "Give {name} and its compensation an id that exists before the call. A call that fails can \
              still take effect, but returns no result"
         ),
+        FindingKind::NoCompensation | FindingKind::SkippedCompensation if is_late => format!(
+            "Undo {name} after a refusal too, because an earlier attempt may still take effect{refusal}"
+        ),
         FindingKind::NoCompensation => uncompensated(workflow, finding, name, &words),
-        FindingKind::IgnoredFailure if finding.failures == 0 => format!(
-            "The run compensates {} and still returns. Compensate only after a failure, and raise, or {failure}",
-            declared_names(workflow, finding.missing.iter())
+        FindingKind::IgnoredFailure => false_success(workflow, finding, &words),
+        FindingKind::AppliedTwice => format!(
+            "Repeat {name} with the same arguments and idempotency key, or undo the failed attempt before the next"
         ),
         FindingKind::MustSucceed if task.is_some_and(|it| origin(workflow, it).awaits_signal) => {
             "Give the wait a timeout, and roll back when it passes".into()
@@ -106,11 +116,6 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
         FindingKind::MustTolerateNothingToUndo
         | FindingKind::MustRejectLateRequest
         | FindingKind::MustSucceed => return None,
-        FindingKind::IgnoredFailure => format!(
-            "Roll back and report a failure. If the function already reports it in its result, {failure}. \
-             If the saga is complete without {}, {optional}",
-            declared_names(workflow, finding.missing.iter())
-        ),
         FindingKind::Cancellation => "Register each compensation before its step, roll back on \
             `asyncio.CancelledError` as well as on `ActivityError`, and await the rollback with \
             `asyncio.shield` until it has ended"
@@ -157,8 +162,8 @@ fn skipped(
     } else if finding.applied.iter().eq([failed]) {
         format!(
             "Call {undo} when {name} itself fails, in {}. A failed call has no result, so identify it by an id \
-             that you send with it, or look it up by that id",
-            words.catch
+             that you send with it{}",
+            words.catch, words.lookup
         )
     } else if finding.applied.iter().any(|it| it != failed && overlaps(finding, it, failed)) {
         format!(
@@ -168,6 +173,44 @@ fn skipped(
         format!("Call {undo} too when {name} fails")
     } else {
         format!("Handle this failure of {name}, for example with {}, and call {undo}", words.catch)
+    }
+}
+
+/// Returns whether a step stays applied although its last attempt is refused.
+fn outlives_refusal(workflow: &Workflow, finding: &Finding, step: TaskId) -> bool {
+    let last = Attempt::all(workflow, finding).into_iter().rfind(|it| it.task == step);
+    finding.applied.contains(step)
+        && last.is_some_and(|it| it.failure == Some(FailureKind::Refused))
+}
+
+/// Returns the advice for a run that reports success although a step is not in effect.
+fn false_success(
+    workflow: &Workflow,
+    finding: &Finding,
+    Words { optional, failure, .. }: &Words,
+) -> String {
+    let missing = declared_names(workflow, finding.missing.iter());
+    let attempts = Attempt::all(workflow, finding);
+    let is_repeated_after_undo = |step: TaskId| {
+        let mut later =
+            attempts.iter().skip_while(|it| !workflow.opposites(step).contains(it.task));
+        later.any(|it| it.task == step && it.failure.is_none())
+    };
+    if finding.missing.iter().any(is_repeated_after_undo) {
+        format!(
+            "Use a new key when you call {missing} again after undoing it. Its service ignores a key that it has seen"
+        )
+    } else if finding.failures == 0 {
+        format!(
+            "The run compensates {missing} and still returns. Compensate only after a failure, and raise, or {failure}"
+        )
+    } else if finding.run.outcome(workflow).is_handed_over {
+        format!("Report a failure after the alert. If the result already does, {failure}")
+    } else {
+        format!(
+            "Roll back and report a failure. If the function already reports it in its result, {failure}. \
+             If the saga is complete without {missing}, {optional}"
+        )
     }
 }
 

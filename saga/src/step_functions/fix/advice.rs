@@ -84,15 +84,23 @@ fn change(graph: &Graph<'_>, finding: &Finding) -> String {
                 "Add to `{name}`: `\"TimeoutSeconds\": {TIMEOUT_SECONDS}`, or any limit that suits it"
             )
         }
-        FindingKind::NotIdempotent if !finding.missing.is_empty() => format!(
-            "Record the execution's name together with the effect that `{name}` undoes, and make \
-             `{name}` conditional on that record"
-        ),
-        FindingKind::NotIdempotent => format!(
+        FindingKind::NotIdempotent => deduplicate(&name, finding),
+        _ => format!("Compensate {steps} before the execution ends"),
+    }
+}
+
+/// Returns the advice for an update that can be repeated, or that can run although it has nothing to undo.
+fn deduplicate(name: &str, finding: &Finding) -> String {
+    if finding.missing.is_empty() {
+        format!(
             "Pass `{name}` a key that is the same in every attempt, such as the execution's name, \
              and make its service ignore a key that it has seen"
-        ),
-        _ => format!("Compensate {steps} before the execution ends"),
+        )
+    } else {
+        format!(
+            "Record the execution's name together with the effect that `{name}` undoes, and make \
+             `{name}` conditional on that record"
+        )
     }
 }
 
