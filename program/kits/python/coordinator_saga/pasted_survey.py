@@ -190,7 +190,10 @@ class Survey:
         groups: dict[object, str] = {}
         names: dict[Use, str] = {}
         counts: Counter[str] = Counter()
-        for use, made in self.uses.items():
+        # `release("a")` gets the number of `reserve("a")`, also if the code undoes its steps in reverse.
+        literals = [(it.literal or place) for place, it in enumerate(self.uses)]
+        ranks = dict(zip(self.uses, map(literals.index, literals)))
+        for use, made in sorted(self.uses.items(), key=lambda it: ranks[it[0]]):
             after = [it for it in self.after.get(use, ()) if it != use]
             first = show(made.arguments.get("0"))
             attempts = [it for it in after if it and it in names and it[:2] == use[:2]]
@@ -204,7 +207,7 @@ class Survey:
                 counts[use.name] += 1
                 groups[key] = use.name + f" {counts[use.name]}" * (counts[use.name] > 1)
             names[use] = groups[key]
-        return names
+        return {it: names[it] for it in self.uses}
 
     def name(self, use: Use) -> str | None:
         """Returns the name of a call, also at a place that the survey has missed if it is unambiguous."""
