@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import linecache
 import os
 import subprocess
@@ -53,6 +54,16 @@ def check(source: str) -> tuple[int, str]:
             [program, "saga", "check", "--json", "--exec", "--", sys.executable, "main.py"],
             cwd=folder, env={**os.environ, "PYTHONPATH": str(KITS)}, capture_output=True, text=True, check=False,
         )
+    return done.returncode, done.stdout + done.stderr
+
+
+def check_once(source: str) -> tuple[int, str]:
+    """Like `check`, but records only once and in this process, which is several times faster."""
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "recording.json")
+        file.write_text(json.dumps(load(source).saga.recording(1, 1)), encoding="utf-8")
+        command = [os.environ["COORDINATOR"], "saga", "check", "--json", "--exec", "--", "cat", str(file)]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
     return done.returncode, done.stdout + done.stderr
 
 

@@ -22,7 +22,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "program/kits/pytho
 
 from coordinator_saga.runtime import failed  # noqa: E402
 from coordinator_saga.temporal_execution import describe  # noqa: E402
-from server_sagas import ERRORS, SAGAS  # noqa: E402
+from server_sagas import ACTIVITIES, SAGAS, WITHOUT_TIMEOUTS  # noqa: E402
 from temporalio import activity, worker, workflow  # noqa: E402
 from temporalio.client import Client  # noqa: E402
 from temporalio.exceptions import ApplicationError  # noqa: E402
@@ -53,6 +53,10 @@ def paths(nodes, index=0):
     for edge in nodes[index].get("edges", []):
         if isinstance(edge["to"], int):
             yield from ([edge, *rest] for rest in paths(nodes, edge["to"]))
+
+
+def is_timeout(recording, edge):
+    return edge["on"] == "failure" and recording["calls"][edge["call"]]["failures"][edge["index"]]["kind"] == "timeout"
 
 
 async def until(condition):
@@ -217,6 +221,8 @@ async def main(options):
     for saga in (it for it in SAGAS if options.only in (None, it.function.__name__)):
         recording = saga.recording(1, 1)
         found = list(paths(recording["nodes"]))
+        if saga.function in WITHOUT_TIMEOUTS:
+            found = [path for path in found if not any(is_timeout(recording, it) for it in path)]
         chosen = random.Random(0).sample(found, min(len(found), options.paths))
         print(f"{recording['name']}: {len(chosen)} of {len(found)} paths", flush=True)
         replays += [Replay(saga, recording, path, number) for number, path in enumerate(chosen)]
@@ -230,7 +236,7 @@ async def main(options):
         client,
         task_queue="sagas",
         workflows=[it.function for it in SAGAS],
-        activities=[stand_in(it) for it in ERRORS],
+        activities=[stand_in(it) for it in ACTIVITIES],
         interceptors=[Interceptor()],
         workflow_runner=worker.UnsandboxedWorkflowRunner(),
         max_concurrent_activities=2000,

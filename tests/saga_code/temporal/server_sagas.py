@@ -123,14 +123,15 @@ class Careless:
 
 
 # These workflows wait between events, so a short timeout of an activity would race with the replay.
-ERRORS = {name: ["Error"] for pair in STEPS.items() for name in pair}
+WITHOUT_TIMEOUTS = (Approval, Concurrent, Careless)
+ACTIVITIES = [*STEPS, *STEPS.values()]
 DECLINED = {"charge": ["Declined"]}
 ANSWERS = [("decide", "yes"), ("decide", "no")]
 SAGAS = [
     Saga(Retries, steps=STEPS, refusals=DECLINED),
     Saga(Deadlines, steps=STEPS, refusals=DECLINED),
     Saga(Local, steps=STEPS, refusals=DECLINED),
-    Saga(Approval, steps=STEPS, errors=ERRORS, refusals=DECLINED, signals=ANSWERS, cancellation=True),
-    Saga(Concurrent, steps=STEPS, errors=ERRORS, cancellation=True),
-    Saga(Careless, steps=STEPS, errors=ERRORS, refusals=DECLINED, cancellation=True),
+    Saga(Approval, steps=STEPS, refusals=DECLINED, signals=ANSWERS, cancellation=True),
+    Saga(Concurrent, steps=STEPS, cancellation=True),
+    Saga(Careless, steps=STEPS, refusals=DECLINED, cancellation=True),
 ]

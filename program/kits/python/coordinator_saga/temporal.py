@@ -3,24 +3,33 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from types import CodeType
 from typing import Any
 
+from . import lines
 from .base import BaseSaga, code_of
-from .declaration import DeclarationError, Declared, finding, one_of, returns
+from .declaration import DeclarationError, Declared, Where, finding, lookup, one_of, returns, where
 from .explorer import Explorer
+from .placeholder import untried
 from .runtime import Signal, unsupported
 
 try:
-    from temporalio import activity, workflow
+    from temporalio import workflow
 except ModuleNotFoundError as error:
     raise ModuleNotFoundError("checking a Temporal workflow needs its SDK; run `pip install temporalio`") from error
 
-from .temporal_execution import Execution
+from .temporal_execution import Execution, Setup, activity_name
 from .temporal_instance import RAISES_ON_LATE_CANCELLATION, Worker
+from .temporal_tracing import WorkflowBranches, WorkflowIo
 
-__all__ = ["Saga", "finding", "one_of", "returns"]
+__all__ = ["Saga", "finding", "lookup", "one_of", "returns", "where"]
 
+_EXCLUSIONS = (
+    "An activity raises a non-retryable error only if `refusals`, `errors` or its retry policy names one",
+    "The workflow itself is not retried, terminated or timed out",
+)
+_NOT_CANCELLED = "The workflow is not cancelled. To check that too, declare `cancellation=True`"
 _LATE_CANCELLATION = (
     "a cancellation that arrives together with an activity's result raises `asyncio.CancelledError` instead of "
     "`ActivityError`, and the workflow then makes different calls; handle both exceptions in the same way"
@@ -71,12 +80,12 @@ class Saga(BaseSaga):
         return self.function.__name__, code
 
     def _name(self, target: Any) -> str:
-        definition = activity._Definition.from_callable(target) if callable(target) else None
-        name = definition.name if definition else target
-        if not isinstance(name, str):
-            shown = getattr(target, "__name__", repr(target))
-            raise DeclarationError(f"`{shown}` is not an activity; use a function with `@activity.defn`, or its name")
-        return name
+        name = activity_name(target)
+        if not isinstance(target, Where):
+            return name
+        if isinstance(target.call, Where) or not callable(target.test) or not isinstance(target.name, str):
+            raise DeclarationError("`where` takes an activity, a test of its arguments, and a name")
+        return target.name
 
     def _explore(self, explorer: Explorer, declared: list[Declared], code: CodeType) -> None:
         if not isinstance(self.signals, (list, tuple)) or not isinstance(self.unsent, (list, tuple)):
@@ -92,16 +101,20 @@ class Saga(BaseSaga):
             signals[Signal(f"{name} {earlier + 1}" if earlier else name, line)] = (name, args)
         unsent = {_handler_name(it, definition.signals, definition.updates) for it in self.unsent}
         explorer.notes.update(f"`{name}` is assumed never to be sent" for name in unsent)
-        calls = {it.name: it for it in declared}
-        explorer.explore(lambda respond: Execution(self, worker, explorer, calls, signals).run(respond))
-        if self.cancellation and RAISES_ON_LATE_CANCELLATION:
-            # A recording has one reaction to a cancellation, so the other form of it must get the same one.
-            late = Explorer(explorer._bounds, code.co_filename, code.co_firstlineno)
-            late.explore(lambda respond: Execution(self, worker, late, calls, signals, cancels_late=True).run(respond))
-            for (reaction, line), (other, _) in zip(_reactions(explorer), _reactions(late)):
-                if reaction != other:
-                    explorer.report(line or code.co_firstlineno, _LATE_CANCELLATION)
-                    break
+        explorer.notes.update(_EXCLUSIONS, [] if self.cancellation else [_NOT_CANCELLED])
+        branches = WorkflowBranches(explorer, code)
+        io = WorkflowIo(explorer, [], code, lambda: lines.on_stack(code.co_filename))
+        setup = Setup(self, worker, explorer, declared, signals, branches, io)
+        explorer.explore(lambda respond: Execution(setup).run(respond))
+        branches.finish()
+        # Tracing can lose a Boolean, which has no identity.
+        if setup.booleans and not explorer._problems and _difference(setup, code, negated=setup.booleans):
+            *others, last = setup.booleans
+            tested = next((it for it in others if _difference(setup, code, negated=[it])), last)
+            explorer.report(setup.booleans[tested], untried(tested.name))
+        # A recording has one reaction to a cancellation, so the other form of it must get the same one.
+        if self.cancellation and RAISES_ON_LATE_CANCELLATION and (line := _difference(setup, code, cancels_late=True)):
+            explorer.report(line, _LATE_CANCELLATION)
 
         for kind, name, line in sorted(worker.handlers):
             if kind == "update" and name not in unsent:
@@ -120,6 +133,15 @@ def _omit(explorer: Explorer, line: int, message: str) -> None:
     for node in explorer._nodes:
         if node.end and node.end["kind"] == "stuck":
             node.end = unsupported(line, message)
+
+
+def _difference(setup: Setup, code: CodeType, **changes: Any) -> int:
+    """Explores again with a changed setup, and returns the line of the first reaction that differs, or else 0."""
+    explorer = Explorer(setup.explorer._bounds, code.co_filename, code.co_firstlineno)
+    changed = replace(setup, explorer=explorer, branches=None, io=None, booleans={}, **changes)
+    explorer.explore(lambda respond: Execution(changed).run(respond))
+    pairs = zip(_reactions(setup.explorer), _reactions(explorer))
+    return next((line or code.co_firstlineno for (reaction, line), (other, _) in pairs if reaction != other), 0)
 
 
 def _reactions(explorer: Explorer) -> Iterator[tuple[object, int]]:

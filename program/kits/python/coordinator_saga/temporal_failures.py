@@ -20,6 +20,7 @@ class Policy:
     def __init__(self, command: Any, converter: Any) -> None:
         self._command, self._converter = command, converter
         self._retry = command.retry_policy
+        self.is_local = hasattr(command, "local_retry_threshold")
         self._deadline = self._seconds("schedule_to_close_timeout")
         self.attempts: int | None = self._retry.maximum_attempts or None
         if self._deadline:
@@ -52,8 +53,7 @@ class Policy:
             listed = [it for it in self._retry.non_retryable_error_types if not it.startswith("TemporalTimeout:")]
             refused = {it.name for it in refusals}
             errors = tuple(it for it in dict.fromkeys(["Error", *listed]) if it not in refused)
-        timeouts = self._timeouts(declared) if declared.errors is None else ()
-        return (*(self._application(declared, it, "error") for it in errors), *timeouts, *refusals)
+        return (*(self._application(declared, it, "error") for it in errors), *self._timeouts(declared), *refusals)
 
     def _application(self, declared: Declared, cause: object, kind: str) -> Failure:
         if isinstance(cause, Returns) and kind == "refusal":
@@ -93,7 +93,7 @@ class Policy:
     def error(self, failure: Failure) -> Any:
         """Returns the exception with which the activity ends, which is usually an `ActivityError`."""
         is_timeout = failure.cause.HasField("timeout_failure_info")
-        if hasattr(self._command, "local_retry_threshold"):
+        if self.is_local:
             # The SDK does not wrap the error of a local activity, and gives its timeout the state of a cancellation.
             timeout = self._wrap("Activity task timed out", failure.cause, RetryState.CANCEL_REQUESTED)
             return timeout if is_timeout else failure.cause

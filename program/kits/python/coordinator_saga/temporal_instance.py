@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import dataclasses
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from datetime import datetime, timezone
 from typing import Any
@@ -78,10 +78,14 @@ class Instance:
     def __init__(self, worker: Worker) -> None:
         self.worker = worker
         self.seconds = 0.0
-        """The virtual time since the start."""
+        """The virtual time that timers have taken."""
+        self.other_inputs = 0
+        """The number of inputs that can take any length of time. The workflow's clock counts a second for each."""
         self.stacks: list[list[int]] = []
         """The lines that issued each command of the last activation."""
         self.error_line = 0
+        self.result: object = None
+        """What the workflow has returned, before it is encoded."""
         self.has_read_time = False
         self._loop: Any = None
         self._task: Any = None
@@ -118,10 +122,20 @@ class Instance:
 
     def activate(self, jobs: Sequence[Any]) -> Any:
         activation = WorkflowActivation(run_id="run", jobs=jobs)
-        activation.timestamp.FromMilliseconds(round((_START_SECONDS + self.seconds) * 1000))
+        activation.timestamp.FromMilliseconds(round((_START_SECONDS + self.seconds + self.other_inputs) * 1000))
         self.stacks = []
         with _running(None):
             return self._instance.activate(activation)
+
+    def result_type(self, seq: int) -> Any:
+        """Returns the type that the workflow expects from an activity, if it has given one."""
+        return self._loop._pending_activities[seq]._input.ret_type
+
+    def on_result(self, seq: int, convert: Callable[[object], object]) -> None:
+        """Passes the decoded result of an activity through `convert` before the workflow gets it."""
+        handle = self._loop._pending_activities[seq]
+        resolve = handle._resolve_success
+        handle._resolve_success = lambda value: resolve(convert(value))
 
     def cancel_late(self, seq: int) -> dict[str, Any]:
         """Makes a cancelled activity raise `asyncio.CancelledError`, and returns a job that only runs the loop."""
@@ -167,7 +181,8 @@ def _interceptor(instance: Instance) -> type:
         async def execute_workflow(self, input: Any) -> Any:
             instance.attach(asyncio.get_running_loop())
             instance._task = asyncio.current_task()
-            return await self._observe(super().execute_workflow(input))
+            instance.result = await self._observe(super().execute_workflow(input))
+            return instance.result
 
         async def handle_signal(self, input: Any) -> None:
             await self._observe(super().handle_signal(input))

@@ -1,0 +1,139 @@
+"""Tests that a workflow cannot pass with a branch or a failure that no run has tried."""
+
+import json
+import sys
+import textwrap
+import unittest
+from pathlib import Path
+from typing import Any
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "python"))
+
+from support import DEFECT, PASS, check_once, load  # noqa: E402
+
+PROGRAM = """\
+import asyncio, dataclasses, datetime, enum, os, typing
+from coordinator_saga.temporal import *
+from temporalio import activity, common, workflow
+FOREVER = dict(start_to_close_timeout=datetime.timedelta(seconds=5))
+ONCE = dict(FOREVER, retry_policy=common.RetryPolicy(maximum_attempts=1))
+State = enum.Enum("State", dict(OPEN="open", SHUT="shut"), type=str)
+Part = dataclasses.make_dataclass("Part", [("ok", bool), ("count", int)])
+Reply = dataclasses.make_dataclass("Reply", [("id", str), ("status", str), ("part", Part)])
+@activity.defn
+async def pay(key: str) -> {annotation}: ...
+def call(name, *args, options=ONCE):
+    return workflow.execute_activity(name, args=args, **options)
+@workflow.defn(sandboxed=False)
+class Flow:
+    @workflow.run
+    async def run(self):
+{body}
+charge, refund = (where("post", lambda path, key, it=it: path == it, name=it) for it in ("charge", "refund"))
+saga = Saga(Flow, {options})
+"""
+FIRST_LINE = PROGRAM.splitlines().index("{body}") + 1
+PAY = "workflow.execute_activity(pay, 'o-1', **ONCE)"
+STEPS = "steps={pay: 'repay'}"
+
+
+def program(body: str, annotation: str = "None", options: str = STEPS) -> str:
+    body = textwrap.indent(textwrap.dedent(body).strip(), " " * 8)
+    return PROGRAM.format(body=body, annotation=annotation, options=options)
+
+
+def record(*parts: str) -> Any:
+    return load(program(*parts)).saga.recording(1, 1)
+
+
+class Untried(unittest.TestCase):
+    def assert_problem(self, recording: Any, offset: int, text: str = "tests the result of `pay`") -> None:
+        self.assertEqual([it["line"] - FIRST_LINE for it in recording["problems"]], [offset], recording["problems"])
+        self.assertIn(text, recording["problems"][0]["message"])
+
+    def test_a_branch_on_a_sample_is_a_problem(self) -> None:
+        forms = [
+            (f"it = await {PAY}", "it"), ("pass", f"(await {PAY})"), (f"it, = await asyncio.gather({PAY})", "it"),
+            ("self.it = await call(pay, 'a')", "self.it"), (f"it = {PAY.replace('execute', 'start')}", "(await it)"),
+        ]
+        for annotation, test in [
+            ("bool", "not X"), ("str", "X == 'no'"), ("str", "X.startswith('no')"), ("int", "X > 5"),
+            ("float", "X > 5"), ("State", "X is State.SHUT"), ("typing.Literal['yes', 'no']", "X == 'no'"),
+            ("typing.Optional[str]", "X is None"), ("typing.Optional[Reply]", "not X"), ("Reply", "X.status == 'no'"),
+            ("Reply", "not X.part.ok"), ("Reply", "X.part.count > 5"), ("dict", "X.get('error')"),
+            ("list[str]", "len(X) > 1"),
+        ]:
+            for before, value in forms[:3] if annotation == "bool" else forms:
+                body = f"{before}\nif {test.replace('X', value)}:\n    return 1"
+                with self.subTest(body, annotation=annotation):
+                    self.assert_problem(record(body, annotation), 1)
+
+    def test_a_boolean_that_tracing_loses_is_also_tried_as_false(self) -> None:
+        body = f"calls = [{PAY}]\nit = await asyncio.gather(*calls)\nif False in set(it):\n    raise KeyError"
+        self.assert_problem(record(body, "bool"), 1)
+
+    def test_succeeded_may_test_a_sample(self) -> None:
+        for annotation, test in [("bool", "bool"), ("str", "lambda it: it != 'no'"), ("int", "lambda it: it < 5")]:
+            with self.subTest(annotation):
+                (problem,) = record(f"return await {PAY}", annotation, f"{STEPS}, succeeded={test}")["problems"]
+                self.assertIn("tests the result of `pay`", problem["message"])
+
+    def test_a_sample_may_be_passed_on(self) -> None:
+        body = """
+            it = None
+            try:
+                it = await call(pay, 'o-1')
+                workflow.logger.info(it)
+                await call('ship', it, workflow.time())
+            except Exception:
+                if it:
+                    await call('repay', it)
+                raise
+            return True
+        """
+        options = "steps={pay: 'repay', 'ship': None}, succeeded=bool"
+        for annotation in ("str", "int", "Reply", "typing.Optional[Reply]"):
+            with self.subTest(annotation):
+                self.assertEqual(record(body, annotation, options)["problems"], [])
+        self.assertEqual(record(f"await {PAY}\nreturn True", "bool", options)["problems"], [])
+
+    def test_a_branch_on_the_clock_is_a_problem(self) -> None:
+        for clock in ("workflow.now().timestamp()", "workflow.time()", "workflow.time_ns() / 1e9"):
+            with self.subTest(clock):
+                recording = record(f"start = {clock}\nawait {PAY}\nif {clock} - start > 3:\n    return 1")
+                self.assert_problem(recording, 2, "depends on the time")
+                self.assertEqual(recording["unreached"], [FIRST_LINE + 3])
+
+    def test_the_clock_advances_during_an_activity(self) -> None:
+        calls = record("for _ in 'ab':\n    await call(pay, str(int(workflow.time())))")["calls"]
+        self.assertEqual(len({it["arguments"] for it in calls}), 2)
+
+    def test_io_in_the_workflow_is_a_problem(self) -> None:
+        self.assert_problem(record(f"await {PAY}\nopen(os.devnull).close()"), 1, "does I/O")
+
+    def test_the_bounds_name_what_is_excluded(self) -> None:
+        notes = " ".join(record("await call(pay, 'o-1', options=FOREVER)")["notes"])
+        for text in ("not cancelled", "non-retryable", "server with the defaults", "itself is not retried"):
+            self.assertIn(text, notes)
+        self.assertNotIn("not cancelled", str(record(f"await {PAY}", "None", f"{STEPS}, cancellation=True")["notes"]))
+
+    def test_a_call_that_no_test_selects_is_unsupported(self) -> None:
+        recording = record("await call('post', 'ship', 'o-1')", "None", "steps={charge: refund}")
+        self.assertIn("no `where` selects", recording["nodes"][0]["end"]["message"])
+
+    def test_a_lookup_misses_an_activity_that_takes_effect_late(self) -> None:
+        body = """
+            try:
+                await call('post', 'charge', 'o-1', options=%s)
+                await call('verify', 'o-1')
+            except Exception:
+                if await call('find', 'o-1', options=FOREVER):
+                    await call('post', 'refund', 'o-1', options=FOREVER)
+                raise
+        """
+        options = "steps={charge: refund}, no_effect=['find', 'verify'], results={'find': lookup(charge, found=True)}"
+        status, output = check_once(program(body % "FOREVER", options=options))
+        self.assertEqual(status, PASS, output)
+        status, output = check_once(program(body % "ONCE", options=options))
+        self.assertEqual(status, DEFECT, output)
+        self.assertIn("Timeout", str(json.loads(output)["machines"][0]["defects"][0]["failures"]))
