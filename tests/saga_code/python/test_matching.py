@@ -98,6 +98,8 @@ class Matching(unittest.TestCase):
         options = WALLET + ", refusals={debit: [KeyError]}"
         self.expect("debit('w', 5, key)", options, {"credit('w', 5)": "after-refusal", "credit('w', 5, key)": "pass"})
         self.expect("debit('w', 50)", options + ", intended={credit: ['after-refusal']}", {"credit('w', 50)": "pass"})
+        for arguments in ("'w', 1, 1", "'0f' * 16, 5"):
+            self.expect(f"debit({arguments})", options, {f"credit({arguments})": "pass"})
 
     def test_one_compensation_serves_several_steps(self):
         self.expect("reserve(key, 'a'); reserve(key, 'b'); charge(key, 'c')", SHARED, {

@@ -86,8 +86,8 @@ impl<'a> Comparison<'a, '_> {
             ))
         } else if !is_intended(Intent::AfterRefusal) && self.reverses_refusal(request) {
             Some(format!(
-                "{name} gets an amount but no key after {step} was refused, so it may give back what was never taken: \
-                 skip it after a refusal, pass both calls a key, or {}",
+                "{name} gets an amount and at most one id after {step} was refused, so it may give back what was never \
+                 taken: skip it after a refusal or, if its service can tell that there is nothing to undo, {}",
                 self.declaration("after-refusal")
             ))
         } else {
@@ -180,17 +180,25 @@ impl<'a> Comparison<'a, '_> {
         };
         let has_amount = self.given.amounts.first().is_some_and(|it| match it.depth {
             // A single number is more likely an id.
-            1 => self.given.ids != amounts || amounts.len() > 1,
+            1 => !is_position(it.name) || self.given.ids != amounts || amounts.len() > 1,
             2 => !self.given.parts.iter().any(is_record),
             _ => false,
         });
-        let shared = values.among(&(&self.given.ids - &amounts), &request.ids(values));
+        let bare = self.given.amounts.iter().filter(|it| is_position(it.name));
+        let ids = &self.given.ids - &bare.map(|it| it.value).collect();
+        let shared = values.among(&ids, &request.ids(values));
+        // A UUID that the function has made cannot be that of an account.
+        let known = values.ids(self.ledger.queried.iter().copied().chain(self.recording.inputs.0));
+        let is_uuid = |it: &str| {
+            it.bytes().filter(|it| *it != b'-').map(|it| it.is_ascii_hexdigit()).eq([true; 32])
+        };
+        let has_uuid = shared.difference(&known).any(|it| values.text(*it).is_some_and(is_uuid));
         let others: Vec<_> =
             self.ledger.requests.iter().filter(|it| it.step != request.step).collect();
         // An id that every step gets identifies the saga, rather than an account.
         let is_key = shared.iter().any(|it| values.is_named_id(*it))
             && !others.is_empty()
             && others.iter().all(|it| values.overlap(&shared, &it.ids(values)));
-        has_amount && shared.len() < 2 && !is_key
+        has_amount && shared.len() < 2 && !is_key && !has_uuid
     }
 }
