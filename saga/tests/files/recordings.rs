@@ -29,7 +29,8 @@ fn damage(recording: &str, random: &mut Random) -> String {
     let shape = |path: &str| path.replace(|it: char| it.is_ascii_digit(), "");
     for _ in 0..=random.below(2) {
         let path = random.pick(&all);
-        let alike: Vec<&String> = all.iter().filter(|it| shape(it) == shape(&path)).collect();
+        let alike: Vec<&str> =
+            all.iter().map(String::as_str).filter(|it| shape(it) == shape(&path)).collect();
         let new = match random.below(4) {
             0 => random.pick(&[
                 json!(null),
