@@ -1,0 +1,32 @@
+"""A slow payment passes the deadline, and the workflow then fails without a refund."""
+
+from datetime import timedelta
+
+from coordinator_saga.temporal import Saga
+from temporalio import activity, workflow
+from temporalio.common import RetryPolicy
+from temporalio.exceptions import ActivityError, ApplicationError
+
+FOREVER = {"start_to_close_timeout": timedelta(seconds=10)}
+ONCE = {**FOREVER, "retry_policy": RetryPolicy(maximum_attempts=1)}
+
+@activity.defn
+async def pay(ref: str) -> None: ...
+@activity.defn
+async def repay(ref: str) -> None: ...
+
+@workflow.defn
+class Flow:
+    @workflow.run
+    async def run(self, ref: str):
+        deadline = workflow.now() + timedelta(seconds=5)
+        try:
+            await workflow.execute_activity(pay, ref, **ONCE)
+        except ActivityError:
+            await workflow.execute_activity(repay, ref, **FOREVER)
+            raise
+        if workflow.now() > deadline:
+            raise ApplicationError("the quote has expired")
+
+if __name__ == "__main__":
+    Saga(Flow, args=["ref-1"], steps={pay: repay}).record()
