@@ -8,119 +8,162 @@ import functools
 import itertools
 import types
 import warnings
+from collections import Counter
 from typing import Any, NamedTuple
 
 UNDOES = {"release": "reserve", "refund": "charge"}
-REQUESTS = [("reserve", "o-1"), ("reserve", "a"), ("reserve", "b"), ("charge", "o-1")]
 # An exception, and when the effect happens.
 MODES = [(Exception, "never"), (Exception, "now"), *((TimeoutError, it) for it in ("never", "now", "late"))]
+REFUSAL = (None, "never")
+
+Request = tuple[str, str, object]
+"""A step, the order or item that it is for, and its idempotency key."""
+
+
+class Behaviour(NamedTuple):
+    alert_fails: bool = False
+    """Whether `ticket` can have an outage."""
+    remembers_keys: bool = False
+    """Whether a request that has taken effect never does so again, even after its compensation."""
+    counts: bool = False
+    """Whether each equal request takes a further unit, and each compensation returns one."""
+    refuses: bool = False
+    """Whether `charge` may return False."""
+    answers: tuple[object, ...] = ()
+    """The results of `status`. Without any, it looks up the id of the charge."""
 
 
 class Faults(NamedTuple):
-    step: tuple[str, str] | None = None
+    answer: object = None
+    step: int = 0
+    """The position of the failing request among the different forward requests, from 1."""
     mode: Any = None
     attempts: int = 0
     compensation: int | str = 0
-    """The position of the failing attempt among all at compensations, from 1, or the name of one that is down."""
+    """The position of the failing attempt among all at recovery, from 1, or the name of a call that is down."""
     compensation_mode: Any = None
     slow: str = ""
 
 
 class Services:
-    """Idempotent services that reject a request which its compensation has overtaken."""
+    """Services that reject a request which its compensation has overtaken."""
 
-    def __init__(self, faults: Faults) -> None:
-        self.faults = faults
-        self.requested: list[tuple[str, str]] = []
-        self.applied: set[tuple[str, str]] = set()
-        self.undone: list[tuple[str, str]] = []
+    def __init__(self, behaviour: Behaviour, faults: Faults) -> None:
+        self.behaviour, self.faults = behaviour, faults
+        self.requested: Counter[Request] = Counter()
+        self.applied: Counter[Request] = Counter()
+        self.undone: Counter[Request] = Counter()
+        self.ids: dict[object, Request] = {}
         self.late: list[Any] = []
         self.compensations = 0
-        self.has_ticket = False
+        self.has_ticket = self.has_succeeded = False
 
-    def send(self, name: str, key: str) -> Any:
-        """Returns the function that delivers the request and its reply."""
-        mode = None
+    def _mode(self, request: Request) -> Any:
+        name, faults = request[0], self.faults
         if name == "ticket":
-            mode = self.faults.compensation_mode if self.faults.compensation == name else None
-            effect = functools.partial(setattr, self, "has_ticket", True)
-        elif name in UNDOES:
+            return faults.compensation_mode if faults.compensation == name else None
+        if name in UNDOES or (name == "status" and not self.behaviour.answers):
             self.compensations += 1
-            mode = self.faults.compensation_mode if self.faults.compensation in (self.compensations, name) else None
-            effect = functools.partial(self._undo, (UNDOES[name], key))
-        else:
-            self.requested.append((name, key))
-            if (name, key) == self.faults.step and self.requested.count((name, key)) <= self.faults.attempts:
-                mode = self.faults.mode
-            effect = functools.partial(self._apply, (name, key), self.undone.count((name, key)))
+            return faults.compensation_mode if faults.compensation in (self.compensations, name) else None
+        self.requested[request] += 1
+        if self.behaviour.counts:
+            return faults.mode if sum(self.requested.values()) == faults.step else None
+        fails = list(self.requested).index(request) + 1 == faults.step and self.requested[request] <= faults.attempts
+        return faults.mode if fails and (faults.mode != REFUSAL or name == "charge") else None
 
-        def deliver() -> None:
-            error, when = mode or (None, "now")
-            if when == "now":
-                effect()
-            elif when == "late":
+    def send(self, request: Request) -> Any:
+        """Returns the function that delivers the request and its reply."""
+        error, when = self._mode(request) or (None, "now")
+        effect = functools.partial(self._serve, request, self.undone[request])
+
+        def deliver() -> object:
+            result = effect() if when == "now" else False
+            if when == "late":
                 self.late.append(effect)
             if error:
-                raise error(name)
+                raise error(request[0])
+            return result
 
         return deliver
 
-    def _apply(self, request: tuple[str, str], undone_when_sent: int) -> None:
-        if self.undone.count(request) == undone_when_sent:
-            self.applied.add(request)
+    def _serve(self, request: Request, undone_when_sent: int) -> object:
+        name, subject, key = request
+        if name == "ticket":
+            self.has_ticket = True
+        elif name == "status":
+            found = (it for it, step in self.ids.items() if step[:2] == ("charge", subject) and self.applied[step])
+            return self.faults.answer if self.behaviour.answers else next(found, None)
+        elif name in UNDOES:
+            step = (UNDOES[name], *self.ids.get(key, request)[1:])
+            self.undone[step] += 1
+            self.applied -= Counter([step])
+        else:
+            is_known = self.behaviour.remembers_keys and repr(request) in self.ids
+            if self.undone[request] == undone_when_sent and not is_known:
+                self.applied[request] = self.applied[request] + 1 if self.behaviour.counts else 1
+                self.ids[repr(request)] = request
+        return repr(request)
 
-    def _undo(self, request: tuple[str, str]) -> None:
-        self.undone.append(request)
-        self.applied.discard(request)
+    def call(self, name: str, subject: str, key: object = 1) -> object:
+        return self.send((name, subject, key))()
 
-    def call(self, name: str, key: str) -> None:
-        self.send(name, key)()
-
-    async def call_async(self, name: str, key: str) -> None:
-        deliver = self.send(name, key)
+    async def call_async(self, name: str, subject: str, key: object = 1) -> object:
+        deliver = self.send((name, subject, key))
         for _ in range(30 if name == self.faults.slow else 1):
             await asyncio.sleep(0)
-        deliver()
+        return deliver()
 
-    def is_half_done(self, has_succeeded: bool) -> bool:
-        for effect in self.late:
-            effect()
-        return not self.has_ticket and self.applied != (set(self.requested) if has_succeeded else set())
+    def effects(self) -> Counter[tuple[str, str]]:
+        return Counter(it[:2] for it in self.applied.elements())
+
+    def harm(self, usual: Services) -> str | None:
+        """Compares the final state with that of the run without faults, which shows what the saga intends."""
+        effects = self.effects()
+        if not self.has_succeeded:
+            return "half done" if effects and not self.has_ticket else None
+        intended = usual.effects() | Counter({it[:2] for it in self.requested if it[0] != "status"})
+        if intended - effects:
+            return "half done"
+        return "applied twice" if effects - intended and not self.has_ticket else None
 
 
-async def _execute(code: types.CodeType, is_async: bool, faults: Faults) -> tuple[bool, bool]:
-    """Returns whether the saga has succeeded, and whether it is half done."""
-    services = Services(faults)
+async def _execute(code: types.CodeType, is_async: bool, services: Services) -> Services:
     call = services.call_async if is_async else services.call
-    scope: dict[str, Any] = {it: functools.partial(call, it) for it in (*UNDOES, *UNDOES.values(), "ticket")}
+    scope: dict[str, Any] = {it: functools.partial(call, it) for it in (*UNDOES, *UNDOES.values(), "ticket", "status")}
     scope["asyncio"] = types.SimpleNamespace(**{**vars(asyncio), "sleep": lambda _: asyncio.sleep(0)})
     scope.update(contextlib=contextlib, time=types.SimpleNamespace(sleep=lambda _: None))
     exec(code, scope)
-    has_succeeded = False
     with contextlib.suppress(Exception):
         result = scope["checkout"]("o-1")
         if is_async:
             await result
-        has_succeeded = True
+        services.has_succeeded = True
     while others := asyncio.all_tasks() - {asyncio.current_task()}:
         await asyncio.wait(others)
-    return has_succeeded, services.is_half_done(has_succeeded)
+    for effect in services.late:
+        effect()
+    return services
 
 
-def try_faults(source: str, is_async: bool, outages: bool = False) -> tuple[bool, Faults | None]:
-    """Returns whether the run without faults succeeds, and the first faults that leave the saga half done."""
-    code = compile(source, "mutant", "exec")
-    steps = [(None, None, 0), *itertools.product(REQUESTS, MODES, (1, 2, 99))]
-    compensations = [(0, None), *itertools.product([*UNDOES, "ticket"] if outages else (1, 2, 3), MODES)]
+def try_faults(source: str, behaviour: Behaviour, outages: bool = False) -> tuple[str, Faults] | None:
+    """Returns the first harm that any faults cause, and those faults."""
+    code, is_async = compile(source, "mutant", "exec"), "async def" in source
+    steps = [(0, None, 0), *itertools.product((1, 2, 3), MODES + [REFUSAL] * behaviour.refuses, (1, 2, 99))]
+    down = [*UNDOES, "status"] + ["ticket"] * behaviour.alert_fails
 
-    async def search() -> tuple[bool, Faults | None]:
+    async def search() -> tuple[str, Faults] | None:
         asyncio.get_running_loop().set_exception_handler(lambda *_: None)
-        succeeds, _ = await _execute(code, is_async, Faults())
-        for compensation, step, slow in itertools.product(compensations, steps, ["reserve", "charge"][: 1 + is_async]):
-            faults = Faults(*step, *compensation, slow)
-            if (await _execute(code, is_async, faults))[1]:
-                return succeeds, faults
-        return succeeds, None
+        for answer in behaviour.answers or [None]:
+            usual = await _execute(code, is_async, Services(behaviour, Faults(answer)))
+            for step, slow in itertools.product(steps, ["reserve", "charge"][: 1 + is_async]):
+                first = await _execute(code, is_async, Services(behaviour, Faults(answer, *step, slow=slow)))
+                if harm := first.harm(usual):
+                    return harm, first.faults
+                for recovery in itertools.product(down if outages else range(1, first.compensations + 1), MODES):
+                    faults = Faults(answer, *step, *recovery, slow)
+                    if harm := (await _execute(code, is_async, Services(behaviour, faults))).harm(usual):
+                        return harm, faults
+        return None
 
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")

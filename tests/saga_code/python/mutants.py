@@ -4,6 +4,7 @@ import ast
 from collections.abc import Iterator
 
 OTHER_CALL = {"release": "refund", "refund": "release", "ticket": "str"}
+OTHER_VALUES = {"token": ["'key-0'", "f'key-{attempt}'", "f'key-{attempt + 1}'"], "payment": ["None"]}
 
 
 def _edits(node: ast.AST) -> Iterator[tuple[str, object]]:
@@ -24,11 +25,13 @@ def _edits(node: ast.AST) -> Iterator[tuple[str, object]]:
         yield "body", [*node.body, ast.Break()]
         for part in ("[1:]", "[:-1]"):
             yield "iter", ast.parse(f"list({ast.unparse(node.iter)}){part}", mode="eval").body
+        yield "iter", ast.parse(f"dict.fromkeys({ast.unparse(node.iter)})", mode="eval").body
     if isinstance(node, ast.ExceptHandler):
         yield "type", ast.Name("TimeoutError")
         yield "type", ast.Name("KeyError")
     if isinstance(node, ast.If):
         yield "test", ast.UnaryOp(ast.Not(), node.test)
+        yield "test", ast.Constant(True)
     if isinstance(node, ast.Expr) and isinstance(node.value, ast.Await):
         yield "value", node.value.value
     if isinstance(node, ast.keyword) and node.arg == "return_exceptions":
@@ -37,6 +40,10 @@ def _edits(node: ast.AST) -> Iterator[tuple[str, object]]:
         yield "id", OTHER_CALL.get(node.id, "all")
     if isinstance(node, ast.Name) and node.id == "item" and isinstance(node.ctx, ast.Load):
         yield "id", "'a'"
+    if isinstance(node, ast.Name) and node.id in OTHER_VALUES and isinstance(node.ctx, ast.Load):
+        yield from (("id", it) for it in OTHER_VALUES[node.id])
+    if isinstance(node, ast.Compare) and isinstance(node.ops[0], ast.NotEq):
+        yield "ops", [ast.Gt()]
 
 
 def mutants(source: str) -> list[str]:

@@ -1,4 +1,8 @@
-"""Sagas that never end half done. Each maps to the prefix of its calls' definitions."""
+"""Sagas that never end half done."""
+
+from typing import NamedTuple
+
+from direct import Behaviour
 
 STACK = """
 def checkout(key):
@@ -132,7 +136,121 @@ async def checkout(key):
         raise
 """
 
-SOUND = {
-    **dict.fromkeys([STACK, RETRIES, ITEMS, EXIT_STACK], ""),
-    **dict.fromkeys([ASYNC_EXIT_STACK, GATHER, BRANCHES], "async "),
-}
+SAME_KEY = """
+def pay(key):
+    token = "key-0"
+    for attempt in range(2):
+        try:
+            return charge(key, token)
+        except Exception:
+            time.sleep(1)
+    refund(key, token)
+    raise RuntimeError("not paid")
+"""
+
+NEW_KEY = """
+def pay(key):
+    for attempt in range(2):
+        token = f"key-{attempt}"
+        try:
+            return charge(key, token)
+        except Exception:
+            refund(key, token)
+    raise RuntimeError("not paid")
+"""
+
+LOOKUP = """
+def pay(key):
+    try:
+        charge(key)
+    except TimeoutError:
+        raise
+    except Exception:
+        payment = status(key)
+        if payment:
+            refund(key, payment)
+        raise RuntimeError("not paid")
+"""
+
+LOOKUP_THEN_RETRY = """
+def pay(key):
+    for attempt in range(2):
+        token = f"key-{attempt}"
+        try:
+            return charge(key, token)
+        except TimeoutError:
+            refund(key, token)
+        except Exception:
+            if status(key):
+                return
+    raise RuntimeError("not paid")
+"""
+
+# Completes a saga that defines `pay`, which raises RuntimeError only if nothing is charged.
+CHECKOUT = """
+def checkout(key):
+    try:
+        reserve(key)
+        pay(key)
+    except Exception as error:
+        if not isinstance(error, RuntimeError):
+            ticket(key)
+        try:
+            release(key)
+        except Exception:
+            ticket(key)
+        raise
+"""
+
+ANSWERS = """
+def pay(key):
+    payment = charge(key)
+    if not payment:
+        raise RuntimeError("declined")
+    verdict = status(key)
+    if verdict != "clear":
+        refund(key, payment)
+        raise RuntimeError(verdict)
+"""
+
+# A failure reaches `refund` too, so only the untried branch can prevent a pass.
+SCREENING = """
+def pay(key):
+    payment = charge(key)
+    if not payment:
+        raise RuntimeError("declined")
+    try:
+        is_blocked = status(key).startswith("block")
+    except Exception:
+        refund(key, payment)
+        raise RuntimeError("not screened")
+    if is_blocked:
+        refund(key, payment)
+        raise RuntimeError("blocked")
+"""
+
+
+class Sound(NamedTuple):
+    """Only `source` is mutated. `options` declares the behaviour of the services."""
+
+    family: str
+    source: str
+    rest: str = ""
+    options: str = ""
+    behaviour: Behaviour = Behaviour(alert_fails=True)
+
+
+KEYS = "errors={ticket: []}, idempotent=[charge]"
+FINDS = "errors={ticket: []}, no_effect=[status], results={charge: 'ch-1', status: lookup(charge, found='ch-1')}"
+REFUSES = "errors={ticket: []}, no_effect=[status], refusals={charge: [returns(False)]}"
+VERDICTS = Behaviour(refuses=True, answers=("clear", "block", "review"))
+
+SOUND = [
+    *(Sound("rollbacks", it) for it in (STACK, RETRIES, EXIT_STACK, ASYNC_EXIT_STACK, GATHER)),
+    *(Sound("loops", it) for it in (ITEMS, BRANCHES)),
+    Sound("loops", ITEMS.replace('"b"', '"a"'), behaviour=Behaviour(alert_fails=True, counts=True)),
+    *(Sound("keys", it, CHECKOUT, KEYS, Behaviour(remembers_keys=True)) for it in (SAME_KEY, NEW_KEY)),
+    *(Sound("lookups", it, CHECKOUT, FINDS, Behaviour()) for it in (LOOKUP, LOOKUP_THEN_RETRY)),
+    Sound("results", ANSWERS, CHECKOUT, f"{REFUSES}, results={{status: one_of{VERDICTS.answers}}}", VERDICTS),
+]
+UNDECLARED = Sound("undeclared results", SCREENING, CHECKOUT, REFUSES, VERDICTS)

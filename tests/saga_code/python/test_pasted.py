@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 import pasted_samples as samples
-from direct import try_faults
+from direct import Behaviour, try_faults
 from mutants import mutants
 from sound import RETRIES, STACK
 from support import DEFECT, INCONCLUSIVE, PASS, check
@@ -175,6 +175,6 @@ class Verdicts(unittest.TestCase):
         pasted.Pasted(STACK, **ROLES, confirmed=True).check()
 
     def test_a_mutant_that_ends_half_done_does_not_pass(self):
-        broken = [it for source in (STACK, RETRIES) for it in mutants(source) if try_faults(it, False)[1]]
+        broken = [it for source in (STACK, RETRIES) for it in mutants(source) if try_faults(it, Behaviour())]
         for source in random.Random(1).sample(broken, 2):
             self.assertIn(check(program(source, **ROLES, failure_lines=[]))[0], (DEFECT, INCONCLUSIVE), source)

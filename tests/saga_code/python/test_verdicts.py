@@ -1,5 +1,6 @@
 """Tests the verdicts of `coordinator saga check`. With SAGA_CODE_MUTANTS=all, it checks every mutant."""
 
+import ast
 import os
 import random
 import unittest
@@ -7,11 +8,27 @@ from collections import Counter
 
 from direct import try_faults
 from mutants import mutants
-from sound import SOUND
-from support import DEFECT, INCONCLUSIVE, KITS, PASS, check, program
+from sound import SOUND, STACK, UNDECLARED, Sound
+from support import DEFECT, INCONCLUSIVE, KITS, PASS, check, check_once, program
 
-# A mutant may be inconclusive instead of defective if it cannot succeed, or if the kit gives one of these reasons.
-UNSUPPORTED = ("the same request is still in progress", "could undo several requests", "may undo the wrong thing")
+# A harmful mutant may be inconclusive instead of defective for one of these reasons.
+EXCUSES = (
+    "the run without faults does not succeed", "the same request is still in progress", "could undo several requests",
+    "may undo the wrong thing", "tests the result of `status`",
+)
+
+
+def verdict(saga: Sound) -> tuple[int, str]:
+    return check_once(program(saga.source + saga.rest, saga.options, "async " * ("async def" in saga.source)))
+
+
+def sample(size: str) -> list[Sound]:
+    """Returns this many mutants of each saga."""
+    chosen = []
+    for saga in [*SOUND, UNDECLARED]:
+        found = [saga._replace(source=it) for it in mutants(saga.source) if it != ast.unparse(ast.parse(saga.source))]
+        chosen += found if size == "all" else random.Random(1).sample(found, min(int(size), len(found)))
+    return chosen
 
 
 class Verdicts(unittest.TestCase):
@@ -20,33 +37,31 @@ class Verdicts(unittest.TestCase):
         self.assertEqual(status, PASS, output)
 
     def test_the_sound_sagas_pass(self):
-        for source, prefix in SOUND.items():
-            with self.subTest(source):
-                self.assertEqual(try_faults(source, bool(prefix)), (True, None))
-                status, output = check(program(source, prefix=prefix))
-                self.assertEqual(status, PASS, output)
+        for saga in [*SOUND, UNDECLARED]:
+            with self.subTest(saga.source):
+                self.assertIsNone(try_faults(saga.source + saga.rest, saga.behaviour))
+                status, output = verdict(saga)
+                self.assertEqual(status, INCONCLUSIVE if saga is UNDECLARED else PASS, output)
 
     def test_the_order_of_a_set_prevents_a_pass(self):
-        source, prefix = next(iter(SOUND.items()))
-        source = source.replace("charge(key)", "charge(key, list(set('abcdefghijkl')))")
-        status, output = check(program(source, prefix=prefix))
+        status, output = check(program(STACK.replace("charge(key)", "charge(key, list(set('abcdefghijkl')))")))
         self.assertEqual(status, INCONCLUSIVE, output)
 
-    def test_a_mutant_that_ends_half_done_has_a_defect(self):
-        cases = [(mutant, prefix) for source, prefix in SOUND.items() for mutant in mutants(source)]
-        size = os.environ.get("SAGA_CODE_MUTANTS", "20")
+    def test_a_mutant_that_does_harm_does_not_pass(self):
+        size = os.environ.get("SAGA_CODE_MUTANTS", "3")
         counts = Counter()
-        for source, prefix in cases if size == "all" else random.Random(1).sample(cases, int(size)):
-            succeeds, faults = try_faults(source, bool(prefix))
-            status, output = check(program(source, prefix=prefix))
-            outage = None if faults else try_faults(source, bool(prefix), outages=True)[1]
-            direct = "half done" if faults else "half done in an outage" if outage else "sound"
-            counts[direct, ("pass", "defect", "error", "inconclusive")[status]] += 1
-            if faults:
-                with self.subTest(source=source, faults=faults):
-                    is_excused = not succeeds or any(it in output for it in UNSUPPORTED)
+        for saga in sample(size):
+            source = saga.source + saga.rest
+            harm = try_faults(source, saga.behaviour)
+            status, output = verdict(saga)
+            outage = not harm and status == DEFECT and try_faults(source, saga.behaviour, outages=True)
+            direct = harm[0] if harm else "harm in an outage" if outage else "no harm"
+            counts[saga.family, direct, ("pass", "defect", "error", "inconclusive")[status]] += 1
+            if harm:
+                with self.subTest(source=saga.source, harm=harm):
+                    is_excused = any(it in output for it in EXCUSES)
                     self.assertIn(status, [DEFECT, INCONCLUSIVE] if is_excused else [DEFECT], output)
             elif status == DEFECT and not outage and size == "all":
-                print(f"A defect that direct execution does not show:\n{source}\n")
-        print(dict(counts))
-        self.assertGreater(counts["half done", "defect"], 0)
+                print(f"A defect that direct execution does not show:\n{saga.source}\n")
+        print(*sorted(counts.items()), sep="\n")
+        self.assertGreater(counts["rollbacks", "half done", "defect"], 0)
