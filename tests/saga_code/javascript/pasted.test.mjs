@@ -169,3 +169,49 @@ test('nothing real runs, and unreached lines are listed', async () => {
   const recording = record(programOf(await surveyed(pasted(`${real}\nif (1 > 2)\nreturn;\n${SOUND}`)), STEPS, { confirmed: false }));
   assert.deepEqual([recording.unreached, recording.unconfirmed, recording.pasted, recording.problems], [[4], true, true, []]);
 });
+
+test('a choice has the outcome of the test as it is written', async () => {
+  const tests = ['order.a', '!order.b', "order.c !== 'x'", 'order.d == null', 'order.e >= 3', 'order.f.length === 0', 'order.g === false', '!(order.h > 1)'];
+  const { nodes } = record(programOf(await surveyed(pasted(`${tests.map((it) => `if (${it}) throw new Error();\n`).join('')}${SOUND}`)), STEPS));
+  const throwing = nodes.flatMap((it) => it.edges ?? []).filter((it) => it.on === 'choice' && nodes[it.to].end?.line === it.line);
+  assert.deepEqual(tests.filter((_, index) => throwing.find((it) => it.line === index + 2)?.value !== true), []);
+});
+
+test('only the commit of a transaction needs a role', async () => {
+  const forms = [
+    ['const t = await db.transaction()', 'Seat.create(order, { transaction: t })', 't.commit()', 't.rollback()', 't.commit'],
+    ['const t = await db.transaction()', 'seats.update(order, t)', 't.commit()', 't.rollback()', 't.commit'],
+    ['const session = await db.startSession(); session.startTransaction()', 'Seat.updateOne(order).session(session)', 'session.commitTransaction()', 'session.abortTransaction(); await session.endSession()', 'session.commitTransaction'],
+    ['await runner.startTransaction()', 'runner.manager.save(order)', 'runner.commitTransaction()', 'runner.rollbackTransaction()', 'runner.commitTransaction'],
+    ["await client.query('BEGIN')", "client.query('DELETE FROM a')", "client.query('COMMIT')", "client.query('ROLLBACK')", 'client.query COMMIT'],
+  ];
+  for (const [begin, write, commit, rollback, name] of forms) {
+    assert.deepEqual(namesOf(await surveyed(pasted(`${begin}; ${guarded(`await ${write}; await ${commit};`, `await ${rollback};`)}`))), [name]);
+  }
+});
+
+test('a call that a transaction may not cover needs a role', async () => {
+  for (const [body, name] of [
+    ['const t = await db.transaction(); await Seat.create(order); await t.commit();', 'Seat.create'],
+    ['const t = await db.transaction(); await t.commit(); await Seat.create(order, t);', 'Seat.create'],
+    ['const t = await db.transaction(); const seat = await Seat.findOne(t); await seat.save(); await t.commit();', 'seat.save'],
+    ['const session = await db.startSession(); await Seat.create(order, { session });', 'Seat.create'],
+    ["await pool.query('BEGIN'); await pool.query('DELETE FROM a');", 'pool.query DELETE'],
+    ['await db.transaction(async (transaction) => { await pay.charge(order, { transaction }); });', 'pay.charge'],
+    ['await meter.startTransaction();', 'meter.startTransaction'],
+    ['await meter.startSession();', 'meter.startSession'],
+  ]) assert.ok(namesOf(await surveyed(pasted(body))).includes(name), body);
+});
+
+test('a success without a write of its transaction is a problem', async () => {
+  for (const [body, lines] of [
+    ['const t = await db.transaction(); await t.insert(order); await t.commit();', []],
+    ['await db.transaction(async (t) => { await t.insert(order); });', []],
+    ['const t = await db.transaction(); await t.insert(order); if (order.a) await t.commit();', [2]],
+    ['await db.transaction(async (t) => { await t.insert(order).catch(() => {}); });', [2]],
+  ]) assert.deepEqual(record(programOf(await surveyed(pasted(`${body}\n${SOUND}`)), STEPS)).problems.map((it) => it.line), lines, body);
+});
+
+test('chains that write to different tables are different calls', async () => {
+  assert.equal(namesOf(await surveyed(pasted('await db.insert(seats).values(order); await db.insert(meals).values(order);'))).length, 2);
+});

@@ -118,6 +118,7 @@ class Surveys(unittest.TestCase):
         for body, expected in {
             "try: chr(order.a)\nexcept Exception: pass": "3: this line cannot run with stand-ins",
             "while True: pass": "3: this loop does not end",
+            "try:\n with atomic(): order.save()\nexcept Exception: pass\nreturn True": "4: the function can succeed",
             "retry(lambda: ship(order))": "3: `retry` is a stand-in",
         }.items():
             with self.subTest(body):
@@ -131,6 +132,32 @@ class Surveys(unittest.TestCase):
         ):
             with self.subTest(body):
                 self.assertEqual(problems(record(function(f"charge()\n{body}"))), [])
+
+    def test_a_choice_has_the_outcome_of_the_test_as_it_is_written(self):
+        for test in ("order.a", "not order.a", "order.a != 1", "len(order.a) == 0", "not find().a >= 3"):
+            nodes = record(function(f"if {test}: raise Stopped\ncharge()"), steps={"charge": None})["nodes"]
+            choices = [it for node in nodes for it in node.get("edges", ()) if it["on"] == "choice"]
+            self.assertEqual([it["value"] for it in choices if "end" in nodes[it["to"]]], [True], test)
+
+    def test_an_index_of_one_list_can_have_the_keys_of_another(self):
+        for test in ("seats.get(order.seat)", "order.seat in seats", "seats[order.seat].free"):
+            body = f"charge()\nseats = {{it.id: it for it in self.seats}}\nif {test}:\n    yes()\nelse:\n    no()"
+            self.assertEqual(record(function(body))["unreached"], [], test)
+
+    def test_each_request_is_one_call(self):
+        def undo(first, second):
+            return f"try: a()\nexcept Exception: {first}; {second}; raise"
+
+        delete = "db.table().delete().execute"
+        for body, expected in {
+            "db.table('a').insert(order).execute()": ["db.table().insert().execute"],
+            "rows = db.execute(select(A).where(A.id.in_(order.a))).scalars().all()": ["db.execute SELECT"],
+            "db.execute('select 1')\ndb.execute('DELETE FROM a')": ["db.execute SELECT", "db.execute"],
+            undo("post('//a:8001/undo')", "post('//a:8002/undo')"): ["a", "post", "post 2"],
+            undo("db.table('a').delete().execute()", "db.table('b').delete().execute()"): ["a", delete, f"{delete} 2"],
+        }.items():
+            with self.subTest(body):
+                self.assertEqual(calls(function(body)), expected)
 
     def test_validation_does_not_multiply_the_runs(self):
         checks = (

@@ -7,6 +7,7 @@ import { globals, isObject, partsOf } from './values.mjs';
 /**
  * @typedef {Outline['sites'][0]} Site
  * @typedef {{ id: string, name: string, line: number, use: string, args: unknown[], takes: string[], isInTransaction?: boolean, isWrapper?: boolean }} Call
+ * @typedef {{ id: string, handles: any[], values: unknown[], writes: string[], hasCallback?: boolean, isOver?: boolean }} Transaction
  *
  * @typedef {object} World Decides what the source cannot.
  * @property {(question: Question, answers: any[]) => any} choose
@@ -25,6 +26,11 @@ const ITERATES = /^(map|flatMap|forEach|reduce|filter|some|every|find(Last)?(Ind
 const COMPUTES = /^(to(Locale|ISO)?(String|Fixed|LowerCase|UpperCase|Object|Number)|trim|split|substring|padStart|startsWith|endsWith|includes|indexOf|hasOwnProperty|getTime|slice)$/;
 /** The methods whose arguments, and not their name, say what they do. */
 const GENERIC = /(^|\.)\$?(post|put|patch|delete|get|request|fetch|axios|query\w*|exec\w*|run|raw|sql|rpc|send|emit|publish|dispatch|call|invoke|\w*update\w*|upsert|set\w*|save|adjust\w*|change\w*|incr\w*|transfer|\w*transaction)(\.|$)/i;
+const BEGINS = /\.(transaction|(start|begin)Transaction)$| BEGIN$/;
+const ENDS = /[. ](commit|rollback|abort)(Transaction)?$/i;
+/** A transaction covers only the methods of a database. Any other function that receives it may also call a service. */
+const STORES = /^(?!.*(service|gateway|api)\.).*\.(find\w*|get\w*|count\w*|query|bulk\w+|(create|insert|update|upsert|save|delete|destroy|remove|increment|decrement)(One|Many)?)(\.| |$)/i;
+const READS = /^(?!.*(create|insert|update|upsert|delete|remove|replace)).*[. ](find|get|count|select)/i;
 const MAX_STATEMENTS = 100_000;
 
 /** Returns the function that runs the top level of prepared source, and the data on its last line. @param {string} source */
@@ -33,6 +39,9 @@ export function compile(source) {
   const load = new Function('$_scope', `with ($_scope) return async function ($_) { 'use strict'; ${source.slice(0, start)}\n}`);
   return { load, outline: JSON.parse(source.slice(start + 3)) };
 }
+
+/** Returns a call that can fail, but has no effect of its own and needs no role. @param {Call} call */
+const inside = (call) => ({ ...call, id: `${call.id}|inside`, isInTransaction: true });
 
 export class Run extends Values {
   /** The line of the function's latest statement outside `finally`. */
@@ -49,8 +58,10 @@ export class Run extends Values {
   /** @type {Map<number, any>} */
   #defined = new Map();
   #constructed = new WeakSet();
-  /** @type {{ handles: any[], values: unknown[], id: string }[]} */
+  /** @type {Transaction[]} */
   #transactions = [];
+  /** @type {Map<string, Call>} The writes that were attempted in a transaction, and are in no commit. */
+  uncommitted = new Map();
 
   /** @param {Function} load @param {Entry} entry */
   async start(load, entry) {
@@ -205,16 +216,54 @@ export class Run extends Values {
     const literals = [[args.find((arg) => arg !== self)].flat()[0], ...partsOf(args, 2).filter(isObject).flatMap((arg) => [arg.method, arg.status, arg.type, arg.url])];
     const literal = literals.filter((arg) => typeof arg === 'string').join(' ').replace(MARKED, '').replace(/\d+/g, '');
     const verb = /^\s*(select|insert|update|delete|begin|commit|rollback)(\s|;|$)/i.exec(literal)?.[1].toUpperCase();
-    const id = [name, it.made, ...(GENERIC.test(name) ? [variant, literal] : [])].join('|');
-    const handles = [self, ...args.flatMap((arg) => (isObject(arg) ? [arg.session, arg.transaction] : []))];
-    const transaction = this.#transactions.findLast((open) => it.isInTransaction || handles.some((handle) => handle && open.handles.includes(handle)));
-    const call = { id: transaction ? `${id}|inside` : id, name: verb && GENERIC.test(name) ? `${name} ${verb}` : name, line, use, args, takes: [], isInTransaction: Boolean(transaction) };
-    transaction?.values.push(...args);
+    const tables = (it.carried ?? []).flatMap((/** @type {any} */ arg) => (typeof arg === 'string' ? arg.replace(MARKED, '') : (unknowns.get(arg)?.path ?? []))).slice(0, 1);
+    const id = [name, it.made, ...(GENERIC.test(name) ? [variant, literal] : tables)].join('|');
+    const call = { id, name: verb && GENERIC.test(name) ? `${name} ${verb}` : name, line, use, args, takes: [] };
+    const transaction = this.#transactionOf(call, it, self);
     // The fields of a new record identify the call that saves it.
     if (it.made && name.endsWith('.save')) it.from.push(id);
     const ignored = partsOf(/\.find\w*$/.test(name) ? [] : args, 3).filter((arg) => typeof arg === 'function' && !unknowns.has(/** @type {any} */ (arg)) && arg !== callback);
     if (ignored.some((arg) => /\$_\.(method|callee)/.test(String(arg)))) this.world.problem(line, `a function that is passed to \`${name}\` never runs; call it directly, or paste the code of \`${name}\` too`);
-    return callback && !String(callback).startsWith('class') ? this.#withCallback(call, self, callback) : this.#call(call, transaction);
+    if (callback && !String(callback).startsWith('class')) return this.#withCallback(transaction?.hasCallback ? inside(call) : call, self, callback);
+    if (BEGINS.test(call.name) && (verb ? given.length === 1 : given.length === 0 && this.outline.sites.some((site) => ENDS.test(site[1])))) return this.#begin(call, self);
+    const isOnSession = /\.(start|end)Session$/.test(name) && given.length === 0 && this.outline.sites.some((site) => /session\.(start|with)Transaction$/i.test(site[1]));
+    return isOnSession ? this.#call(inside(call)) : transaction ? this.#callIn(transaction, call) : this.#call(call);
+  }
+
+  /** @param {Call} call @param {Unknown} callee @param {any} self */
+  #transactionOf({ name, args }, callee, self) {
+    const passed = STORES.test(name) ? args.flatMap((arg) => (isObject(arg) ? [arg.session, arg.transaction] : [arg])) : [];
+    const handles = [self, unknowns.get(self)?.owner, ...passed].filter(Boolean);
+    const found = this.#transactions.findLast((it) => (callee.isInTransaction && it.hasCallback) || handles.some((handle) => it.handles.includes(handle)));
+    return !found?.isOver || (ENDS.test(name) && !/commit/i.test(name)) ? found : undefined;
+  }
+
+  /** Starts a transaction that the code commits itself. A pool may send each query over another connection. @param {Call} call @param {any} self */
+  #begin(call, self) {
+    const isOnReceiver = /(session|conn(ection)?|runner|client)\.(\w+Transaction|\w+ BEGIN)$/i.test(call.name);
+    this.world.note('The calls on a transaction take effect together, with its commit');
+    return this.#call(inside(call), undefined, (result) => this.#transactions.push({ id: call.id, handles: [isOnReceiver ? self : result], values: [], writes: [] }));
+  }
+
+  /** @param {Transaction} transaction @param {Call} call */
+  #callIn(transaction, call) {
+    const ending = ENDS.exec(call.name)?.[1].toLowerCase();
+    if (ending) {
+      transaction.isOver = true;
+      if (ending === 'commit') return this.#call({ ...call, args: this.#committed(transaction) });
+      transaction.writes = [];
+      return this.#call(inside(call));
+    }
+    const write = `${call.id} ${partsOf(plain(call.args)).map(String)}`;
+    if (!READS.test(call.name)) this.uncommitted.set(write, call);
+    transaction.values.push(...call.args);
+    return this.#call(inside(call), transaction, () => transaction.writes.push(write));
+  }
+
+  /** Leaves the writes to the commit, and returns its arguments. @param {Transaction} transaction */
+  #committed({ writes, values }) {
+    for (const write of writes) this.uncommitted.delete(write);
+    return values;
   }
 
   /** @param {Call} call @param {any} self @param {Function} callback */
@@ -225,10 +274,10 @@ export class Run extends Values {
     if (takesError || /\.(commit|rollback)$/.test(name)) return void awaited().then((result) => callback(null, result), (error) => callback(error));
     if (/transaction(al)?$|\.tx$/i.test(name)) {
       this.world.note('The calls on a transaction take effect together, when its callback has returned');
-      const open = { id, handles: [this.fresh('transaction', [], { isInTransaction: true }), /session/i.test(name) && self], values: [] };
+      const open = { id, handles: [this.fresh('transaction', [], { isInTransaction: true }), /session/i.test(name) && self], values: [], writes: [], hasCallback: true };
       this.#transactions.push(open);
       const body = (async () => callback(open.handles[0]))().finally(() => (this.#transactions = this.#transactions.filter((it) => it !== open)));
-      return body.then((result) => awaited(open.values).then(() => result));
+      return body.then((result) => awaited(this.#committed(open)).then(() => result));
     }
     if (!/\$_\.(method|callee|assign)|[^=!<>]=[^=>]|throw|native code/.test(String(callback))) return this.#call(call);
     const isRun = call.use === 'awaited' || call.use === 'returned';
@@ -238,20 +287,21 @@ export class Run extends Values {
     return isRun ? Promise.resolve(result).then(() => callback(this.fresh('argument', []), this.fresh('argument', []))) : result;
   }
 
-  /** @param {Call} call @param {{ id: string, values: unknown[] }} [transaction] */
-  #call(call, transaction) {
+  /** @param {Call} call @param {Transaction} [transaction] @param {(result: unknown) => void} [onResult] */
+  #call(call, transaction, onResult) {
     const { id, name, args, line } = call;
     this.line = line;
     const unpacked = args.flatMap((arg) => unknowns.get(/** @type {any} */ (arg))?.carried ?? [arg]);
     const answer = this.world.call({ ...call, args: plain(unpacked), takes: this.within(args).flatMap((it) => it.from) });
     const settle = (/** @type {Outcome | undefined} */ ended) => {
       const isRandom = args.length === 0 || /uuid|random|nanoid|generate|now/i.test(name);
-      const details = { isInTransaction: call.isInTransaction };
+      const details = { isInTransaction: transaction?.hasCallback };
+      if (!ended) onResult?.(undefined);
       if (!ended) return isRandom ? this.fresh(name, args, details) : this.derived(name, args, details);
       const outcome = { isError: false, ...ended, faults: this.faults };
       const value = this.standIn(outcome.text, { ...details, outcome, key: `${id}${outcome.isError ? '!' : '→'}#${(this.serial += 1)}`, from: outcome.isError ? [] : [transaction?.id ?? id] });
       transaction?.values.push(value);
-      if (!outcome.isError) return value;
+      if (!outcome.isError) return (onResult?.(value), value);
       [this.line, this.faults] = [line, this.faults + 1];
       throw value;
     };

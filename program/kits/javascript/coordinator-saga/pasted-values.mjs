@@ -5,7 +5,7 @@ import { digest, isObject, partsOf } from './values.mjs';
  * @typedef {{ id: number, name: string, line: number, end: number, parameters: (string | null)[], factory?: number, key?: string, constructs?: (string | null)[], isAsync?: boolean, isHidden?: boolean }} Entry A function that can be checked.
  * @typedef {{ functions: Entry[], sites: [number, string, string, number][], lines: number[], returns: number[], fields: string[], loops: number[][], decorators: { name: string, line: number }[] }} Outline
  * @typedef {{ id: string, text: string, isError?: boolean, refusal?: string, faults?: number }} Outcome How the call with this id ended.
- * @typedef {{ topic: string, line: number, outcome?: Outcome, asksIfReturned?: boolean }} Question Its topic is the same in every run.
+ * @typedef {{ topic: string, line: number, outcome?: Outcome, asksIfReturned?: boolean, isNegated?: boolean }} Question Its topic is the same in every run.
  *
  * @typedef {object} Unknown What a stand-in stands for.
  * @property {string} text Its path, which the recording receives in its place.
@@ -61,6 +61,7 @@ export class Values {
   #byKey = new Map();
   /** @type {Map<string, Unknown>} */
   #byText = new Map();
+  #isNegated = false;
 
   /** @param {Outline} outline @param {import('./pasted-run.mjs').World} world */
   constructor(outline, world) {
@@ -141,8 +142,16 @@ export class Values {
   #ask({ key, outcome, text }, about, answers) {
     const fact = key + about;
     const asksIfReturned = outcome && /^ (is true|is set)$/.test(about) && text.startsWith(outcome.text) && /^((\.\w+)*\.(_?id|\w+(Id|ID|_id)))?$/.test(text.slice(outcome.text.length));
-    if (!this.facts.has(fact)) this.facts.set(fact, this.world.choose({ topic: fact.replace(/#\d+/g, ''), line: this.line, outcome, asksIfReturned }, answers));
+    if (!this.facts.has(fact)) this.facts.set(fact, this.world.choose({ topic: fact.replace(/#\d+/g, ''), line: this.line, outcome, asksIfReturned, isNegated: this.#isNegated }, answers));
     return this.facts.get(fact);
+  }
+
+  /** Negates a test, and marks its questions as the opposite of what the source asks. @param {() => boolean} test */
+  #not(test) {
+    this.#isNegated = !this.#isNegated;
+    const outcome = test();
+    this.#isNegated = !this.#isNegated;
+    return !outcome;
   }
 
   /** @param {Unknown} it */
@@ -192,7 +201,7 @@ export class Values {
   unary(operator, value) {
     if (value == null) this.world.unset?.(this.line);
     if (!isUnknown(value)) return compute(`${operator} a`, value);
-    return operator === '!' ? this.#lazy('not', [value], () => !this.test(value)) : this.derived(operator, [value]);
+    return operator === '!' ? this.#lazy('not', [value], () => this.#not(() => this.test(value))) : this.derived(operator, [value]);
   }
 
   /** @param {any} a @param {string} operator @param {any} b @param {boolean} [isBound] Whether it ends a loop. @returns {any} */
@@ -218,9 +227,10 @@ export class Values {
 
   /** @param {any} left @param {string} operator @param {any} right @param {boolean} [isBound] @returns {boolean} */
   #compare(left, operator, right, isBound) {
-    if (operator[0] === '!') return !this.#compare(left, `=${operator.slice(1)}`, right);
-    if (operator === '>=' || operator === '<=') return !this.#compare(left, operator === '>=' ? '<' : '>', right, isBound);
+    if (operator[0] === '!') return this.#not(() => this.#compare(left, `=${operator.slice(1)}`, right));
+    if (operator === '>=' || operator === '<=') return this.#not(() => this.#compare(left, operator === '>=' ? '<' : '>', right, isBound));
     if (operator === '>') return this.#compare(right, '<', left, isBound);
+    if (operator[0] === '=' && right === 0 && unknowns.get(left)?.key.endsWith('.length')) return this.#not(() => this.test(left));
     const [a, b] = [this.#operand(left, right, isBound), this.#operand(right, left, isBound)];
     const [first, second] = [unknowns.get(a), unknowns.get(b)];
     const it = first ?? second;
@@ -232,8 +242,9 @@ export class Values {
     if (operator[0] !== '=' || (first && second)) return first === second ? operator[0] === '=' : this.test(this.derived(operator.slice(0, 2), [a, b]));
     const other = first ? b : a;
     const truth = this.#isObject(it) || this.facts.get(`${it.key} is true`);
-    if (other == null) return !truth && !this.#ask(it, ' is set', [true, false]) && (operator === '==' || this.#ask(it, ' is null', [true, false]) === (other === null));
-    if (typeof other === 'boolean') return this.test(first ? a : b) === other && (Boolean(it.outcome) || this.#ask(it, ' is a Boolean', [true, false]));
+    if (other == null) return !truth && this.#not(() => this.#ask(it, ' is set', [true, false])) && (operator === '==' || this.#ask(it, ' is null', [true, false]) === (other === null));
+    const isTrue = () => this.test(first ? a : b);
+    if (typeof other === 'boolean') return (other ? isTrue() : this.#not(isTrue)) && (Boolean(it.outcome) || this.#ask(it, ' is a Boolean', [true, false]));
     const isEqual = truth !== !other && this.#ask(it, ` is ${plain(other)}`, [false, true]);
     if (isEqual && !it.key.endsWith('.length')) this.facts.set(it.key, other);
     return isEqual;

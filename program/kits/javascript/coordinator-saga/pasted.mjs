@@ -52,6 +52,8 @@ class Recording {
     this.execution.end = (ending) => {
       const { lastLine: line, looksFailed } = this.run;
       const isFailure = roles.failureLines?.includes(line) || (looksFailed && outline.mixed.includes(line));
+      const [lost] = this.run.uncommitted.values();
+      if (lost && ending.kind === 'succeeded' && !isFailure) this.problem(lost.line, `the function can succeed although \`${lost.name}\` was not committed; commit it, or report a failure`);
       if (ending.kind === 'failed') end({ kind: 'failed', label: `threw ${line}`, line, detail: 'threw an error' });
       else end(ending.kind === 'succeeded' && isFailure ? { kind: 'failed', label: `returned ${line}`, line, detail: 'reported a failure' } : ending);
     };
@@ -84,7 +86,8 @@ class Recording {
     if (earlier.length >= MAX_TURNS && loops.some(([start, end]) => start <= line && line <= end)) this.run.stop(`a loop that depends on a stand-in is followed only ${MAX_TURNS} times; limit it, or declare the saga with sample results`);
     const isCut = isLarge && this.#unusual > 0;
     if (isCut) this.problem(line, TOO_MANY);
-    const answer = isCut || this.execution.isOver ? first : (this.execution.driver.pick?.(this.execution, line, [...new Set([first, ...answers])]) ?? first);
+    const written = (/** @type {unknown} */ it) => (question.isNegated && typeof it === 'boolean' ? !it : it);
+    const answer = isCut || this.execution.isOver ? first : (written(this.execution.driver.pick?.(this.execution, line, [...new Set([first, ...answers])].map(written))) ?? first);
     this.#unusual += Number(answer !== first);
     this.#answers.set(topic, [...earlier, answer]);
     return answer;

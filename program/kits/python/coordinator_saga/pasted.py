@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from types import CodeType
 from typing import Any
@@ -14,7 +15,7 @@ from .explorer import Explorer
 from .pasted_execution import Runner, Running
 from .pasted_source import FILE, Source
 from .pasted_survey import HAS_RETURNED, MAX_REPEATS, Refusal, Survey, looks_failed
-from .pasted_values import MARKED, StandIn, plain
+from .pasted_values import MARKED, StandIn, plain, show
 from .pasted_world import IN_TRANSACTION, Made, Place
 from .run import Bounds
 from .runtime import Call, Failure, Input, Respond
@@ -29,6 +30,7 @@ _REPEATS = (
     f"A test that a run repeats more than {VARIED_CHOICES} times keeps its outcome. "
     f"A loop that could repeat it {MAX_REPEATS} times is taken to have no limit, and ends after 2 repeats"
 )
+_READS = re.compile(r"(?!.*(create|update|delete)).*[. ](get|first|all|exists|count|query|scalar|fetch|SELECT)")
 _TRANSACTIONS = "A write in a transaction takes effect only with `transaction.commit`"
 
 
@@ -153,8 +155,9 @@ class _Recorded(Running):
             options = options[::-1]
         if self._is_hurried:
             self.report("the function has too many combinations of tests to try; paste only the part with the steps")
-        choice = Call(None, place[1], choices=options[:1] if self._is_hurried else options)
-        self._last[place] = self.execution.block(choice).value
+        written = tuple(it != self.is_negated if isinstance(it, bool) else it for it in options)
+        choice = Call(None, place[1], choices=written[:1] if self._is_hurried else written)
+        self._last[place] = options[written.index(self.execution.block(choice).value)]
         return self._last[place]
 
     def _is_query(self, made: Made) -> bool:
@@ -219,8 +222,10 @@ class _Recorded(Running):
         elif event.failure:
             raise self.exception(event.failure.cause, made)
         elif self._is_query(made):
+            self.is_negated = False
             for cause, line in self._survey.classes.get(made.use, {}).values():
                 if line in self._saga.refusal_lines and self.decide((0, line, *made.use.place), (False, True)):
+                    made.has_failed = made.use.name.endswith(IN_TRANSACTION)
                     raise self.exception(cause, made)
 
     def is_success(self, result: object) -> bool:
@@ -228,7 +233,18 @@ class _Recorded(Running):
             return False
         if isinstance(result, StandIn) and result._term_.result in self._refused and result._term_.owner is None:
             return False
-        return not (self.last_line in self._survey.mixed and looks_failed(result))
+        if self.last_line in self._survey.mixed and looks_failed(result):
+            return False
+        self._report_lost_writes()
+        return True
+
+    def _report_lost_writes(self) -> None:
+        committed = {(it.use, show(it.arguments)) for it in self.committed}
+        for it in self.made:
+            name = it.use.name.removesuffix(IN_TRANSACTION)
+            if name != it.use.name and not _READS.match(name) and (it.use, show(it.arguments)) not in committed:
+                message = f"the function can succeed although `{name}` was not committed; report a failure"
+                self.runner.explorer.report(self.runner.line(it.use), message)
 
 
 def _unmarked(value: Any) -> Any:

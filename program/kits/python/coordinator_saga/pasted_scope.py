@@ -170,7 +170,7 @@ class Scope(Values):
             kind = self.base(kind, True)
         elif isinstance(self.variables.get(kind.__name__), type):
             kind = self.variables[kind.__name__]
-        details = self.named(f"error{len(self.stored)}")
+        details = changed(self.named(f"error{len(self.stored)}"), name="error")
         self.stored[details._term_.text] = {}
         members = {"__getattr__": lambda _, it: getattr(details, it), "__str__": lambda _: str(details)}
         kind = type(kind.__name__, (kind,), members)

@@ -140,13 +140,13 @@ class _Rewriter(ast.NodeTransformer):
         self._sites += 1
         return self._sites
 
-    def _test(self, node: Any, usual: bool, is_loop: bool = False) -> Any:
+    def _test(self, node: Any, usual: bool, is_loop: bool, is_negated: bool = False) -> Any:
         if isinstance(node, ast.BoolOp):
-            node.values = [self._test(it, usual, is_loop) for it in node.values]
+            node.values = [self._test(it, usual, is_loop, is_negated) for it in node.values]
         elif isinstance(node, ast.UnaryOp) and isinstance(node.op, ast.Not):
-            node.operand = self._test(node.operand, not usual, is_loop)
+            node.operand = self._test(node.operand, not usual, is_loop, not is_negated)
         else:
-            return _hook("test", node, self.visit(node), self._site(), usual, is_loop)
+            return _hook("test", node, self.visit(node), self._site(), usual, is_loop, is_negated)
         return node
 
     def _branch(self, node: Any, usual: bool = True) -> Any:
@@ -198,6 +198,14 @@ class _Rewriter(ast.NodeTransformer):
         operators = " ".join(type(it).__name__ for it in node.ops)
         return _hook("compare", node, operators, node.left, *node.comparators)
 
+    def _is_builder(self, node: ast.Call) -> bool:
+        """Returns whether a call only prepares the request that a later `.execute()` in its chain sends."""
+        method = self._parents[node]
+        call = self._parents.get(method)
+        if not isinstance(method, ast.Attribute) or not isinstance(call, ast.Call) or call.func is not method:
+            return False
+        return (method.attr == "execute" and not call.args) or self._is_builder(call)
+
     def visit_Call(self, node: ast.Call) -> Any:
         parent = self._parents[node]
         is_awaited = isinstance(parent, ast.Await)
@@ -205,7 +213,7 @@ class _Rewriter(ast.NodeTransformer):
         target = parent.targets[0] if isinstance(parent, ast.Assign) else getattr(parent, "optional_vars", None)
         target = target or getattr(parent, "target", None)
         variable = getattr(target, "id", None) or getattr(target, "attr", "")
-        use = "Await" if is_awaited else type(parent).__name__
+        use = "Await" if is_awaited else "Builder" if self._is_builder(node) else type(parent).__name__
         self.generic_visit(node)
         if getattr(node.func, "id", "") not in ("super", "locals"):
             node.func = _hook("callee", node, node.func, self._site(), variable, use)

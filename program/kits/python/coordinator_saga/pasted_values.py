@@ -192,6 +192,21 @@ def is_unknown(value: object) -> bool:
     return isinstance(value, StandIn) or (isinstance(value, str) and "‹" in value)
 
 
+def _are_siblings(first: object, second: object) -> bool:
+    """Returns whether two values are the same part of a list's items or a call's results, which are taken to differ."""
+    return len({re.sub(r"[-#[]\d+", "", show(it)) for it in (first, second)}) == 1
+
+
+def literal_of(value: object) -> str:
+    """Returns the constant text that a value is or was built from, without any number but a port."""
+    if isinstance(value, StandIn) and value._term_.call:
+        term, (callee, args, _) = value._term_, value._term_.call
+        if not term.result or term.result.text != term.text:
+            own = "select" if callee._term_.name == "select" else literal_of(next(iter(args), None))
+            return literal_of(callee._term_.owner) or own
+    return re.sub(r"(:\d{4,5}/)|\d", r"\1", MARKED.sub("", value)) if isinstance(value, str) else ""
+
+
 class Values(ABC):
     """The operations on the stand-ins of one run."""
 
@@ -256,7 +271,7 @@ class Values(ABC):
             if not is_unknown(left) and (isinstance(right, (str, range)) or not any(map(is_unknown, items))):
                 return _OPERATORS[name](left, right if isinstance(right, (str, range)) else items)
             is_present = show(left) in map(show, items)
-            is_own = all(isinstance(it, StandIn) and it._term_.sources for it in items)
+            is_own = all(isinstance(it, StandIn) and it._term_.sources and _are_siblings(it, left) for it in items)
             if is_present or (is_own and not any(right is it for it in self.shared)):
                 return is_present != is_negated
         elif not isinstance(left, StandIn) and not isinstance(right, StandIn):
@@ -309,7 +324,7 @@ class Values(ABC):
                 keys = list(whole) if default else list(whole)[:-1]
                 last = default[0] if default else whole[list(whole)[-1]]
                 return next((whole[it] for it in keys if self.compare("Eq", key, it)), last)
-            if not all(map(is_unknown, whole)) or any(whole is it for it in self.shared):
+            if not all(_are_siblings(it, key) for it in whole) or any(whole is it for it in self.shared):
                 return self.derive("item", key, whole)
         elif is_unknown(whole) or "‹" in repr(key):
             return self.derive("item", whole, key)

@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 from .pasted_scope import TRANSACTION, Scope
 from .pasted_source import CHANGING, COMPUTING, FILE, LOGGING, Source
-from .pasted_values import ATTEMPTS, MARKED, StandIn, Term, changed, is_unknown, plain, refusing, show
+from .pasted_values import ATTEMPTS, StandIn, Term, changed, is_unknown, literal_of, plain, refusing, show
 
 MAX_ITERATIONS = 10_000
 ENDLESS = "this loop does not end with stand-ins; give it a limit"
@@ -32,7 +32,7 @@ _LOCAL = re.compile(
     r"|filter|filter_by|exclude|where|order_by|select|select_related|select_for_update|with_for_update"
     r"|fetch(one|all)"
 )
-_DATABASE = re.compile(r".*\.objects\..*|.*\.save|(.*\.)?(session|db|conn|connection|cur|cursor|tx)\.\w+")
+_DATABASE = re.compile(r".*\.objects\..*|.*\.save|(.*\.)?(session|db|conn|connection|cur|cursor|tx)\.[\w ]+")
 _COMPUTATIONS = "abs bool bytes divmod float format hasattr hash int len max min pow round sum type".split()
 
 Place = tuple[int, ...]
@@ -74,6 +74,9 @@ class World(Scope):
         self.made: list[Made] = []
         self.reached: set[int] = set()
         self.last_line = 0
+        self.is_negated = False
+        """Whether the source tests the opposite of what is being decided."""
+        self.committed: list[Made] = []
         self._awaited = awaited
         self._counts: Counter[object] = Counter()
         self._equals: dict[str, object] = {}
@@ -140,7 +143,7 @@ class World(Scope):
             self._is_probing = False
         return False
 
-    def test(self, value: Any, site: int, usual: bool, is_loop: bool = False) -> bool:
+    def test(self, value: Any, site: int, usual: bool, is_loop: bool = False, is_negated: bool = False) -> bool:
         if is_loop and self.count(site) > MAX_ITERATIONS:
             self.reject(ENDLESS)
         if not isinstance(value, StandIn):
@@ -149,6 +152,7 @@ class World(Scope):
         if is_loop or term.text not in self.facts:
             outcome = None if is_loop else self._implied(term)
             usual ^= term.is_negated
+            self.is_negated = is_negated != term.is_negated
             if outcome is None and term.result:
                 question = term.result.question(term.text)
                 if self._is_probing:
@@ -347,11 +351,11 @@ class World(Scope):
         is_local = bool(is_class or is_reading or _LOCAL.fullmatch(method) or LOGGING.fullmatch(name))
         is_local |= receiver == "messages" and method in ("error", "info", "success", "warning")
         is_local |= kwargs.get("commit") is False or (method.startswith("scalar") and not args)
+        is_local |= use == "Builder" or (method.endswith("_") and use == "Call")
+        is_local |= receiver.endswith(("execute()", "scalars()")) and not args and use != "Expr"
         arguments = {**{str(place): it for place, it in enumerate(args)}, **kwargs}
-        first = next(iter(arguments.values()), None)
-        if isinstance(first, StandIn) and first._term_.call and not first._term_.result:
-            first = next(iter(first._term_.call[1]), None)
-        literal = re.sub(r"\d", "", MARKED.sub("", first)) if isinstance(first, str) and not is_local else ""
+        literal = "" if is_local else literal_of(next(iter(arguments.values()), method == "execute" and owner))
+        name += " SELECT" * bool(method.startswith("exec") and re.match(r"\s*select(\s|$)", literal, re.I))
         if owner is not None:
             fields = self.stored.get(owner._term_.text)
             if fields or not arguments or owner._term_.sources or owner._term_.name.endswith(("()", "[]")):
@@ -374,6 +378,7 @@ class World(Scope):
             self._transactions[-1][1].extend(callbacks)
         elif is_normal:
             writes = [it for it in self.made[start:] if it.use.name.endswith(IN_TRANSACTION)]
+            self.committed += [it for it in writes if not it.has_failed]
             if writes:
                 rows = [Term(it.text, "", sources=frozenset([it.text])) for it in writes]
                 self.named("transaction.commit")([StandIn(self, it) for it in rows])
