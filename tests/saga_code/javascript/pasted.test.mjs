@@ -91,6 +91,7 @@ test('every test of a stand-in is tried both ways', async () => {
     'order.items.some((it) => it.a)', 'order.items.length > 50', 'order.items.length === 0', 'Object.keys(order).length', 'Math.random() < 0.001',
     'Date.now() > 5', 'new Date(order.a) < new Date()', '(order.a ? 1 : 2) === 2', 'process.env.A', '[order.a].every(Boolean)', 'order.a++ > 1',
     '`${order.a}`.length > 99', '(({ a = 0 }) => a)(order)', 'order.items.reduce((sum, it) => sum + it.a, 0) > 5', 'Object.assign({}, order).a', 'order.a++',
+    'Object.fromEntries(order.seats.map((it) => [it.id, it]))[order.seat]', 'new Set(order.seats.map((it) => it.id)).has(order.seat)',
     'order.a !== false && !order.a', 'order.a !== true && order.a', 'order.a !== null && order.a === undefined',
   ];
   for (const text of tests) assert.deepEqual(namesOf(await surveyed(pasted(`if (${text}) await yes(); else await no();`))).sort(), ['no', 'yes'], text);

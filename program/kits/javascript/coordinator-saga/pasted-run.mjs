@@ -1,5 +1,5 @@
 // Runs prepared source once. Every name that it does not define is a stand-in, except the language's own pure ones.
-import { MARKED, Values, isUnknown, plain, unknowns } from './pasted-values.mjs';
+import { MARKED, Values, areSiblings, isUnknown, plain, unknowns } from './pasted-values.mjs';
 import { globals, isObject, partsOf } from './values.mjs';
 
 /** @import { Entry, Outcome, Outline, Question, Unknown } from './pasted-values.mjs' */
@@ -187,8 +187,7 @@ export class Run extends Values {
     }
     if (/^(has|includes|get|indexOf)$/.test(name) && (Array.isArray(self) || self instanceof Set || self instanceof Map)) {
       const keys = [...(self instanceof Map ? self.keys() : self)];
-      // Two stand-ins in a collection are taken to differ, unless one is the result of a call and the other is not.
-      const mayEqual = (/** @type {any} */ it) => isUnknown(it) !== isUnknown(first) || unknowns.get(it)?.outcome?.id !== unknowns.get(first)?.outcome?.id;
+      const mayEqual = (/** @type {any} */ it) => ((isUnknown(it) || isUnknown(first)) && !areSiblings(it, first)) || unknowns.get(it)?.outcome?.id !== unknowns.get(first)?.outcome?.id;
       if (keys.includes(first) || !keys.some(mayEqual)) return target.apply(self, args);
       return /has|includes/.test(name) ? this.derived('includes', [keys, first]) : target.call(self, keys.find((it) => this.test(this.op(first, '===', it))));
     }

@@ -33,6 +33,8 @@ const operators = {};
 
 /** @param {any} value */
 export const isUnknown = (value) => unknowns.has(value) || Number.isNaN(value) || (typeof value === 'string' && value.includes('‹'));
+/** Returns whether two values are the same part of a list's items or a call's results, which are taken to differ. @param {unknown[]} values */
+export const areSiblings = (...values) => values.every(isUnknown) && new Set(values.map((it) => String(plain(it)).replace(/[-#[]\d+/g, ''))).size === 1;
 /** @param {string} expression @param {unknown} a @param {unknown} [b] */
 const compute = (expression, a, b) => (operators[expression] ??= new Function('a', 'b', `return ${expression}`))(a, b);
 /** @param {string} text */
@@ -188,7 +190,7 @@ export class Values {
   /** Returns the key of an object that an unknown key selects. @param {any} object @param {any} key */
   keyIn(object, key) {
     if (!isUnknown(key) || !isObject(object) || Object.hasOwn(object, key)) return key;
-    return Object.keys(object).find((it) => !isUnknown(it) && this.test(this.op(key, '===', it))) ?? key;
+    return Object.keys(object).find((it) => !areSiblings(it, key) && this.test(this.op(key, '===', it))) ?? key;
   }
 
   /** Returns a function that reads a field, so that `?.` can skip it. @param {any} object @param {boolean} [isOptional] */
