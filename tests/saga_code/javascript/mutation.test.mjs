@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { judge } from './direct.mjs';
 import { KITS, folder, program, run } from './harness.mjs';
+import { audit } from './ledger.mjs';
 
 const [PASSED, DEFECT, INCONCLUSIVE] = [0, 1, 3];
 const STRIDE = process.env.SAGA_CODE_MUTANTS === 'all' ? 1 : 13;
@@ -76,7 +77,7 @@ const EDITS = [
 ];
 
 /** Returns the bodies that result from deleting a statement, swapping two, or making one edit. */
-function mutantsOf(body) {
+function mutantsOf(body, edits = EDITS) {
   const lines = body.split('\n');
   const isStatement = (line) => line?.endsWith(';') && !line.startsWith('const');
   const moved = lines.flatMap((line, index) => {
@@ -84,7 +85,7 @@ function mutantsOf(body) {
     const swapped = isStatement(lines[index + 1]) ? [lines.toSpliced(index, 2, lines[index + 1], line)] : [];
     return [lines.toSpliced(index, 1), ...swapped].map((mutant) => mutant.join('\n'));
   });
-  const edited = EDITS.flatMap(([pattern, text]) => [...body.matchAll(pattern)].map((it) => body.slice(0, it.index) + text + body.slice(it.index + it[0].length)));
+  const edited = edits.flatMap(([pattern, text]) => [...body.matchAll(pattern)].map((it) => body.slice(0, it.index) + text + body.slice(it.index + it[0].length)));
   return [...new Set([...moved, ...edited])];
 }
 
@@ -123,6 +124,93 @@ test('every mutant that can end half done is reported', async (context) => {
   assert.deepEqual(missed, []);
   assert.ok(counts[`half done, status ${DEFECT}`] > 0);
 });
+
+const ORDER = { id: 'order-1', items: ['a', 'b', 'b'] };
+const screened = (condition) => `try {
+await shop.charge(order.id);
+const risk = await shop.screen(order.id);
+if (${condition}) throw new Error('blocked');
+} catch (error) {
+await shop.refund(order.id);
+throw error;
+}`;
+
+/** Each saga, its declared results, and whether a step may take effect late. */
+const COUNTED = {
+  'one key': [`const key = crypto.randomUUID();
+for (let n = 0; n < 2; n++) {
+try { await shop.charge(key); return true; } catch {}
+}
+await shop.refund(key);
+return false;`, '', true],
+  'a key for each attempt': [`for (let n = 0; n < 2; n++) {
+const key = crypto.randomUUID();
+try { await shop.charge(key); return true; } catch {}
+await shop.refund(key);
+}
+return false;`, '', true],
+  'equal items': [`const held = [];
+try {
+for (const sku of order.items) {
+held.push(sku);
+await shop.hold(sku);
+}
+} catch (error) {
+for (const sku of held) await shop.free(sku);
+throw error;
+}`, '', false],
+  'a lookup': [`try {
+await shop.charge(order.id);
+} catch (error) {
+const found = await shop.find(order.id);
+if (found) await shop.refund(found.id);
+throw error;
+}`, "'shop.find': lookup('shop.charge', { found: (key) => ({ id: `ch:${key}` }), missing: null })", false],
+  'a declared result': [screened("risk.verdict === 'block'"), "'shop.screen': oneOf({ verdict: 'allow' }, { verdict: 'block' })", true],
+  'an undeclared result': [screened('!risk.verdict'), '', true],
+};
+
+const COUNTED_EDITS = [
+  [/\(key\)/g, '(crypto.randomUUID())'],
+  [/crypto.randomUUID\(\)/g, 'order.id'],
+  [/charge\(key\)/g, 'charge(`${key}/${n}`)'],
+  [/ return true;/g, ''],
+  [/catch \{\}/g, 'catch { await shop.refund(key); }'],
+  [/catch \{\}/g, 'catch { if (n === 0) continue; }'],
+  [/of held/g, 'of new Set(held)'],
+  [/of held/g, 'of held.slice(1)'],
+  [/free\(sku\)/g, 'free(held[0])'],
+  [/if \(found\)/g, 'if (!found)'],
+  [/found\.id/g, 'found.idd'],
+  [/find\(order.id\)/g, "find('order-2')"],
+  [/throw new Error\('blocked'\)/g, 'return false'],
+  ...['risk.flagged === true', '!risk.flagged', "['block'].includes(risk.verdict)", '/^bl/.test(risk.verdict)', "`${risk.verdict}` === 'block'", '({ block: 1 })[risk.verdict]']
+    .map((condition) => [/if \(!risk.*/g, `if (${condition}) return false;`]),
+  [/throw error;/g, 'return true;'],
+];
+
+function countedVerdict(body, [original, results, mayBeLate]) {
+  const [step, undo] = original.includes('.hold') ? ['shop.hold', 'shop.free'] : ['shop.charge', 'shop.refund'];
+  const noEffect = ['shop.find', 'shop.screen'].filter((name) => original.includes(name));
+  const options = `args: [${JSON.stringify(ORDER)}], calls: { shop }, steps: { '${step}': '${undo}' }, noEffect: ${JSON.stringify(noEffect)}, handovers: [],
+    errors: { '${undo}': [], ${mayBeLate ? '' : `'${step}': [Error], ${noEffect.map((name) => `'${name}': []`)}`} }, results: { ${results} },
+    idempotent: [${step === 'shop.charge' ? `'${step}'` : ''}], succeeded: (result) => result !== false`;
+  const after = `const shop = { ${['charge', 'refund', 'find', 'screen', 'hold', 'free'].map((name) => `async ${name}() {}`)} };`;
+  // Two attempts with different keys are two requests, and both must fail for the loop to end.
+  return check([process.execPath, 'main.mjs'], { 'main.mjs': program(body, { options, after }) }, ['--no-outage', '--step-failures=2']);
+}
+
+for (const [name, saga] of Object.entries(COUNTED)) {
+  test(`a saga with ${name} passes, but no mutant that ends half done or charges twice`, async (context) => {
+    const [original, , mayBeLate] = saga;
+    const broken = [];
+    for (const body of mutantsOf(original, COUNTED_EDITS)) if ((await audit(body, ORDER, mayBeLate)) !== 'sound') broken.push(body);
+    context.diagnostic(`${broken.length} broken mutants`);
+    const isMissed = (body) => ![DEFECT, INCONCLUSIVE].includes(countedVerdict(body, saga).status);
+    assert.deepEqual(broken.filter((_, index) => STRIDE === 1 || index === broken.length - 2).filter(isMissed), []);
+    assert.deepEqual([await audit(original, ORDER, mayBeLate), countedVerdict(original, saga).status], ['sound', PASSED]);
+  });
+}
 
 test('the template passes', () => {
   assert.equal(check([process.execPath, 'saga.mjs'], {}).status, PASSED);
