@@ -253,7 +253,8 @@ export class Recorder {
   /** Handles a call as the declaration that selects it, or else as the one without a test. @param {Declared[]} candidates @param {unknown[]} args */
   select(candidates, args) {
     const call = `this call of \`${candidates[0].key}\``;
-    let [found, reason] = [candidates, `no \`where\` selects ${call}; declare it too`];
+    let found;
+    let reason = `no \`where\` selects ${call}; declare it too`;
     try {
       found = candidates.filter(({ selects }) => selects?.(...args));
       if (found.length === 0) found = candidates.filter(({ selects }) => !selects);
