@@ -7,8 +7,10 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "python"))
+ROOT = Path(__file__).resolve().parents[3]
+sys.path[:0] = [str(ROOT / "program/kits/python"), str(ROOT / "tests/saga_code/python")]
 
+from coordinator_saga.temporal_instance import RAISES_ON_LATE_CANCELLATION  # noqa: E402
 from support import DEFECT, PASS, check_once, load  # noqa: E402
 
 PROGRAM = """\
@@ -104,9 +106,31 @@ class Untried(unittest.TestCase):
                 self.assert_problem(recording, 2, "depends on the time")
                 self.assertEqual(recording["unreached"], [FIRST_LINE + 3])
 
-    def test_the_clock_advances_during_an_activity(self) -> None:
-        calls = record("for _ in 'ab':\n    await call(pay, str(int(workflow.time())))")["calls"]
-        self.assertEqual(len({it["arguments"] for it in calls}), 2)
+    @unittest.skipUnless(RAISES_ON_LATE_CANCELLATION, "this SDK drops such a cancellation")
+    def test_both_forms_of_a_cancellation_must_undo_the_same_request(self) -> None:
+        body = """
+            await call(pay, 'a', options=FOREVER)
+            try:
+                await call(pay, 'b', options=FOREVER)
+            except BaseException as error:
+                await call('repay', 'b' if isinstance(error, Exception) else %r, repr(error), options=FOREVER)
+                raise
+        """
+        options = f"{STEPS}, cancellation=True"
+        self.assertEqual(record(body % "b", "None", options)["problems"], [])
+        self.assert_problem(record(body % "a", "None", options), 4, "together with an activity's result")
+
+    def test_a_key_from_the_clock_charges_twice(self) -> None:
+        body = """
+            key = str(int(workflow.time()))
+            try:
+                await call(pay, key)
+            except Exception:
+                await call(pay, %s)
+        """
+        options = "steps={pay: None}"
+        self.assertNotIn("applied-twice", check_once(program(body % "key", options=options))[1])
+        self.assertIn("applied-twice", check_once(program(body % "str(int(workflow.time()))", options=options))[1])
 
     def test_io_in_the_workflow_is_a_problem(self) -> None:
         self.assert_problem(record(f"await {PAY}\nopen(os.devnull).close()"), 1, "does I/O")

@@ -138,9 +138,9 @@ def _omit(explorer: Explorer, line: int, message: str) -> None:
 def _difference(setup: Setup, code: CodeType, **changes: Any) -> int:
     """Explores again with a changed setup, and returns the line of the first reaction that differs, or else 0."""
     explorer = Explorer(setup.explorer._bounds, code.co_filename, code.co_firstlineno)
-    changed = replace(setup, explorer=explorer, branches=None, io=None, booleans={}, **changes)
+    changed = replace(setup, explorer=explorer, branches=None, io=None, booleans={}, undone=[], **changes)
     explorer.explore(lambda respond: Execution(changed).run(respond))
-    pairs = zip(_reactions(setup.explorer), _reactions(explorer))
+    pairs = zip([*_reactions(setup.explorer), *setup.undone], [*_reactions(explorer), *changed.undone])
     return next((line or code.co_firstlineno for (reaction, line), (other, _) in pairs if reaction != other), 0)
 
 

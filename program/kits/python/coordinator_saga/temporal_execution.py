@@ -21,6 +21,7 @@ from .temporal_failures import Policy
 from .temporal_instance import Instance, Worker
 from .temporal_samples import sample
 from .temporal_tracing import WorkflowBranches, WorkflowIo, WorkflowWatchdog
+from .values import Snapshot
 from .watchdog import Stop
 
 if TYPE_CHECKING:
@@ -62,6 +63,8 @@ class Setup:
     """The activities whose samples have False in place of True."""
     booleans: dict[Declared, int] = field(default_factory=dict)
     """Receives each activity whose sample has a Boolean, and a line that calls it."""
+    undone: list[tuple[set[str], int]] = field(default_factory=list)
+    """Receives the values that each call of a compensation shares with the steps before it, and its line."""
 
 
 class Execution:
@@ -74,6 +77,7 @@ class Execution:
         self._timers: dict[int, Call] = {}
         self._stacks: dict[int, list[int]] = {}
         """The lines that started each activity."""
+        self._step_values: set[str] = set()
         observers = setup.branches and setup.branches.trace, setup.io and setup.io.profile
         self._watchdog = WorkflowWatchdog(self._worker.definition.run_fn.__code__, self._on_stall, *observers)
         self._stall: Ending | None = None
@@ -187,6 +191,11 @@ class Execution:
         call = Call(declared, line, args, {}, failures, policy.attempts, (command, policy), parameters)
         # A local activity is saved only with its workflow task, so a crash of the worker repeats it.
         call.repeats = policy.is_local
+        values = {scalar for it in call.arguments.values() for scalar in it.scalars}
+        if declared.role == "step":
+            self._step_values |= values
+        elif declared.role == "compensation":
+            self._setup.undone.append((values & self._step_values, line))
         self._activities[command.seq] = call
         reaction.starts.append(call)
 
@@ -236,6 +245,8 @@ class Execution:
         else:
             is_sample = isinstance(event.value, Placeholder)
             value = self._sample(call, call.declared, str(event.value)) if is_sample else event.value
+            if call.declared.role == "step":
+                self._step_values.update(Snapshot(value).scalars)
             result = {"completed": {"result": self._worker.encode([value])[0]}}
         return {"resolve_activity": {"seq": command.seq, "result": result}}
 
