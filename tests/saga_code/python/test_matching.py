@@ -90,6 +90,14 @@ class Matching(unittest.TestCase):
             rollback + "\n  except Exception: ticket(key)": "pass",
         })
 
+    def test_the_undo_of_each_item_counts_as_a_failure_of_its_own(self):
+        def size(first):
+            forward = f"for it in 'ab': reserve({first}, it)"
+            rollback = f"for it in 'ab':\n with contextlib.suppress(Exception): release({first}, it)"
+            return len(json.loads(recording(forward, rollback, "steps={reserve: release}"))["nodes"])
+
+        self.assertEqual(size("order"), size("key"))
+
     def test_another_amount_must_be_intended(self):
         self.expect("debit(key, 130)", WALLET, {"credit(key, 100)": "other-amount", "credit(key, -130.0)": "pass"})
         self.expect("debit(key, 130)", WALLET + ", intended={credit: ['other-amount']}", {"credit(key, 100)": "pass"})

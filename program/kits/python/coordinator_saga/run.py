@@ -128,11 +128,11 @@ class Run:
         assert declared is not None
         busy = [it for it in self.pending if it.call.declared is declared]
         made = self.made.setdefault(declared, {})
-        scalars = {scalar for it in call.arguments.values() for scalar in it.scalars}
+        scalars = [scalar for it in call.arguments.values() for scalar in it.scalars]
         text = self._shared(declared, scalars) if declared.role == "compensation" else call.text
         while declared.role in ("no-effect", "handover") and any(it.request is made.get(text) for it in busy):
             text += " again"
-        request = made.setdefault(text, Request(len(made) + 1, scalars))
+        request = made.setdefault(text, Request(len(made) + 1, set(scalars)))
         instance, recovery = request.instance, False
         self.is_disturbed |= declared.role == "compensation"
         if declared.role == "no-effect" and self.is_disturbed and not self.is_first:
@@ -148,11 +148,13 @@ class Run:
         key = Key(declared.name, instance, recovery or declared.role in ("compensation", "handover"))
         return Pending(call, entry._replace(repeats=call.repeats), key, request)
 
-    def _shared(self, compensation: Declared, scalars: set[str]) -> str:
+    def _shared(self, compensation: Declared, scalars: list[str]) -> str:
         """Returns what a compensation shares with its steps, so that a retry with another reason is no new failure."""
         steps = [it for it in (*self.expected.items(), *self.made.items()) if it[0].compensation is compensation]
         known = {(step, text): it.scalars for step, requests in steps for text, it in requests.items()}
-        return repr(sorted(scalars & set().union(*known.values()))) if len(known) > 1 else ""
+        shared = set().union(*known.values())
+        # Repetitions tell an item from the others in the order beside it.
+        return repr(sorted(it for it in scalars if it in shared)) if len(known) > 1 else ""
 
     def _calls(self) -> list[Pending]:
         return [it for it in self.pending if it.call.declared]

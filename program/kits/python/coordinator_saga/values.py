@@ -34,7 +34,7 @@ class Snapshot:
     """
 
     def __init__(self, value: object) -> None:
-        self.scalars: set[str] = set()
+        self.scalars: list[str] = []
         """The strings, numbers and other indivisible values in it."""
         self._size = 0
         try:
@@ -64,7 +64,7 @@ class Snapshot:
 
     def _scalar(self, value: object) -> tuple[str, object]:
         text = _without_addresses(str.__str__(str(value)))
-        self.scalars.add(text)
+        self.scalars.append(text)
         return _without_addresses(repr(value)), text
 
     def _describe_parts(self, value: Any, parents: tuple[int, ...]) -> tuple[str, object]:
