@@ -7,6 +7,12 @@ use crate::names::Name;
 
 /// The score from which a pair needs no second look.
 const CERTAIN: u8 = 3;
+/// The first words of methods that read, test or compute.
+const READS: &str =
+    "get find fetch query select filter all first count exist refresh can is has hash parse";
+/// The words of SQL, HTTP and database clients that write.
+const WRITES: &str = "insert update upsert delete replace remove destroy merge modify commit create save set add \
+    post put patch increment decrement";
 
 /// The role of a call, and the reason to believe it.
 pub(super) type Proposal = (Answer, Basis);
@@ -54,8 +60,10 @@ fn alone(call: &Call, calls: &[Call]) -> Proposal {
         (Answer::Handover, Basis::Guess)
     } else if call.local {
         (Answer::Local, Basis::of(!method.acquires() && !method.undoes()))
-    } else if is_uncommitted(call, calls) || method.is_query() {
+    } else if is_uncommitted(call, calls) {
         (Answer::NoEffect, Basis::Evidence)
+    } else if only_reads(call) {
+        (Answer::NoEffect, Basis::of(method.is_query()))
     } else if !call.forward && method.acquires() {
         (Answer::Step, Basis::Guess)
     } else if !call.forward || whole.is_notification() {
@@ -71,12 +79,29 @@ fn is_uncommitted(call: &Call, calls: &[Call]) -> bool {
     !commits(call) && calls.iter().any(|it| it.shares_object(call) && commits(it))
 }
 
+/// Returns whether some method of a chain such as `db.query().filter().first` reads, and none writes.
+fn only_reads(call: &Call) -> bool {
+    let (object, method) = call.parts();
+    let (method, skipped) = (Name::new(method), usize::from(!object.is_empty()));
+    let chain: Vec<Name> = call.name.split('.').skip(skipped).map(Name::new).collect();
+    // These names say nothing: `fetch` can send any request, and `query` any statement.
+    let is_carrier = method.is_only("fetch query");
+    let writes = |it: &Name| it.has(WRITES) || (it.writes() && !it.starts_with("can is has"));
+    !is_carrier
+        && !chain.iter().any(writes)
+        && chain.iter().any(|it| it.is_query() || it.starts_with(READS))
+}
+
 /// Pairs the calls that only follow a failure with the steps that have no compensation, best pairs first.
 fn pair(calls: &[Call], roles: &mut [Proposal], steps: &[&Call]) {
     let is_free = |role: &Proposal| *role == (Answer::NoEffect, Basis::Guess);
     let mut pairs = Vec::new();
     for (index, call) in calls.iter().enumerate() {
-        if !call.forward && is_free(&roles[index]) && !Name::new(&call.name).is_notification() {
+        if !call.forward
+            && is_free(&roles[index])
+            && !Name::new(&call.name).is_notification()
+            && !only_reads(call)
+        {
             pairs.extend(steps.iter().map(|step| (score(call, step), index, &step.name)));
         }
     }

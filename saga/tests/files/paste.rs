@@ -34,6 +34,16 @@ fn the_last_call_gets_its_role_from_values_objects_and_names() {
         ("charge users.find", "Leaves nothing to undo"),
         ("charge !open_ticket", "Alerts a person?"),
         ("db.add db.commit !db.rollback", "Leaves nothing to undo"),
+        ("pool.query_UPDATE", "Has an effect?"),
+        ("pool.query_SELECT", "Leaves nothing to undo"),
+        ("pool.query", "Has an effect?"),
+        ("fetch", "Has an effect?"),
+        ("db.query().filter().first", "Leaves nothing to undo?"),
+        ("Cart.query.filter_by().delete", "Has an effect"),
+        ("Cart.findByIdAndUpdate.populate", "Has an effect?"),
+        ("db.from.upsert.select", "Has an effect?"),
+        ("findByIdAndOwner", "Leaves nothing to undo?"),
+        ("member.can_book", "Leaves nothing to undo?"),
         ("charge frobnicate", "Has an effect?"),
     ] {
         assert_eq!(selected(&survey(calls), &Roles::default()).last().unwrap(), role, "{calls}");

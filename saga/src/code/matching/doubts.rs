@@ -98,7 +98,9 @@ impl<'a> Comparison<'a, '_> {
     fn declaration(&self, intent: &str) -> String {
         let name = &self.declared.name;
         match self.recording.kit {
-            _ if self.recording.pasted => format!("declare `{intent}` as intended"),
+            _ if self.recording.pasted => {
+                format!("allow that in the row “Must match its step” of `{name}`")
+            }
             Kit::JavaScript => format!("declare `intended: {{ '{name}': ['{intent}'] }}`"),
             Kit::Python | Kit::Temporal => format!("declare `intended={{{name}: [\"{intent}\"]}}`"),
         }

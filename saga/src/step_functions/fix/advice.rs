@@ -84,7 +84,7 @@ fn change(graph: &Graph<'_>, finding: &Finding) -> String {
                 "Add to `{name}`: `\"TimeoutSeconds\": {TIMEOUT_SECONDS}`, or any limit that suits it"
             )
         }
-        FindingKind::NotIdempotent => deduplicate(&name, finding),
+        FindingKind::NotIdempotent => deduplicate(name, finding),
         _ => format!("Compensate {steps} before the execution ends"),
     }
 }
