@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inflateRawSync } from 'node:zlib';
 import { assertAccessible } from './harness/axe.mjs';
 import { markedLines, setSource } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
@@ -33,7 +34,7 @@ const METHODS = `  async cancel(id: string) {
   }
 
   async book(id: string) {
-    await this.rooms.reserve(id, 'hunter2');
+    await this.rooms.reserve(id);
   }
 `;
 
@@ -47,16 +48,25 @@ async function start(page, open, text) {
   await button(page, /^Check$/).click();
 }
 
-async function copy(page, name, notice) {
-  await button(page, name).click();
-  await page.getByText(notice).waitFor();
-  return page.evaluate(() => navigator.clipboard.readText());
+/** Returns the text in a link, including that of the compressed parts, wherever they start. */
+function contents(link) {
+  const codes = link.split('#')[1].match(/[\w-]+/g).flatMap((it) => [0, 1, 2, 3].map((start) => Buffer.from(it.slice(start), 'base64url')));
+  const inflated = (bytes) => {
+    try {
+      return inflateRawSync(bytes);
+    } catch {
+      return '';
+    }
+  };
+  return codes.flatMap((bytes) => [bytes, ...Array.from(bytes, (_, start) => inflated(bytes.subarray(start)))]).join('');
 }
 
 /** Copies the test, runs the commands that the page shows, and compares their result with the page's. */
 async function checkCopiedTest(page, status) {
   const headline = await page.locator('h1.answer').textContent();
-  const test = await copy(page, 'Copy as a test', 'Copied the test.');
+  await button(page, 'Copy as a test').click();
+  await page.getByText('Copied the test.').waitFor();
+  const test = await page.evaluate(() => navigator.clipboard.readText());
   assert.match(test, /Pasted\(/);
   const [create, check] = (await findings(page).locator('pre').allTextContents()).map((it) => it.split(' ').slice(1));
   await button(page, 'Back to the findings').click();
@@ -101,7 +111,10 @@ suite('a pasted function', (test) => {
     await start(page, open, SOUND);
     await unsettled(page);
     const other = await (await browserContext()).newPage();
-    await other.goto(await sharedLink(page));
+    const link = await sharedLink(page);
+    assert.match(contents(link), /payments\.refund/);
+    assert.doesNotMatch(contents(link), /hunter2|order\.id|await /);
+    await other.goto(link);
     await unsettled(other);
 
     await button(page, 'Review the roles').press('Enter');

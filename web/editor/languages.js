@@ -4,7 +4,7 @@ import { indentService, indentUnit, syntaxHighlighting, syntaxTree } from '@code
 import { EditorState } from '@codemirror/state';
 import { tagHighlighter, tags } from '@lezer/highlight';
 
-/** @typedef {'lab' | 'python' | 'javascript' | 'yaml'} Language */
+/** @typedef {'lab' | 'python' | 'javascript' | 'typescript' | 'yaml'} Language */
 /**
  * Takes a Lab source split at the caret. Returns JSON: null, or the offset of the word there and its completions.
  * @typedef {(before: string, after: string) => string} Complete
@@ -37,7 +37,7 @@ export function languageBasics(language, complete) {
     }),
     language === 'lab' ? lab(complete) : syntaxHighlighting(highlighter),
     language === 'python' ? members('self') : [],
-    language === 'javascript' ? members('this') : [],
+    language === 'javascript' || language === 'typescript' ? members('this') : [],
   ];
 }
 
@@ -48,6 +48,7 @@ export function languageBasics(language, complete) {
 export function loadLanguage(language) {
   if (language === 'python') return import('@codemirror/lang-python').then((pack) => pack.python());
   if (language === 'javascript') return import('@codemirror/lang-javascript').then((pack) => pack.javascript());
+  if (language === 'typescript') return import('@codemirror/lang-javascript').then((pack) => pack.javascript({ typescript: true }));
   // JSON is a subset of YAML.
   if (language === 'yaml') return import('@codemirror/lang-yaml').then((pack) => pack.yaml());
   return undefined;

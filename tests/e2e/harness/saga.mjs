@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 /** @typedef {import('playwright-core').Page} Page */
 
 export const SAGA = 'lab.html#/saga';
-export const DEFECTS = /^This (saga|function) can end half done/;
+export const DEFECTS = /^This saga can end half done/;
 export const PASSED = 'No run within the bounds ends half done';
 
 /** @param {string} name */

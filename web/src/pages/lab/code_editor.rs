@@ -29,6 +29,8 @@ pub(super) enum Language {
     Lab,
     Python,
     JavaScript,
+    /// TypeScript, which includes JavaScript.
+    TypeScript,
     /// YAML, which includes JSON.
     Yaml,
 }

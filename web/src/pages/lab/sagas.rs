@@ -140,7 +140,7 @@ fn source_pane(state: &State, annotations: &Annotations, on_change: Callback<Str
         state.check.error().map(|(line, message)| (line, AttrValue::from(message.to_owned())));
     let language = match state.language() {
         Some(Code::Python) => Language::Python,
-        Some(Code::JavaScript) => Language::JavaScript,
+        Some(Code::JavaScript) => Language::TypeScript,
         None => Language::Yaml,
     };
     let is_saga_file = language == Language::Yaml

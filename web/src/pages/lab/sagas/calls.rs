@@ -40,7 +40,7 @@ pub(super) fn Calls(CallsProps { pasted, is_stale, dispatch }: &CallsProps) -> H
     let about = if pasted.is_confirmed() {
         "You have confirmed these roles. They are saved with the text."
     } else {
-        "Proposed from the code. Correct any that is wrong; a pass needs your confirmation."
+        "Proposed from the code. For a pass, correct them and confirm below the list."
     };
     html! {
         <section class="saga-calls" aria-labelledby="saga-calls" tabindex="-1" inert={*is_stale}>
@@ -73,7 +73,7 @@ fn row(index: usize, row: &Row, dispatch: &Callback<Action>) -> Html {
     html! {
         <li class={classes!(is_in_doubt(row).then_some("is-doubtful"))}>
             <label for={id.clone()}>
-                <code>{ &row.label }</code>{ " " }<small>{ format!("line {}", row.line) }</small>
+                <code>{ for row.label.split_inclusive('.').map(|it| html! { <>{ it }<wbr /></> }) }</code>{ " " }<small>{ format!("line {}", row.line) }</small>
                 if is_in_doubt(row) {
                     { " " }<b>{ "Check this" }</b>
                 }

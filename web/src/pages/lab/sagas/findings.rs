@@ -217,6 +217,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
             let summary = rest.map_or(&*report.summary, |it| it.0);
             message("", &format!("{summary}. {}", details::bounds(props.settings)), &calm())
         }
+        Verdict::Defects if is_repeated && shown == 0 => html! {},
         // The summary says more than the headline only if the search was incomplete.
         Verdict::Defects if report.summary.contains(';') => message("", &report.summary, &html! {}),
         Verdict::Passed | Verdict::Inconclusive | Verdict::Defects => html! {},
