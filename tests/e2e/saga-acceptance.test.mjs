@@ -54,6 +54,8 @@ suite('accepted defects', (test) => {
     const links = [];
     await open(`${SAGA}/step-functions`);
     for (const reason of [REASON, 'Another reason']) {
+      // The arrival of the fix moves the buttons.
+      await button(page, 'Apply fix').waitFor();
       await accept(page, reason);
       links.push(await sharedLink(page));
       await button(page, 'Withdraw').click();

@@ -327,8 +327,13 @@ fn remedy(props: &FindingsProps, index: usize, finding: &FindingReport, fix: Opt
                 { props.line(line) }
             </div>
             <div class="saga-more">
-                { fix.map(|it| diff(&it.diff)) }
-                { below }
+                // Each block keeps its position, so an open form outlasts the arrival of the fix.
+                if let Some(fix) = fix {
+                    { diff(&fix.diff) }
+                }
+                if let Some(accept) = below {
+                    { accept }
+                }
             </div>
         </>
     }
