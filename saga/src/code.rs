@@ -174,7 +174,7 @@ impl Importer for Recorded {
         vec![
             crash,
             "The inside of a step is not checked, nor whether its arguments are right",
-            "Only the declared arguments, results and errors were tried",
+            "Only the recorded arguments, results and errors were tried",
         ]
     }
 

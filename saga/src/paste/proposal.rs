@@ -59,7 +59,7 @@ fn alone(call: &Call, calls: &[Call]) -> Proposal {
     if !call.forward && (whole.is_for_operator() || whole.has("alert")) {
         (Answer::Handover, Basis::Guess)
     } else if call.local {
-        (Answer::Local, Basis::of(!method.acquires() && !method.undoes()))
+        (Answer::Local, Basis::of(!method.writes() && !method.undoes()))
     } else if is_uncommitted(call, calls) {
         (Answer::NoEffect, Basis::Evidence)
     } else if only_reads(call) {

@@ -25,9 +25,17 @@ impl Survey {
             }
         };
         for refusal in &self.refusals {
-            let answer = if refusal.likely { Answer::Refused } else { Answer::MaybeApplied };
-            let mut tested = self.refusals.iter().filter(|it| it.line == refusal.line);
-            let basis = Basis::of(!tested.any(|it| steps.iter().any(|step| step.name == it.call)));
+            // One answer covers every call that the line tests, and a wrong refusal hides only the defects of a step.
+            let mut tested = self
+                .refusals
+                .iter()
+                .filter(|it| {
+                    it.line == refusal.line && steps.iter().any(|step| step.name == it.call)
+                })
+                .peekable();
+            let basis = Basis::of(tested.peek().is_none());
+            let is_likely = refusal.likely && tested.all(|it| it.likely);
+            let answer = if is_likely { Answer::Refused } else { Answer::MaybeApplied };
             let subject = Subject::Refusal(Place::new(source, refusal.line));
             add(
                 subject,

@@ -100,3 +100,12 @@ fn an_invalid_or_huge_survey_is_an_error() {
     let huge = json!({"calls": vec![json!({"name": "a"}); 251]}).to_string();
     assert!(Survey::parse(&huge).unwrap_err().message.contains("paste a part"));
 }
+
+#[test]
+fn a_line_is_a_refusal_only_if_that_is_likely_for_every_step() {
+    let calls = ["reserve", "charge"].map(|name| json!({"name": name, "forward": true}));
+    let refusals = ["reserve", "charge"]
+        .map(|call| json!({"call": call, "line": 3, "likely": call == "reserve"}));
+    let survey = Survey::parse(&json!({"calls": calls, "refusals": refusals}).to_string()).unwrap();
+    assert_eq!(selected(&survey, &Roles::default())[2..], ["The call may have taken effect?"]);
+}

@@ -53,7 +53,7 @@ for (const [name, body] of [
   ['a branch that acts as a failure', guarded(`${TIMED}if (!(await shop.screen(id)) || Date.now() > start + 5000) ${STOP}`)],
   ['a deadline for retries', guarded(`const start = Date.now(); for (;;) try { return void (await shop.charge(id)); } catch {
     if (Date.now() > start + 3000) ${STOP} await new Promise((wake) => setTimeout(wake, 1000 + Math.random())); }`)],
-  ['logging and a helper method', `${TIMED}console.log(Date.now() - start); shop.log(new Date()); appendFileSync('app.log', id); await shop.undo(id);`],
+  ['logging and a helper method', `${TIMED}console.info(Date.now() - start); shop.log(new Date()); appendFileSync('app.log', id); await shop.undo(id);`],
 ]) test(`${name} is no problem`, () => assert.deepEqual(recorded(body, SUCCEEDED).problems, []));
 
 test('fetch ends the run, even if nothing waits for it', () => {

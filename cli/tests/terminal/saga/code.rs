@@ -65,7 +65,10 @@ fn a_defect_has_its_line_of_code_and_a_link() {
     let flags = "--base-url http://127.0.0.1:8080/";
     let out = check("defect", flags, &recording(&[failed()])).exits(1).out;
     let link = "\n  Run:  http://127.0.0.1:8080/#/play/";
-    assert_has(&out, &["shop.py:3: defect 1: charge", "\n  Code: charge(order)\n", "  Fix:", link]);
+    assert_has(
+        &out,
+        &["shop.py:3: defect 1: If charge", "\n  Code: charge(order)\n", "  Fix:", link],
+    );
     assert!(!out.contains("saga run") && !out.contains("saga fix"), "{out}");
 
     let report = check("defect", "--json", &recording(&[failed()])).exits(1).json();

@@ -16,7 +16,7 @@ const wanted = process.env.COORDINATOR_SAGA;
 /** @type {Map<string, number>} The number of sagas that each place has created. */
 export const created = new Map();
 
-if (wanted) process.once('beforeExit', () => globals.console.log(`\n${JSON.stringify({ 'saga-code': 1, error: { message: TOP_LEVEL } })}`));
+if (wanted) process.once('beforeExit', () => globals.console.info(`\n${JSON.stringify({ 'saga-code': 1, error: { message: TOP_LEVEL } })}`));
 
 /** @param {Flags} flags */
 function argumentsOf(flags) {
