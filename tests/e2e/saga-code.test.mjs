@@ -49,7 +49,7 @@ suite('a saga that is written as code', (test) => {
     await other.getByRole('link', { name: 'Open the findings' }).click();
     await verdict(other, DEFECTS);
     await cards(other).getByRole('button', { name: CHARGE_STAYS, pressed: true }).waitFor();
-    await cards(other).getByText(/^Fix: Register refund before/).waitFor();
+    await cards(other).getByText(/^Fix: Call refund when charge/).waitFor();
     assert.equal(await other.locator('iframe').count(), 0, 'a link starts no runner');
   }, STILL);
 

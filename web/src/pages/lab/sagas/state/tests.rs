@@ -1,13 +1,16 @@
 #![cfg(test)]
 
 use coordinator_core::scenario::MAX_TITLE;
-use coordinator_saga::{Assumption, TEMPLATES, TaskRole, Verdict};
+use coordinator_saga::{TEMPLATES, TaskRole, Verdict};
 use coordinator_worker::{JobQueue, messages::Request};
 
 use super::*;
 use crate::{
     pages::lab::{
-        sagas::headline::{self, Tone},
+        sagas::{
+            check::Problem,
+            headline::{self, Tone},
+        },
         saved::Memory,
     },
     routes::{lab::Opened, saga::Content},
