@@ -84,6 +84,10 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
     let Words { handover, idempotent, refusal, retry, .. } = words;
     let is_late = task.is_some_and(|it| outlives_refusal(workflow, finding, it));
     Some(match finding.kind {
+        _ if outlives_fallback(workflow, finding) => format!(
+            "Call the fallback only after {} has been undone. If that fails, alert a person and report a failure",
+            declared_names(workflow, finding.applied.iter())
+        ),
         FindingKind::MustBeIdempotent | FindingKind::NotIdempotent => format!(
             "Send an idempotency key with {name}, and return the first result for a repeated key{idempotent}"
         ),
@@ -174,6 +178,15 @@ fn skipped(
     } else {
         format!("Handle this failure of {name}, for example with {}, and call {undo}", words.catch)
     }
+}
+
+/// Returns whether a run alerts a person, and then succeeds with both a step and its fallback.
+fn outlives_fallback(workflow: &Workflow, finding: &Finding) -> bool {
+    let outcome = finding.run.outcome(workflow);
+    outcome.is_handed_over
+        && !finding.applied.is_empty()
+        && finding.kind != FindingKind::AppliedTwice
+        && outcome.half_done.is_some_and(|it| it.missing.is_empty())
 }
 
 /// Returns whether a step stays applied although its last attempt is refused.

@@ -9,7 +9,7 @@ use coordinator_workflow::{TaskId, TaskSet};
 
 use super::{
     recording::{End, Role, To},
-    tree::{Edge, Node, Tree},
+    tree::{Edge, Event, Node, Tree},
 };
 
 /// The facts from which the duties of a node follow.
@@ -19,10 +19,14 @@ pub(super) struct Tally {
     possible: TaskSet,
     /// The steps that any continuation without faults calls.
     reachable: TaskSet,
+    /// Those of them that it can reach with only the first result of each call.
+    ordinary: TaskSet,
     /// The steps that the run has called, or that a fault has kept it from calling.
     owed: TaskSet,
     /// For each step, the requests that the run could have made without the first fault that followed one of them.
     planned: TaskSet,
+    /// The planned requests of a failed step that only another result leads to, until the run gets such a result.
+    unclaimed: TaskSet,
     /// The requests that were not planned, and that come from the line of an earlier request of their step.
     redone: TaskSet,
 }
@@ -41,6 +45,11 @@ impl Tree<'_> {
         self.tasks.select(|it| it.role() == Some(Role::Step))
     }
 
+    /// Returns whether an event is a sample result other than the first.
+    fn is_alternative(&self, event: Event<'_>) -> bool {
+        matches!(event, Event::Result(task, 1..) if self.tasks.sought(task).is_none())
+    }
+
     /// Derives the facts about the continuations of each node.
     pub(super) fn look_ahead(&mut self) {
         let steps = self.steps();
@@ -48,6 +57,10 @@ impl Tree<'_> {
             let node = &self.nodes[index];
             let own = node.tasks() & steps;
             let usual = node.edges.iter().filter(|it| !it.is_fault);
+            let first = usual.clone().filter(|it| !self.is_alternative(it.event));
+            let ordinary = first
+                .filter_map(|it| self.child(it.to))
+                .fold(own, |all, it| all | it.tally.ordinary);
             let children = usual.filter_map(|it| self.child(it.to));
             let reachable = children.clone().fold(own, |all, it| all | it.tally.reachable);
             let join = |one: (TaskSet, TaskSet), other: (TaskSet, TaskSet)| {
@@ -58,7 +71,7 @@ impl Tree<'_> {
                 _ => children.filter_map(|it| Some((it.ahead?, it.tally.possible))).reduce(join),
             };
             let node = &mut self.nodes[index];
-            node.tally.reachable = reachable;
+            (node.tally.reachable, node.tally.ordinary) = (reachable, ordinary);
             if let Some((ahead, possible)) = later {
                 (node.ahead, node.tally.possible) = (Some(ahead | own), possible | own);
             }
@@ -81,12 +94,21 @@ impl Tree<'_> {
                 self.groups.iter().filter(|it| meet(**it, called) && !meet(**it, tally.planned));
             let planned =
                 begun.fold(tally.planned, |all, it| all | (*it & (called | tally.reachable)));
-            for Edge { to, is_fault, .. } in node.edges.clone() {
+            for Edge { to, is_fault, event } in node.edges.clone() {
                 let To::Node(child) = to else { continue };
+                let unclaimed = match event {
+                    Event::Failure(task, _) => {
+                        let group = self.groups.iter().find(|it| it.contains(task));
+                        let spare = planned - tally.planned - called - tally.ordinary;
+                        tally.unclaimed | (spare & group.copied().unwrap_or_default())
+                    }
+                    _ if self.is_alternative(event) => TaskSet::EMPTY,
+                    _ => tally.unclaimed,
+                };
                 let child = &mut self.nodes[child];
-                let Tally { possible, reachable, .. } = child.tally;
+                let Tally { possible, reachable, ordinary, .. } = child.tally;
                 (child.called, child.has_fault) = (called, has_fault || is_fault);
-                child.tally = Tally { possible, reachable, ..tally };
+                child.tally = Tally { possible, reachable, ordinary, unclaimed, ..tally };
                 if is_fault {
                     // A fault that skips a choice skips its steps too, unless it leads to one side of it.
                     let takes_a_side = child.ahead.is_some_and(|it| meet(it, conditional));
@@ -117,7 +139,8 @@ impl Tree<'_> {
         let mut replaced = replaced.fold(TaskSet::EMPTY, |all, steps| all | steps);
         let (mut owed, mut limits) = (node.tally.owed, Vec::new());
         for &group in &self.groups {
-            let (made, planned) = (group & node.called, count(group & node.tally.planned));
+            let (made, planned) =
+                (group & node.called, count(group & (node.tally.planned - node.tally.unclaimed)));
             // A handler may also use a step for a purpose of its own, as when it saves another status.
             let is_retry =
                 meet(made, ((made & node.tally.planned) - node.held) | node.tally.redone);

@@ -305,7 +305,7 @@ impl<'a> Folder<'a, '_> {
                 End::Succeeded(state, required.iter().collect(), replaced.iter().collect()),
                 limits,
             ),
-            recording::End::Stuck { .. } => (End::Stuck(state), Vec::new()),
+            recording::End::Stuck { .. } => (End::Stuck(state), limits),
             recording::End::TaskFailure { .. } => (End::FailedTask(state), Vec::new()),
             recording::End::Failed { .. } | recording::End::Unsupported { .. } => {
                 (End::Failed(state), limits)

@@ -199,6 +199,10 @@ impl<'a> Matcher<'a> {
                 let mut earlier = path.ledger.requests[..place].iter();
                 self.changes.has_equal_calls |=
                     earlier.any(|it| it.step == step.name && it.digest == call.arguments);
+                if self.changes.doubts.len() < MAX_GAPS {
+                    let doubt = doubts::reused_key(step, call, &path.ledger, place);
+                    self.changes.doubts.extend(doubt.map(|it| (call.line, it)));
+                }
                 let request = &mut path.ledger.requests[place];
                 is_first = request.progress < Progress::Uncertain;
                 request.progress = request.progress.max(Progress::Uncertain);

@@ -11,7 +11,7 @@ ${body}
 }
 import { Saga } from './coordinator-saga.mjs'; import { Verdict, isBad } from './rules.mjs';
 import { appendFileSync, writeFileSync } from 'node:fs'; import { randomBytes, randomUUID } from 'node:crypto';
-const shop = { async charge() {}, async refund() {}, async screen() {}, async save() {}, log() {}, async undo(id) { await this.refund(id); } };
+const shop = { async charge() {}, async refund() {}, async screen() {}, async save() {}, log() {}, key: (id) => \`pay-\${id}\`, async undo(id) { await this.refund(id); } };
 await new Saga(checkout, { args: ['o-1'], calls: { shop }, steps: { 'shop.charge': 'shop.refund' }, noEffect: ['shop.screen'], ${options} }).record();`, FILES);
 
 const PAID = 'const paid = await shop.charge(id);\n';
@@ -54,6 +54,7 @@ for (const [name, body] of [
   ['a deadline for retries', guarded(`const start = Date.now(); for (;;) try { return void (await shop.charge(id)); } catch {
     if (Date.now() > start + 3000) ${STOP} await new Promise((wake) => setTimeout(wake, 1000 + Math.random())); }`)],
   ['logging and a helper method', `${TIMED}console.info(Date.now() - start); shop.log(new Date()); appendFileSync('app.log', id); await shop.undo(id);`],
+  ['a method that only formats a key', 'await shop.charge(shop.key(id));'],
 ]) test(`${name} is no problem`, () => assert.deepEqual(recorded(body, SUCCEEDED).problems, []));
 
 test('fetch ends the run, even if nothing waits for it', () => {

@@ -97,12 +97,29 @@ class Keys(unittest.TestCase):
 
     def test_a_key_applies_nothing_after_its_undo(self):
         body = HANDLER % "refund(key)\n        try: charge(key)\n        except Exception: ticket(key); raise"
-        self.assertEqual(kinds(body), set())
+        self.assertEqual(kinds(body, errors="charge: [OSError]"), set())
         self.assertEqual(kinds(body, "idempotent=[charge]"), {"ignored-failure"})
 
     def test_a_handover_excuses_only_a_reported_failure(self):
         self.assertEqual(kinds(HANDLER % "ticket(key); raise"), set())
         self.assertEqual(kinds(HANDLER % "ticket(key)"), {"ignored-failure"})
+
+    def test_a_wait_for_a_person_excuses_no_duplicate(self):
+        body = "async " + HANDLER.strip().replace("charge", "await charge")
+        body %= "try: await charge(%s)\n        finally: await ticket(key); await asyncio.Event().wait()"
+        self.assertEqual(kinds(body % "key", prefix="async "), set())
+        self.assertEqual(kinds(body % "'new'", prefix="async "), {"applied-twice"})
+
+    def test_another_result_excuses_no_duplicate(self):
+        body = NEW_KEY.replace("charge(item + attempt)", "if not charge(item + attempt): continue")
+        options = "optional=[charge], results={charge: one_of(True, False)}"
+        self.assertEqual(kinds(body % "refund(item + attempt)", options), set())
+        self.assertEqual(kinds(body.replace(', "pen"', "") % "pass", options), {"applied-twice"})
+
+    def test_a_handover_does_not_excuse_a_step_beside_its_fallback(self):
+        source = program(HANDLER % "ticket(key); reserve(key)", "fallbacks={charge: reserve}, errors={ticket: []}")
+        (defect,) = findings(source.replace(": release", ": None").replace(": refund", ": None"))
+        self.assertIn("fallback", defect["fix"])
 
 
 class Lookups(unittest.TestCase):

@@ -70,6 +70,20 @@ class Matching(unittest.TestCase):
         cases = {f"release('bob', 100); refund({it})": "gets a value of `reserve`" for it in ("held", "'bob', 100")}
         self.expect("held = reserve('bob', 100); charge('alice', 100)", STEPS, cases)
 
+    def test_an_unrelated_key_is_a_gap(self):
+        self.expect("import uuid; held = str(uuid.uuid4()); reserve(held)", ITEMS, {
+            "release(held)": "pass", "release(key)": "pass", "release(str(uuid.uuid4()))": "gets another id",
+        })
+        self.expect("reserve({'order_id': key + ':do'})", ITEMS, {
+            "release({'order_id': key + ':undo'})": "pass", "release({'order_id': 'ann'})": "gets another id",
+        })
+
+    def test_an_equal_request_after_a_timeout_and_its_undo_is_a_gap(self):
+        forward = "try: reserve(key)\nexcept Exception: release(key); reserve(key)"
+        self.expect(forward, ITEMS, {"release(key)": "its own key"})
+        forward = "for it in 'aa':\n try: reserve(it)\n except Exception: release(it)"
+        self.expect(forward, ITEMS + ", optional=[reserve]", {"pass": "pass"})
+
     def test_equal_items_are_separate_requests(self):
         forward = "for it in 'aa': done.append(it); reserve(it)"
         self.expect(forward, ITEMS, {"for it in done: release(it)": "pass", "release('a')": "defect"})
@@ -126,3 +140,4 @@ class Matching(unittest.TestCase):
         rollback = "for it in %r:\n held = status(it)\n if held: release(held)"
         self.expect("for it in 'ab': reserve(it)", options, {rollback % "ab": "pass", rollback % "aa": "defect"})
         self.expect("held = reserve(key)", options, {"held = status(held)\nif held: release(held)": "gets no id"})
+        self.expect("reserve(key)", options, {"if status('o-2'): release(key)": "gets another id"})

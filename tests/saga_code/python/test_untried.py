@@ -70,6 +70,22 @@ class Results(Case):
             "if charge(key): #!\n try: reserve(key)\n except Exception: refund(key)",
         )
 
+    def test_a_computed_value_in_a_container(self):
+        self.expect(
+            "`charge`",
+            "it = {'a': [{'size': len(charge(key))}]}\nif it['a'][0]['size'] > 50: return #!",
+            "it = Box(state=charge(key).upper())\nif it.state == 'NO': return #!",
+            "it = Box(charge(key).upper())\nif it.state == 'NO': return #!",
+            "size, _ = len(charge(key)), 1\nif size > 50: return #!",
+            "def run(): return dict(state=charge(key).upper())\nit = run()\nif it['state'] == 'NO': return #!",
+            "it = []\nit.append(charge(key).upper())\nif it.count('NO'): return #!",
+            "it = {}\nit.update({'state': charge(key).upper()})\nif it.get('state') == 'NO': return #!",
+            "it = [charge(x).upper() for x in 'ab']\nif 'NO' in it: return #!",
+            "it = {'size': len(charge(key)), 'gift': 0}\nif it['gift'] or not it: return",
+            setup="Box = dataclasses.make_dataclass('Box', ['state'])",
+        )
+        self.expect("the time", "it = {'now': time.time()}\nif it['now'] < 5: return #!")
+
     @unittest.skipIf(sys.version_info < (3, 10), "needs match")
     def test_match(self):
         self.expect(
@@ -180,11 +196,15 @@ class Failures(Case):
                 def pay(self, key): self.post(self._path(key))
                 def _path(self, key): return key
                 def capture(self, key): pass
+                def key_for(self, key): return f"pay-{key}".lower()
+                def confirm(self, key): return str(same(key))
                 async def settle(self, key): pass
             bank = Bank()
             saga = Saga(checkout, args=["o-1"], steps={%s.post: None})
         """
         bodies = "bank.pay(key)", "bank.pay(key)\nbank.capture(key) #!", "await asyncio.gather(bank.settle(key)) #!"
+        self.expect("other methods", "bank.pay(bank.key_for(key))", "bank.confirm(key) #!", setup=setup % "bank")
+        self.expect("other methods", "bank.key_for(key) #!", setup=setup.replace("os._exit(70)", "return key") % "bank")
         for owner in ("bank", "Bank"):
             self.expect("other methods", *bodies, setup=setup % owner)
 
@@ -200,6 +220,11 @@ class Failures(Case):
             ("with contextlib.suppress(OSError): return call()", 1),
             ("with quiet(): return call()", 1),
             (retry, 1),
+            (retry + "\nreturn call()", 0),
+            (retry.replace("pass", "\n  if _ == 3 - 1: raise\n  time.sleep(1)"), 0),
+            (retry.replace("pass", "\n  if _ < 2: time.sleep(1)\n  else: raise"), 0),
+            (retry.replace("pass", "\n  if _ == 3: raise"), 1),
+            (retry.replace("pass", "\n  if _ < 3: continue\n  raise"), 1),
             (retry + "\nraise OSError", 0),
             ("try: return call()\nexcept OSError: print(); raise", 0),
             ("try: print()\nexcept OSError: pass\nreturn call()", 0),

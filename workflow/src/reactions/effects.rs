@@ -9,7 +9,7 @@ use crate::{Completion, HalfDone, Ledger, TaskId, TaskSet, Workflow};
 /// The relations between the requests of recorded code.
 ///
 /// A model that has them counts effects by request and key: a request of an idempotent step takes effect at most once,
-/// even after its compensation. A handover then does not excuse a success that lacks a step.
+/// even after its compensation. A handover then excuses only a run that does not report success.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
@@ -100,6 +100,6 @@ impl Workflow {
         is_handed_over: bool,
     ) -> Option<HalfDone> {
         HalfDone::of(applied, completion)
-            .filter(|it| !is_handed_over || (self.effects().is_some() && !it.missing.is_empty()))
+            .filter(|_| !is_handed_over || (self.effects().is_some() && completion.is_some()))
     }
 }

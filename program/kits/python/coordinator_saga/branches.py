@@ -167,6 +167,7 @@ class Branches:
             has_value = code.co_name == "<lambda>" or isinstance(current.nodes[-1], ast.Return)
             computed = derived(current.values.get(current.nodes[-1]) if has_value else None, argument)
             origin = self._marks.of(argument) or computed
+            current.store(current.nodes[-1], None, argument)
             self._leave(current, argument if type(argument) is bool else "return")
             if origin:
                 self._marks.add(argument, code.co_name, origin)
@@ -192,11 +193,15 @@ class Branches:
         """Ends the statements of a line. `outcome` tells apart the ways in which they can end."""
         del self._frames[current.frame]
         for node, origin in current.values.items():
+            method = getattr(node.value, "func", None) if isinstance(node, ast.Expr) else None
+            if isinstance(method, ast.Attribute) and method.attr in ("append", "update"):
+                current.store(node, None, peek(method.value, current.frame))
             for target in getattr(node, "targets", [node.target] if hasattr(node, "target") else []):
                 for it in getattr(target, "elts", [target]):
                     value = peek(it, current.frame)
                     self._marks.add(value, last_name(it), derived(origin, value))
                     outcome = value if type(value) is bool else outcome
+                current.store(node, target, peek(target, current.frame))
         if current.tests_clock and outcome is not None:
             # A loop that reaches its deadline takes both sides within one run.
             site = _clock_site(current)

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 from .declaration import Declared
 from .placeholder import Placeholder, is_id
-from .source import expressions, is_own, last_name, only_logs, peek
+from .source import contents, expressions, is_own, last_name, only_logs, peek
 
 _CLOCK = re.compile(r"utcnow|today|localtime|localdate|gmtime|(time|monotonic|perf_counter)(_ns)?")
 _FORMAT = ("time", "strftime")
@@ -87,6 +87,7 @@ class Evaluation:
         """The origin of the value of each statement."""
         self.callees: set[str] = set()
         self.tests_clock = False
+        self._parts: dict[ast.AST, Origin] = {}
         self._marks, self._main, self._on_test = marks, main, on_test
 
     def visit(self) -> None:
@@ -106,6 +107,16 @@ class Evaluation:
                 self.values[node] = self._origin(node.value)
             else:
                 self.values[node] = self._any(expressions(node))
+
+    def store(self, statement: ast.AST, target: Any, value: object) -> None:
+        """Marks the computed items of a container that a statement has returned, or has put into `target`."""
+        made = getattr(statement, "value", None)
+        if not made or not self._parts:
+            return
+        names = {place: last_name(it) for place, it in enumerate(getattr(target, "elts", ()))}
+        for part, key, item in contents(made, [peek(it, self.frame) for it in target.elts] if names else value):
+            if origin := derived(self._parts.get(part), item):
+                self._marks.add(item, names.get(key, str(key)), origin)
 
     def is_empty(self, node: ast.AST) -> bool:
         """Returns whether an operand is known to be None or False."""
@@ -146,6 +157,12 @@ class Evaluation:
 
     def _origin(self, node: ast.AST) -> Origin | None:
         """Reports the tests in an expression, and returns the origin of its value."""
+        origin = self._evaluate(node)
+        if origin:
+            self._parts[node] = origin
+        return origin
+
+    def _evaluate(self, node: ast.AST) -> Origin | None:
         if isinstance(node, (ast.Constant, ast.Lambda, ast.expr_context)):
             return None
         origin = self._marks.of(peek(node, self.frame), last_name(node))
@@ -241,6 +258,8 @@ class Evaluation:
             return Origin(Ambient.CHANCE)
         if name in ("all", "any", "filter") and node.args:
             self._test_items(node.args[-1])
+        elif name in ("count", "index") and type(peek(owner, self.frame)) in (list, tuple):
+            self._test_items(owner)
         elif name == "bool" and node.args:
             self._test(node.args[0], True)
         elif name in ("isinstance", "hasattr") and len(node.args) == 2:

@@ -6,6 +6,7 @@ import ast
 import inspect
 import os
 import re
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import cache
 from types import FrameType, MemberDescriptorType, ModuleType
@@ -94,6 +95,31 @@ def peek(node: ast.AST, frame: FrameType) -> Any:
         with suppress(ValueError, TypeError):
             return ast.literal_eval(node)
     return UNKNOWN
+
+
+def contents(node: ast.AST, value: Any) -> Iterator[tuple[ast.AST, Any, Any]]:
+    """Yields the expression, the key and the value of each item in a container that the expression `node` has made."""
+    keys: list[tuple[Any, ast.AST]] = []
+    is_sequence = type(value) in (list, tuple)
+    if isinstance(node, ast.Dict):
+        keys = [(key.value, it) for key, it in zip(node.keys, node.values) if isinstance(key, ast.Constant)]
+    elif isinstance(node, (ast.List, ast.Tuple)) and is_sequence and len(value) == len(node.elts):
+        keys = list(enumerate(node.elts))
+    elif isinstance(node, ast.ListComp) and is_sequence:
+        keys = [(place, node.elt) for place in range(len(value))]
+    elif isinstance(node, ast.DictComp) and type(value) is dict:
+        keys = [(key, node.value) for key in value]
+    elif isinstance(node, ast.Call) and last_name(node.func) == "append" and is_sequence:
+        keys = [(place, it) for it in node.args for place in (-1, len(value) - 1)]
+    elif isinstance(node, ast.Call) and last_name(node.func) in ("update", type(value).__name__):
+        fields = getattr(type(value), "__dataclass_fields__", getattr(type(value), "_fields", ()))
+        keys = [*zip(fields, node.args), *((it.arg, it.value) for it in node.keywords)]
+        for it in node.args if type(value) is dict else ():
+            yield from contents(it, value)
+    for key, part in keys:
+        item = _item(value, key) if is_sequence or issubclass(type(value), dict) else _attribute(value, key)
+        yield part, key, item
+        yield from contents(part, item)
 
 
 def _attribute(owner: object, name: object) -> Any:

@@ -31,6 +31,7 @@ _HARMLESS = {
     "logging", "loguru", "structlog", "warnings", "traceback", "linecache", "importlib", "_frozen_importlib",
     "zoneinfo", "gettext", "uuid",
 }
+_COMPUTATIONS = {"str", "int", "float", "round", "len", "sum", "min", "max", "abs", "lower", "upper", "strip"}
 _REMEDY = "so its failure is not tried; list it, or a function that calls it, in `steps` or `no_effect`"
 
 
@@ -126,9 +127,11 @@ def _is_connection(value: Any) -> bool:
 
 
 def _siblings(call: Declared) -> Iterator[tuple[CodeType, type, str]]:
-    """Yields the public methods of the class that has a declared method."""
+    """Yields the public methods of the class that has a declared method, except for its helpers."""
     method = call.target.call if isinstance(call.target, Where) else call.target
     method = getattr(method, "func", method)
+    # If the declared method calls nothing either, the class is a mock, and each method stands for a real one.
+    is_real = _calls_out(_definition(getattr(method, "__code__", None)))
     for receiver in [method.__self__] if isinstance(method, MethodType) else owners(method):
         owner = receiver if isinstance(receiver, type) else type(receiver)
         for base in owner.__mro__:
@@ -136,7 +139,36 @@ def _siblings(call: Declared) -> Iterator[tuple[CodeType, type, str]]:
                 function = member.__func__ if type(member) in (staticmethod, classmethod) else member
                 if type(function) is FunctionType and not name.startswith("_"):
                     code = getattr(inspect.unwrap(function), "__code__", function.__code__)
-                    yield code, base, name
+                    if not (is_real and code is function.__code__ and _only_computes(_definition(code))):
+                        yield code, base, name
+
+
+def _definition(code: CodeType | None) -> Any:
+    return code and _definitions("".join(linecache.getlines(code.co_filename))).get(code.co_firstlineno)
+
+
+@cache
+def _definitions(text: str) -> dict[int, ast.AST]:
+    return {[*it.decorator_list, it][0].lineno: it for it in nodes(text) if hasattr(it, "decorator_list")}
+
+
+def _within(block: list[Any]) -> list[Any]:
+    return [it for statement in block for it in ast.walk(statement)]
+
+
+def _calls_out(function: Any) -> bool:
+    calls = [it.func for it in _within(function.body if function else []) if isinstance(it, ast.Call)]
+    return any(last_name(it) not in _COMPUTATIONS for it in calls)
+
+
+def _only_computes(function: Any) -> bool:
+    """Returns whether a function does nothing but compute a text or a number from its arguments."""
+    if not isinstance(function, ast.FunctionDef) or _calls_out(function):
+        return False
+    *body, last = function.body
+    is_local = all(isinstance(it, (ast.Expr, ast.Assign)) for it in body) and all(
+        isinstance(it, ast.Name) for own in body for it in getattr(own, "targets", ()))
+    return is_local and isinstance(last, ast.Return) and isinstance(last.value, (ast.JoinedStr, ast.BinOp, ast.Call))
 
 
 def report_decorators(explorer: Explorer, declared: list[Declared], main: str) -> None:
@@ -161,27 +193,47 @@ def _swallows(function: Any, main: str, seen: set[object], is_helper: bool = Fal
     if not inner and not is_helper:
         return False
     wrapped = {*inner, *code.co_varnames[: code.co_argcount if is_helper else 0]}
-    for node in nodes("".join(linecache.getlines(code.co_filename))):
-        if hasattr(node, "decorator_list") and [*node.decorator_list, node][0].lineno == code.co_firstlineno:
-            if any(_hides(it, wrapped, node.body[-1]) for it in ast.walk(node)):
-                return True
+    if node := _definition(code):
+        numbers = {name: it for name, it in {**variables.globals, **variables.nonlocals}.items() if type(it) is int}
+        for loop in node.body:
+            if isinstance(loop, ast.For) and type(turns := _compute(loop.iter, numbers)) is range and turns:
+                numbers[last_name(loop.target)] = turns[-1]
+        if any(_hides(it, wrapped, node.body[-1], numbers) for it in ast.walk(node)):
+            return True
     helpers = [inspect.unwrap(it) for it in variables.globals.values() if inspect.isfunction(it)]
     helpers = [it for it in helpers if inspect.isfunction(it) and is_own(it.__code__.co_filename, main)]
     return any(_swallows(it, main, seen, it in helpers) for it in [*inner.values(), *helpers])
 
 
-def _hides(node: Any, wrapped: set[str], last: ast.stmt) -> bool:
-    """Returns whether a statement can drop an exception of `wrapped`. `last` is the last one of its function."""
-    def within(block: list[Any]) -> list[Any]:
-        return [it for statement in block for it in ast.walk(statement)]
+def _compute(node: ast.expr, numbers: dict[str, int]) -> Any:
+    """Returns the value of an expression that needs only these numbers and `range`, or else None."""
+    try:
+        return eval(ast.unparse(node), {"__builtins__": {"range": range}, **numbers})
+    except Exception:
+        return None
 
+
+def _raises(block: list[Any], numbers: dict[str, int]) -> bool:
+    """Returns whether a handler certainly raises, given the numbers of the last attempt."""
+    for place, it in enumerate(block):
+        if isinstance(it, ast.If) and (test := _compute(it.test, numbers)) is not None:
+            return _raises((it.body if test else it.orelse) + block[place + 1 :], numbers)
+        if isinstance(it, (ast.Raise, ast.Continue)):
+            return isinstance(it, ast.Raise)
+    return False
+
+
+def _hides(node: Any, wrapped: set[str], last: ast.stmt, numbers: dict[str, int]) -> bool:
+    """Returns whether a statement can drop an exception of `wrapped`. `last` is the last one of its function."""
     if not hasattr(node, "handlers") and not hasattr(node, "items"):
         return False
-    if not any(isinstance(it, ast.Yield) or getattr(it, "id", None) in wrapped for it in within(node.body)):
+    if not any(isinstance(it, ast.Yield) or getattr(it, "id", None) in wrapped for it in _within(node.body)):
         return False
     if hasattr(node, "items"):
-        return any(last_name(it) == "suppress" for it in within(node.items))
-    if any(isinstance(it, (ast.Return, ast.Break)) for it in within(node.handlers + node.finalbody)):
+        return any(last_name(it) == "suppress" for it in _within(node.items))
+    if any(isinstance(it, (ast.Return, ast.Break)) for it in _within(node.handlers + node.finalbody)):
         return True
     never_returns = isinstance(last, ast.Raise) or (isinstance(last, ast.While) and last_name(last.test) == "True")
-    return not never_returns and not all(isinstance(it.body[-1], ast.Raise) for it in node.handlers)
+    result = getattr(last.value, "value", last.value) if isinstance(last, ast.Return) else None
+    tries_again = isinstance(result, ast.Call) and ast.dump(result) in map(ast.dump, _within(node.body))
+    return not (never_returns or tries_again) and not all(_raises(it.body, numbers) for it in node.handlers)

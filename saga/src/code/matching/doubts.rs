@@ -4,16 +4,45 @@ use std::collections::BTreeSet;
 
 use super::{
     comparison::Comparison,
-    ledger::{Progress, Request},
+    ledger::{Ledger, Progress, Request},
     values::{Part, Set, is_id_name, is_position},
 };
 use crate::{
-    code::recording::{Intent, Kit},
+    code::recording::{Call, Declared, FailureKind, Intent, Kit},
     error::quoted,
 };
 
 /// The names of the arguments and fields in which some run passes a step's result to its compensation.
 pub(super) type Filled<'a> = BTreeSet<&'a str>;
+
+/// The least length of a text that is taken for a generated key, in bytes.
+const MIN_KEY: usize = 16;
+
+/// Returns the message of a gap if a call repeats the request at `place`, which may have timed out and was undone.
+///
+/// The service would have to reject the first attempt if that arrives late, and yet accept this equal one.
+pub(super) fn reused_key(
+    step: &Declared,
+    call: &Call,
+    ledger: &Ledger<'_>,
+    place: usize,
+) -> Option<String> {
+    let request = &ledger.requests[place];
+    let equal =
+        ledger.requests.iter().filter(|it| (it.step, it.digest) == (request.step, request.digest));
+    let is_reused = request.is_undone
+        && request.progress == Progress::Uncertain
+        && step.idempotent.is_none()
+        && call.failures.iter().any(|it| it.kind == FailureKind::Timeout)
+        && equal.count() == 1;
+    is_reused.then(|| {
+        format!(
+            "{} is repeated with the same arguments after it was undone, so its service may ignore it as a copy: \
+             give each attempt its own key",
+            quoted(&step.name)
+        )
+    })
+}
 
 impl<'a> Comparison<'a, '_> {
     /// Returns the names of the arguments and fields that have a request's result.
@@ -67,7 +96,11 @@ impl<'a> Comparison<'a, '_> {
     pub(super) fn doubt(&self, request: &Request<'_>, is_blind: bool) -> Option<String> {
         let (name, step) = (quoted(&self.declared.name), quoted(request.step));
         let is_intended = |it| self.declared.intended.contains(&it);
-        if self.declared.looks_up.is_some() {
+        if !is_blind && self.has_other_id(request) && self.confused_with(request).is_none() {
+            Some(format!(
+                "{name} gets another id than {step}, so it may not find the request: pass both the same id"
+            ))
+        } else if self.declared.looks_up.is_some() {
             let advice = "pass both calls an id that exists before the step";
             is_blind.then(|| format!("{name} gets no id by which to find {step}: {advice}"))
         } else if is_blind {
@@ -104,6 +137,43 @@ impl<'a> Comparison<'a, '_> {
             Kit::JavaScript => format!("declare `intended: {{ '{name}': ['{intent}'] }}`"),
             Kit::Python | Kit::Temporal => format!("declare `intended={{{name}: [\"{intent}\"]}}`"),
         }
+    }
+
+    /// Returns whether nothing relates the call to a request, and it has another id in the place of the request's.
+    fn has_other_id(&self, request: &Request<'_>) -> bool {
+        let values = self.values;
+        let (own, inputs) = (request.ids(values), values.ids(self.recording.inputs.0));
+        // Two keys may be derived from one input.
+        let related = &(&own | &values.among(&inputs, &own))
+            | &values.ids(self.ledger.queried.iter().copied());
+        if values.overlap(&self.given.ids, &related) {
+            return false;
+        }
+        let is_id = |it: &usize| {
+            !values.is_number(*it)
+                && values.text(*it).is_some_and(|it| it.contains(char::is_numeric))
+        };
+        if self.declared.looks_up.is_some() && self.given.ids.iter().any(is_id) {
+            let known = self.ledger.requests.iter().flat_map(|it| it.sources(values));
+            if !values.overlap(&self.given.ids, &(&values.ids(known) | &inputs)) {
+                return true;
+            }
+        }
+        // A generated key has a fixed length, whatever its name is.
+        let place = |it: &Part<'a>| {
+            let text = values.text(it.value)?;
+            let is_key = text.len() >= MIN_KEY
+                && text.contains(char::is_numeric)
+                && !inputs.contains(&it.value);
+            if is_id_name(it.name) && it.name != "id" {
+                Some((it.name, 0))
+            } else {
+                is_key.then_some(("", text.len()))
+            }
+        };
+        let sent: BTreeSet<_> =
+            values.content(request.arguments).parts.iter().filter_map(place).collect();
+        self.given.parts.iter().filter_map(place).any(|it| sent.contains(&it))
     }
 
     /// Returns another step if the compensation has a value of that step in place of one of its own.
