@@ -130,6 +130,23 @@ impl Tree<'_> {
         node.calls.iter().filter(is_redone).map(|it| it.0).collect::<TaskSet>() - node.tally.planned
     }
 
+    /// Returns the tasks whose request has succeeded as another task, because it had other options.
+    ///
+    /// The model cannot see that one repeats the other. The step must therefore be idempotent anyway, and no
+    /// compensation may have used up its key.
+    fn superseded(&self, node: &Node<'_>) -> TaskSet {
+        let is_repeated = |task: &TaskId| {
+            let group =
+                self.groups.iter().find(|it| it.contains(*task)).copied().unwrap_or_default();
+            (group & node.held).iter().map(|it| self.tasks.get(it)).any(|it| {
+                it.number == self.tasks.get(*task).number
+                    && (it.retrier().is_some()
+                        || it.declared.is_some_and(|it| it.idempotent == Some(true)))
+            })
+        };
+        (node.called - node.held).iter().filter(|it| !node.has_undone && is_repeated(it)).collect()
+    }
+
     /// Returns the duties of a run that ends at a node.
     pub(super) fn duties(&self, node: &Node<'_>) -> Duties {
         let tasks = &self.tasks;
@@ -158,7 +175,7 @@ impl Tree<'_> {
             owed = (owed - group) | kept.into_iter().collect();
         }
         let optional = tasks.select(|it| it.declared.is_some_and(|it| it.optional));
-        Duties { required: owed - optional - replaced, replaced, limits }
+        Duties { required: owed - optional - replaced - self.superseded(node), replaced, limits }
     }
 }
 

@@ -40,6 +40,8 @@ pub(super) struct Node<'a> {
     pub(super) tally: Tally,
     /// The tasks that have succeeded, and whose compensation has not been called since.
     pub(super) held: TaskSet,
+    /// Whether the run has called a compensation.
+    pub(super) has_undone: bool,
     pub(super) called: TaskSet,
     pub(super) has_fault: bool,
 }
@@ -152,7 +154,7 @@ impl<'a> Tree<'a> {
             node.calls.push((task, call.line));
         }
         node.pending = path.pending.iter().map(|it| it.1).collect();
-        node.held = path.held;
+        (node.held, node.has_undone) = (path.held, path.has_undone);
         node.is_known = !matches!(own.end, Some(End::Unsupported { .. }));
         if let (Some(End::Failed { label, .. }), false) = (&own.end, path.is_troubled) {
             self.routine.insert(label);

@@ -189,8 +189,8 @@ const COUNTED_EDITS = [
   [/throw error;/g, 'return true;'],
 ];
 
-/** Edits that can pass wrongly: an id counts inside a longer key, and a lookup is assumed to find its step's only request. */
-const KNOWN_MISSES = ['${key}/${n}', "find('order-2')"];
+/** Edits that can pass wrongly: an id counts inside a longer key. */
+const KNOWN_MISSES = ['${key}/${n}'];
 
 function countedVerdict(body, [original, results, mayBeLate]) {
   const [step, undo] = original.includes('.hold') ? ['shop.hold', 'shop.free'] : ['shop.charge', 'shop.refund'];

@@ -78,6 +78,16 @@ class Matching(unittest.TestCase):
             "release({'order_id': key + ':undo'})": "pass", "release({'order_id': 'ann'})": "gets another id",
         })
 
+    def test_the_key_of_another_attempt_is_a_gap(self):
+        self.expect("reserve(key, 'try-1')", ITEMS, {
+            "release(key, 'try-2')": "gets another id", "release(key, 'undo-2')": "pass",
+        })
+
+    def test_a_named_key_identifies_a_refused_request(self):
+        for name, expected in {"key": "pass", "orderId": "pass", "account_key": "after-refusal"}.items():
+            body = {name: "x-9", "amount": 5}
+            self.expect(f"reserve({body})", ITEMS + ", refusals={reserve: [KeyError]}", {f"release({body})": expected})
+
     def test_an_equal_request_after_a_timeout_and_its_undo_is_a_gap(self):
         forward = "try: reserve(key)\nexcept Exception: release(key); reserve(key)"
         self.expect(forward, ITEMS, {"release(key)": "its own key"})

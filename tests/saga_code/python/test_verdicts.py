@@ -14,7 +14,7 @@ from support import DEFECT, INCONCLUSIVE, KITS, PASS, check, check_once, program
 # A harmful mutant may be inconclusive instead of defective for one of these reasons.
 EXCUSES = (
     "the run without faults does not succeed", "the same request is still in progress", "could undo several requests",
-    "may undo the wrong thing", "tests the result of `status`",
+    "may undo the wrong thing", "gets another id", "its own key", "tests the result of `status`",
 )
 # These edits may pass: the refund has the right order, but a key that no charge has had. See docs/accuracy.md.
 KNOWN_MISSES = (

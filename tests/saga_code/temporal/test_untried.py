@@ -70,6 +70,12 @@ class Untried(unittest.TestCase):
                 with self.subTest(body, annotation=annotation):
                     self.assert_problem(record(body, annotation), 1)
 
+    def test_a_request_can_be_repeated_with_another_policy(self) -> None:
+        body = f"try: await {PAY}\nexcept Exception:\n %s\n await call(pay, 'o-1', options=FOREVER)"
+        self.assertEqual(check_once(program(body % "pass", options="steps={pay: None}"))[0], PASS)
+        body %= "await call('repay', 'o-1', options=FOREVER)"
+        self.assertEqual(check_once(program(body, options=STEPS + ", idempotent=[pay]"))[0], DEFECT)
+
     def test_a_boolean_that_tracing_loses_is_also_tried_as_false(self) -> None:
         body = f"calls = [{PAY}]\nit = await asyncio.gather(*calls)\nif False in set(it):\n    raise KeyError"
         self.assert_problem(record(body, "bool"), 1)

@@ -17,6 +17,8 @@ pub(super) type Filled<'a> = BTreeSet<&'a str>;
 
 /// The least length of a text that is taken for a generated key, in bytes.
 const MIN_KEY: usize = 16;
+/// The names of the values that identify a request rather than an account, without case and punctuation.
+const KEYS: &[&str] = &["key", "idempotencykey", "orderid", "requestid", "sagaid", "transactionid"];
 
 /// Returns the message of a gap if a call repeats the request at `place`, which may have timed out and was undone.
 ///
@@ -96,7 +98,10 @@ impl<'a> Comparison<'a, '_> {
     pub(super) fn doubt(&self, request: &Request<'_>, is_blind: bool) -> Option<String> {
         let (name, step) = (quoted(&self.declared.name), quoted(request.step));
         let is_intended = |it| self.declared.intended.contains(&it);
-        if !is_blind && self.has_other_id(request) && self.confused_with(request).is_none() {
+        if !is_blind
+            && (self.has_other_id(request) || self.has_other_serial(request))
+            && self.confused_with(request).is_none()
+        {
             Some(format!(
                 "{name} gets another id than {step}, so it may not find the request: pass both the same id"
             ))
@@ -137,6 +142,25 @@ impl<'a> Comparison<'a, '_> {
             Kit::JavaScript => format!("declare `intended: {{ '{name}': ['{intent}'] }}`"),
             Kit::Python | Kit::Temporal => format!("declare `intended={{{name}: [\"{intent}\"]}}`"),
         }
+    }
+
+    /// Returns whether the call has an id such as `try-2` where the request has `try-1`.
+    fn has_other_serial(&self, request: &Request<'_>) -> bool {
+        let values = self.values;
+        let patterns = |parts: &[Part<'a>], ids: &Set| -> BTreeSet<(&str, String)> {
+            let own = parts.iter().filter(|it| ids.contains(&it.value));
+            own.filter_map(|it| {
+                Some((it.name, values.text(it.value)?.replace(char::is_numeric, "")))
+            })
+            .take_while(|it| values.spend(it.1.len()))
+            // A number or a time has no word.
+            .filter(|it| it.1.split(|it: char| !it.is_alphabetic()).any(|it| it.len() > 1))
+            .collect()
+        };
+        let sent = values.content(request.arguments);
+        let given = patterns(&self.given.parts, &(&self.given.ids - &request.ids(values)));
+        !self.has_result(request)
+            && !given.is_disjoint(&patterns(&sent.parts, &(&sent.ids - &self.given.ids)))
     }
 
     /// Returns whether nothing relates the call to a request, and it has another id in the place of the request's.
@@ -271,6 +295,14 @@ impl<'a> Comparison<'a, '_> {
         let is_key = shared.iter().any(|it| values.is_named_id(*it))
             && !others.is_empty()
             && others.iter().all(|it| values.overlap(&shared, &it.ids(values)));
-        has_amount && shared.len() < 2 && !is_key && !has_uuid
+        let is_named_key = |it: &Part<'_>| {
+            shared.contains(&it.value)
+                && KEYS.contains(&&*it.name.replace(['_', '-'], "").to_lowercase())
+        };
+        has_amount
+            && shared.len() < 2
+            && !is_key
+            && !has_uuid
+            && !self.given.parts.iter().any(is_named_key)
     }
 }
