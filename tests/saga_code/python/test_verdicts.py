@@ -16,11 +16,8 @@ EXCUSES = (
     "the run without faults does not succeed", "the same request is still in progress", "could undo several requests",
     "may undo the wrong thing", "gets another id", "its own key", "tests the result of `status`",
 )
-# These edits may pass: the refund has the right order, but a key that no charge has had. See docs/accuracy.md.
-KNOWN_MISSES = (
-    "refund(key, None)", "refund(key, f'key-", "charge(key, f'key-{attempt + 1}')",
-    "charge(key, 'key-0')\n        except TimeoutError",
-)
+# These edits may pass: the refund has the right order, but no run passes it the payment. See docs/accuracy.md.
+KNOWN_MISSES = ("refund(key, None)",)
 
 
 def verdict(saga: Sound) -> tuple[int, str]:
