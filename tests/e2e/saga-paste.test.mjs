@@ -109,7 +109,7 @@ suite('a pasted function', (test) => {
 
   test('passes only with confirmed roles, which belong to its own text', async ({ page, open, browserContext }) => {
     await start(page, open, SOUND);
-    await unsettled(page);
+    await verdict(page, 'Confirm the roles to finish the check');
     const other = await (await browserContext()).newPage();
     const link = await sharedLink(page);
     assert.match(contents(link), /payments\.refund/);
@@ -152,6 +152,7 @@ suite('a pasted function', (test) => {
     await verdict(page, DEFECTS);
     await button(page, 'Review the roles').tap();
     await calls(page).getByLabel(/^rooms\.reserve/).selectOption({ label: 'Leaves nothing to undo' });
-    await unsettled(page);
+    await button(page, 'Findings').tap();
+    await findings(page).getByText(/^No call has an effect/).waitFor();
   }, { ...STILL, ...DEVICES.phone });
 });

@@ -30,7 +30,11 @@ pub(super) fn of(state: &State) -> (Tone, &str) {
         (None, None) => return (Tone::Pending, "Checking…"),
         (None, Some(machine)) => machine,
     };
+    let is_unconfirmed = state.calls().is_some_and(|it| !it.is_confirmed());
     let tone = match machine.report().verdict {
+        Verdict::Inconclusive if is_unconfirmed && machine.review.gaps.len() == 1 => {
+            return (Tone::Open, "Confirm the roles to finish the check");
+        }
         Verdict::Passed if !machine.review.accepted.is_empty() => Tone::Open,
         Verdict::Passed if state.is_run_outside() => return (Tone::Open, OUTSIDE),
         Verdict::Passed if machine.cards().is_empty() && machine.attachment.is_some() => {
