@@ -139,6 +139,10 @@ const VERDICTS = [
   ['a promise chain with an undo', 0, CHAIN(UNDO)],
   ['a promise chain without an undo', 1, CHAIN('')],
   ['an assertion after a step', 1, pasted(`${SOUND} assert(order.total > 0);`)],
+  ['an undo that `?.` skips', 1, pasted(guarded('await charge(order.id);', 'try { await refund?.(order.id); } catch { await alert(order.id); }'))],
+  ['an undo that needs a default', 1, pasted(guarded('await charge(order.id);', `if (mode === 0) ${UNDO}`)).replace('(order)', '(order, mode = 0)')],
+  ['the same key after its refund', 1, pasted(guarded('const pay = () => charge(order.id, { idempotencyKey: order.id }); try { await pay(); } catch { await refund(order.id); await pay(); }'))],
+  ['an untried rejection of the input', 0, pasted(`try { JSON.parse(order.a); } catch { throw new Error('bad'); }\n${SOUND}`)],
   ['a missing await', 1, pasted(`await find(order.id); ${guarded('charge(order.id);')}`)],
   ['a charge in a transaction', 1, pasted('await db.transaction(async (tx) => { await tx.insert(order); await charge(order.id); });')],
 ];
@@ -165,9 +169,27 @@ test('what cannot be tried is a problem with its line', async () => {
   }
 });
 
+test('what was not tried is a problem with its line', async () => {
+  for (const [source, message] of [
+    [pasted(`${SOUND} if ([...order.items].length > 3) throw new Error('many');`), /no run takes/],
+    [pasted(`${SOUND} if ([...order.items].length < 9) await mail();`), /no run takes/],
+    [pasted(`${SOUND} [...order.items].length > 5 && await mail();`), /no run takes/],
+    [pasted(`${SOUND} await mail([...order.items].slice(0, 10));`), /long enough/],
+    [pasted('await charge(keyFor(order)).catch(() => charge(keyFor(order)));'), /`keyFor` may give/],
+    [pasted('try { await charge(order); await mail(); } catch (e) { if (e instanceof ChargeError) throw e; }'), /whether `mail` throws/],
+    [`\nconst checkout = withRetry(${pasted(SOUND)});`, /`withRetry` is ignored/],
+    [`\nexport default resilient(checkout); ${pasted(SOUND)}`, /`resilient` is ignored/],
+    [`\nconst pay = withRetry((it) => charge(it)); ${pasted('await pay(order);')}`, /`withRetry` is ignored/],
+  ]) assert.equal(record(programOf(await surveyed(source, 'checkout'), STEPS)).problems.find((it) => message.test(it.message))?.line, 2, source);
+});
+
+test('a retry with another key is the same call', async () => {
+  assert.deepEqual(namesOf(await surveyed(pasted("try { await post('/a', { idempotencyKey: a }); } catch { await post('/a', { idempotencyKey: b }); }"))), ['post']);
+});
+
 test('nothing real runs, and unreached lines are listed', async () => {
   const real = "require('fs').writeSync(1, 'A real step ran'); (await import('fs')).writeSync(1, 'A real step ran');";
-  const recording = record(programOf(await surveyed(pasted(`${real}\nif (1 > 2)\nreturn;\n${SOUND}`)), STEPS, { confirmed: false }));
+  const recording = record(programOf(await surveyed(pasted(`${real}\nif (1 > 2)\nconsole.log();\n${SOUND}`)), STEPS, { confirmed: false }));
   assert.deepEqual([recording.unreached, recording.unconfirmed, recording.pasted, recording.problems], [[4], true, true, []]);
 });
 

@@ -125,6 +125,36 @@ class Surveys(unittest.TestCase):
                 self.assertIn(expected, str(problems(record(function(f"charge()\n{body}"), steps={"charge": None}))))
         self.assertIn("`ticket` has no role", str(problems(record(STACK, steps=ROLES["steps"], no_effect=[]))))
 
+    def test_what_was_not_tried_is_a_problem_with_its_line(self):
+        listed = "done = [it for it in order.items]\n"
+        for body, expected in {
+            listed + "if len(done) > 3: raise TooMany": "4: no run takes this branch",
+            listed + "if len(done) < 9: mail()": "4: no run takes this branch",
+            listed + "assert len(done) < 9": "4: no run takes this branch",
+            listed + "mail(done[:10])": "4: no list was long enough",
+            "try: json.loads(order.a)\nexcept ValueError: return False": "4: no run takes this branch",
+            "for _ in range(2): charge(key_for(order))": "3: `key_for` may give another value",
+            "try: charge(); mail()\nexcept ChargeError: raise": "4: it is unknown whether `mail` raises",
+            "@app.task(autoretry_for=[OSError])\ndef send(): mail()\nsend()": "3: `app.task` may repeat",
+            "@resilient\ndef send(): mail()\nsend()": "3: `resilient` may repeat",
+        }.items():
+            with self.subTest(body):
+                roles = {"steps": {"charge": None}, "local": ["key_for"], "no_effect": ["mail"]}
+                source = function(("pass\n" if "charge" in body else "charge()\n") + body)
+                self.assertIn(expected, str(problems(record(source, **roles))))
+        self.assertIn("3: `retry` may", str(problems(record(function("charge()") + "\ncheckout = retry(checkout)"))))
+
+    def test_an_untried_branch_may_log_or_reject_the_input(self):
+        body = "try: json.loads(order.a)\nexcept ValueError: return 'no', 400\ncharge()\nif 1 > 2: print('odd')"
+        self.assertEqual(problems(record(function(body))), [])
+
+    def test_alternatives_and_attempts_are_one_call(self):
+        for body in (
+            "if order.a: charge(order.id, order.b)\nelse: charge(order.id, order.c)",
+            "charge(order.id, idempotency_key=order.a)\ncharge(order.id, idempotency_key=order.b)",
+        ):
+            self.assertEqual(calls(function(body)), ["charge"])
+
     def test_the_standard_library_takes_stand_ins(self):
         for body in (
             "with contextlib.suppress(MailError): mail(order)", "ship(dataclasses.asdict(order), [1] + order.a)",
@@ -197,6 +227,16 @@ class Verdicts(unittest.TestCase):
     def test_a_step_can_fail_after_a_query_finds_nothing(self):
         for lines in ("if not find(key): charge(key)", "try: find(key)\nexcept NotFound: charge(key)"):
             self.expect(DEFECT, before_stack(lines), **ROLES)
+
+    def test_a_key_applies_nothing_after_its_refund(self):
+        body = (
+            "try:\n    try: CHARGE\n    except Exception: refund(order.id); CHARGE\n"
+            "except Exception:\n    try: refund(order.id)\n    except Exception: ticket(order.id)\n    raise\n"
+            "return True"
+        )
+        for status, charge in ((PASS, "charge(order.id)"), (DEFECT, "charge(order.id, idempotency_key=order.id)")):
+            source = function(body.replace("CHARGE", charge))
+            self.expect(status, source, steps={"charge": "refund"}, handovers=["ticket"])
 
     def test_check_runs_the_program(self):
         pasted.Pasted(STACK, **ROLES, confirmed=True).check()

@@ -4,6 +4,8 @@ import { BARE_CLASS, isFunction, nodesOf, unwrapped } from './parse.js';
 /** @import { Node } from './parse.js' */
 /** @import { Entry } from '../../../program/kits/javascript/coordinator-saga/pasted-values.mjs' */
 
+/** The wrappers that run their function once, and pass on how it ends. */
+const ROUTING = /^(?!.*(retr[yi]|timeout|transaction)).*(handler|catchAsync\w*|wrapAsync|asyncWrap\w*|auth|useCallback|\.(get|post|put|patch|delete|use|mutation))$/i;
 const IDLE = /^((console|Math|Date|JSON|Promise)\b.*|Error|setTimeout|sleep|delay|resolve|reject)$/;
 
 /** Returns the names in an expression, as in `db.orders.where.update`. @param {Node} given @returns {string} */
@@ -34,8 +36,8 @@ function nameOf(node) {
   return /^(Call|New|Parenthesized|Array)Expression$/.test(parent.type) ? nameOf(parent) : '';
 }
 
-/** Returns the name of each parameter, or null for one that keeps its default number. @param {Node} [node] @returns {(string | null)[]} */
-const parametersOf = (node) => node?.params.map((/** @type {Node} */ it) => (typeof it.right?.value === 'number' ? null : pathOf(it))) ?? [];
+/** Returns the name of each parameter, or null for one that keeps its default number of attempts or delay. @param {Node} [node] @returns {(string | null)[]} */
+const parametersOf = (node) => node?.params.map((/** @type {Node} */ it) => (typeof it.right?.value === 'number' && /retr[yi]|attempt|tries|delay|timeout|ms$/i.test(pathOf(it)) ? null : pathOf(it))) ?? [];
 
 /** Returns whether an inner function is what its outer one exists to create. @param {Node} node @param {Node} outer */
 function isProduct(node, outer) {
@@ -52,11 +54,21 @@ export function isMock(node) {
   return node.async && !node.expression && isIdle && pretends && !/sleep|delay|wait|pause|backoff|timeout/i.test(nameOf(node));
 }
 
+/** Returns the calls that receive a function where it is defined, and may change what it does. @param {Node} node @param {Node[]} nodes */
+function wrappersOf(node, nodes) {
+  /** @type {(it: Node) => Node[]} */
+  const around = (it) => (it.parent.arguments?.includes(it) ? [it.parent, ...around(it.parent)] : unwrapped(it.parent) === it.parent ? [] : around(it.parent));
+  const name = nameOf(node);
+  const calls = nodes.filter((it) => (it === node || it.name === name) && enclosing(it) === enclosing(node)).flatMap(around).filter((it) => !ROUTING.test(pathOf(it)));
+  return calls.map((it) => ({ name: pathOf(it), line: it.loc.start.line, isPasted: nodes.some((other) => isFunction(other) && other !== node && nameOf(other) === pathOf(it)) }));
+}
+
 /** @param {Node} tree */
 export function functionsOf(tree) {
   /** @type {Map<Node, Entry>} */
   const found = new Map();
-  for (const node of nodesOf(tree).filter(isFunction)) {
+  const nodes = nodesOf(tree);
+  for (const node of nodes.filter(isFunction)) {
     const { parent, loc } = node;
     const outer = enclosing(node);
     const isEnum = parent.parent?.callee === parent && parent.parent.arguments[0]?.operator === '||';
@@ -76,6 +88,7 @@ export function functionsOf(tree) {
       line: loc.start.line,
       end: loc.end.line,
       parameters: parametersOf(node),
+      wrappers: wrappersOf(node, nodes),
       isHidden: isMock(node),
       isAsync: nodesOf(node).some((it) => it.async || /^(Promise|then|catch)$/.test(it.name)),
       factory: factory?.id,

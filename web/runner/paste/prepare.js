@@ -5,10 +5,12 @@ import { functionsOf, isMock, pathOf } from './functions.js';
 import { breaksOf, childrenOf, isFunction, nodesOf, parsePasted, unwrapped } from './parse.js';
 
 /** @import { Node } from './parse.js' */
+/** @import { Outline } from '../../../program/kits/javascript/coordinator-saga/pasted-values.mjs' */
 
 const quote = JSON.stringify;
 /** The methods that use the result of a call. Any other continues a chain that counts as one call. */
 const CONSUMER = /^(then|catch|finally|map|flatMap|forEach|reduce|some|every|toString)$/;
+const LOGGING = /(^|\.)(console|log|logger)\.\w+$/;
 const COMPLAINTS = /^\w*(errors|errs|problems|issues|missing|invalid|violations)\w*$/i;
 
 /** @param {Node} node @returns {number} */
@@ -21,6 +23,9 @@ const isOptional = (node) => Boolean(node && (node.optional || isOptional(node.o
 const isCallee = (node) => (node.parent.callee ?? node.parent.tag) === node;
 /** @param {Node} node @returns {boolean} */
 const isInFinally = (node) => Boolean(node.parent) && (node.parent.finalizer === node || (isFunction(node) && node.parent.callee?.property?.name === 'finally') || isInFinally(node.parent));
+
+/** @param {Node} node */
+const isBranch = (node) => (node.parent.type === 'IfStatement' ? node.parent.test !== node : /While|^For/.test(node.parent.type) && node.parent.body === node);
 
 /** Returns whether an expression is written to. @param {Node} node */
 function isTarget(node) {
@@ -38,12 +43,19 @@ function useOf(node) {
   return parent.type === 'AwaitExpression' ? 'awaited' : parent.type === 'ReturnStatement' || isFunction(parent) ? 'returned' : 'used';
 }
 
+/** Returns whether a `?.` after an expression can skip a call that may have an effect. @param {Node} node @returns {boolean} */
+const guardsCall = (node) => (isCallee(node) && useOf(node.parent) !== 'used' && !LOGGING.test(pathOf(node))) || ((node.parent.object === node || isCallee(node)) && guardsCall(node.parent));
+/** @param {Node} node */
+const isRemark = ({ expression: it }) => it?.callee && LOGGING.test(pathOf(it)) && it.arguments.every(isPure);
+
 /** A method that is named after a type of node returns its new text, or nothing to rewrite only its children. */
 class Rewriter {
   /** @type {Set<number>} The lines on which a statement starts. */
   lines = new Set();
-  /** @type {[line: number, name: string, use: string, variant: number][]} */
+  /** @type {[line: number, name: string, use: string, variant: number, isOptional: boolean][]} */
   sites = [];
+  /** @type {Outline['branches']} */
+  branches = [];
   /** @type {string[]} */
   #variants = [];
 
@@ -62,6 +74,8 @@ class Rewriter {
     text = text.endsWith(')') ? `${text.slice(0, -1)}${lost})` : text + lost;
     if (!parent) return text;
     if (type.endsWith('Expression') && this.#entries(node).length > 0) text = `$_.define(${quote(this.#entries(node))}, ${text})`;
+    if (parent.optional && parent.object === node && guardsCall(node)) return ` $_.present(${text})`;
+    if (isBranch(node)) return `{ ${this.#watch(parent, type === 'BlockStatement' ? node.body : [node])}${type === 'BlockStatement' ? '' : `${this.#mark(node)};`} ${text} }`;
     if (parent.test === node && /While|^For/.test(parent.type)) return this.#test(node, text);
     if (parent.right === node && /^For/.test(parent.type)) return ` $_.${parent.type === 'ForInStatement' ? 'keys' : 'items'}(${text})`;
     if (parent.body === node && parent.expression) return `(${this.#mark(node)}, ${text})`;
@@ -90,6 +104,14 @@ class Rewriter {
   #mark(node) {
     this.lines.add(lineOf(node));
     return `$_.at(${lineOf(node)}${isInFinally(node) ? ', true' : ''})`;
+  }
+
+  /** Returns the statement that marks a branch as taken, unless it only logs. @param {Node} owner @param {Node[]} block */
+  #watch(owner, block) {
+    const [first, second] = block.filter((it) => !isRemark(it));
+    if (!first) return '';
+    const givesUp = !second && /^throw|^return(?!.*await).*(\b[45]\d\d\b|error|false)/is.test(this.code.slice(first.start, first.end));
+    return `$_.take(${this.branches.push({ line: lineOf(first), owner: lineOf(owner), givesUp }) - 1});`;
   }
 
   /** @param {Node} node */
@@ -124,7 +146,7 @@ class Rewriter {
       const args = /** @type {Node[]} */ (params).flatMap(nodesOf).filter((it) => it.name && (it.parent.key !== it || it.parent.shorthand));
       return `{ return $_.name(${quote(name)})(${[...new Set(args.map((it) => it.name))]});${breaksOf(this.code.slice(node.start, node.end))} }`;
     }
-    const start = type === 'CatchClause' ? `$_.caught(${param ? (param.name ?? '') : '$_error'});` : node.body.length === 0 && /While|^For/.test(type) ? this.#mark(node) : '';
+    const start = type === 'CatchClause' ? `$_.caught(${param ? (param.name ?? '') : '$_error'});${this.#watch(node.parent.parent, node.body)}` : node.body.length === 0 && /While|^For/.test(type) ? this.#mark(node) : '';
     return `${type === 'CatchClause' && !param ? '($_error) ' : ''}{${start}${this.#hoisted(node)}${this.#copy(node).slice(1)}`;
   }
 
@@ -179,7 +201,8 @@ class Rewriter {
 
   /** @param {Node} node */
   SwitchCase(node) {
-    return this.#copy(node, (child) => child === node.test && ` ${this.#test(child, `$_.op($_case, '===', ${this.text(child)})`)}`);
+    const first = (/** @type {Node} */ child) => child === node.consequent[0] && ` ${this.#watch(node.parent, node.consequent)}${this.text(child)}`;
+    return this.#copy(node, (child) => (child === node.test ? ` ${this.#test(child, `$_.op($_case, '===', ${this.text(child)})`)}` : first(child)));
   }
 
   /** @param {Node} node */
@@ -200,7 +223,14 @@ class Rewriter {
     let whole = node;
     while (/Logical|Parenthesized/.test(whole.parent.type)) whole = whole.parent;
     const isBound = whole.parent.test === whole && /While|^For/.test(whole.parent.type) && /[<>]/.test(operator);
-    return left.type === 'PrivateIdentifier' ? undefined : ` $_.op(${this.text(left)}, '${operator}', ${this.#after(left, right)}${isBound ? ', true' : ''})`;
+    if (left.type === 'PrivateIdentifier') return undefined;
+    const text = ` $_.op(${this.text(left)}, '${operator}', ${this.#after(left, right)}${isBound ? ', true' : ''})`;
+    // A count may never reach its limit, because a loop over a stand-in is short.
+    const isWatched = whole === node && (isBound || (node.parent.type === 'IfStatement' && operator[0] === '>'));
+    if (isWatched || !/^[<>]=?$/.test(operator) || right.value < 2) return text;
+    while (!/Statement|Declaration/.test(whole.type) && whole.parent.body !== whole) whole = whole.parent;
+    const side = { line: lineOf(node), owner: lineOf(whole), givesUp: false };
+    return ` $_.takeSide(${this.branches.push(side, side) - 2}, ${text})`;
   }
 
   /** @param {Node} node */
@@ -237,9 +267,9 @@ class Rewriter {
     const { object, property, computed } = callee;
     if (callee.type === 'Super' || object?.type === 'Super' || property?.type === 'PrivateIdentifier') return undefined;
     // What `save` writes depends on the statements before it, so equal text does not make it the same call.
-    const written = this.code.slice(node.start, node.end).replace(/\s/g, '') + (property?.name === 'save' ? node.start : '');
+    const written = this.code.slice(node.start, node.end).replace(/\s|idempoten[^,}]*/gi, '') + (property?.name === 'save' ? node.start : '');
     const variant = this.#variants.indexOf(written) + 1 || this.#variants.push(written);
-    const site = this.sites.push([lineOf(node), pathOf(callee) || 'call', useOf(node), variant]) - 1;
+    const site = this.sites.push([lineOf(node), pathOf(callee) || 'call', useOf(node), variant, Boolean(node.optional && guardsCall(callee))]) - 1;
     const mark = isOptional(callee) && !node.optional ? '?.' : '';
     return this.#copy(node, (child) => {
       if (child !== callee) return false;
@@ -264,6 +294,7 @@ export function prepare(source) {
   const outline = {
     functions: [...rewriter.functions.values()],
     sites: rewriter.sites,
+    branches: rewriter.branches,
     lines: [...rewriter.lines].sort((a, b) => a - b),
     returns: nodes.filter((it) => it.type === 'ReturnStatement').map(lineOf),
     fields: [...new Set(read.flatMap((it) => it?.name ?? (typeof it?.value === 'string' ? it.value : [])))],

@@ -62,7 +62,10 @@ function exclusionsOf(refusals, nameOf) {
   const classOf = (/** @type {Refusal} */ { topic }) => / instanceof ([\w.]+)$/.exec(topic)?.[1] ?? '';
   const isOwner = (/** @type {Refusal} */ it) => stemsOf(classOf(it)).some((stem) => stemsOf(nameOf(it.id)).includes(stem));
   const foreign = refusals.filter((it) => !isOwner(it) && refusals.some((other) => classOf(other) === classOf(it) && isOwner(other)));
-  return Object.fromEntries(foreign.map((it) => [it.topic, `\`${nameOf(it.id)}\` does not throw \`${classOf(it)}\`, which is named after another call`]));
+  // The errors of a library, such as `Stripe.errors.CardError`, come only from its calls.
+  const isLibrary = (/** @type {Refusal} */ it) => classOf(it).toLowerCase().startsWith(`${nameOf(it.id).split('.')[0]}.`);
+  const ownersOf = (/** @type {string} */ kind) => refusals.filter((it) => classOf(it) === kind && isOwner(it) && !isLibrary(it)).map((it) => it.id);
+  return Object.fromEntries(foreign.map((it) => [it.topic, { name: nameOf(it.id), kind: classOf(it), owners: ownersOf(classOf(it)) }]));
 }
 
 /** @param {Explorer} explorer */

@@ -32,8 +32,6 @@ export class Trial {
   failing = new Map();
   /** @type {Set<{ callback: Function }>} */
   waiting = new Set();
-  /** @type {Set<number>} */
-  reached = new Set();
   hasReturned = false;
   isStopped = false;
 

@@ -15,7 +15,8 @@ import { globals, isObject, partsOf } from './values.mjs';
  * @property {(line: number, message: string) => void} problem
  * @property {(line: number, message: string) => void} stop Reports a problem that ends the run.
  * @property {(note: string) => void} note
- * @property {Set<number>} reached
+ * @property {(line: number) => void} [reach]
+ * @property {(branch: number) => void} [take]
  * @property {Record<string, Function>} timers
  * @property {(id: string) => void} [awaited]
  * @property {(line: number) => void} [unset] A test has met null or undefined.
@@ -54,6 +55,8 @@ export class Run extends Values {
   #entry;
   isLoading = true;
   hasResult = false;
+  /** @type {Map<string, { name: string, isRepeated: boolean }>} The results of local calls, by their texts. */
+  computed = new Map();
   #statements = 0;
   /** @type {Map<number, any>} */
   #defined = new Map();
@@ -115,9 +118,19 @@ export class Run extends Values {
 
   /** @param {number} line @param {boolean} [isInFinally] */
   at(line, isInFinally) {
-    this.world.reached.add((this.line = line));
+    this.line = line;
+    this.world.reach?.(line);
     if (this.#entry && !isInFinally && line >= this.#entry.line && line <= this.#entry.end) this.lastLine = line;
     if ((this.#statements += 1) > MAX_STATEMENTS) this.stop('this loop does not end with stand-ins; limit it');
+  }
+
+  take = (/** @type {number} */ branch) => this.world.take?.(branch);
+
+  /** Takes the first of two branches for false, the second for true, and both for a stand-in. @param {number} first @param {unknown} outcome */
+  takeSide(first, outcome) {
+    if (outcome !== true) this.take(first);
+    if (outcome !== false) this.take(first + 1);
+    return outcome;
   }
 
   /** Reports a problem, and makes every further statement throw. @param {string} message @returns {never} */
@@ -139,7 +152,7 @@ export class Run extends Values {
     if (receiver == null && form === '?.') return undefined;
     const self = unknowns.get(receiver)?.force && !COMPUTES.test(String(key)) ? this.known(receiver) : receiver;
     const callee = this.callee(index, self[this.keyIn(self, key)] ?? (form === 'this' ? this.name('this')[key] : undefined), self);
-    if (!unknowns.has(self) || this.isLoading || typeof key !== 'string') return callee;
+    if (!callee || !unknowns.has(self) || this.isLoading || typeof key !== 'string') return callee;
     return (/** @type {any[]} */ ...args) => {
       const [site, isCallback] = [this.outline.sites[index], typeof args[0] === 'function' && !unknowns.has(args[0])];
       if (/^(then|catch|finally)$/.test(key)) return /** @type {any} */ (Promise.resolve(self))[key](...args);
@@ -154,7 +167,8 @@ export class Run extends Values {
 
   /** Returns the function to call or construct in place of another. @param {number} index @param {any} given @param {any} [self] @returns {any} */
   callee(index, given, self) {
-    const [site, target] = [this.outline.sites[index], this.known(given)];
+    const site = this.outline.sites[index];
+    const target = this.known(site[4] ? this.present(given) : given);
     if (typeof target !== 'function') return target;
     return new Proxy(function () {}, {
       construct: (_, args) => {
@@ -191,6 +205,8 @@ export class Run extends Values {
       if (keys.includes(first) || !keys.some(mayEqual)) return target.apply(self, args);
       return /has|includes/.test(name) ? this.derived('includes', [keys, first]) : target.call(self, keys.find((it) => this.test(this.op(first, '===', it))));
     }
+    const isCut = Array.isArray(self) && /^sp?lice$/.test(name) && args.some((it) => typeof it === 'number' && Math.abs(it) > Math.max(self.length, 1));
+    if (isCut && [...this.facts.keys()].some((it) => it.endsWith('.length'))) this.world.problem(site[0], 'no list was long enough to be cut here; use the whole list, or declare the saga');
     if (target === JSON.stringify) return this.within([first]).length > 0 ? this.derived('json', [first], { carried: [first] }) : target.apply(self, args);
     if (![self, ...args].some(isUnknown) || /^(assign|freeze)$|Error$/.test(name)) return target.apply(self, args);
     if (Array.isArray(self) && /^(slice|at)$/.test(name)) this.stop('the part of this list depends on a stand-in; use a fixed position, or declare the saga');
@@ -296,7 +312,11 @@ export class Run extends Values {
       const isRandom = args.length === 0 || /uuid|random|nanoid|generate|now/i.test(name);
       const details = { isInTransaction: transaction?.hasCallback };
       if (!ended) onResult?.(undefined);
-      if (!ended) return isRandom ? this.fresh(name, args, details) : this.derived(name, args, details);
+      if (!ended) {
+        const result = isRandom ? this.fresh(name, args, details) : this.derived(name, args, details);
+        if (!/(^|\.)to[A-Z]\w*$/.test(name)) this.computed.set(plain(result), { name, isRepeated: this.computed.has(plain(result)) });
+        return result;
+      }
       const outcome = { isError: false, ...ended, faults: this.faults };
       const value = this.standIn(outcome.text, { ...details, outcome, key: `${id}${outcome.isError ? '!' : '→'}#${(this.serial += 1)}`, from: outcome.isError ? [] : [transaction?.id ?? id] });
       transaction?.values.push(value);

@@ -2,8 +2,8 @@
 import { digest, isObject, partsOf } from './values.mjs';
 
 /**
- * @typedef {{ id: number, name: string, line: number, end: number, parameters: (string | null)[], factory?: number, key?: string, constructs?: (string | null)[], isAsync?: boolean, isHidden?: boolean }} Entry A function that can be checked.
- * @typedef {{ functions: Entry[], sites: [number, string, string, number][], lines: number[], returns: number[], fields: string[], loops: number[][], decorators: { name: string, line: number }[] }} Outline
+ * @typedef {{ id: number, name: string, line: number, end: number, parameters: (string | null)[], wrappers: { name: string, line: number, isPasted: boolean }[], factory?: number, key?: string, constructs?: (string | null)[], isAsync?: boolean, isHidden?: boolean }} Entry A function that can be checked.
+ * @typedef {{ functions: Entry[], sites: [number, string, string, number, boolean?][], branches: { line: number, owner: number, givesUp: boolean }[], lines: number[], returns: number[], fields: string[], loops: number[][], decorators: { name: string, line: number }[] }} Outline
  * @typedef {{ id: string, text: string, isError?: boolean, refusal?: string, faults?: number }} Outcome How the call with this id ended.
  * @typedef {{ topic: string, line: number, outcome?: Outcome, asksIfReturned?: boolean, isNegated?: boolean }} Question Its topic is the same in every run.
  *
@@ -185,6 +185,8 @@ export class Values {
   }
 
   keys = (/** @type {any} */ value) => (unknowns.has(value) ? Object.fromEntries(this.items(value).map((/** @type {any} */ it) => [it, it])) : value);
+  /** Decides whether the value before a `?.` is missing. */
+  present = (/** @type {unknown} */ value) => (this.test(this.op(value, '==', null)) ? undefined : value);
   same = (/** @type {unknown} */ value) => value;
 
   /** Returns the key of an object that an unknown key selects. @param {any} object @param {any} key */

@@ -4,7 +4,7 @@ import { DeclarationError, declare, ensure } from './declaration.mjs';
 import { Run, compile } from './pasted-run.mjs';
 import { Recorder } from './recorder.mjs';
 import { installTimers } from './timers.mjs';
-import { describe, framesOf, globals } from './values.mjs';
+import { describe, framesOf, globals, partsOf } from './values.mjs';
 
 /** @import { Options } from './declaration.mjs' */
 /** @import { Execution } from './execution.mjs' */
@@ -14,13 +14,14 @@ import { describe, framesOf, globals } from './values.mjs';
 /**
  * @typedef {Pick<Options, 'steps' | 'optional' | 'noEffect' | 'handovers' | 'intended' | 'accepted'> & { function?: string, local?: string[], failureLines?: number[], refusalLines?: number[], confirmed?: boolean }} Roles
  * @typedef {{ id: string, line: number, topic: string, isError: boolean, answers: Record<string, unknown> }} Refusal The answers by which the code recognizes it.
+ * @typedef {{ reached: Set<number>, exposed: Set<number>, taken: Set<number> }} Coverage The lines of all runs, those after a step, and the branches.
  *
  * @typedef {object} Learned What the survey has added to the outline.
  * @property {Entry} entry
  * @property {Record<string, { name: string, isAwaited: boolean, isInTransaction?: boolean }>} calls By their ids.
  * @property {Record<string, unknown>} usual The answers of the longest successful run, by their topics.
  * @property {Refusal[]} refusals
- * @property {Record<string, string>} excluded The notes on errors that belong to another call, by their topics.
+ * @property {Record<string, { name: string, kind: string, owners: string[] }>} excluded The errors that belong to other calls, by their topics.
  * @property {number[]} unset The lines that test a variable which may not have been set.
  * @property {number[]} mixed The lines that return both successes and failures.
  * @property {boolean} isAsync
@@ -36,15 +37,17 @@ const host = globals.coordinatorSagaHost ? browserHost(globals.coordinatorSagaHo
 class Recording {
   timers = Object.fromEntries(['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'].map((name) => [name, globals[name].bind(globals)]));
   #unusual = 0;
+  /** @type {{ id: string, text: string }[]} The steps and compensations so far. */
+  #requests = [];
   /** @type {Map<string, unknown[]>} The answers on each topic. */
   #answers = new Map();
 
-  /** @param {Recorder} recorder @param {Outline & Learned} outline @param {Roles} roles @param {Set<number>} reached */
-  constructor(recorder, outline, roles, reached) {
+  /** @param {Recorder} recorder @param {Outline & Learned} outline @param {Roles} roles @param {Coverage} coverage */
+  constructor(recorder, outline, roles, coverage) {
     this.recorder = recorder;
     this.outline = outline;
     this.roles = roles;
-    this.reached = reached;
+    this.coverage = coverage;
     this.execution = /** @type {Execution} */ (recorder.running());
     this.timers.setImmediate = this.timers.setTimeout;
     this.run = new Run(outline, this);
@@ -62,12 +65,34 @@ class Recording {
   problem = (/** @type {number} */ line, /** @type {string} */ message) => void (this.execution.isOver || this.recorder.problem(line, message));
   stop = (/** @type {number} */ line, /** @type {string} */ message) => this.execution.unsupported(line, message);
   note = (/** @type {string} */ note) => void this.recorder.notes.add(note);
+  take = (/** @type {number} */ branch) => void (this.execution.isOver || this.coverage.taken.add(branch));
   #declared = (id = '') => this.recorder.declaration.calls.get(this.outline.calls[id]?.name);
+
+  /** @param {number} line */
+  reach(line) {
+    this.coverage.reached.add(line);
+    if (this.#requests.length > 0) this.coverage.exposed.add(line);
+  }
+
+  /** @param {Call} call @param {{ role: string, fields: object }} declared */
+  #checkKeys({ id, line, args }, declared) {
+    const text = partsOf(args).map((it) => (typeof it === 'object' ? Object.keys(it ?? {}) : String(it))).join(' ');
+    for (const [value, { name, isRepeated }] of this.run.computed) {
+      if (isRepeated && text.includes(value) && this.#requests.some((it) => it.text.includes(value))) this.problem(line, `\`${name}\` may give another value each time; call it once, or paste its code too`);
+    }
+    if (declared.role === 'step' && /idempoten/i.test(text)) Object.assign(declared.fields, { idempotent: true });
+    this.#requests.push({ id, text });
+  }
 
   /** Returns the answer that follows from how a call has ended, if any. @param {Question} question */
   #implied({ topic, line, outcome, asksIfReturned }) {
     const { refusals, unset, excluded } = this.outline;
-    if (Object.hasOwn(excluded, topic)) return (this.note(excluded[topic]), false);
+    if (Object.hasOwn(excluded, topic)) {
+      const { name, kind, owners } = excluded[topic];
+      if (this.#requests.some((it) => owners.includes(it.id))) this.problem(line, `it is unknown whether \`${name}\` throws \`${kind}\`; give that call a \`try\` of its own`);
+      this.note(`\`${name}\` does not throw \`${kind}\`, which is named after another call`);
+      return false;
+    }
     if (this.#declared(outcome?.id)?.role !== 'step') return undefined;
     if (outcome?.refusal) return refusals.find((it) => it.topic === outcome.refusal)?.answers[topic];
     const refusal = refusals.find((it) => it.topic === topic);
@@ -94,10 +119,12 @@ class Recording {
   }
 
   /** @param {Call} call @returns {Outcome | Promise<Outcome> | undefined} */
-  call({ id, name: written, line, use, args }) {
+  call(call) {
+    const { id, name: written, line, use, args } = call;
     const { name = written, isAwaited = false } = this.outline.calls[id] ?? {};
     if (this.roles.local?.includes(name)) return undefined;
     const declared = this.#declared(id) ?? this.run.stop(`\`${name}\` has no role; give it one`);
+    if (declared.role === 'step' || declared.role === 'compensation') this.#checkKeys(call, declared);
     // An error of a promise that is dropped does not reach the `catch` around the call.
     const isAsync = this.outline.isAsync || this.outline.entry.isAsync;
     const synchronous = !isAwaited && !(isAsync && use === 'dropped');
@@ -133,6 +160,17 @@ function declareRoles(saga, learned, { steps, optional = [], noEffect = [], hand
   return declaration;
 }
 
+/** Returns a problem for each wrapper that did not run, and for the first branch that no run took. @param {Outline & Learned} outline @param {Coverage} coverage */
+function untried({ entry, functions, decorators, branches }, { reached, exposed, taken }) {
+  const helpers = functions.filter(({ id, line, end }) => id !== entry.id && [...reached].some((it) => line <= it && it <= end));
+  const ignored = [...decorators.filter((it) => /retry|transaction|timeout/i.test(it.name)), ...entry.wrappers, ...helpers.flatMap((it) => it.wrappers).filter((it) => !it.isPasted)];
+  const missed = branches.filter(({ owner, givesUp }, index) => !taken.has(index) && (givesUp ? exposed : reached).has(owner));
+  return [
+    ...ignored.map(({ name, line }) => ({ line, message: `\`${name}\` is ignored, but may change what a failure does; remove it, and write any such effect in the function` })),
+    ...missed.slice(0, 1).map(({ line }) => ({ line, message: 'no run takes this branch, or none skips it; remove it, or declare the saga with values that do' })),
+  ];
+}
+
 /** Prepared source, and the roles of its calls. */
 export class Pasted {
   #source;
@@ -160,30 +198,28 @@ export class Pasted {
 
   /** @param {{ load: Function, outline: Outline & Learned }} compiled */
   async #record({ load, outline }) {
-    const [{ entry }, roles, reached] = [outline, this.#roles, new Set()];
+    const [{ entry }, roles, coverage] = [outline, this.#roles, { reached: new Set(), exposed: new Set(), taken: new Set() }];
+    const { reached } = coverage;
     ensure((roles.function ?? entry.name) === entry.name, `the source is prepared for \`${entry.name}\`; paste it again to check another function`);
     /** @type {Run | undefined} */
     let run;
     const saga = async () => {
       if (recorder.executions > MAX_RUNS) recorder.abort(entry.line, TOO_MANY);
-      run = new Recording(recorder, outline, roles, reached).run;
+      run = new Recording(recorder, outline, roles, coverage).run;
       await run.start(load, entry);
     };
     const linesOf = (/** @type {Entry} */ { line, end }) => outline.lines.filter((it) => line <= it && it <= end);
-    const print = (/** @type {object} */ recording) => {
+    const print = (/** @type {any} */ recording) => {
       const entered = outline.functions.filter((it) => !outline.functions.some(({ factory }) => factory === it.id)).map(linesOf).filter((lines) => lines.some((it) => reached.has(it)));
       const unreached = [...new Set([...entered.flat(), ...linesOf(entry)])].filter((line) => !reached.has(line));
-      host.print({ ...recording, name: entry.name, pasted: true, unconfirmed: !roles.confirmed, unreached });
+      host.print({ ...recording, problems: recording.problems?.length ? recording.problems : untried(outline, coverage), name: entry.name, pasted: true, unconfirmed: !roles.confirmed, unreached });
     };
     /** @type {Recorder} */
     const recorder = new Recorder(declareRoles(saga, outline, roles), { ...host, print, unreached: undefined, sources: () => new Map(), locate: () => ({ file: this.#file, line: entry.line, lines: [] }) });
     recorder.lineIn = () => run?.line ?? 0;
     // Every test is a choice, so no run needs a replay with other values.
     recorder.variations.add = () => {};
-    for (const { name, line } of outline.decorators) {
-      if (/retry|transaction|timeout/i.test(name)) recorder.problem(line, `\`${name}\` is ignored, but may change what a failure does; write its effect in the function`);
-    }
-    recorder.notes.add('Decorators and wrappers of the function are ignored, and a stand-in before `?.` is present');
+    recorder.notes.add('Decorators, and wrappers that route a request, are ignored');
     installTimers(() => (host.isInExecution() ? recorder.running() : undefined), host.timersChanged);
     host.isolate(recorder, []);
     // The source reports its own lines, and stack traces are slow.

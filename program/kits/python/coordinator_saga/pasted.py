@@ -14,7 +14,7 @@ from .execution import TIMEOUT
 from .explorer import Explorer
 from .pasted_execution import Runner, Running
 from .pasted_source import FILE, Source
-from .pasted_survey import HAS_RETURNED, MAX_REPEATS, Refusal, Survey, looks_failed
+from .pasted_survey import HAS_RETURNED, KEY, MAX_REPEATS, Refusal, Survey, looks_failed
 from .pasted_values import MARKED, StandIn, plain, show
 from .pasted_world import IN_TRANSACTION, Made, Place
 from .run import Bounds
@@ -31,6 +31,7 @@ _REPEATS = (
     f"A loop that could repeat it {MAX_REPEATS} times is taken to have no limit, and ends after 2 repeats"
 )
 _READS = re.compile(r"(?!.*(create|update|delete)).*[. ](get|first|all|exists|count|query|scalar|fetch|SELECT)")
+_UNTRIED = "no run takes this branch, or none skips it; remove it, or declare the saga with values that do"
 _TRANSACTIONS = "A write in a transaction takes effect only with `transaction.commit`"
 
 
@@ -119,7 +120,7 @@ class Pasted(BaseSaga):
         calls = {it.name: it for it in declared}
         found = _survey(self._parsed, calls)
         runner, runs = found.runner, 0
-        runner.explorer = explorer
+        runner.explorer, runner.reached = explorer, self._reached
         for use, name in reversed(found.names.items()):
             if name in calls:
                 calls[name].line = runner.line(use)
@@ -127,12 +128,14 @@ class Pasted(BaseSaga):
         def runtime(respond: Respond) -> None:
             nonlocal runs
             runs += 1
-            world = _Recorded(self, found, calls, runs > MAX_RUNS)
-            runner.run(world, respond)
-            self._reached |= world.reached
+            runner.run(_Recorded(self, found, calls, runs > MAX_RUNS), respond)
 
         with runner.watching():
             explorer.explore(runtime)
+        for index, it in enumerate(self._parsed.branches if runs <= MAX_RUNS else ()):
+            is_guard = (it.exit.startswith("raise") or looks_failed(it.exit)) and runner.exposed.isdisjoint(it.deciding)
+            if index not in runner.taken and it.deciding[0] in runner.reached and not is_guard:
+                explorer.report(it.line, _UNTRIED)
 
 
 class _Recorded(Running):
@@ -143,6 +146,23 @@ class _Recorded(Running):
         self._saga, self._survey, self._calls, self._is_hurried = saga, found, calls, is_hurried
         self._last: dict[Place, Any] = {}
         self._refused: dict[Made, Refusal] = {}
+        self._requests: list[str] = []
+        """The arguments of the steps so far."""
+
+    def reach(self, line: int, can_end: bool) -> None:
+        super().reach(line, can_end)
+        self.runner.reached.add(line)
+        if self._requests:
+            self.runner.exposed.add(line)
+
+    def take(self, branch: int) -> None:
+        self.runner.taken.add(branch)
+
+    def expect(self, made: Made, kind: Any) -> None:
+        name = getattr(kind, "__name__", kind)
+        owners = self._survey.excluded.get((made.use, name), ())
+        if any(it.use in owners and not it.has_failed for it in self.made):
+            self.report(f"it is unknown whether `{made.use.name}` raises `{name}`; give that call a `try` of its own")
 
     def decide(self, place: Place, options: tuple[Any, ...]) -> Any:
         count, is_endless = self.count(place), place in self._survey.endless
@@ -208,9 +228,19 @@ class _Recorded(Running):
         if IN_TRANSACTION in declared.name and declared.role == "no-effect":
             self.runner.explorer.notes.add(_TRANSACTIONS)
         parameters = _unmarked(plain(made.arguments))
+        if declared.role in ("step", "compensation"):
+            self._check_keys(declared, show(parameters).replace("\\", ""))
         call = Call(declared, self.runner.line(made.use), failures=self._failures(made), parameters=parameters)
         call.result = made.text
         return self._await(made, call) if is_async else self._receive(made, self.execution.block(call))
+
+    def _check_keys(self, declared: Declared, request: str) -> None:
+        for (name, text), count in self.computed.items():
+            if count > 1 and text in request and any(text in it for it in self._requests):
+                self.report(f"`{name}` may give another value each time; call it once, or paste its definition too")
+        declared.idempotent |= declared.role == "step" and bool(KEY.search(request))
+        self._requests.append(request)
+        self.runner.exposed.update(self.stack())
 
     async def _await(self, made: Made, call: Call) -> None:
         self._receive(made, await self.execution.start(call))

@@ -26,6 +26,11 @@ class Runner:
     def __init__(self, source: Source, explorer: Explorer) -> None:
         self.source, self.explorer = source, explorer
         self.awaited: set[Use] = set()
+        self.taken: set[int] = set()
+        """The numbers of the branches that a recorded run has taken."""
+        self.reached: set[int] = set()
+        self.exposed: set[int] = set()
+        """The lines that a recorded run has reached during or after a step."""
         self.has_stalled = False
         self.rejection: tuple[int, str] | None = None
         self._watchdog = Watchdog(source.statements[0], self._stall)
@@ -63,13 +68,21 @@ class Running(World):
     def is_success(self, result: object) -> bool:
         """Judges the result of the function."""
 
+    def take(self, branch: int) -> None:
+        """Notes that the run takes one of the source's branches."""
+
+    def take_side(self, outcome: object, *sides: int) -> object:
+        for it in [sides[outcome]] if isinstance(outcome, bool) else sides:
+            self.take(it)
+        return outcome
+
     def stack(self) -> list[int]:
         if self.execution.loop.is_stopped or asyncio._get_running_loop() is not self.execution.loop:
             raise Stop
         return [it for it in self.execution.loop.stack() if it] or [self.last_line or 1]
 
-    def report(self, message: str) -> None:
-        self.runner.explorer.report(self.stack()[0], message)
+    def report(self, message: str, line: int = 0) -> None:
+        self.runner.explorer.report(line or self.stack()[0], message)
 
     def reject(self, message: str, line: int = 0) -> NoReturn:
         innermost = self.stack()[0]

@@ -20,6 +20,9 @@ from .pasted_values import ATTEMPTS, StandIn, Values, changed
 _REPLACED = "breakpoint compile eval exec exit globals help input open print quit __import__".split()
 _CONFUSIONS = (TypeError, AttributeError, ValueError, ArithmeticError, RuntimeError, ImportError)
 _EXCEPTION = re.compile(r".*(Error|Exception|Exist|Found)")
+_ROUTING = re.compile(
+    r"route|login|auth|permission|require|csrf|schema|api_view|(\b|_)(get|post|put|patch|delete|action|task)$", re.I)
+_REPEATING = re.compile(f"{ATTEMPTS.pattern}|timeout|time_limit|acks_late", re.I)
 TRANSACTION = re.compile(r"(.*\.)?(atomic|begin|transaction|in_transaction)(\(\))?")
 
 
@@ -34,10 +37,6 @@ class Scope(Values):
     @abstractmethod
     def reject(self, message: str, line: int = 0) -> NoReturn:
         """Ends the run with a problem."""
-
-    @abstractmethod
-    def report(self, message: str) -> None:
-        """Adds a problem at the current line."""
 
     def load(self) -> Any:
         """Runs the definitions, and returns the chosen function with its arguments."""
@@ -82,7 +81,8 @@ class Scope(Values):
     def _self(self, owner: Any) -> Any:
         if owner is None:
             functions = {name: it for name, it in self.variables.items() if isinstance(it, FunctionType)}
-            owner = type("self", (), {name: it for name, it in functions.items() if "self" in it.__code__.co_varnames})
+            methods = {name: it for name, it in functions.items() if "self" in inspect.signature(it).parameters}
+            owner = type("self", (), methods)
         kind = type(owner)(owner.__name__, (owner,), {"__getattr__": lambda _, it: getattr(self.named("self"), it)})
         kind.__abstractmethods__ = frozenset()
         instance = object.__new__(kind)
@@ -125,7 +125,7 @@ class Scope(Values):
     def stub(self, function: FunctionType) -> StandIn:
         return self.named(function.__qualname__.rpartition("<locals>.")[2])
 
-    def decorator(self, expression: Any) -> Any:
+    def decorator(self, expression: Any, line: int = 0) -> Any:
         was_loading, self.is_loading = self.is_loading, True
         try:
             value = expression()
@@ -136,7 +136,9 @@ class Scope(Values):
             self.is_loading = was_loading
         if not isinstance(value, StandIn):
             return value
-        name = value._term_.name
+        callee, _, options = value._term_.call or (value, (), {})
+        name = callee._term_.name
+        is_routing = _ROUTING.search(name) and not _REPEATING.search(f"{name} {[*options]}")
         for module in ("contextlib", "dataclasses"):
             if name in ("contextmanager", "asynccontextmanager", "dataclass") and hasattr(sys.modules[module], name):
                 return getattr(sys.modules[module], name)
@@ -144,13 +146,13 @@ class Scope(Values):
         def decorate(function: Any) -> Any:
             @functools.wraps(function)
             def wrapper(*args: Any, **kwargs: Any) -> Any:
-                if ATTEMPTS.search(name):
-                    self.report(f"`@{name}` may repeat the function, but is a stand-in; paste its definition too")
+                if not TRANSACTION.fullmatch(name):
+                    advice = "paste its definition too, or remove it if it does neither"
+                    self.report(f"`{name}` may repeat the function or change its result; {advice}", line)
                 with value:
                     return function(*args, **kwargs)
 
-            is_followed = TRANSACTION.fullmatch(name) or ATTEMPTS.search(name)
-            return wrapper if is_followed and isinstance(function, FunctionType) else function
+            return wrapper if not is_routing and isinstance(function, FunctionType) else function
 
         return decorate
 

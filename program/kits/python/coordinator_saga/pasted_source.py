@@ -6,7 +6,7 @@ import ast
 import copy
 import re
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 FILE = "<pasted>"
 HOOKS = "_world_"
@@ -18,6 +18,17 @@ COMPUTING = {*CHANGING, *"base64 decimal hashlib hmac json logging math re strin
 LOGGING = re.compile(r"(.*[._])?(log|logger|logging)\.(debug|info|warn|warning|error|exception|critical)|print", re.I)
 _USUAL_IMPORTS = {"Decimal": "decimal", "print": "logging", "timedelta": "datetime", "uuid4": "uuid"}
 _DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
+
+
+class Branch(NamedTuple):
+    """A block, or a side of a comparison, that some run must take, if one reaches the first of the `deciding` lines."""
+
+    line: int
+    column: int
+    side: bool
+    deciding: range
+    exit: str
+    """Its statement, if it only raises or returns."""
 
 
 class Source:
@@ -46,6 +57,7 @@ class Source:
         """The module of each imported name."""
         self.lines: dict[ast.AST, set[int]] = {}
         """The lines of each function's statements."""
+        self.branches: dict[Branch, int] = {}
         body = ast.fix_missing_locations(_Rewriter(self, nodes).visit(tree)).body
         # The code inherits `annotations` from this module, so its own are not evaluated.
         flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
@@ -136,6 +148,27 @@ class _Rewriter(ast.NodeTransformer):
         mark = ast.Expr(_hook("reach", node, node.lineno, can_end))
         return [ast.copy_location(mark, node), super().visit(node)]
 
+    def _number(self, node: Any, deciding: range, side: bool = True, exit: str = "") -> int:
+        branches = self._source.branches
+        return branches.setdefault(Branch(node.lineno, node.col_offset, side, deciding, exit), len(branches))
+
+    def _watch(self, block: list[Any], deciding: range) -> list[ast.stmt]:
+        """Returns the statement that marks a branch as taken, unless the branch only logs."""
+        acts = [it for it in block if not _is_remark(it)]
+        exit = ast.unparse(acts[0]) if len(acts) == 1 and isinstance(acts[0], (ast.Raise, ast.Return)) else ""
+        return [ast.Expr(_hook("take", it, self._number(it, deciding, exit=exit))) for it in acts[:1]]
+
+    def generic_visit(self, node: Any) -> Any:
+        marks = []
+        if isinstance(node, (ast.If, ast.For, ast.While, ast.ExceptHandler)) or type(node).__name__ == "match_case":
+            owner = node if isinstance(node, ast.stmt) else self._parents[node]
+            deciding = range(owner.lineno, getattr(node, "lineno", owner.lineno) + 1)
+            marks = [(it, self._watch(it, deciding)) for it in (node.body, getattr(node, "orelse", []))]
+        super().generic_visit(node)
+        for block, mark in marks:
+            block[:0] = mark
+        return node
+
     def _site(self) -> int:
         self._sites += 1
         return self._sites
@@ -196,7 +229,16 @@ class _Rewriter(ast.NodeTransformer):
     def visit_Compare(self, node: ast.Compare) -> Any:
         self.generic_visit(node)
         operators = " ".join(type(it).__name__ for it in node.ops)
-        return _hook("compare", node, operators, node.left, *node.comparators)
+        outcome = _hook("compare", node, operators, node.left, *node.comparators)
+        owner = parent = self._parents[node]
+        # A count may never reach its limit, because a loop over a stand-in is short.
+        is_watched = isinstance(parent, ast.While) or (isinstance(parent, ast.If) and "Gt" in operators)
+        if is_watched or not re.search("Lt|Gt", operators) or getattr(node.comparators[-1], "value", 2) in (0, 1):
+            return outcome
+        while not isinstance(owner, ast.stmt):
+            owner = self._parents[owner]
+        sides = [self._number(node, range(owner.lineno, owner.lineno + 1), it) for it in (False, True)]
+        return _hook("take_side", node, outcome, *sides)
 
     def _is_builder(self, node: ast.Call) -> bool:
         """Returns whether a call only prepares the request that a later `.execute()` in its chain sends."""
@@ -269,8 +311,8 @@ class _Rewriter(ast.NodeTransformer):
     def visit_FunctionDef(self, node: Any) -> Any:
         is_stub = not isinstance(node, ast.ClassDef) and _is_stub(node)
         self.generic_visit(node)
-        node.decorator_list = [_hook("decorator", it, _later(it)) if not _is_property(it) else it
-                               for it in node.decorator_list]
+        node.decorator_list = [it if getattr(it, "attr", "") in ("setter", "deleter")
+                               else _hook("decorator", it, _later(it), it.lineno) for it in node.decorator_list]
         if is_stub:
             node.decorator_list = [ast.Attribute(ast.Name(HOOKS, ast.Load()), "stub", ast.Load())]
         return node
@@ -294,7 +336,3 @@ class _Rewriter(ast.NodeTransformer):
 
         node.body = [it for it in node.body if hasattr(it, "decorator_list") or not is_demonstration(it)]
         return self.generic_visit(node)
-
-
-def _is_property(decorator: ast.expr) -> bool:
-    return getattr(decorator, "attr", "") in ("setter", "deleter")

@@ -16,6 +16,7 @@ MAX_RUNS = 600
 # A loop that repeats a test or a failed call this often is taken to have no limit.
 MAX_REPEATS = 64
 HAS_RETURNED = re.compile(r"(Eq\()?\$(\.(\w+_)?id)?(?(1), None\))")
+KEY = re.compile("idempoten", re.I)
 _UNDOING = re.compile("refund|release|cancel|roll_?back|revert|undo|void|compensat|restore|error|fail", re.I)
 _FAILURE = re.compile(
     r"^(return )?[(\[]?False|(ok|success)'?(: |=)False|\b[45]\d\d\b|_[45]\d\d_"
@@ -34,6 +35,10 @@ class Refusal(NamedTuple):
 
 def looks_failed(value: object) -> bool:
     return bool(_FAILURE.search(show(value)))
+
+
+def _constant(value: StandIn) -> str:
+    return repr(value) if value._term_.name.rpartition(".")[2].isupper() else ""
 
 
 class Trial(Running):
@@ -122,6 +127,8 @@ class Survey:
         self.uses: dict[Use, Made] = {}
         self.after: dict[Use, set[Use | None]] = {}
         self.classes: dict[Use, dict[str, tuple[Any, int]]] = {}
+        self.excluded: dict[tuple[Use, str], set[Use]] = {}
+        """For a call and a class that it is taken not to raise, the calls that do."""
         self.usual: dict[Place, Any] = {}
         self.endless: set[Place] = set()
         self.late: set[tuple[Use, str]] = set()
@@ -202,12 +209,22 @@ class Survey:
                     names[use] = min(names[it] for it in attempts)
                     continue
             is_split = use[:2] in forward and not made.looks_local
-            key = (use[:2], is_split and re.sub(r"#\d+", "", show(made.arguments)))
+            request = {name: it for name, it in made.arguments.items() if not KEY.search(name)}
+            key = (use[:2], is_split and re.sub(r"#\d+", "", show(request)))
+            for other in (it for it in names if is_split and self._are_alternatives(it, use)):
+                groups.setdefault(key, names[other])
             if key not in groups:
                 counts[use.name] += 1
                 groups[key] = use.name + f" {counts[use.name]}" * (counts[use.name] > 1)
             names[use] = groups[key]
         return {it: names[it] for it in self.uses}
+
+    def _are_alternatives(self, *uses: Use) -> bool:
+        """Returns whether forward calls differ only in unknown later arguments, and no run makes both."""
+        arguments = [self.uses[it].arguments for it in uses]
+        forms = {show([use[:2], it.get("0"), plain(it, _constant)]) for use, it in zip(uses, arguments)}
+        runs = ({made.use for made in it.made} for it in self.trials)
+        return len(forms) == 1 and self.forward >= {*uses} and not any(it >= {*uses} for it in runs)
 
     def name(self, use: Use) -> str | None:
         """Returns the name of a call, also at a place that the survey has missed if it is unambiguous."""
@@ -239,9 +256,12 @@ class Survey:
         for name, line in sorted({(name, it[1]) for classes in self.classes.values() for name, it in classes.items()}):
             words = {it.lower()[:5] for it in re.findall("[A-Za-z][a-z]{3,}", name)} - {"error", "excep"}
             uses = [use for use, it in self.classes.items() if name in it and it[name][1] == line]
+            library = name.partition(".")[0] + "."
             others = [use for use in uses if not any(it in use.name.lower() for it in words)]
             for use in others if others != uses else ():
                 del self.classes[use][name]
+                # The errors of a library, such as `stripe.CardError`, come only from its calls.
+                self.excluded[use, name] = {it for it in uses if it not in others and not it.name.startswith(library)}
 
     def to_json(self) -> dict[str, object]:
         calls: dict[str, dict[str, Any]] = {}

@@ -221,6 +221,10 @@ class Values(ABC):
     def choose(self, site: int, options: tuple[Any, ...]) -> Any:
         """Returns the option that this run takes."""
 
+    @abstractmethod
+    def report(self, message: str, line: int = 0) -> None:
+        """Adds a problem, by default at the current line."""
+
     def named(self, name: str, module: str = "") -> StandIn:
         return StandIn(self, Term(name, name, module=module))
 
@@ -317,6 +321,9 @@ class Values(ABC):
 
     def item(self, whole: Any, key: Any, *default: object) -> Any:
         """Returns `whole[key]`, or `whole.get(key, default)`."""
+        if isinstance(whole, list) and isinstance(key, slice) and self.sizes:
+            if any(type(it) is int and abs(it) > max(len(whole), 1) for it in (key.start, key.stop)):
+                self.report("no list was long enough to be cut here; use the whole list, or declare the saga")
         if isinstance(whole, StandIn) or (isinstance(whole, dict) and key in whole):
             return whole[key]
         if isinstance(whole, dict) and is_unknown(key):

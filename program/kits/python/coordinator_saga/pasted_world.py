@@ -72,7 +72,8 @@ class World(Scope):
     def __init__(self, source: Source, awaited: set[Use]) -> None:
         super().__init__(source)
         self.made: list[Made] = []
-        self.reached: set[int] = set()
+        self.computed: Counter[tuple[str, str]] = Counter()
+        """The names and texts of the local calls that may give a new value each time."""
         self.last_line = 0
         self.is_negated = False
         """Whether the source tests the opposite of what is being decided."""
@@ -123,9 +124,7 @@ class World(Scope):
         return result
 
     def reach(self, line: int, can_end: bool) -> None:
-        self.reached.add(line)
-        if can_end:
-            self.last_line = line
+        self.last_line = line if can_end else self.last_line
 
     def choose(self, site: int, options: tuple[Any, ...]) -> Any:
         if self._is_probing:
@@ -291,6 +290,7 @@ class World(Scope):
         if is_field and use != "Await":
             made.looks_local, made.use = True, made.use._replace(literal="")
         if self.is_local(made):
+            self.computed[term.name, text] += not made.looks_local and not self._is_probing
             return term.owner[args[0]] if is_field else value
         if self._is_probing:
             raise _Undecided(False)
@@ -334,6 +334,8 @@ class World(Scope):
         if method.startswith("execute_activity") and args and isinstance(args[0], StandIn):
             self.report("Temporal's retries are not tried in pasted code; use `coordinator_saga.temporal`")
             return self._in_thread(*args, *kwargs.get("args", ()))
+        if self.is_loading and args and isinstance(args[0], FunctionType):
+            return self.decorator(lambda: callee, sys._getframe(3).f_lineno)(args[0])
         if method == "run_in_threadpool":
             return self._in_thread(*args, **kwargs)
         for it in (*args, *(it for key, it in kwargs.items() if key not in ("key", "default"))):
