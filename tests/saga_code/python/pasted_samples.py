@@ -49,6 +49,7 @@ class Order(models.Model):
     total = models.DecimalField(max_digits=8)
 
 @login_required
+@user_passes_test(lambda user: user.is_active)
 @require_http_methods(["POST"])
 def checkout(request: HttpRequest, *args, **kwargs) -> JsonResponse:
     data = json.loads(request.body)

@@ -5,7 +5,7 @@ import { BARE_CLASS, isFunction, nodesOf, unwrapped } from './parse.js';
 /** @import { Entry } from '../../../program/kits/javascript/coordinator-saga/pasted-values.mjs' */
 
 /** The wrappers that run their function once, and pass on how it ends. */
-const ROUTING = /^(?!.*(retr[yi]|timeout|transaction)).*(handler|catchAsync\w*|wrapAsync|asyncWrap\w*|auth|useCallback|\.(get|post|put|patch|delete|use|mutation))$/i;
+const ROUTING = /^(?!.*(retr[yi]|timeout|transaction)).*(handler|catchAsync\w*|wrapAsync|asyncWrap\w*|auth|useCallback|\bserve|\.(get|post|put|patch|delete|use|mutation))$/i;
 const IDLE = /^((console|Math|Date|JSON|Promise)\b.*|Error|setTimeout|sleep|delay|resolve|reject)$/;
 
 /** Returns the names in an expression, as in `db.orders.where.update`. @param {Node} given @returns {string} */

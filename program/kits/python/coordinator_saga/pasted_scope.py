@@ -21,7 +21,8 @@ _REPLACED = "breakpoint compile eval exec exit globals help input open print qui
 _CONFUSIONS = (TypeError, AttributeError, ValueError, ArithmeticError, RuntimeError, ImportError)
 _EXCEPTION = re.compile(r".*(Error|Exception|Exist|Found)")
 _ROUTING = re.compile(
-    r"route|login|auth|permission|require|csrf|schema|api_view|(\b|_)(get|post|put|patch|delete|action|task)$", re.I)
+    r"route|login|auth|permission|require|csrf|schema|api_view|passes_test|^wraps$"
+    r"|(\b|_)(get|post|put|patch|delete|action|task)$", re.I)
 _REPEATING = re.compile(f"{ATTEMPTS.pattern}|timeout|time_limit|acks_late", re.I)
 TRANSACTION = re.compile(r"(.*\.)?(atomic|begin|transaction|in_transaction)(\(\))?")
 

@@ -275,6 +275,8 @@ class World(Scope):
         value = self._convention(callee, method, args, kwargs, site)
         if value is not NotImplemented:
             return value
+        if self.is_loading and use == "Assign" and args and isinstance(args[0], FunctionType):
+            return self.decorator(lambda: callee, sys._getframe(2).f_lineno)(args[0])
         value = self.derive("", callee, *args, *([kwargs] if kwargs else []))
         is_silent = term.module in COMPUTING or (use == "Raise" and method[:1].isupper())
         is_new = not args and not kwargs and not _READING.fullmatch(method) and not method.startswith("get_")
@@ -334,8 +336,6 @@ class World(Scope):
         if method.startswith("execute_activity") and args and isinstance(args[0], StandIn):
             self.report("Temporal's retries are not tried in pasted code; use `coordinator_saga.temporal`")
             return self._in_thread(*args, *kwargs.get("args", ()))
-        if self.is_loading and args and isinstance(args[0], FunctionType):
-            return self.decorator(lambda: callee, sys._getframe(3).f_lineno)(args[0])
         if method == "run_in_threadpool":
             return self._in_thread(*args, **kwargs)
         for it in (*args, *(it for key, it in kwargs.items() if key not in ("key", "default"))):
