@@ -19,7 +19,7 @@ import { suite } from './harness/suite.mjs';
 const PASSED = /^No .*crash/;
 const SOUND = `async function pay(order) {
   if (false) {
-    await audit.write(order.id);
+    console.log(order.id);
   }
   try {
     await payments.charge(order.id, 'hunter2');
