@@ -16,13 +16,22 @@ use crate::{kits, python};
 const SUITES: &str = "tests/saga_code";
 
 pub(super) fn run(environment: &Environment, _: &Parts) -> Result<Verdict> {
-    // This builds the CLI exactly as the `native` step does, so it compiles nothing after that step.
-    process::run(native::cargo_test(environment)?.args(["--test=terminal", "--no-run"]))?;
+    build_cli(environment)?;
     let folders: Vec<_> =
         entries(&root().join(SUITES))?.into_iter().filter(|it| it.is_dir()).collect();
     // One suite at a time keeps the log readable. Each check already starts two processes.
     in_parallel(1, &folders, |folder| run_suite(environment, folder))?;
     Ok(Verdict::Passed)
+}
+
+/// Builds the CLI exactly as the `native` step does, so that it compiles nothing after that step, and returns its path.
+pub(super) fn build_cli(environment: &Environment) -> Result<PathBuf> {
+    process::run(native::cargo_test(environment)?.args(["--test=terminal", "--no-run"]))?;
+    Ok(cli())
+}
+
+fn cli() -> PathBuf {
+    built().join("debug/coordinator").with_extension(env::consts::EXE_EXTENSION)
 }
 
 fn run_suite(environment: &Environment, folder: &Path) -> Result<()> {
@@ -53,10 +62,9 @@ fn run_suite(environment: &Environment, folder: &Path) -> Result<()> {
 
 /// Gives a command the path of the CLI, and a `python3` that has the Temporal SDK.
 fn with_cli(mut command: Command) -> Result<Command> {
-    let cli = built().join("debug/coordinator").with_extension(env::consts::EXE_EXTENSION);
     let path = kits::path()?;
     let folders = [python::TESTS.programs()?].into_iter().chain(env::split_paths(&path));
-    command.env("COORDINATOR", cli).env("PATH", env::join_paths(folders)?);
+    command.env("COORDINATOR", cli()).env("PATH", env::join_paths(folders)?);
     Ok(command)
 }
 

@@ -241,11 +241,21 @@ fn end_to_end(environment: &Environment, parts: &Parts) -> Result<Verdict> {
     if files.is_empty() {
         return Ok(Verdict::Skipped("the changed test file was deleted"));
     }
-    // Three files keep two cores busy, because tests often wait for the browser.
-    let mut command = node_tests(environment)?;
-    command.arg("--test-concurrency=3").args(files);
-    command.env("CHROME", browser::headless().context("there is no Chromium")?);
-    run(&mut command)?;
+    let chrome = browser::headless().context("there is no Chromium")?;
+    // The test that needs the CLI runs last, so that the others do not wait for the native build.
+    let (last, first): (Vec<_>, Vec<_>) =
+        files.into_iter().partition(|it| it == "saga-paste.test.mjs");
+    if !first.is_empty() {
+        // Three files keep two cores busy, because tests often wait for the browser.
+        run(node_tests(environment)?
+            .env("CHROME", &chrome)
+            .arg("--test-concurrency=3")
+            .args(first))?;
+    }
+    if !last.is_empty() {
+        let cli = saga_code::build_cli(environment)?;
+        run(node_tests(environment)?.env("CHROME", &chrome).env("COORDINATOR", cli).args(last))?;
+    }
     Ok(Verdict::Passed)
 }
 
