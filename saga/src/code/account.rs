@@ -40,7 +40,7 @@ impl Attempt {
         attempts
     }
 
-    fn takes_effect(&self) -> bool {
+    fn takes_effect(self) -> bool {
         self.failure.is_none_or(FailureKind::takes_effect)
     }
 }
@@ -169,7 +169,7 @@ fn clauses(workflow: &Workflow, finding: &Finding) -> Vec<(Option<TaskId>, Strin
                 clauses.push((Some(task), format!("{} {verb}", own.name)));
             }
             Move::Choose { .. } | Move::Interrupt(_) => {
-                clauses.push((None, next.describe(workflow)))
+                clauses.push((None, next.describe(workflow)));
             }
         }
     }

@@ -85,7 +85,7 @@ pub(super) fn resolve(mut recording: Recording) -> Result<Recording, CodeError> 
     let calls: BTreeMap<usize, Matched> =
         changes.calls.into_iter().map(|it| (it.1, it.0)).collect();
     for Matched { call, instance, blind, scope } in calls.into_values() {
-        recording.calls.push(Call { instance, blind, scope, ..recording.calls[call].clone() });
+        recording.calls.push(Call { instance, scope, blind, ..recording.calls[call].clone() });
     }
     for (index, change) in changes.nodes {
         let node = &mut recording.nodes[index];

@@ -88,7 +88,11 @@ if __name__ == \"__main__\":\n    saga.record()\n"
         let lines = |answer| enclose('[', with(answer).map(|it| it.line.to_string()), ']');
         let steps = answers().filter(|it| it.1.is_step()).map(|(step, _)| {
             let undo = answers().find(|it| it.1.undone().contains(&step.label));
-            format!("{}: {}", name(step), undo.map_or(syntax.nothing.into(), |it| name(it.0)))
+            format!(
+                "{}: {}",
+                name(step),
+                undo.map_or_else(|| syntax.nothing.into(), |it| name(it.0))
+            )
         });
         let intended = answers().filter_map(|(row, answer)| {
             let Answer::Intended { other_amount, after_refusal } = *answer else { return None };

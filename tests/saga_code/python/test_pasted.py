@@ -238,6 +238,12 @@ class Verdicts(unittest.TestCase):
             source = function(body.replace("CHARGE", charge))
             self.expect(status, source, steps={"charge": "refund"}, handovers=["ticket"])
 
+    def test_an_undo_needs_a_value_of_its_step(self):
+        source = function("try: charge(order.id)\nexcept Exception:\n"
+                          "    try: refund(order.FIELD)\n    except Exception: ticket(order)\n    raise")
+        for field, status in (("id", PASS), ("other", INCONCLUSIVE)):
+            self.expect(status, source.replace("FIELD", field), steps={"charge": "refund"}, handovers=["ticket"])
+
     def test_check_runs_the_program(self):
         pasted.Pasted(STACK, **ROLES, confirmed=True).check()
 

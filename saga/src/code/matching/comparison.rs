@@ -159,7 +159,7 @@ impl<'a> Comparison<'a, '_> {
     fn by_progress(&self, found: &[usize]) -> Option<usize> {
         let made = self.filter(found, Request::is_made);
         if made.len() <= 1 {
-            return made.first().or(found.first()).copied();
+            return made.first().or_else(|| found.first()).copied();
         }
         if self.given.missing.iter().any(|it| it.depth == 1 || self.given.ids.is_empty())
             && let Some(last) = self.filter(&made, |it| !it.has_returned()).pop()

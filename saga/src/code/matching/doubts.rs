@@ -167,9 +167,13 @@ impl<'a> Comparison<'a, '_> {
     fn has_other_id(&self, request: &Request<'_>) -> bool {
         let values = self.values;
         let (own, inputs) = (request.ids(values), values.ids(self.recording.inputs.0));
+        let known = &own | &values.ids(self.ledger.queried.iter().copied());
+        // A stand-in names the values that it is derived from, so the lack of a relation is certain.
+        if self.recording.pasted && !own.is_empty() && !self.given.ids.is_empty() {
+            return !values.overlap(&self.given.ids, &known);
+        }
         // Two keys may be derived from one input.
-        let related = &(&own | &values.among(&inputs, &own))
-            | &values.ids(self.ledger.queried.iter().copied());
+        let related = &known | &values.among(&inputs, &own);
         if values.overlap(&self.given.ids, &related) {
             return false;
         }

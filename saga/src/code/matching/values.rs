@@ -191,7 +191,7 @@ impl<'a> Values<'a> {
             match &self.table[value] {
                 Value::Text(_) => self.classify(part, &mut content),
                 Value::List(items) if is_new => {
-                    queue.extend(items.iter().map(|it| inner(name, *it)))
+                    queue.extend(items.iter().map(|it| inner(name, *it)));
                 }
                 Value::Fields(fields) if is_new => {
                     // The receiver of a method is usually a client, unless it is a stand-in or the only argument.
