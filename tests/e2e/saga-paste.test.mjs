@@ -19,7 +19,7 @@ import { suite } from './harness/suite.mjs';
 const PASSED = /^No .*crash/;
 const SOUND = `async function pay(order) {
   if (false) {
-    console.log(order.id);
+    console.info(order.id);
   }
   try {
     await payments.charge(order.id, 'hunter2');
