@@ -135,7 +135,16 @@ pub struct Row {
 }
 
 impl Survey {
-    /// Parses the JSON that a kit's `survey` returns.
+    /// Parses the JSON that a kit's `survey` returns. Each of its fields may be left out.
+    ///
+    /// | Field | Content |
+    /// | --- | --- |
+    /// | `functions` | The `name` and `line` of each function in the file |
+    /// | `function` | The name of the surveyed function, or `null` if none is chosen |
+    /// | `prepared` | The rewritten source of JavaScript or TypeScript. Python has none |
+    /// | `calls` | The `name` and `line` of each call, the calls whose results it `takes`, whether a success without faults makes it (`forward`), and whether it seems only to compute (`local`) |
+    /// | `endings` | Each `line` that returns, and whether its result seems to say that the saga `failed` |
+    /// | `refusals` | Each `line` that may detect the refusal of a `call`, and whether that is `likely` |
     ///
     /// # Errors
     /// If it is not a survey, or the function is too large.
