@@ -138,6 +138,30 @@ suite('a pasted function', (test) => {
     }
   }, STILL);
 
+  test('keeps an accepted risk, but not the confirmation, when every call is edited', async ({ page, open }) => {
+    const text = 'async function pay(order) {\n  await payments.charge(order.id);\n}\n';
+    await start(page, open, text);
+    await button(page, 'Accept this risk…').click();
+    await page.getByLabel('Why is this risk acceptable?').fill('Finance reconciles it');
+    await button(page, /^Accept$/).click();
+    await button(page, 'These are right').click();
+    await verdict(page, 'This saga has 1 accepted defect');
+    await setSource(page, text.replace('order.id', 'order.id, order.total'));
+    await verdict(page, 'Confirm the roles to finish the check');
+    await findings(page).getByText('Finance reconciles it').waitFor();
+  }, STILL);
+
+  test('can be chosen again after another one could not be checked', async ({ page, open }) => {
+    const sums = Array.from({ length: 251 }, (_, index) => `    format${index}(id);\n`).join('');
+    await start(page, open, `${METHODS}\n  async large(id: string) {\n${sums}  }\n`);
+    await button(page, /large, line 9$/).click();
+    await verdict(page, 'The file cannot be checked');
+    await page.reload();
+    await verdict(page, 'The file cannot be checked');
+    await button(page, /book, line 5$/).click();
+    await verdict(page, DEFECTS);
+  }, STILL);
+
   test('is chosen among several, and keeps its roles and accepted risks, on a phone', async ({ page, open }) => {
     await start(page, open, METHODS);
     await verdict(page, 'Which function is the saga?');

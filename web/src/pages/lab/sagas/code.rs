@@ -84,9 +84,16 @@ async fn declare(language: Language, state: &Store, monitor: &Monitor) -> Result
         known.survey.clone()
     } else {
         let saved = SavedRoles::of(draft);
-        let json = runner::survey(language, &draft.source, saved.function(), monitor).await;
-        let json = json.map_err(|error| problem(language, error))?;
-        Survey::parse(&json).map_err(Problem::Definition)?.into()
+        let result = survey(language, draft, saved.function(), monitor).await;
+        let shown = state.check.pasted.as_ref().and_then(|it| it.survey.function());
+        // If the chosen function cannot be surveyed, the user must still be able to choose another.
+        if result.is_err()
+            && saved.function().is_some_and(|it| Some(it) != shown)
+            && let Ok(list) = survey(language, draft, None, monitor).await
+        {
+            state.dispatch(Action::Surveyed(state.check.revision, Pasted::new(draft, list).into()));
+        }
+        result?
     };
     let pasted = Rc::new(Pasted::new(draft, survey));
     state.dispatch(Action::Surveyed(state.check.revision, pasted.clone()));
@@ -97,6 +104,17 @@ async fn declare(language: Language, state: &Store, monitor: &Monitor) -> Result
         }
         None => Err(Problem::Obstacle(Obstacle::SeveralFunctions)),
     }
+}
+
+async fn survey(
+    language: Language,
+    draft: &Draft,
+    function: Option<&str>,
+    monitor: &Monitor,
+) -> Result<Rc<Survey>, Problem> {
+    let json = runner::survey(language, &draft.source, function, monitor).await;
+    let json = json.map_err(|error| problem(language, error))?;
+    Survey::parse(&json).map(Rc::new).map_err(Problem::Definition)
 }
 
 fn problem(language: Language, error: runner::Error) -> Problem {
@@ -119,9 +137,10 @@ pub(super) fn instructions(props: &FindingsProps, obstacle: Obstacle) -> Html {
             return python::download(&props.python, props.dispatch.reform(Action::Python));
         }
         Obstacle::SeveralFunctions => return html! {},
-        Obstacle::NoFunction => {
-            ("Paste a whole function, method or route handler, including its first line", None)
-        }
+        Obstacle::NoFunction => (
+            "Paste a whole function, method or route handler, including its first line and its calls",
+            None,
+        ),
         Obstacle::Temporal(Language::Python) => (
             "The check needs Temporal’s SDK, which does not run here. Run these commands, and declare your own \
              workflow in `mine/main.py`. Each finding has a link that opens in this page",

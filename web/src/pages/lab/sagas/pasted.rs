@@ -1,6 +1,6 @@
 //! A function without a declaration: its survey, and the roles that are saved with its text.
 
-use std::{collections::BTreeSet, rc::Rc};
+use std::{collections::BTreeSet, mem, rc::Rc};
 
 use coordinator_saga::paste::{Roles, Row, Survey};
 use serde::{Deserialize, Serialize};
@@ -59,12 +59,21 @@ pub(super) struct SavedRoles {
 
 impl SavedRoles {
     /// Reads the roles of a draft. They apply only while it has most of the lines that they were chosen for.
+    ///
+    /// An acceptance outlasts any edit, because it names its function and calls, and holds the user's own words.
     pub(super) fn of(draft: &Draft) -> Self {
         let lines: BTreeSet<&str> =
             draft.source.lines().filter(|it| it.contains('(')).map(str::trim).collect();
         let saved: Self = serde_json::from_str(&draft.roles).unwrap_or_default();
         let kept = saved.lines.iter().filter(|it| lines.contains(it.as_str())).count();
-        let functions = if kept * 2 > saved.lines.len() { saved.functions } else { Vec::new() };
+        let mut functions = saved.functions;
+        if kept * 2 <= saved.lines.len() {
+            functions.retain(|it| !it.accepted.is_empty());
+            for roles in &mut functions {
+                let old = mem::take(roles);
+                (roles.function, roles.accepted) = (old.function, old.accepted);
+            }
+        }
         Self { lines: lines.into_iter().map(String::from).collect(), functions }
     }
 

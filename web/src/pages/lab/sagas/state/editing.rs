@@ -93,7 +93,7 @@ impl State {
     pub(super) fn withdraw(&mut self, acceptance: &Acceptance) {
         if self.is_pasted() {
             self.change_roles(|roles, _| {
-                roles.accepted.retain(|it| !is_same_defect(it, acceptance))
+                roles.accepted.retain(|it| !is_same_defect(it, acceptance));
             });
         } else {
             self.assume(|check| check.save(|saved, name| saved.revoke(name, acceptance)));
