@@ -9,7 +9,7 @@ use coordinator_workflow::{TaskId, TaskSet};
 
 use super::{
     recording::{End, Role, To},
-    tree::{Edge, Event, Node, Tree},
+    tree::{Chosen, Edge, Event, Node, Tree},
 };
 
 /// The facts from which the duties of a node follow.
@@ -29,6 +29,11 @@ pub(super) struct Tally {
     unclaimed: TaskSet,
     /// The requests that were not planned, and that come from the line of an earlier request of their step.
     redone: TaskSet,
+    /// For each step, the requests that would have been enough, had a result or a test after one of them been different.
+    enough: TaskSet,
+    /// Whether a loop over a stand-in has several items, each of which a test may skip.
+    has_items: bool,
+    has_handover: bool,
 }
 
 /// The effects that an ending expects. Only `limits` applies to one that reports a failure.
@@ -81,9 +86,11 @@ impl Tree<'_> {
     /// Derives the facts about the run to each node. Call this after [`Self::look_ahead`].
     pub(super) fn look_back(&mut self) {
         let steps = self.steps();
+        let handovers = self.tasks.select(|it| it.role() == Some(Role::Handover));
         for index in 0..self.nodes.len() {
             let redone = self.redone(&self.nodes[index]);
             let node = &mut self.nodes[index];
+            node.tally.has_handover |= meet(node.tasks(), handovers);
             node.called = node.called | (node.tasks() & steps);
             node.tally.owed = node.tally.owed | node.called;
             node.tally.redone = node.tally.redone | redone;
@@ -105,10 +112,12 @@ impl Tree<'_> {
                     _ if self.is_alternative(event) => TaskSet::EMPTY,
                     _ => tally.unclaimed,
                 };
+                let enough = self.enough(&self.nodes[index], event);
                 let child = &mut self.nodes[child];
                 let Tally { possible, reachable, ordinary, .. } = child.tally;
                 (child.called, child.has_fault) = (called, has_fault || is_fault);
-                child.tally = Tally { possible, reachable, ordinary, unclaimed, ..tally };
+                child.tally = Tally { possible, reachable, ordinary, unclaimed, enough, ..tally };
+                child.tally.has_items |= matches!(event, Event::Choice(_, Chosen::Items(2..)));
                 if is_fault {
                     // A fault that skips a choice skips its steps too, unless it leads to one side of it.
                     let takes_a_side = child.ahead.is_some_and(|it| meet(it, conditional));
@@ -117,6 +126,45 @@ impl Tree<'_> {
                 }
             }
         }
+    }
+
+    /// Returns [`Tally::enough`] after an event at a node.
+    fn enough(&self, node: &Node<'_>, event: Event<'_>) -> TaskSet {
+        let later = |group: TaskSet| match event {
+            // A step that only other results lead to may be needed once for each of them.
+            Event::Result(task, _) if self.is_alternative(event) => (group.contains(task)
+                || meet(group, self.nodes[0].tally.ordinary))
+            .then_some(node.tally.ordinary),
+            Event::Choice(_, Chosen::Test(_)) => node.ahead,
+            _ => None,
+        };
+        let begun = self
+            .groups
+            .iter()
+            .filter(|it| meet(**it, node.called) && !meet(**it, node.tally.enough));
+        begun
+            .filter_map(|it| Some(*it & (node.called | later(*it)?)))
+            .fold(node.tally.enough, |all, it| all | it)
+    }
+
+    /// Returns the number of requests among the tasks of one step.
+    fn count(&self, tasks: TaskSet) -> usize {
+        tasks.iter().map(|it| self.tasks.get(it).number).collect::<BTreeSet<_>>().len()
+    }
+
+    /// Returns a request that stays in effect at an ending, and may either repeat another or have a purpose of its own.
+    pub(super) fn surplus(&self, node: &Node<'_>) -> Option<TaskId> {
+        let Tally { planned, enough, has_items, has_handover, .. } = node.tally;
+        let may_keep = matches!(node.end?, End::Succeeded {}) || has_handover;
+        if !may_keep || (has_items && !node.has_fault) {
+            return None;
+        }
+        let wanted = if node.has_fault { planned } else { enough };
+        let group = self.groups.iter().copied().find(|&group| {
+            (1..self.count(group & node.held)).contains(&self.count(group & wanted))
+                && !self.duties(node).limits.iter().any(|it| group.contains(it.0))
+        })?;
+        ((group & node.held) - wanted).iter().next()
     }
 
     /// Returns the calls that a node adds to [`Tally::redone`], given the steps that were called before it.
@@ -150,8 +198,7 @@ impl Tree<'_> {
     /// Returns the duties of a run that ends at a node.
     pub(super) fn duties(&self, node: &Node<'_>) -> Duties {
         let tasks = &self.tasks;
-        let count =
-            |set: TaskSet| set.iter().map(|it| tasks.get(it).number).collect::<BTreeSet<_>>().len();
+        let count = |set| self.count(set);
         let replaced = node.called.iter().map(|it| tasks.linked(it, |it| &it.fallback));
         let mut replaced = replaced.fold(TaskSet::EMPTY, |all, steps| all | steps);
         let (mut owed, mut limits) = (node.tally.owed, Vec::new());

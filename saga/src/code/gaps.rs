@@ -49,6 +49,7 @@ pub(super) fn find(
         gaps.extend(without_success(recording, tree));
         gaps.extend(early_return(recording, tree));
         gaps.extend(routine_handover(tree));
+        gaps.extend(further_request(recording, tree));
     }
     // The calls of pasted code are not the user's claims, and the bounds list the lines that no run reached.
     if gaps.is_empty() && !recording.pasted {
@@ -165,6 +166,23 @@ fn routine_handover(tree: &Tree<'_>) -> Option<Error> {
             format!("the handover {name} is called although nothing has failed: {advice}"),
         ))
     })
+}
+
+/// Finds a request that only a fault or a result leads to, while an earlier one of its step stays in effect.
+fn further_request(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
+    let (node, task) = tree.nodes.iter().find_map(|it| Some((it, tree.surplus(it)?)))?;
+    let request = tree.tasks.get(task);
+    let refusal = match (node.has_fault, recording.pasted) {
+        (true, _) => "",
+        (false, true) => ", mark the test that finds a refusal",
+        (false, false) => ", list a result that has no effect in `refusals`",
+    };
+    let message = format!(
+        "{} is called again while an earlier request is in effect, so it may apply twice: undo that one \
+         first{refusal} or, if both are wanted, call a separate function for the second",
+        quoted(&request.declared?.name)
+    );
+    Some(Error::new(request.line, 0, message))
 }
 
 fn is_reached(declared: &Declared, tree: &Tree<'_>, bounds: Bounds) -> bool {

@@ -6,6 +6,7 @@ mod comparison;
 mod doubts;
 mod inputs;
 mod ledger;
+mod retries;
 mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comparison::{Comparison, Selection};
 use doubts::Filled;
 use ledger::{Ledger, Progress};
+use retries::Retry;
 use values::{STORED, Values};
 
 use super::{
@@ -52,6 +54,8 @@ struct Pending {
 struct Path<'a> {
     ledger: Ledger<'a>,
     pending: Vec<Pending>,
+    retries: Vec<Retry>,
+    has_handover: bool,
 }
 
 /// The changes to a recording.
@@ -172,6 +176,13 @@ impl<'a> Matcher<'a> {
                     }
                 }
             }
+            if node
+                .end
+                .as_ref()
+                .is_some_and(|it| path.has_handover || matches!(it, End::Succeeded {}))
+            {
+                self.doubt_retries(&path);
+            }
             for edge in &node.edges {
                 let pending: usize = path.pending.iter().map(|it| 1 + it.requests.len()).sum();
                 self.spend(2 * (path.ledger.size() + pending))?;
@@ -194,7 +205,15 @@ impl<'a> Matcher<'a> {
         let (mut requests, mut is_first) = (Vec::new(), false);
         match self.declared[index] {
             Some(step) if step.role == Role::Step => {
+                let known = path.ledger.requests.len();
                 let place = path.ledger.request(step, call);
+                if place == known && path.ledger.has_fault {
+                    path.retries.push(Retry {
+                        request: place,
+                        earlier: self.retried(path, place),
+                        line: call.line,
+                    });
+                }
                 matched.instance = path.ledger.number(place);
                 let mut earlier = path.ledger.requests[..place].iter();
                 self.changes.has_equal_calls |=
@@ -212,7 +231,7 @@ impl<'a> Matcher<'a> {
             Some(own) if own.role == Role::Compensation || own.looks_up.is_some() => {
                 requests = self.refer(own, &mut matched, &mut path.ledger)?;
             }
-            _ => {}
+            own => path.has_handover |= own.is_some_and(|it| it.role == Role::Handover),
         }
         let is_same = |it: &Matched| {
             self.recording.calls[it.call].name == call.name

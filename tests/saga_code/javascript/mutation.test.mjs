@@ -189,9 +189,6 @@ const COUNTED_EDITS = [
   [/throw error;/g, 'return true;'],
 ];
 
-/** Edits that can pass wrongly: an id counts inside a longer key. */
-const KNOWN_MISSES = ['${key}/${n}'];
-
 function countedVerdict(body, [original, results, mayBeLate]) {
   const [step, undo] = original.includes('.hold') ? ['shop.hold', 'shop.free'] : ['shop.charge', 'shop.refund'];
   const noEffect = ['shop.find', 'shop.screen'].filter((name) => original.includes(name));
@@ -210,10 +207,8 @@ for (const [name, saga] of Object.entries(COUNTED)) {
     for (const body of mutantsOf(original, COUNTED_EDITS)) if ((await audit(body, ORDER, mayBeLate)) !== 'sound') broken.push(body);
     context.diagnostic(`${broken.length} broken mutants`);
     const isMissed = (body) => ![DEFECT, INCONCLUSIVE].includes(countedVerdict(body, saga).status);
-    const isUnknown = (body) => !KNOWN_MISSES.some((text) => body.includes(text));
-    const missed = (STRIDE === 1 ? broken : broken.filter(isUnknown).slice(-2, -1)).filter(isMissed);
-    for (const body of missed) context.diagnostic(`A false pass:\n${body}`);
-    assert.deepEqual(missed.filter(isUnknown), []);
+    const missed = (STRIDE === 1 ? broken : broken.slice(-2, -1)).filter(isMissed);
+    assert.deepEqual(missed, []);
     assert.deepEqual([await audit(original, ORDER, mayBeLate), countedVerdict(original, saga).status], ['sound', PASSED]);
   });
 }

@@ -238,3 +238,24 @@ test('a success without a write of its transaction is a problem', async () => {
 test('chains that write to different tables are different calls', async () => {
   assert.equal(namesOf(await surveyed(pasted('await db.insert(seats).values(order); await db.insert(meals).values(order);'))).length, 2);
 });
+
+test('an unknown decorator is a problem if its code runs', async () => {
+  const shop = (outer, own, other) => `${outer}\nclass Shop {\n${own}\nasync buy(@Buyer() order) { ${SOUND} }\n${other}\nasync list() { await find(); } }`;
+  for (const [source, lines] of [[shop('', '@Resilient()\n@Post()', ''), [3]], [shop('@Safe', '', ''), [1]], [shop('@Controller()', '@Post() @UseGuards(A)', '@Cached()'), []]]) {
+    assert.deepEqual(record(programOf(await surveyed(source, 'Shop.buy'), STEPS)).problems.map((it) => it.line), lines, source);
+  }
+});
+
+test('an alert may have a handler', async () => {
+  const undo = 'try { await refund(order.id); } catch {\ntry { await alert(order.id); } catch { throw error; } }\n';
+  const { status, output } = check(programOf(await surveyed(pasted(guarded('await charge(order.id);', undo))), STEPS));
+  assert.equal(status, 0, output);
+});
+
+test('a second charge does not pass', async () => {
+  for (const body of ['await charge(order.id, order.a);\ntry { await find(); } catch { await charge(order.id, order.b); }', 'for (const n of [1, 2]) { await charge(order.id, n);\nif ((await find(n)).paid) break; }']) {
+    const found = await surveyed(pasted(`${guarded(body, '\nawait alert(order.id);')}\nreturn true;`));
+    const steps = Object.fromEntries(namesOf(found).filter((it) => it.startsWith('charge')).map((it) => [it, null]));
+    assert.match(check(programOf(found, steps)).output, /twice/, body);
+  }
+});

@@ -33,6 +33,7 @@ for (const [name, body, message, line = 3] of [
   ['a difference', guarded(`${PAID}if (paid.sum - paid.due) return false;`), /`due`/],
   ['a test in another module', guarded(`${PAID}if (isBad(paid.risk)) return false;`), /`risk`/],
   ['a result that is spread', guarded('\nconst state = { ...(await shop.charge(id)) }; if (state.held) return false;'), /`shop.charge`/],
+  ['a test that no replay passes', `${PAID}const state = new Map([[1, String(paid.risk).slice(1)]]);\nif (state.get(1).startsWith('eld')) ${STOP}`, /no run takes/, 4],
   ['a misspelt id', undone('paid?.idd'), /`idd`/],
   ['a deadline', guarded(`${TIMED}if (new Date() - start > 5000) return false;`), /the clock/],
   ['a day of the week', guarded(`${PAID}if (new Date().getDay() === 0) return false;`), /the clock/],
@@ -49,6 +50,7 @@ for (const [name, body, message, line = 3] of [
 
 for (const [name, body] of [
   ['asking whether a step has returned', undone('paid && paid.id !== undefined')],
+  ['an untaken branch on an argument', `${PAID}const link = paid.url;\nif (id.startsWith('gift')) ${STOP}\nreturn link;`],
   ['passing fields on', guarded(`${PAID}await shop.screen(paid.card.id, \`/\${paid.reference}\`, paid.note ?? ''); return { paid };`)],
   ['a branch that acts as a failure', guarded(`${TIMED}if (!(await shop.screen(id)) || Date.now() > start + 5000) ${STOP}`)],
   ['a deadline for retries', guarded(`const start = Date.now(); for (;;) try { return void (await shop.charge(id)); } catch {

@@ -113,7 +113,8 @@ class Keys(unittest.TestCase):
     def test_another_result_excuses_no_duplicate(self):
         body = NEW_KEY.replace("charge(item + attempt)", "if not charge(item + attempt): continue")
         options = "optional=[charge], results={charge: one_of(True, False)}"
-        self.assertEqual(kinds(body % "refund(item + attempt)", options), set())
+        refuses = "optional=[charge], results={charge: True}, refusals={charge: [returns(False)]}"
+        self.assertEqual(kinds(body % "refund(item + attempt)", refuses), set())
         self.assertEqual(kinds(body.replace(', "pen"', "") % "pass", options), {"applied-twice"})
 
     def test_a_handover_does_not_excuse_a_step_beside_its_fallback(self):

@@ -13,6 +13,7 @@ STEPS = "steps={reserve: release, charge: refund}, errors={release: [], refund: 
 ITEMS = "steps={reserve: release}, errors={release: []}"
 SHARED = "steps={reserve: release, charge: release}, errors={release: []}"
 WALLET = "steps={debit: credit}, errors={credit: []}"
+ALERTS = "steps={charge: None}, handovers=[ticket], errors={ticket: []}"
 BODY = """
 def debit(wallet, amount, key=None): ...
 def credit(wallet, amount, key=None): ...
@@ -151,3 +152,39 @@ class Matching(unittest.TestCase):
         self.expect("for it in 'ab': reserve(it)", options, {rollback % "ab": "pass", rollback % "aa": "defect"})
         self.expect("held = reserve(key)", options, {"held = status(held)\nif held: release(held)": "gets no id"})
         self.expect("reserve(key)", options, {"if status('o-2'): release(key)": "gets another id"})
+
+    def test_doubt_about_an_empty_argument_beside_an_unused_result(self):
+        forward, rollback = "charge(key); reserve(key)", "release(key); refund(key, None)"
+        self.expect(forward, STEPS, {rollback: "always gets an empty"})
+        self.expect(forward, STEPS + ", results={charge: None}", {rollback: "pass"})
+        options = "steps={charge: credit}, no_effect=[status], errors={credit: []}"
+        self.expect("charge(key); status(key)", options, {"credit(key, 1)": "pass", "credit(key, None)": "pass"})
+
+    def test_doubt_about_a_part_of_a_key(self):
+        self.expect("reserve(key + '/0')", ITEMS, {"release(key)": "only a part", "release(key + '/0')": "pass"})
+        self.expect("reserve(key, 'abc-0')", ITEMS, {"release(key, 'abc')": "only a part", "release(key)": "pass"})
+        for arguments in ("f'/orders/{key}'", "key, key + ':hold'"):
+            self.expect(f"reserve({arguments})", ITEMS, {"release(key)": "pass"})
+
+    def test_doubt_about_a_further_request_in_a_handler(self):
+        forward = "charge('first')\ntry: status(key)\nexcept Exception: %scharge('second')"
+        options = ALERTS + ", no_effect=[status]"
+        self.expect(forward % "", options, {"ticket(key)": "may apply twice"})
+        self.expect(forward % "refund('first'); ", options.replace("None", "refund"), {"ticket(key)": "^(?!.*twice)"})
+
+    def test_doubt_about_a_further_request_after_another_result(self):
+        for call, test in (("charge", "charge(it)"), ("status", "(charge(it), status(it))[1]")):
+            options = f"{ALERTS}, results={{{call}: one_of('paid', 'pending')}}"
+            options += ", no_effect=[status]" * (call == "status")
+            forward = f"for it in 'ab':\n if {test} == 'paid': "
+            self.expect(forward + "break", options, {"ticket(key)": "may apply twice"})
+            self.expect(forward + "continue", options, {"ticket(key)": "pass"})
+        options = ALERTS + ", no_effect=[status], results={status: one_of(False, True)}"
+        self.expect("for it in 'ab':\n if status(it): charge(it)", options, {"ticket(key)": "pass"})
+
+    def test_doubt_about_a_new_key_before_the_later_items(self):
+        forward = "for it in 'ab':\n try: charge(it, 'one')\n except Exception:\n  if it == 'a': %s\n  raise"
+        self.expect(forward % "charge(it, 'two')", ALERTS, {"ticket(key)": "may apply twice"})
+        self.expect(forward % "charge('b', 'two')", ALERTS, {"ticket(key)": "pass"})
+        undone = forward % "refund(it, 'one'); charge(it, 'two')"
+        self.expect(undone, ALERTS.replace("None", "refund"), {"ticket(key)": "pass"})

@@ -12,7 +12,7 @@ import pasted_samples as samples
 from direct import Behaviour, try_faults
 from mutants import mutants
 from sound import RETRIES, STACK
-from support import DEFECT, INCONCLUSIVE, PASS, check
+from support import DEFECT, INCONCLUSIVE, PASS, check, check_once
 
 # isort: split
 from coordinator_saga import pasted
@@ -251,3 +251,43 @@ class Verdicts(unittest.TestCase):
         broken = [it for source in (STACK, RETRIES) for it in mutants(source) if try_faults(it, Behaviour())]
         for source in random.Random(1).sample(broken, 2):
             self.assertIn(check(program(source, **ROLES, failure_lines=[]))[0], (DEFECT, INCONCLUSIVE), source)
+
+
+class Doubts(unittest.TestCase):
+    def expect(self, text, body, steps=("charge",), after="", alert="ticket(order)"):
+        """Checks a body whose failures are handed over. Without a `text` to find in the report, it must pass."""
+        alert = "try: mail()\nexcept Exception: pass\nelse: raise\n" + alert
+        body, alert = (textwrap.indent(it, " ") for it in (body, alert))
+        source = function(f"try:\n{body}\nexcept Exception:\n{alert}\n raise\n{after}\nreturn True")
+        with self.subTest(source):
+            status, output = check_once(
+                program(source, steps=dict.fromkeys(steps), handovers=["mail", "ticket"]).replace("saga.record()", ""))
+            self.assertEqual((status == PASS, text in output), (not text, True), output)
+
+    def test_a_write_needs_its_commit(self):
+        for text, body in (
+            ("", "db.add(order); db.commit(); db.refresh(order); db.close()"),
+            ("", "try: db.add(order)\nexcept Exception: db.rollback(); db.add(order)\ndb.commit()"),
+            ("not committed", "try: db.add(order)\nexcept Exception: pass\ndb.commit()"),
+            ("not committed", "db.add(order)\nif order.a: db.commit()"),
+            ("not committed", "db.add(order); db.rollback(); db.commit()"),
+        ):
+            self.expect(text, body, ["db.commit"])
+        self.expect("not committed", "db.add(order)", ["db.add"])
+
+    def test_a_table_may_lack_a_key(self):
+        fee = "{'eu': 1, 'us': 2}[order.region]"
+        self.expect("is false", "charge(order.id)", after=fee)
+        self.expect("", f"charge(order.id); {fee}")
+        for guard in (fee, "assert order.region in {'eu': 1, 'us': 2}", "assert order.region in ('us', 'eu')"):
+            self.expect("", f"{guard}; charge(order.id)", after=fee)
+
+    def test_an_alert_may_have_a_handler(self):
+        alert = "try: ticket(order)\nexcept Exception: return False"
+        self.expect("", "charge(order.id)", alert=alert)
+
+    def test_a_second_charge_is_a_gap(self):
+        self.expect("may apply twice", "for n in range(2):\n charge(order.id, n)\n if find(n).paid: break")
+        self.expect("", "for it in order.items:\n if find(it).due: charge(it)")
+        body = "charge(order.id, order.a)\ntry: find()\nexcept Exception: charge(order.id, order.b)"
+        self.expect("may apply twice", body, ["charge", "charge 2"])

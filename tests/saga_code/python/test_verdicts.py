@@ -15,9 +15,8 @@ from support import DEFECT, INCONCLUSIVE, KITS, PASS, check, check_once, program
 EXCUSES = (
     "the run without faults does not succeed", "the same request is still in progress", "could undo several requests",
     "may undo the wrong thing", "gets another id", "its own key", "tests the result of `status`",
+    "always gets an empty",
 )
-# These edits may pass: the refund has the right order, but no run passes it the payment. See docs/accuracy.md.
-KNOWN_MISSES = ("refund(key, None)",)
 
 
 def verdict(saga: Sound) -> tuple[int, str]:
@@ -60,7 +59,7 @@ class Verdicts(unittest.TestCase):
             counts[saga.family, direct, ("pass", "defect", "error", "inconclusive")[status]] += 1
             # An outage that the saga reports to its caller is a requirement, and not a defect.
             is_required = harm and isinstance(harm[1].compensation, str) and '"must-alert"' in output
-            if harm and not is_required and not any(it in saga.source for it in KNOWN_MISSES):
+            if harm and not is_required:
                 with self.subTest(source=saga.source, harm=harm):
                     is_excused = any(it in output for it in EXCUSES)
                     self.assertIn(status, [DEFECT, INCONCLUSIVE] if is_excused else [DEFECT], output)

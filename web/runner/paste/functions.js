@@ -6,6 +6,8 @@ import { BARE_CLASS, isFunction, nodesOf, unwrapped } from './parse.js';
 
 /** The wrappers that run their function once, and pass on how it ends. */
 const ROUTING = /^(?!.*(retr[yi]|timeout|transaction)).*(handler|catchAsync\w*|wrapAsync|asyncWrap\w*|auth|useCallback|\bserve|\.(get|post|put|patch|delete|use|mutation))$/i;
+/** The decorators that only register or describe their code, or check access. */
+const REGISTERING = /^@(?!.*(retr[yi]|timeout|transaction))((get|post|put|patch|delete|mutation|query|resolver|service|inject|injectable|httpCode|public)$|api|.*(controller|route|guard|auth|roles|permission))/i;
 const IDLE = /^((console|Math|Date|JSON|Promise)\b.*|Error|setTimeout|sleep|delay|resolve|reject)$/;
 
 /** Returns the names in an expression, as in `db.orders.where.update`. @param {Node} given @returns {string} */
@@ -61,6 +63,15 @@ function wrappersOf(node, nodes) {
   const name = nameOf(node);
   const calls = nodes.filter((it) => (it === node || it.name === name) && enclosing(it) === enclosing(node)).flatMap(around).filter((it) => !ROUTING.test(pathOf(it)));
   return calls.map((it) => ({ name: pathOf(it), line: it.loc.start.line, isPasted: nodes.some((other) => isFunction(other) && other !== node && nameOf(other) === pathOf(it)) }));
+}
+
+/** Returns the decorators that may change what code does, with the lines of that code. @param {{ name: string, line: number, target: number }[]} decorators @param {Node[]} nodes */
+export function unknownDecorators(decorators, nodes) {
+  const targets = nodes.filter((it) => /^(Class(Declaration|Expression)|(Method|Property)Definition)$/.test(it.type) && it.id?.name !== BARE_CLASS && nodesOf(it).some(isFunction));
+  return decorators.filter((it) => !REGISTERING.test(it.name)).flatMap(({ name, line, target }) => {
+    const node = targets.find((it) => it.loc.start.line === target);
+    return node ? [{ name, line, end: node.loc.end.line }] : [];
+  });
 }
 
 /** @param {Node} tree */

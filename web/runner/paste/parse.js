@@ -59,7 +59,7 @@ function decoratorLength(text) {
 
 /** Removes decorators, which Acorn rejects. Its tokenizer stops at each `@` outside strings and comments. @param {string} code */
 function undecorated(code) {
-  /** @type {{ name: string, line: number }[]} */
+  /** @type {{ name: string, line: number, pos: number }[]} */
   const decorators = [];
   for (let start = 0; start < code.length; ) {
     try {
@@ -70,11 +70,13 @@ function undecorated(code) {
       start = code[pos] === '@' ? pos : pos + 1;
       if (code[pos] !== '@') continue;
       const text = code.slice(pos, pos + decoratorLength(code.slice(pos)));
-      decorators.push({ name: text.split('(')[0], line: breaksOf(code.slice(0, pos)).length + 1 });
+      decorators.push({ name: text.split('(')[0], line: breaksOf(code.slice(0, pos)).length + 1, pos });
       code = code.slice(0, pos) + breaksOf(text) + code.slice(pos + text.length);
     }
   }
-  return { source: code, decorators };
+  // `target` is the line of what is decorated, or 0 for a parameter.
+  const targetOf = (/** @type {number} */ pos) => (/[(,]$/.test(code.slice(0, pos).trimEnd().replace(/\/\/.*$/, '')) ? 0 : breaksOf(code.slice(0, pos) + /^(\s|\/\/.*|\/\*[^]*?\*\/)*/.exec(code.slice(pos))?.[0]).length + 1);
+  return { source: code, decorators: decorators.map(({ name, line, pos }) => ({ name, line, target: targetOf(pos) })) };
 }
 
 /** Parses a file, or members of a class or an object. Throws an error with a `line` if it is none of them. @param {string} pasted */

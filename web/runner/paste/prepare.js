@@ -1,7 +1,7 @@
 // Rewrites pasted code so that the kit sees its tests, loops and calls, which a proxy alone cannot observe.
 //
 // The result calls the methods of `$_`, a `Run` of the kit. It keeps every line, and its last line is the kit's `Outline`.
-import { functionsOf, isMock, pathOf } from './functions.js';
+import { functionsOf, isMock, pathOf, unknownDecorators } from './functions.js';
 import { breaksOf, childrenOf, isFunction, nodesOf, parsePasted, unwrapped } from './parse.js';
 
 /** @import { Node } from './parse.js' */
@@ -111,7 +111,9 @@ class Rewriter {
     const [first, second] = block.filter((it) => !isRemark(it));
     if (!first) return '';
     const givesUp = !second && /^throw|^return(?!.*await).*(\b[45]\d\d\b|error|false)/is.test(this.code.slice(first.start, first.end));
-    return `$_.take(${this.branches.push({ line: lineOf(first), owner: lineOf(owner), givesUp }) - 1});`;
+    const tried = /** @type {Node[]} */ (owner.block?.body ?? []).filter((it) => !isRemark(it));
+    const guarded = tried.length === 1 ? lineOf(tried[0]) : undefined;
+    return `$_.take(${this.branches.push({ line: lineOf(first), owner: lineOf(owner), givesUp, guarded }) - 1});`;
   }
 
   /** @param {Node} node */
@@ -299,7 +301,7 @@ export function prepare(source) {
     returns: nodes.filter((it) => it.type === 'ReturnStatement').map(lineOf),
     fields: [...new Set(read.flatMap((it) => it?.name ?? (typeof it?.value === 'string' ? it.value : [])))],
     loops: nodes.filter((it) => /While|^ForStatement/.test(it.type) && !(it.update && it.test)).map(({ loc }) => [loc.start.line, loc.end.line]),
-    decorators,
+    decorators: unknownDecorators(decorators, nodes),
   };
   return `${text}\n//${quote(outline)}`;
 }

@@ -84,15 +84,15 @@ export function summarize(explorer) {
     const about = topic.replace(id, '');
     return REFUSES.test(about) || (!isError && !HTTP.test(nameOf(id)) && /^→ is|ok\b|succe|approved|error|status|count|affected/i.test(about));
   };
+  const isForward = (/** @type {string} */ id) => (best ? successes : trials.filter((it) => it.failing.size === 0)).some((it) => it.calls.some((call) => call.id === id));
   /** @type {Learned} */
   const learned = {
     entry, usual, refusals, excluded, isAsync,
-    calls: Object.fromEntries(calls.map(({ id, name, isAwaited, isInTransaction }) => [id, { name, isAwaited, isInTransaction }])),
+    calls: Object.fromEntries(calls.map(({ id, name, isAwaited, isInTransaction }) => [id, { name, isAwaited, isInTransaction, isForward: isForward(id) }])),
     unset: [...explorer.unset],
     mixed: endings.filter((it) => it.isMixed).map((it) => it.line),
     isLarge: combinations > MAX_COMBINATIONS,
   };
-  const isForward = (/** @type {string} */ id) => (best ? successes : trials.filter((it) => it.failing.size === 0)).some((it) => it.calls.some((call) => call.id === id));
   const rows = refusals.filter((it) => it === refusals.find(({ line, id }) => line === it.line && id === it.id));
   return {
     learned,

@@ -20,7 +20,7 @@ import { globals } from './values.mjs';
  * @property {(url: string) => string} fileOf
  * @property {(saga: Function) => { file: string, line: number, lines: string[] }} locate
  * @property {() => Map<string, string>} sources Returns the text of each of the user's files.
- * @property {() => number[]} [unreached] Returns the lines of the located function that have not run.
+ * @property {() => { lines: number[], exits: { line: number, test: string }[] }} [unreached] Returns the lines of the located function that have not run since the last call, and each such `if` branch that acts.
  * @property {(stack: unknown, options: unknown) => { isWanted: boolean, check: (flags: object) => Promise<unknown> }} [checker]
  * @property {(recording: object) => void} print
  */

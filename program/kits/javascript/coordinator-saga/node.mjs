@@ -80,7 +80,7 @@ function placeOf(scriptId, row, column) {
 /** @type {{ scriptId: string, lineNumber: number, columnNumber: number }} */
 let located;
 
-/** Returns the lines of the function in which every word is in a block that has not run. */
+/** Returns the lines of the function in which every word is in a block that has not run, and the tests of such blocks that act. */
 function unreached() {
   const { scriptId, lineNumber, columnNumber } = located;
   const rows = String(post('Debugger.getScriptSource', { scriptId }).scriptSource).split(/(?<=\n)/);
@@ -99,7 +99,14 @@ function unreached() {
       if (offset + index >= startOffset && offset + index < endOffset) reached.set(line, reached.get(line) || innermost(offset + index)?.count !== 0);
     }
   }
-  return [...reached.keys()].filter((line) => !reached.get(line));
+  const code = rows.join('');
+  const exits = ranges.filter((it) => it.count === 0 && startOffset < it.startOffset && it.endOffset <= endOffset).flatMap((it) => {
+    const before = code.slice(0, it.startOffset).trimEnd().split('\n');
+    const test = /\bif\s*\(([^;]*)\)$/.exec(before[before.length - 1]);
+    const acts = /\b(await|return|throw|break|continue)\b/.test(code.slice(it.startOffset, it.endOffset));
+    return test && acts ? [{ line: placeOf(scriptId, before.length - 1, test.index).line, test: test[1] }] : [];
+  });
+  return { lines: [...reached.keys()].filter((line) => !reached.get(line)), exits };
 }
 
 function sources() {

@@ -14,11 +14,11 @@ import { describe, framesOf, globals, partsOf } from './values.mjs';
 /**
  * @typedef {Pick<Options, 'steps' | 'optional' | 'noEffect' | 'handovers' | 'intended' | 'accepted'> & { function?: string, local?: string[], failureLines?: number[], refusalLines?: number[], confirmed?: boolean }} Roles
  * @typedef {{ id: string, line: number, topic: string, isError: boolean, answers: Record<string, unknown> }} Refusal The answers by which the code recognizes it.
- * @typedef {{ reached: Set<number>, exposed: Set<number>, taken: Set<number> }} Coverage The lines of all runs, those after a step, and the branches.
+ * @typedef {{ reached: Set<number>, exposed: Set<number>, taken: Set<number>, alerts: Map<number, boolean> }} Coverage The lines of all runs, those after a step, the branches, and whether a line calls only handovers.
  *
  * @typedef {object} Learned What the survey has added to the outline.
  * @property {Entry} entry
- * @property {Record<string, { name: string, isAwaited: boolean, isInTransaction?: boolean }>} calls By their ids.
+ * @property {Record<string, { name: string, isAwaited: boolean, isInTransaction?: boolean, isForward: boolean }>} calls By their ids.
  * @property {Record<string, unknown>} usual The answers of the longest successful run, by their topics.
  * @property {Refusal[]} refusals
  * @property {Record<string, { name: string, kind: string, owners: string[] }>} excluded The errors that belong to other calls, by their topics.
@@ -31,6 +31,7 @@ import { describe, framesOf, globals, partsOf } from './values.mjs';
 const MAX_RUNS = 6_000;
 const MAX_TURNS = 3;
 const TOO_MANY = 'the function has too many combinations of tests to try them all; paste a smaller part of it';
+const TWICE = 'is called again while an earlier request is in effect, so it may apply twice; undo that one first or, if both are wanted, call a separate function for the second';
 const host = globals.coordinatorSagaHost ? browserHost(globals.coordinatorSagaHost) : (await import('./node.mjs')).nodeHost();
 
 /** Connects one run to the recorder. */
@@ -41,6 +42,8 @@ class Recording {
   #requests = [];
   /** @type {Map<string, unknown[]>} The answers on each topic. */
   #answers = new Map();
+  /** @type {Map<string, string>} The function of each step that has returned and was not undone. */
+  #held = new Map();
 
   /** @param {Recorder} recorder @param {Outline & Learned} outline @param {Roles} roles @param {Coverage} coverage */
   constructor(recorder, outline, roles, coverage) {
@@ -84,6 +87,15 @@ class Recording {
     this.#requests.push({ id, text });
   }
 
+  /** The importer cannot count two uses of one function together, because each has its own name. @param {Call} call @param {string} name */
+  #checkRepeat({ id, line, name: written }, name) {
+    const isFurther = this.#declared(id)?.role === 'step' && !this.outline.calls[id].isForward;
+    for (const [step, callee] of this.#held) {
+      if (this.roles.steps[step] === name) this.#held.delete(step);
+      else if (isFurther && step !== name && callee === written) this.problem(line, `\`${written}\` ${TWICE}`);
+    }
+  }
+
   /** Returns the answer that follows from how a call has ended, if any. @param {Question} question */
   #implied({ topic, line, outcome, asksIfReturned }) {
     const { refusals, unset, excluded } = this.outline;
@@ -125,12 +137,18 @@ class Recording {
     if (this.roles.local?.includes(name)) return undefined;
     const declared = this.#declared(id) ?? this.run.stop(`\`${name}\` has no role; give it one`);
     if (declared.role === 'step' || declared.role === 'compensation') this.#checkKeys(call, declared);
+    this.coverage.alerts.set(line, declared.role === 'handover' && this.coverage.alerts.get(line) !== false);
+    this.#checkRepeat(call, name);
     // An error of a promise that is dropped does not reach the `catch` around the call.
     const isAsync = this.outline.isAsync || this.outline.entry.isAsync;
     const synchronous = !isAwaited && !(isAsync && use === 'dropped');
     if (synchronous && isAsync && declared.role !== 'no-effect') this.problem(line, `\`${name}\` is not awaited, so its failure may go unnoticed; await it`);
     else if (synchronous) this.note('A call that is never awaited is taken to return no promise');
-    const returned = (/** @type {any} */ value) => (value instanceof Error ? { id, text: 'refused', refusal: String(value.cause) } : { id, text: String(value) });
+    const returned = (/** @type {any} */ value) => {
+      if (value instanceof Error) return { id, text: 'refused', refusal: String(value.cause) };
+      if (declared.role === 'step') this.#held.set(name, written);
+      return { id, text: String(value) };
+    };
     const threw = (/** @type {any} */ error) => ({ id, text: 'error', isError: true, refusal: error.cause });
     try {
       const result = /** @type {any} */ (this.execution.call({ ...declared, synchronous }, args));
@@ -161,10 +179,11 @@ function declareRoles(saga, learned, { steps, optional = [], noEffect = [], hand
 }
 
 /** Returns a problem for each wrapper that did not run, and for the first branch that no run took. @param {Outline & Learned} outline @param {Coverage} coverage */
-function untried({ entry, functions, decorators, branches }, { reached, exposed, taken }) {
+function untried({ entry, functions, decorators, branches }, { reached, exposed, taken, alerts }) {
   const helpers = functions.filter(({ id, line, end }) => id !== entry.id && [...reached].some((it) => line <= it && it <= end));
-  const ignored = [...decorators.filter((it) => /retry|transaction|timeout/i.test(it.name)), ...entry.wrappers, ...helpers.flatMap((it) => it.wrappers).filter((it) => !it.isPasted)];
-  const missed = branches.filter(({ owner, givesUp }, index) => !taken.has(index) && (givesUp ? exposed : reached).has(owner));
+  const ignored = [...decorators.filter(({ line, end }) => [...reached].some((it) => line <= it && it <= end)), ...entry.wrappers, ...helpers.flatMap((it) => it.wrappers).filter((it) => !it.isPasted)];
+  // A handover usually follows the last failure that the bounds allow.
+  const missed = branches.filter(({ owner, givesUp, guarded = 0 }, index) => !taken.has(index) && !alerts.get(guarded) && (givesUp ? exposed : reached).has(owner));
   return [
     ...ignored.map(({ name, line }) => ({ line, message: `\`${name}\` is ignored, but may change what a failure does; remove it, and write any such effect in the function` })),
     ...missed.slice(0, 1).map(({ line }) => ({ line, message: 'no run takes this branch, or none skips it; remove it, or declare the saga with values that do' })),
@@ -198,7 +217,7 @@ export class Pasted {
 
   /** @param {{ load: Function, outline: Outline & Learned }} compiled */
   async #record({ load, outline }) {
-    const [{ entry }, roles, coverage] = [outline, this.#roles, { reached: new Set(), exposed: new Set(), taken: new Set() }];
+    const [{ entry }, roles, coverage] = [outline, this.#roles, { reached: new Set(), exposed: new Set(), taken: new Set(), alerts: new Map() }];
     const { reached } = coverage;
     ensure((roles.function ?? entry.name) === entry.name, `the source is prepared for \`${entry.name}\`; paste it again to check another function`);
     /** @type {Run | undefined} */
@@ -219,7 +238,7 @@ export class Pasted {
     recorder.lineIn = () => run?.line ?? 0;
     // Every test is a choice, so no run needs a replay with other values.
     recorder.variations.add = () => {};
-    recorder.notes.add('Decorators, and wrappers that route a request, are ignored');
+    recorder.notes.add('Decorators and wrappers that only route a request or check access are ignored');
     installTimers(() => (host.isInExecution() ? recorder.running() : undefined), host.timersChanged);
     host.isolate(recorder, []);
     // The source reports its own lines, and stack traces are slow.

@@ -313,8 +313,8 @@ export class Recorder {
       if (path.length === 0 && [...calls.keys()].some(differs)) this.problem(0, `the function makes other calls when it is run again; ${REMEDY}`);
     }
     const unreached = this.host.unreached?.();
-    this.#recorded = { ...this.#recording(), unreached: unreached?.length ? unreached : undefined };
-    const untried = this.#problems.size === 0 && (await this.variations.untried());
+    this.#recorded = { ...this.#recording(), unreached: unreached?.lines.length ? unreached.lines : undefined };
+    const untried = this.#problems.size === 0 && ((await this.variations.untried()) ?? this.variations.samples.untaken(unreached?.exits ?? []));
     if (untried) this.problem(untried.line, untried.message);
     this.#print();
   }

@@ -131,6 +131,24 @@ export class Samples {
     return [...new Set([false, undefined, true, LARGE, -LARGE, ['item'], new Error('failed'), () => true, record, ...literals])];
   }
 
+  /** Returns a problem for a branch that no replay has taken either, if its test computes with a field of a placeholder. @param {{ line: number, test: string }[]} exits */
+  untaken(exits) {
+    const { host, place } = this.recorder;
+    const remaining = exits.length > 0 ? (host.unreached?.().exits ?? []) : [];
+    for (const { line, test } of remaining.filter((it) => /[\w)\]][([]/.test(it.test) && exits.some((other) => other.line === it.line))) {
+      for (const { path, fields, lines } of this.#parts.values()) {
+        if (/^(_?id)?$/.test(fields.at(-1) ?? '') || Math.min(...lines) > line) continue;
+        const names = [escaped(String(fields.at(-1)))];
+        const depends = (/** @type {string} */ text) => new RegExp(String.raw`(?<![\w$])(${names.join('|')})(?![\w$])`).test(text);
+        for (const text of place.lines.slice(Math.min(...lines) - 1, line)) {
+          for (const [, name, value] of text.matchAll(/([\w$]+)(?:\s*\+?=(?![=>]|\s*await\b)|\.(?:push|add|set)\()([^;]*)/g)) if (depends(value)) names.push(escaped(name));
+        }
+        if (depends(test)) return { line, message: `no run takes this branch, and ${this.problem(path).message}` };
+      }
+    }
+    return undefined;
+  }
+
   /** @param {string} path */
   problem(path) {
     const part = /** @type {Part} */ (this.#parts.get(path));

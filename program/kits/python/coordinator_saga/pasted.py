@@ -31,6 +31,12 @@ _REPEATS = (
     f"A loop that could repeat it {MAX_REPEATS} times is taken to have no limit, and ends after 2 repeats"
 )
 _READS = re.compile(r"(?!.*(create|update|delete)).*[. ](get|first|all|exists|count|query|scalar|fetch|SELECT)")
+_WRITES = re.compile(r"add|add_all|bulk_\w+|delete|exec|execute|executemany|insert|merge|save|update")
+_SESSION_WRITES = re.compile(r"(.*[._])?(db|session)\.(add|add_all|merge)")
+_TWICE = (
+    "is called again while an earlier request is in effect, so it may apply twice; "
+    "undo that one first or, if both are wanted, call a separate function for the second"
+)
 _UNTRIED = "no run takes this branch, or none skips it; remove it, or declare the saga with values that do"
 _TRANSACTIONS = "A write in a transaction takes effect only with `transaction.commit`"
 
@@ -134,7 +140,9 @@ class Pasted(BaseSaga):
             explorer.explore(runtime)
         for index, it in enumerate(self._parsed.branches if runs <= MAX_RUNS else ()):
             is_guard = (it.exit.startswith("raise") or looks_failed(it.exit)) and runner.exposed.isdisjoint(it.deciding)
-            if index not in runner.taken and it.deciding[0] in runner.reached and not is_guard:
+            # A handover usually follows the last failure that the bounds allow.
+            guards_alert = runner.roles.get(self._parsed.guarded.get(it.deciding[0], 0)) == {"handover"}
+            if index not in runner.taken and it.deciding[0] in runner.reached and not (is_guard or guards_alert):
                 explorer.report(it.line, _UNTRIED)
 
 
@@ -221,8 +229,11 @@ class _Recorded(Running):
         return tuple(failures)
 
     def perform(self, made: Made, is_async: bool) -> Any:
-        self.stack()
-        declared = self._declared(made)
+        stack, declared = self.stack(), self._declared(made)
+        for line in stack:
+            self.runner.roles.setdefault(line, set()).add(declared.role)
+        if declared.role == "step" and made.use not in self._survey.forward:
+            self._check_repeat(made, declared)
         if not is_async and any(it.name == made.use.name for it in self.runner.awaited):
             self.report(f"`{declared.name}` is not awaited here, so it does not run; add `await`")
         if IN_TRANSACTION in declared.name and declared.role == "no-effect":
@@ -233,6 +244,16 @@ class _Recorded(Running):
         call = Call(declared, self.runner.line(made.use), failures=self._failures(made), parameters=parameters)
         call.result = made.text
         return self._await(made, call) if is_async else self._receive(made, self.execution.block(call))
+
+    def _check_repeat(self, made: Made, declared: Declared) -> None:
+        """The importer cannot count two uses of one function together, because each has its own name."""
+        later: list[Declared] = []
+        for it in reversed(self.made):
+            other = self._declared(it)
+            is_held = other.role == "step" and not it.has_failed and other.compensation not in later
+            if is_held and other is not declared and it.use[:2] == made.use[:2]:
+                self.report(f"`{made.use.name}` {_TWICE}")
+            later.append(other)
 
     def _check_keys(self, declared: Declared, request: str) -> None:
         for (name, text), count in self.computed.items():
@@ -268,12 +289,30 @@ class _Recorded(Running):
         self._report_lost_writes()
         return True
 
+    def _needs_commit(self, made: Made) -> bool:
+        name = made.use.name
+        if name.endswith(IN_TRANSACTION):
+            return not _READS.match(name)
+        owner, _, method = name.rpartition(".")
+        commit = self._calls.get(f"{owner}.commit")
+        is_write = _WRITES.fullmatch(method) if commit else _SESSION_WRITES.fullmatch(name)
+        return bool(is_write) and not (commit or self._declared(made)).optional
+
+    def _is_committed(self, made: Made) -> bool:
+        """A commit that fails is left to the search."""
+        if made.use.name.endswith(IN_TRANSACTION):
+            return made in self.committed
+        ends = [f"{made.use.name.rpartition('.')[0]}.{it}" for it in ("commit", "rollback", "close")]
+        later = (it.use.name for it in self.made[self.made.index(made):] if it.use.name in ends)
+        return not made.has_failed and next(later, "") == ends[0]
+
     def _report_lost_writes(self) -> None:
-        committed = {(it.use, show(it.arguments)) for it in self.committed}
-        for it in self.made:
-            name = it.use.name.removesuffix(IN_TRANSACTION)
-            if name != it.use.name and not _READS.match(name) and (it.use, show(it.arguments)) not in committed:
-                message = f"the function can succeed although `{name}` was not committed; report a failure"
+        writes = [*filter(self._needs_commit, self.made)]
+        committed = {(it.use.name, show(it.arguments)) for it in writes if self._is_committed(it)}
+        for it in writes:
+            if (it.use.name, show(it.arguments)) not in committed:
+                name, advice = it.use.name.removesuffix(IN_TRANSACTION), "commit it, or report a failure"
+                message = f"the function can succeed although `{name}` was not committed; {advice}"
                 self.runner.explorer.report(self.runner.line(it.use), message)
 
 

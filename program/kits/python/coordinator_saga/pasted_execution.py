@@ -14,7 +14,7 @@ from . import lines
 from .execution import Execution, Setup
 from .explorer import Explorer
 from .pasted_source import FILE, Source
-from .pasted_values import show
+from .pasted_values import StandIn, is_unknown, show
 from .pasted_world import ENDLESS, Use, World
 from .runtime import Call, Input, Reaction, Respond, failed, unsupported
 from .watchdog import Stop, Watchdog
@@ -31,6 +31,8 @@ class Runner:
         self.reached: set[int] = set()
         self.exposed: set[int] = set()
         """The lines that a recorded run has reached during or after a step."""
+        self.roles: dict[int, set[str]] = {}
+        """The roles of the calls that each line has led to."""
         self.has_stalled = False
         self.rejection: tuple[int, str] | None = None
         self._watchdog = Watchdog(source.statements[0], self._stall)
@@ -75,6 +77,19 @@ class Running(World):
         for it in [sides[outcome]] if isinstance(outcome, bool) else sides:
             self.take(it)
         return outcome
+
+    def item(self, whole: Any, key: Any, *default: object) -> Any:
+        """Also tries a key that a table of constants lacks, unless an earlier test has ruled that out."""
+        is_table = type(whole) is dict and whole and all(type(it) in (str, int) and not is_unknown(it) for it in whole)
+        if is_table and isinstance(key, StandIn) and not default and not self.is_loading:
+            passed = (it for text, it in self.members.items() if self.facts.get(text))
+            if not any(subject == show(key) and values <= {*map(show, whole)} for subject, values in passed):
+                text, self.is_negated = self.compare("In", key, whole)._term_.text, False
+                if text not in self.facts:
+                    self.facts[text] = self.choose(0, (True, False))
+                if not self.facts[text]:
+                    raise self.raised(KeyError(key))
+        return super().item(whole, key, *default)
 
     def stack(self) -> list[int]:
         if self.execution.loop.is_stopped or asyncio._get_running_loop() is not self.execution.loop:

@@ -6,6 +6,7 @@ import ast
 import copy
 import re
 from collections.abc import Iterator
+from itertools import filterfalse
 from typing import Any, NamedTuple
 
 FILE = "<pasted>"
@@ -53,6 +54,9 @@ class Source:
         self.defined = {it.name for it in nodes if isinstance(it, (*_DEFINITIONS, ast.ClassDef))}
         self.raised = {ast.unparse(it.exc).split("(")[0] for it in nodes if isinstance(it, ast.Raise) and it.exc}
         self.returns = {it.lineno: ast.unparse(it) for it in nodes if isinstance(it, ast.Return)}
+        blocks = {it.lineno: [*filterfalse(_is_remark, it.body)] for it in nodes if isinstance(it, ast.Try)}
+        self.guarded = {line: it[0].lineno for line, it in blocks.items() if len(it) == 1}
+        """For the line of each `try` with one statement, the line of that."""
         self.modules = {**_USUAL_IMPORTS, **{it: it for it in COMPUTING}}
         """The module of each imported name."""
         self.lines: dict[ast.AST, set[int]] = {}

@@ -213,6 +213,8 @@ class Values(ABC):
     def __init__(self) -> None:
         self.stored: dict[str, dict[str, Any]] = {}
         self.facts: dict[str, bool] = {}
+        self.members: dict[str, tuple[str, set[str]]] = {}
+        """For each test with `in` or `==`, its subject and the values that pass it."""
         self.sizes: dict[str, int] = {}
         self.shared: list[object] = []
         """The values that outlive a call of the function, so that an empty collection may have items."""
@@ -292,6 +294,8 @@ class Values(ABC):
                 return changed(left, is_negated=left._term_.is_negated ^ (is_negated == right))
         is_constant = base in ("Eq", "Is") and (not is_unknown(right) or show(right).rpartition(".")[2].isupper())
         outcome = self.derive("Eq" if base == "Is" else base, left, right)
+        if is_constant or (base == "In" and not is_unknown(right)):
+            self.members[outcome._term_.text] = (show(left), {*map(show, [right] if is_constant else items)})
         return changed(outcome, is_negated=is_negated, equates=(show(left), show(right)) if is_constant else None)
 
     def size(self, text: str, options: tuple[int, ...] = (1, 0, 2)) -> int:

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{
     comparison::Comparison,
     ledger::{Ledger, Progress, Request},
-    values::{Part, Set, is_id_name, is_position},
+    values::{Part, Set, is_amount_name, is_id_name, is_position},
 };
 use crate::{
     code::recording::{Call, Declared, FailureKind, Intent, Kit},
@@ -43,6 +43,14 @@ pub(super) fn reused_key(
              give each attempt its own key",
             quoted(&step.name)
         )
+    })
+}
+
+/// Returns whether a text that contains `part` is a key, rather than a URL, a sentence or a field of a stand-in.
+fn is_longer_key(text: &str, part: &str) -> bool {
+    let is_plain = |it: char| it.is_alphanumeric() || "-_:/#|".contains(it);
+    text.split_once(part).is_some_and(|(before, after)| {
+        !before.contains('/') && before.chars().chain(after.chars()).all(is_plain)
     })
 }
 
@@ -105,6 +113,10 @@ impl<'a> Comparison<'a, '_> {
             Some(format!(
                 "{name} gets another id than {step}, so it may not find the request: pass both the same id"
             ))
+        } else if !is_blind && self.has_partial_key(request) {
+            Some(format!(
+                "{name} gets only a part of the key of {step}, so it may not find the request: pass both the same key"
+            ))
         } else if self.declared.looks_up.is_some() {
             let advice = "pass both calls an id that exists before the step";
             is_blind.then(|| format!("{name} gets no id by which to find {step}: {advice}"))
@@ -128,9 +140,57 @@ impl<'a> Comparison<'a, '_> {
                  taken: skip it after a refusal or, if its service can tell that there is nothing to undo, {}",
                 self.declaration("after-refusal")
             ))
+        } else if self.omits_result(request) {
+            Some(format!(
+                "{name} always gets an empty argument and not the result of {step}, so it may not find the request: \
+                 pass that result or, if it is not needed, leave the argument out"
+            ))
         } else {
             None
         }
+    }
+
+    /// Returns whether an argument is empty in every run, although the function has an id that it does not pass.
+    fn omits_result(&self, request: &Request<'_>) -> bool {
+        let values = self.values;
+        let is_empty = |arguments, name: &str| {
+            values.content(arguments).missing.iter().any(|it| it.depth == 1 && it.name == name)
+        };
+        let is_omitted = |part: &Part<'_>| {
+            let calls = &self.recording.calls;
+            let mut own = calls.iter().filter(|it| it.name.as_ref() == Some(&self.declared.name));
+            !is_amount_name(part.name)
+                && !is_empty(request.arguments, part.name)
+                && values.spend(calls.len())
+                && own.all(|it| is_empty(it.values.0, part.name))
+        };
+        self.given.missing.iter().filter(|it| it.depth == 1).any(is_omitted)
+            && !self.issued(request).is_empty()
+            && !self.has_result(request)
+    }
+
+    /// Returns whether the call has an id such as `k` where the request has `k/1`.
+    fn has_partial_key(&self, request: &Request<'_>) -> bool {
+        let (values, given) = (self.values, self.given);
+        let sent = values.content(request.arguments);
+        // The call can derive the key from an input such as the whole order.
+        let is_object = |it: &Part<'_>| self.is_input(it.value) && values.text(it.value).is_none();
+        if self.has_result(request) || given.parts.iter().any(is_object) {
+            return false;
+        }
+        let shares_id = values.mentions(&given.ids, &sent.ids);
+        let extends = |key: &Part<'_>, part: &Part<'_>| {
+            let texts = values.text(key.value).zip(values.text(part.value));
+            (!shares_id || key.name == part.name)
+                && !given.ids.contains(&key.value)
+                && values.mentions(&Set::from([key.value]), &Set::from([part.value]))
+                && texts.is_some_and(|(key, part)| is_longer_key(key, part))
+        };
+        let own = &given.ids - &sent.ids;
+        let mut parts = given.parts.iter().filter(|it| own.contains(&it.value));
+        parts.any(|part| {
+            values.spend(sent.parts.len()) && sent.parts.iter().any(|it| extends(it, part))
+        })
     }
 
     fn declaration(&self, intent: &str) -> String {

@@ -78,6 +78,10 @@ pub(super) fn is_id_name(name: &str) -> bool {
     ends_with(name, IDS)
 }
 
+pub(super) fn is_amount_name(name: &str) -> bool {
+    ends_with(name, MEASURES)
+}
+
 pub(super) fn is_position(name: &str) -> bool {
     name.bytes().all(|it| it.is_ascii_digit())
 }
