@@ -234,8 +234,8 @@ class Verdicts(unittest.TestCase):
             "except Exception:\n    try: refund(order.id)\n    except Exception: ticket(order.id)\n    raise\n"
             "return True"
         )
-        for status, charge in ((PASS, "charge(order.id)"), (DEFECT, "charge(order.id, idempotency_key=order.id)")):
-            source = function(body.replace("CHARGE", charge))
+        for status, key in ((INCONCLUSIVE, ""), (DEFECT, ", idempotency_key=order.id")):
+            source = function(body.replace("CHARGE", f"charge(order.id{key})"))
             self.expect(status, source, steps={"charge": "refund"}, handovers=["ticket"])
 
     def test_an_undo_needs_a_value_of_its_step(self):

@@ -253,7 +253,9 @@ impl<'a> Comparison<'a, '_> {
             let is_key = text.len() >= MIN_KEY
                 && text.contains(char::is_numeric)
                 && !inputs.contains(&it.value);
-            if is_id_name(it.name) && it.name != "id" {
+            let is_named_input =
+                inputs.contains(&it.value) && !is_position(it.name) && !values.is_number(it.value);
+            if (is_id_name(it.name) || is_named_input) && it.name != "id" {
                 Some((it.name, 0))
             } else {
                 is_key.then_some(("", text.len()))
