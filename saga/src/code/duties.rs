@@ -152,16 +152,43 @@ impl Tree<'_> {
         tasks.iter().map(|it| self.tasks.get(it).number).collect::<BTreeSet<_>>().len()
     }
 
+    /// Returns the steps whose loop a test can end in success after a request, as that of a retry does.
+    ///
+    /// A test that only skips an item differs in that it also comes before the first request.
+    pub(super) fn retried_by_test(&self) -> TaskSet {
+        let tests = self.nodes.iter().filter(|it| !it.has_fault).filter_map(|node| {
+            match node.edges.first()?.event {
+                Event::Choice(line, Chosen::Test(_)) => Some((line, node)),
+                _ => None,
+            }
+        });
+        let is_retried = |group: &&TaskSet| {
+            let early: BTreeSet<u32> =
+                tests.clone().filter(|it| !meet(**group, it.1.called)).map(|it| it.0).collect();
+            tests.clone().filter(|it| !early.contains(&it.0)).any(|(_, node)| {
+                let sides = node
+                    .edges
+                    .iter()
+                    .filter_map(|it| self.child(it.to))
+                    .filter(|it| it.ahead.is_some());
+                let mut go_on = sides.map(|it| meet(**group, it.tally.reachable));
+                go_on.next().is_some_and(|first| go_on.any(|it| it != first))
+            })
+        };
+        self.groups.iter().filter(is_retried).fold(TaskSet::EMPTY, |all, it| all | *it)
+    }
+
     /// Returns a request that stays in effect at an ending, and may either repeat another or have a purpose of its own.
-    pub(super) fn surplus(&self, node: &Node<'_>) -> Option<TaskId> {
+    pub(super) fn surplus(&self, node: &Node<'_>, retried: TaskSet) -> Option<TaskId> {
         let Tally { planned, enough, has_items, has_handover, .. } = node.tally;
         let may_keep = matches!(node.end?, End::Succeeded {}) || has_handover;
-        if !may_keep || (has_items && !node.has_fault) {
+        if !may_keep {
             return None;
         }
         let wanted = if node.has_fault { planned } else { enough };
         let group = self.groups.iter().copied().find(|&group| {
-            (1..self.count(group & node.held)).contains(&self.count(group & wanted))
+            (!has_items || node.has_fault || meet(group, retried))
+                && (1..self.count(group & node.held)).contains(&self.count(group & wanted))
                 && !self.duties(node).limits.iter().any(|it| group.contains(it.0))
         })?;
         ((group & node.held) - wanted).iter().next()

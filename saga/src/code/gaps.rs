@@ -170,7 +170,8 @@ fn routine_handover(tree: &Tree<'_>) -> Option<Error> {
 
 /// Finds a request that only a fault or a result leads to, while an earlier one of its step stays in effect.
 fn further_request(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
-    let (node, task) = tree.nodes.iter().find_map(|it| Some((it, tree.surplus(it)?)))?;
+    let retried = tree.retried_by_test();
+    let (node, task) = tree.nodes.iter().find_map(|it| Some((it, tree.surplus(it, retried)?)))?;
     let request = tree.tasks.get(task);
     let refusal = match (node.has_fault, recording.pasted) {
         (true, _) => "",

@@ -244,6 +244,17 @@ class Verdicts(unittest.TestCase):
         for field, status in (("id", PASS), ("other", INCONCLUSIVE)):
             self.expect(status, source.replace("FIELD", field), steps={"charge": "refund"}, handovers=["ticket"])
 
+    def test_a_loop_may_skip_an_item_but_not_retry_with_a_new_key(self):
+        call = "\n    try: paid = charge(order.id, n)\n    except Exception: ALERT\n"
+        alert = ("\n        while True:\n            try: ticket(order.id); break\n"
+                 "            except Exception: pass\n        raise")
+        for status, loop in (
+            (INCONCLUSIVE, f"for n in range(RETRIES):{call}    if paid.status != 'pending': break\n"),
+            (PASS, f"for n in order.items:\n    if n.is_free: continue{call}"),
+        ):
+            source = function(loop.replace("ALERT", alert) + "return True")
+            self.expect(status, source, steps={"charge": None}, handovers=["ticket"])
+
     def test_check_runs_the_program(self):
         pasted.Pasted(STACK, **ROLES, confirmed=True).check()
 
