@@ -46,9 +46,9 @@ fn run(input: &[u8]) -> bool {
 
 /// Returns the recordings in the importer's tests.
 fn seeds() -> Vec<Vec<u8>> {
-    let tests = samples::files("saga/tests", "rs").concat();
+    let sources = samples::files("saga/tests", "rs").concat();
     let samples = samples::files("saga/tests/samples", "jsonl").concat();
-    let texts = samples::between(&tests, "r#\"", "\"#").into_iter().chain(samples.lines());
+    let texts = samples::between(&sources, "r#\"", "\"#").into_iter().chain(samples.lines());
     texts
         .filter(|it| it.starts_with("{\"saga-code\":"))
         .map(|it| it.replace('\n', "").into())
