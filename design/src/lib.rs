@@ -1,0 +1,21 @@
+//! A language for small service designs, and an exhaustive search of their runs.
+//!
+//! `compile` turns a source into `code`. The `interpreter` runs one handler up to its next effect, for both the search
+//! and the simulator. `moves` adds calls and faults to that, and `search` visits every state that moves can reach.
+
+#![no_std]
+
+extern crate alloc;
+
+mod act;
+mod code;
+mod evaluate;
+mod interpreter;
+mod limit;
+mod value;
+
+pub use act::{Act, ActKind, Timeout};
+pub use code::{Assumption, Design, Handler, Role, Rule, RuleKind, Trigger, Variable};
+pub use interpreter::{Advance, Frame, Message, Stop};
+pub use limit::{Halt, Limit};
+pub use value::Value;
