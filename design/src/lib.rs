@@ -12,10 +12,12 @@ mod code;
 mod evaluate;
 mod interpreter;
 mod limit;
+mod patterns;
 mod value;
 
 pub use act::{Act, ActKind, Timeout};
 pub use code::{Assumption, Design, Handler, Role, Rule, RuleKind, Trigger, Variable};
 pub use interpreter::{Advance, Frame, Message, Stop};
 pub use limit::{Halt, Limit};
+pub use patterns::{Bug, PATTERNS, Pattern, find_pattern, pattern_source};
 pub use value::Value;
