@@ -46,7 +46,8 @@ pub(crate) fn lint(environment: &Environment) -> Result<()> {
 }
 
 fn lint_python(environment: &Environment) -> Result<()> {
-    ruff(environment, &["program", "tests/saga_code", "xtask", BROWSER_HOST])?;
+    ruff(environment, &["program", "tests/designs", "tests/saga_code", "xtask", BROWSER_HOST])?;
+    mypy(environment, &["tests/designs"])?;
     // Separate runs, because both folders have a module called `saga`.
     mypy(environment, &["program/tasks"])?;
     mypy(environment, &["--exclude=temporal", "program/kits"])?;

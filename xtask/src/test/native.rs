@@ -76,7 +76,7 @@ fn commands(environment: &Environment, part: &str) -> Result<Vec<Command>> {
 fn core_test(environment: &Environment) -> Result<Command> {
     let mut command = environment.own("cargo")?;
     command.args(["test", "--package=coordinator-core", "--all-features"]);
-    for package in ["checker", "core", "lab", "workflow"] {
+    for package in ["checker", "core", "design", "lab", "workflow"] {
         command.arg(format!("--config=profile.dev.package.coordinator-{package}.opt-level=0"));
     }
     Ok(command)

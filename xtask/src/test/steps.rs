@@ -190,6 +190,7 @@ fn no_std(environment: &Environment, _: &Parts) -> Result<Verdict> {
         "check",
         "--package=coordinator-checker",
         "--package=coordinator-core",
+        "--package=coordinator-design",
         "--package=coordinator-workflow",
         "--target",
         BARE_METAL,
@@ -210,7 +211,7 @@ fn in_browser(environment: &Environment, _: &Parts) -> Result<Verdict> {
     command.arg(browser::chromedriver().context("chromedriver is not installed")?);
     command.arg("tests/browser");
     // These tests simulate only a few runs, so optimisation would take longer than it saves.
-    for package in ["checker", "core", "lab", "tests", "workflow"] {
+    for package in ["checker", "core", "design", "lab", "tests", "workflow"] {
         command
             .arg("--config")
             .arg(format!("profile.dev.package.coordinator-{package}.opt-level=0"));
