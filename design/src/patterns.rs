@@ -92,7 +92,34 @@ pub static PATTERNS: &[Pattern] = &[
     }, {
         "semantic-lock-released-on-timeout",
         "A shipped order could still be cancelled",
-        "The parcel may have left despite the timeout, so keep the lock and ask again."
+        "The parcel may have left although no reply came, so keep the lock and ask again."
+    }),
+    pattern!("webhooks", "Webhooks out of order", {
+        "webhooks-last-arrival-wins",
+        "A cancelled subscription is active again",
+        "Each webhook has a version, so App can remember the highest and ignore older ones."
+    }, {
+        "webhooks-fetch-then-save",
+        "A freshly fetched status is out of date",
+        "A slow handler can overwrite a newer answer, so compare versions in the step that saves the status."
+    }),
+    pattern!("lease", "Leased worker", {
+        "lease-outlived",
+        "Two workers issued the same invoice",
+        "A worker cannot know that its lease has expired, but Tasks can test the owner in FINISH."
+    }, {
+        "lease-never-expires",
+        "A task is claimed, but nobody works on it",
+        "The owner may never come back, so Tasks needs a job that frees the claim."
+    }),
+    pattern!("cache", "Cache invalidation", {
+        "cache-stale-fill",
+        "The old price came back after an edit",
+        "Remember the highest version that EVICT has named, and refuse to cache an older one."
+    }, {
+        "cache-lost-eviction",
+        "A new price never appeared",
+        "The job tries again until the version is announced, so set that only after Cache has replied."
     }),
 ];
 
