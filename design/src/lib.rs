@@ -13,6 +13,7 @@ mod evaluate;
 mod interpreter;
 mod limit;
 mod patterns;
+mod tell;
 mod value;
 
 pub use act::{Act, ActKind, Timeout};
@@ -20,4 +21,5 @@ pub use code::{Assumption, Design, Handler, Role, Rule, RuleKind, Trigger, Varia
 pub use interpreter::{Advance, Frame, Message, Stop};
 pub use limit::{Halt, Limit};
 pub use patterns::{Bug, PATTERNS, Pattern, find_pattern, pattern_source};
+pub use tell::{Caption, Mark, MarkKind, Sentence, Story, Unsent};
 pub use value::Value;

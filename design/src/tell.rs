@@ -1,0 +1,178 @@
+//! Turns the acts of a run into sentences and source marks.
+//!
+//! The `narrator` follows the acts and gives each a phrase, with `faults` for those that are faults. `phrase` merges
+//! phrases into sentences, and `ending` says why a rule is broken.
+
+mod ending;
+mod faults;
+mod narrator;
+mod phrase;
+
+use alloc::{string::String, vec::Vec};
+use core::{fmt, ops::Range};
+
+use crate::{Act, ActKind, Design, Message, RuleKind};
+use narrator::Narrator;
+use phrase::Tense;
+
+/// An account of a run, in plain text.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Story {
+    /// The broken rule and the values that it reads. It is empty if the story is about no rule.
+    pub headline: String,
+    /// What happened and, for an `eventually` rule, why nothing repairs it.
+    pub steps: Vec<Sentence>,
+    /// The annotations for the source.
+    pub marks: Vec<Mark>,
+    /// The messages that a crash prevented, and that were not sent later.
+    pub unsent: Vec<Unsent>,
+}
+
+/// One step of a [`Story`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Sentence {
+    /// The text, with its full stop.
+    pub text: String,
+    /// The line of its main act.
+    pub line: Option<u32>,
+    /// Whether it describes a fault.
+    pub is_fault: bool,
+    /// The index of its last act. A sentence about what follows the run has the run's last act.
+    pub act: usize,
+}
+
+/// An annotation of the source.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Mark {
+    /// Its meaning.
+    pub kind: MarkKind,
+    /// Its first and last line.
+    pub lines: (u32, u32),
+    /// The text to show above the first line.
+    pub text: String,
+    /// The index of the act that it describes.
+    pub act: usize,
+}
+
+/// The meaning of a [`Mark`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MarkKind {
+    /// A handler died here.
+    Crash,
+    /// This call timed out.
+    Timeout,
+    /// This handler's event was duplicated.
+    Duplicate,
+    /// A read that became stale, the step that followed it, or a write that broke a rule without any fault.
+    Race,
+    /// The broken rule.
+    Rule,
+}
+
+/// A message that a handler was about to send when it died.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Unsent {
+    /// The index of the crash among the acts.
+    pub act: usize,
+    /// The index of the sender.
+    pub role: usize,
+    /// The event or request.
+    pub message: Message,
+}
+
+/// A description of consecutive acts, in the present tense.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Caption {
+    /// The indices of the acts.
+    pub acts: Range<usize>,
+    /// The index of the role that acts.
+    pub role: usize,
+    /// The name of the handler or of the fault.
+    pub title: String,
+    /// The text, with its full stop.
+    pub text: String,
+    /// Whether it describes a fault.
+    pub is_fault: bool,
+}
+
+impl Design {
+    /// Tells how a run of this design breaks the rule with this index.
+    ///
+    /// The story of an `always` rule stops where the rule is first false. For an `eventually` rule, `cycle` has the
+    /// acts that can then repeat for ever. It is empty if nothing has to run, and `None` if that is unknown.
+    pub fn tell(&self, rule: usize, acts: &[Act], cycle: Option<&[Act]>) -> Story {
+        let rule = &self.rules[rule];
+        let mut narrator = Narrator::new(self, acts, Tense::Past);
+        let mut phrases = Vec::new();
+        for act in acts {
+            if rule.kind == RuleKind::Always && !narrator.holds(rule) {
+                break;
+            }
+            phrases.push(narrator.follow(act));
+        }
+        narrator.story.steps = phrase::sentences(&phrases);
+        narrator.conclude(rule, cycle)
+    }
+
+    /// Tells a run of this design without regard to its rules.
+    pub fn recount(&self, acts: &[Act]) -> Story {
+        let mut narrator = Narrator::new(self, acts, Tense::Past);
+        let phrases: Vec<_> = acts.iter().map(|act| narrator.follow(act)).collect();
+        narrator.story.marks.retain(|mark| mark.kind != MarkKind::Race);
+        Story { steps: phrase::sentences(&phrases), ..narrator.story }
+    }
+
+    /// Returns captions that cover the acts of a run in order.
+    pub fn captions(&self, acts: &[Act]) -> Vec<Caption> {
+        let mut narrator = Narrator::new(self, acts, Tense::Present);
+        let phrases: Vec<_> = acts.iter().map(|act| narrator.follow(act)).collect();
+        let caption = |group: &[&phrase::Phrase]| {
+            let (first, last) = (group[0], group[group.len() - 1]);
+            let title = match acts[last.act].kind {
+                ActKind::Duplicate => "Duplicate",
+                ActKind::TimeOut(_) => "Timeout",
+                ActKind::Crash(_) | ActKind::Restart(_) => "Crash",
+                _ => {
+                    narrator.runs.get(&last.run).map_or("", |it| &self.handler_of(&it.message).name)
+                }
+            };
+            Caption {
+                acts: first.act..last.act + 1,
+                role: acts[first.act].role,
+                title: title.into(),
+                text: phrase::text(&first.subject, group),
+                is_fault: last.is_fault,
+            }
+        };
+        phrase::groups(phrases.iter()).iter().map(|group| caption(group)).collect()
+    }
+
+    /// Describes each act of a run in the present tense.
+    pub fn narrate(&self, acts: &[Act]) -> Vec<String> {
+        let mut narrator = Narrator::new(self, acts, Tense::Present);
+        let phrases = acts.iter().map(|act| narrator.follow(act));
+        phrases.map(|it| phrase::text(&it.subject, &[&it])).collect()
+    }
+}
+
+/// Formats the headline and the numbered steps as lines.
+impl fmt::Display for Story {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}", self.headline)?;
+        for (index, step) in self.steps.iter().enumerate() {
+            let flag = if step.is_fault { "Fault: " } else { "" };
+            write!(f, "{:>3}. {flag}{}", index + 1, step.text)?;
+            match step.line {
+                Some(line) => writeln!(f, " (line {line})")?,
+                None => writeln!(f)?,
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,170 @@
+//! The phrases and source marks of faults.
+
+use alloc::{format, string::String, vec::Vec};
+
+use super::{
+    MarkKind, Unsent,
+    narrator::{Narrator, Origin, Progress, Run},
+    phrase::{list, show},
+};
+use crate::{Act, ActKind, Advance, Frame, Stop, Timeout, code::OpKind};
+
+impl Narrator<'_> {
+    pub(super) fn duplicate(&mut self, act: &Act, run: &Run) {
+        let (event, keeps) = (self.design.label(&run.message), self.tense.of("keeps", "kept"));
+        self.phrase.remarks.push(format!("The broker {keeps} a duplicate to deliver again."));
+        self.mark(MarkKind::Duplicate, act.line, format!("The broker duplicated {event}."));
+    }
+
+    pub(super) fn time_out(&mut self, act: &Act, run: &Run, fate: Timeout) {
+        let Some(callee) = run.call.and_then(|(callee, _)| self.runs.get_mut(&callee)) else {
+            return self.say("times", "timed", "out");
+        };
+        callee.origin = Origin::Abandoned;
+        let (request, to) =
+            (self.design.label(&callee.message), &self.design.role_of(&callee.message).name);
+        let (is, has) = (self.tense.of("is", "was"), self.tense.of("has", "had"));
+        let fate = match (fate, callee.progress) {
+            (_, Progress::Failed) => format!("{to} {has} failed to handle it"),
+            (Timeout::RequestLost, _) => format!("the request {is} lost"),
+            (Timeout::ReplyLost, _) => format!("{to} {has} handled it, but the reply {is} lost"),
+            (Timeout::Late, Progress::Sent) => format!("the request {is} still on its way to {to}"),
+            (Timeout::Late, _) => format!("{to} {is} still handling it"),
+        };
+        self.say("times", "timed", &format!("out on {request}: {fate}"));
+        self.mark(MarkKind::Timeout, act.line, format!("This call timed out: {fate}."));
+        self.update(act.run, |it| it.is_unanswered = true);
+    }
+
+    /// Ends a run without a reply.
+    pub(super) fn abort(&mut self, id: u32, run: &Run) {
+        self.update(id, |it| it.progress = Progress::Failed);
+        if let Origin::Call(caller) = run.origin {
+            self.update(caller, |it| it.is_unanswered = true);
+        }
+        if let Some((callee, _)) = run.call {
+            self.update(callee, |it| it.origin = Origin::Abandoned);
+        }
+    }
+
+    pub(super) fn crash(&mut self, act: &Act, run: &Run, frame: &Frame) {
+        let moment = self.interrupt(act.role, act.run, run, frame);
+        self.say("crashes", "crashed", &moment);
+        let mut running = self.runs.values().filter(|it| it.progress == Progress::Running);
+        if running.any(|it| self.design.handler_of(&it.message).role == act.role) {
+            self.phrase
+                .remarks
+                .push(format!("Only this handler {}.", self.tense.of("dies", "died")));
+        }
+    }
+
+    pub(super) fn restart(&mut self, act: &Act, frames: &[(u32, Frame)]) {
+        let mut moments = Vec::new();
+        for (id, frame) in frames {
+            if let Some(run) = self.runs.get(id).cloned() {
+                let moment = self.interrupt(act.role, *id, &run, frame);
+                moments.push(format!("in {} {moment}", self.title(&run, "the")));
+            }
+        }
+        self.say("crashes", "crashed", &moments.join(", and "));
+        let role = &self.design.roles[act.role];
+        let new = role.restarted(&self.values[act.role]);
+        let mut lost = Vec::new();
+        for (index, old) in
+            self.values[act.role].clone().iter().enumerate().filter(|it| *it.1 != new[it.0])
+        {
+            let reset = format!(
+                "{} from {} to {}",
+                role.variables[index].name,
+                show(old),
+                show(&new[index])
+            );
+            if let Some(write) =
+                self.writes.remove(&(act.role, index)).and_then(|it| self.acts.get(it.0))
+            {
+                let text = format!("{} crashed later, which reset {reset}.", role.name);
+                self.mark(MarkKind::Crash, write.line, text);
+            }
+            lost.push(reset);
+        }
+        if !lost.is_empty() {
+            let (loses, resets) =
+                (self.tense.of("loses", "lost"), self.tense.of("resets", "reset"));
+            self.phrase
+                .remarks
+                .push(format!("It {loses} its memory, which {resets} {}.", list(&lost)));
+        }
+        self.values[act.role] = new;
+    }
+
+    /// Ends a run that a crash hit, marks the place, and returns the moment, as in `before it replied`.
+    fn interrupt(&mut self, role: usize, id: u32, run: &Run, frame: &Frame) -> String {
+        self.abort(id, run);
+        let (who, op) = (&self.design.roles[role].name, self.design.next_op(frame));
+        let awaited =
+            run.call.filter(|it| it.1 == op.span.at.line && matches!(op.kind, OpKind::Call { .. }));
+        if let Some(callee) = awaited.and_then(|it| self.runs.get(&it.0)) {
+            let (gets, request) =
+                (self.tense.of("gets", "got"), self.design.label(&callee.message));
+            let moment = format!("before it {gets} the reply to {request}");
+            self.mark(MarkKind::Crash, op.span.at.line, format!("{who} crashed during this call."));
+            return moment;
+        }
+        let next = self.next_effect(role, frame);
+        let deed = self.deed(role, run, next.as_ref());
+        let is_effect =
+            |it: &Advance| matches!(it.stop, Stop::Commit(_) | Stop::Publish(_) | Stop::Call(_));
+        let mut done = self.acts.iter().filter(|it| !it.kind.is_fault());
+        if let Some(Advance { line, stop, .. }) = next.filter(is_effect) {
+            let text = if done.any(|it| it.line == line && !matches!(it.kind, ActKind::Return(_))) {
+                format!("{who} crashed here, before it {deed}.")
+            } else {
+                format!("{who} crashed here. Line {line} never ran.")
+            };
+            self.mark(MarkKind::Crash, line, text);
+            if let Stop::Publish(message) | Stop::Call(message) = stop {
+                self.story.unsent.retain(|it| it.message != message);
+                self.story.unsent.push(Unsent { act: self.at, role, message });
+            }
+        } else {
+            let line = done.rfind(|it| it.run == id).map_or(op.span.at.line, |it| it.line);
+            self.mark(
+                MarkKind::Crash,
+                line,
+                format!("{who} crashed after line {line}, before it {deed}."),
+            );
+        }
+        format!("before it {deed}")
+    }
+
+    /// Returns what a frame would do next other than read, unless that depends on an `either`.
+    fn next_effect(&self, role: usize, frame: &Frame) -> Option<Advance> {
+        let (mut frame, values) = (frame.clone(), &self.values[role]);
+        loop {
+            let [next] =
+                <[Advance; 1]>::try_from(self.design.advance(&frame, values, true).ok()?).ok()?;
+            if !matches!(next.stop, Stop::Commit(_)) || next.values != *values {
+                return Some(next);
+            }
+            frame = next.frame;
+        }
+    }
+
+    fn deed(&self, role: usize, run: &Run, next: Option<&Advance>) -> String {
+        let with = |present, past, it| {
+            format!("{} {}", self.tense.of(present, past), self.design.label(it))
+        };
+        match (next.map(|it| (&it.stop, &it.values)), run.origin) {
+            (Some((Stop::Commit(_), new)), _) => list(&self.tense.changes(
+                &self.design.roles[role].variables,
+                &self.values[role],
+                new,
+            )),
+            (Some((Stop::Publish(event), _)), _) => with("publishes", "published", event),
+            (Some((Stop::Call(request), _)), _) => with("calls", "called", request),
+            (_, Origin::Event) => with("acknowledges", "acknowledged", &run.message),
+            (_, Origin::Call(_)) => with("replies to", "replied to", &run.message),
+            (_, Origin::Job | Origin::Abandoned) => self.tense.of("finishes", "finished").into(),
+        }
+    }
+}
