@@ -114,7 +114,7 @@ impl Scope<'_> {
 }
 
 /// Returns the members of a set, and treats any other value as a set of one.
-fn members(value: &Value) -> &[Value] {
+pub(crate) fn members(value: &Value) -> &[Value] {
     if let Value::Set(members) = value { members } else { core::slice::from_ref(value) }
 }
 

@@ -16,6 +16,10 @@ pub(crate) const MAX_MEMBERS: usize = 256;
 pub(crate) const MAX_BRANCHES: usize = 4096;
 /// The number of operations in one call of the interpreter.
 pub(crate) const MAX_OPERATIONS: usize = 200_000;
+/// The estimated memory of a search.
+pub(crate) const MAX_BYTES: usize = 200 << 20;
+/// The estimated time of a search, in copies of one id.
+pub(crate) const MAX_WORK: usize = 600_000_000;
 
 /// A limit that prevents a pass.
 #[derive(Clone, Debug, PartialEq, Eq)]

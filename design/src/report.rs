@@ -1,0 +1,161 @@
+//! The result of a search.
+
+use alloc::{format, string::String, vec::Vec};
+use core::fmt;
+
+use crate::{Act, Limit, Message, Value, limit::COPIES, scope::listed};
+
+/// The result of [`Design::search`](crate::Design::search). It is a pass only if every rule holds.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Report {
+    /// The number of states that were found. The search stops once every rule is broken.
+    pub states: usize,
+    /// The ruling on each rule, in source order.
+    pub rules: Vec<Ruling>,
+    /// The reason why some rules are undecided.
+    pub doubt: Option<Doubt>,
+    /// The qualifications of a pass.
+    pub notes: Vec<Note>,
+}
+
+/// The status of a rule over all runs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Ruling {
+    /// No run breaks it.
+    Holds,
+    /// No run was found that breaks it, but there is a [`Doubt`].
+    Undecided,
+    /// This run breaks it.
+    Broken(Witness),
+}
+
+/// A run that breaks a rule with the fewest faults.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Witness {
+    /// The acts of each move, up to a state in which the rule is false.
+    pub moves: Vec<Vec<Act>>,
+    /// For an `eventually` rule, the moves that lead back to that state. It is empty if nothing more must happen.
+    pub cycle: Vec<Vec<Act>>,
+    /// The values of each role in that state.
+    pub values: Vec<Vec<Value>>,
+    /// The events that wait in that state.
+    pub waiting: Vec<Message>,
+}
+
+/// The reason why a search is inconclusive.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Doubt {
+    /// A limit was reached.
+    Limit(Limit),
+    /// The handlers with these names and lines never ran.
+    Idle(Vec<(String, u32)>),
+}
+
+impl Doubt {
+    /// Returns the first line that the doubt concerns.
+    pub fn line(&self) -> Option<u32> {
+        match self {
+            Self::Limit(Limit::Size(line) | Limit::Step(line)) => Some(*line),
+            Self::Limit(_) => None,
+            Self::Idle(handlers) => handlers.first().map(|it| it.1),
+        }
+    }
+}
+
+impl fmt::Display for Doubt {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Limit(limit) => limit.fmt(f),
+            Self::Idle(handlers) => write!(
+                f,
+                "{} never ran, so a pass would prove little. A handler needs a `call` or `publish` that reaches it, \
+                 and a job needs a `for` and `when` that can hold. Remove code that is meant never to run.",
+                listed(handlers.iter().map(|(name, line)| format!("{name} (line {line})")))
+            ),
+        }
+    }
+}
+
+/// A reason why a pass may mean less than it seems to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Note {
+    /// The branch at this line never ran.
+    DeadBranch(u32),
+    /// The `eventually` rule with this name and line was true in every state.
+    NeverFalse(String, u32),
+    /// No code assigns a value that the `always` rule with this name and line reads.
+    Constant(String, u32),
+    /// Faults were withheld while copies of an event piled up.
+    Crowded,
+    /// No rule demands progress.
+    NoEventually,
+    /// The `every` jobs with these labels may repair what a bug leaves.
+    Repairs(Vec<String>),
+    /// The jobs with these labels test their role's values atomically with their first step.
+    AtomicGuards(Vec<String>),
+    /// The transaction at this line increments the number with this name, and uses it.
+    Sequence(String, u32),
+}
+
+impl Note {
+    /// Returns the line that the note concerns.
+    pub fn line(&self) -> Option<u32> {
+        match self {
+            Self::DeadBranch(line)
+            | Self::NeverFalse(_, line)
+            | Self::Constant(_, line)
+            | Self::Sequence(_, line) => Some(*line),
+            Self::Crowded | Self::NoEventually | Self::Repairs(_) | Self::AtomicGuards(_) => None,
+        }
+    }
+
+    /// Returns whether the note asks the reader to compare the design with the real system, rather than reporting a
+    /// weakness of the design.
+    pub fn is_reminder(&self) -> bool {
+        matches!(self, Self::Repairs(_) | Self::AtomicGuards(_) | Self::Sequence(..))
+    }
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let quoted = |labels: &[String]| listed(labels.iter().map(|label| format!("“{label}”")));
+        match self {
+            Self::DeadBranch(line) => write!(f, "The branch at line {line} never ran."),
+            Self::NeverFalse(rule, _) => {
+                write!(f, "“{rule}” was never false, so it demands no progress.")
+            }
+            Self::Constant(rule, _) => {
+                write!(f, "No code changes the values that “{rule}” reads, so it cannot be broken.")
+            }
+            Self::Crowded => write!(
+                f,
+                "No fault was tried while over {COPIES} copies of one event were waiting."
+            ),
+            Self::NoEventually => f.write_str(
+                "There is no `eventually` rule, so a design that does nothing would also pass.",
+            ),
+            Self::Repairs(jobs) => write!(
+                f,
+                "An `eventually` rule may wait any length of time for {}. Write `may` instead of `every` for a job \
+                 that must not count as a repair, such as a cache's expiry.",
+                quoted(jobs)
+            ),
+            Self::AtomicGuards(jobs) => write!(
+                f,
+                "The `for` or `when` of {} is tested atomically with the job's first step. If your code queries first \
+                 and updates later, use `if`.",
+                quoted(jobs)
+            ),
+            Self::Sequence(name, line) => write!(
+                f,
+                "The transaction at line {line} increments `{name}` and uses it. If that is a database sequence, take \
+                 the number in a transaction of its own, because rows can commit out of order."
+            ),
+        }
+    }
+}

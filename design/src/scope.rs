@@ -1,0 +1,205 @@
+//! What a pass covers and takes for granted, as far as the source shows it.
+
+use alloc::{format, string::String, vec::Vec};
+
+use crate::{
+    Assumption, Design, Handler, Note, RuleKind, Trigger, Value,
+    code::{Expr, ExprKind, Op, OpKind, Operator},
+    limit::COPIES,
+};
+
+/// Joins distinct phrases with commas and a final "and".
+pub(crate) fn listed(phrases: impl IntoIterator<Item = impl Into<String>>) -> String {
+    let mut distinct: Vec<String> = Vec::new();
+    for phrase in phrases.into_iter().map(Into::into) {
+        if !distinct.contains(&phrase) {
+            distinct.push(phrase);
+        }
+    }
+    let last = distinct.pop().unwrap_or_default();
+    if distinct.is_empty() { last } else { format!("{} and {last}", distinct.join(", ")) }
+}
+
+impl Expr {
+    /// Returns whether the expression or any part of it passes a test.
+    fn contains(&self, test: &impl Fn(&ExprKind) -> bool) -> bool {
+        use ExprKind as E;
+        test(&self.kind)
+            || match &self.kind {
+                E::Set(items) => items.iter().any(|item| item.contains(test)),
+                E::Filter { source: a, condition: b } | E::Binary(_, a, b) => {
+                    a.contains(test) || b.contains(test)
+                }
+                E::Not(inner) | E::Count(inner) | E::Min(inner) | E::Max(inner) => {
+                    inner.contains(test)
+                }
+                E::Constant(_)
+                | E::Variable(_)
+                | E::Local(_)
+                | E::Take(_)
+                | E::Member(_)
+                | E::Running(_) => false,
+            }
+    }
+}
+
+impl Design {
+    /// Returns the faults, assumptions and bounds that a pass covers, in one or two sentences.
+    pub fn scope(&self) -> String {
+        let ops = || {
+            self.handlers.iter().flat_map(|handler| {
+                handler.code.iter().map(move |op| (&self.roles[handler.role], &op.kind))
+            })
+        };
+        let receivers = || {
+            ops().filter_map(|(_, op)| match op {
+                OpKind::Publish(event) => Some(&self.roles[self.handlers[event.handler].role]),
+                _ => None,
+            })
+        };
+        let crashes = ops().any(|(role, _)| !role.assumes(Assumption::NoCrashes));
+        let timeouts = ops().any(|(_, op)| matches!(op, OpKind::Call { may_time_out: true, .. }));
+        let duplicates = receivers().any(|role| !role.assumes(Assumption::NoDuplicates));
+        let faults = [(crashes, "crashes"), (timeouts, "timeouts"), (duplicates, "duplicates")];
+        let faults = listed(faults.into_iter().filter(|it| it.0).map(|it| it.1));
+        let faults = if faults.is_empty() {
+            "without any fault".into()
+        } else {
+            format!("with any number of {faults}")
+        };
+        let assumed = self.assumed();
+        let assumed = if assumed.is_empty() { assumed } else { format!(", assuming {assumed}") };
+
+        let overlaps = receivers()
+            .any(|role| !role.assumes(Assumption::InOrder) && !role.assumes(Assumption::OneWorker));
+        let abandons = ops().any(|(role, op)| {
+            !role.assumes(Assumption::NoLateCalls)
+                && matches!(op, OpKind::Call { may_time_out, .. } if *may_time_out || !role.assumes(Assumption::NoCrashes))
+        });
+        let bounds = [
+            overlaps.then(|| format!("{COPIES} copies of each event")),
+            abandons.then(|| "1 abandoned copy of each call".into()),
+        ];
+        let bounds = listed(bounds.into_iter().flatten());
+        let bounds = if bounds.is_empty() {
+            bounds
+        } else {
+            format!(" At most {bounds} can be in progress at once.")
+        };
+        format!(
+            "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}"
+        )
+    }
+
+    fn assumed(&self) -> String {
+        let mut phrases = Vec::new();
+        for (assumption, phrase) in Assumption::PHRASES {
+            let roles: Vec<_> = self
+                .roles
+                .iter()
+                .filter(|it| it.assumes(assumption))
+                .map(|it| it.name.as_str())
+                .collect();
+            if roles.len() == self.roles.len() {
+                phrases.push(format!("`{phrase}`"));
+            } else if !roles.is_empty() {
+                phrases.push(format!("`{phrase}` ({})", roles.join(", ")));
+            }
+        }
+        phrases
+            .extend(self.patient_blocks.iter().map(|line| format!("`no timeouts` (line {line})")));
+        for job in &self.handlers {
+            for (index, watched) in self.handlers.iter().enumerate() {
+                let watches =
+                    |it: &ExprKind| matches!(it, ExprKind::Running(handler) if *handler == index);
+                if job.guard.as_ref().is_some_and(|guard| guard.contains(&watches)) {
+                    phrases.push(format!(
+                        "that “{}” can tell whether {} is running",
+                        job.name,
+                        self.full_name(watched)
+                    ));
+                }
+            }
+        }
+        listed(phrases)
+    }
+
+    /// Returns a handler's name together with its role.
+    pub(crate) fn full_name(&self, handler: &Handler) -> String {
+        let (role, name) = (&self.roles[handler.role].name, &handler.name);
+        if handler.trigger == Trigger::On {
+            format!("{name} in {role}")
+        } else {
+            format!("“{name}” in {role}")
+        }
+    }
+
+    /// Returns whether any statement assigns the value with this role and index.
+    pub(crate) fn assigns(&self, (role, index): (usize, usize)) -> bool {
+        let mut code = self.handlers.iter().filter(|it| it.role == role).flat_map(|it| &it.code);
+        code.any(|op| matches!(op.kind, OpKind::Store { variable, .. } if variable == index))
+    }
+
+    /// Returns the usual ways to pass by mistake that apply to this design.
+    pub(crate) fn reminders(&self) -> Vec<Note> {
+        let labels = |test: fn(&Handler) -> bool| {
+            let labels: Vec<_> =
+                self.handlers.iter().filter(|it| test(it)).map(|it| it.name.clone()).collect();
+            (!labels.is_empty()).then_some(labels)
+        };
+        let mut notes = Vec::new();
+        if self.rules.iter().all(|rule| rule.kind == RuleKind::Always) {
+            notes.push(Note::NoEventually);
+        } else {
+            notes.extend(labels(|job| job.trigger == Trigger::Every).map(Note::Repairs));
+        }
+        notes.extend(labels(has_atomic_guard).map(Note::AtomicGuards));
+        for handler in &self.handlers {
+            let variables = &self.roles[handler.role].variables;
+            // Only transactions use values, so the code up to the next `Begin` has no other use of them.
+            for transaction in handler.code.chunk_by(|_, next| !matches!(next.kind, OpKind::Begin))
+            {
+                for (index, variable) in variables.iter().enumerate() {
+                    if matches!(variable.initial, Value::Number(_))
+                        && is_sequence(transaction, index)
+                    {
+                        let note =
+                            Note::Sequence(variable.name.clone(), transaction[0].span.at.line);
+                        notes.extend((!notes.contains(&note)).then_some(note));
+                    }
+                }
+            }
+        }
+        notes
+    }
+}
+
+/// Returns whether a job tests its role's values in the same move as its first step. A call is not such a step.
+fn has_atomic_guard(job: &Handler) -> bool {
+    let is_variable = |it: &ExprKind| matches!(it, ExprKind::Variable(_));
+    let first =
+        job.code.iter().find(|op| !matches!(op.kind, OpKind::Block(_) | OpKind::Let { .. }));
+    job.ranges.iter().chain(&job.guard).any(|test| test.contains(&is_variable))
+        && !first.is_some_and(|op| matches!(op.kind, OpKind::Call { .. }))
+}
+
+/// Returns whether a transaction adds to a number, copies it, and writes another value.
+fn is_sequence(transaction: &[Op], number: usize) -> bool {
+    let reads = |value: &Expr| {
+        value.contains(&|it| matches!(it, ExprKind::Variable(index) if *index == number))
+    };
+    let adds =
+        |value: &Expr| reads(value) && matches!(value.kind, ExprKind::Binary(Operator::Add, ..));
+    let (mut is_incremented, mut is_stored, mut is_copied, mut writes_other) =
+        (false, false, false, false);
+    for op in transaction {
+        if let OpKind::Store { value, .. } | OpKind::Let { value, .. } = &op.kind {
+            let is_own = matches!(op.kind, OpKind::Store { variable, .. } if variable == number);
+            is_incremented |= adds(value);
+            is_stored |= is_own;
+            is_copied |= !is_own && reads(value);
+            writes_other |= !is_own && matches!(op.kind, OpKind::Store { .. });
+        }
+    }
+    is_incremented && is_stored && is_copied && writes_other
+}

@@ -1,0 +1,189 @@
+//! The numbered parts of states, and the results of running code on them, each computed once.
+
+use alloc::{rc::Rc, vec::Vec};
+
+use super::table::{Id, Map, Table};
+use crate::{
+    Design, Halt, Message, Origin, Trigger, Value,
+    evaluate::{Scope, members},
+    moves::{self, Move, Outcome, Stack},
+};
+
+/// The cost of one operation of the interpreter, relative to copying one id of a state.
+pub(super) const OPERATION: usize = 32;
+
+/// An [`Outcome`] whose parts are numbered.
+pub(super) struct Change {
+    pub(super) faults: u32,
+    pub(super) values: Option<Id>,
+    pub(super) stacks: Vec<Id>,
+    pub(super) abandoned: Vec<Id>,
+    pub(super) published: Option<Id>,
+    pub(super) requeued: Option<Id>,
+    pub(super) blocks: Vec<usize>,
+}
+
+/// The facts about a stack that scheduling needs.
+#[derive(Clone, Copy)]
+pub(super) struct Summary {
+    pub(super) origin: Origin,
+    /// The message of its first frame.
+    pub(super) root: Id,
+    /// The role of its last frame.
+    pub(super) active_role: usize,
+}
+
+pub(super) struct Parts<'a> {
+    pub(super) design: &'a Design,
+    /// Lists of the values of one role.
+    pub(super) values: Table<Vec<Value>>,
+    pub(super) messages: Table<Message>,
+    pub(super) stacks: Table<Stack>,
+    summaries: Vec<Summary>,
+    /// The stack in which each event or job starts.
+    starts: Map<Id, Id>,
+    /// By stack and values.
+    changes: Map<(Id, Id), Rc<[Change]>>,
+    /// By stack and role.
+    restarts: Map<(Id, usize), Rc<Change>>,
+    /// By role, values and watched handlers in progress.
+    jobs: Map<(usize, Id, Vec<usize>), Rc<[Id]>>,
+    /// An estimate of the search's memory that is the same on every platform.
+    pub(super) bytes: usize,
+    /// An estimate of the search's time that is the same on every platform.
+    pub(super) work: usize,
+}
+
+fn bytes<'a>(values: impl IntoIterator<Item = &'a Value>) -> usize {
+    64 + values.into_iter().map(|value| 24 * (1 + members(value).len())).sum::<usize>()
+}
+
+impl<'a> Parts<'a> {
+    pub(super) fn new(design: &'a Design) -> Self {
+        Self {
+            design,
+            values: Table::default(),
+            messages: Table::default(),
+            stacks: Table::default(),
+            summaries: Vec::new(),
+            starts: Map::default(),
+            changes: Map::default(),
+            restarts: Map::default(),
+            jobs: Map::default(),
+            bytes: 0,
+            work: 0,
+        }
+    }
+
+    pub(super) fn number_values(&mut self, values: &[Value]) -> Id {
+        let (id, is_new) = self.values.intern(values);
+        self.bytes += if is_new { bytes(values) } else { 0 };
+        id
+    }
+
+    pub(super) fn number_message(&mut self, message: &Message) -> Id {
+        let (id, is_new) = self.messages.intern(message);
+        self.bytes += if is_new { bytes(&message.arguments) } else { 0 };
+        id
+    }
+
+    pub(super) fn number_stack(&mut self, stack: &Stack) -> Id {
+        let (id, is_new) = self.stacks.intern(stack);
+        if is_new {
+            for (_, frame) in &stack.frames {
+                self.bytes += 24 * frame.locals.len() + bytes(frame.locals.iter().flatten());
+            }
+            let root = self.number_message(stack.root());
+            let active_role = self.design.handler_of(&stack.top().1.message).role;
+            self.summaries.push(Summary { origin: stack.origin, root, active_role });
+        }
+        id
+    }
+
+    fn number_outcome(&mut self, outcome: Outcome) -> Change {
+        self.bytes += 160 + 8 * outcome.blocks.len();
+        Change {
+            faults: outcome.faults,
+            values: outcome.values.map(|values| self.number_values(&values)),
+            stacks: outcome.stacks.iter().map(|stack| self.number_stack(stack)).collect(),
+            abandoned: outcome.abandoned.iter().map(|call| self.number_message(call)).collect(),
+            published: outcome.published.map(|event| self.number_message(&event)),
+            requeued: outcome.requeued.map(|event| self.number_message(&event)),
+            blocks: outcome.blocks,
+        }
+    }
+
+    pub(super) fn summary(&self, stack: Id) -> Summary {
+        self.summaries[stack as usize]
+    }
+
+    /// Returns the index of the role that handles a message.
+    pub(super) fn role(&self, message: Id) -> usize {
+        self.design.handler_of(&self.messages[message]).role
+    }
+
+    pub(super) fn trigger(&self, message: Id) -> Trigger {
+        self.design.handler_of(&self.messages[message]).trigger
+    }
+
+    /// Returns the stack in which an event or a job starts.
+    pub(super) fn start(&mut self, message: Id) -> Id {
+        if let Some(&known) = self.starts.get(&message) {
+            return known;
+        }
+        let origin = if self.trigger(message) == Trigger::On { Origin::Event } else { Origin::Job };
+        let frame = self.design.frame(self.messages[message].clone());
+        let stack = self.number_stack(&Stack::new(origin, 0, frame));
+        self.starts.insert(message, stack);
+        stack
+    }
+
+    /// Returns the outcomes of a stack's next move, in the order of [`Move::outcomes`].
+    pub(super) fn changes(&mut self, stack: Id, values: Id) -> Result<Rc<[Change]>, Halt> {
+        if let Some(known) = self.changes.get(&(stack, values)) {
+            return Ok(known.clone());
+        }
+        let found = Move::of(self.design, &self.stacks[stack], &self.values[values], 0)?;
+        self.work += OPERATION * found.operations;
+        let changes: Rc<[_]> =
+            found.outcomes.into_iter().map(|it| self.number_outcome(it)).collect();
+        self.changes.insert((stack, values), changes.clone());
+        Ok(changes)
+    }
+
+    /// Returns what remains of a stack when a whole role crashes.
+    pub(super) fn restart(&mut self, stack: Id, role: usize) -> Rc<Change> {
+        if let Some(known) = self.restarts.get(&(stack, role)) {
+            return known.clone();
+        }
+        let change =
+            Rc::new(self.number_outcome(moves::restart(self.design, &self.stacks[stack], role)));
+        self.restarts.insert((stack, role), change.clone());
+        change
+    }
+
+    /// Returns the instances of a role's jobs whose `for` and `when` hold.
+    pub(super) fn jobs(
+        &mut self,
+        role: usize,
+        values: Id,
+        running: &[usize],
+    ) -> Result<Rc<[Id]>, Halt> {
+        let key = (role, values, running.to_vec());
+        if let Some(known) = self.jobs.get(&key) {
+            return Ok(known.clone());
+        }
+        let mut scope = Scope { values: self.values[values].clone(), running, ..Scope::default() };
+        let mut found = Vec::new();
+        for (index, handler) in self.design.handlers.iter().enumerate() {
+            if handler.role == role && handler.trigger != Trigger::On {
+                found.extend(self.design.instances_in(index, &mut scope)?);
+            }
+        }
+        self.work += OPERATION * scope.operations;
+        self.bytes += 64 + 4 * found.len();
+        let jobs: Rc<[_]> = found.iter().map(|job| self.number_message(job)).collect();
+        self.jobs.insert(key, jobs.clone());
+        Ok(jobs)
+    }
+}

@@ -1,0 +1,130 @@
+//! Turns a path through the graph into acts, in which each run of a handler has an id.
+
+use alloc::{collections::VecDeque, vec, vec::Vec};
+
+use super::{
+    graph::{Graph, Transition},
+    state::Action,
+    table::{Id, Map},
+};
+use crate::{
+    Act, ActKind, Halt, Witness,
+    moves::{self, Move, Stack},
+};
+
+/// The number of moves after which a cycle shows no further action.
+const LONG_CYCLE: usize = 24;
+
+impl Graph<'_> {
+    /// Returns the cheapest run to a state, and a cycle through the state's ending unless that is empty.
+    pub(super) fn witness(&mut self, node: Id, ending: &[Id]) -> Result<Witness, Halt> {
+        let via = |node: Id| self.nodes[node as usize].via;
+        let path: Vec<_> = core::iter::successors(via(node), |it| via(it.from)).collect();
+        let cycle = if ending.is_empty() { Vec::new() } else { self.cycle(node, ending)? };
+        let (mut runs, state) = (Runs::default(), self.state(node));
+        Ok(Witness {
+            moves: path
+                .into_iter()
+                .rev()
+                .map(|it| runs.follow(self, it))
+                .collect::<Result<_, _>>()?,
+            cycle: cycle.into_iter().map(|it| runs.follow(self, it)).collect::<Result<_, _>>()?,
+            values: state.values.iter().map(|&it| self.parts.values[it].clone()).collect(),
+            waiting: state.waiting.iter().map(|&it| self.parts.messages[it].clone()).collect(),
+        })
+    }
+
+    /// Returns the owed transitions without a fault that stay within an ending.
+    fn staying(&mut self, node: Id, ending: &[Id]) -> Result<Vec<Transition>, Halt> {
+        let (state, mut found) = (self.state(node), Vec::new());
+        for action in state.actions(&mut self.parts)? {
+            if action.is_owed(&self.parts) {
+                self.transitions(node, &state, action, &mut found)?;
+            }
+        }
+        found.retain(|it| it.faults == 0 && ending.binary_search(&it.to).is_ok());
+        Ok(found)
+    }
+
+    /// Returns a way from `home` back to it that tries each action that is owed there, to show that none helps.
+    fn cycle(&mut self, home: Id, ending: &[Id]) -> Result<Vec<Transition>, Halt> {
+        let mut cycle: Vec<Transition> = Vec::new();
+        for first in self.staying(home, ending)? {
+            if cycle.len() >= LONG_CYCLE || cycle.iter().any(|it| it.action == first.action) {
+                continue;
+            }
+            let (mut via, mut queue) =
+                (Map::from_iter([(first.to, first)]), VecDeque::from([first.to]));
+            while !via.contains_key(&home) {
+                let node = queue.pop_front().expect("an ending is strongly connected");
+                for next in self.staying(node, ending)? {
+                    if via.try_insert(next.to, next).is_ok() {
+                        queue.push_back(next.to);
+                    }
+                }
+            }
+            let start = cycle.len();
+            cycle.extend(core::iter::successors(Some(via[&home]), |it| {
+                (it.from != home).then(|| via[&it.from])
+            }));
+            cycle[start..].reverse();
+        }
+        Ok(cycle)
+    }
+}
+
+/// The stacks of a state, with the ids that the search leaves out.
+#[derive(Default)]
+struct Runs {
+    stacks: Vec<Stack>,
+    last_run: u32,
+}
+
+impl Runs {
+    fn follow(&mut self, graph: &mut Graph<'_>, transition: Transition) -> Result<Vec<Act>, Halt> {
+        let (design, mut acts) = (graph.parts.design, Vec::new());
+        let stack = match transition.action {
+            Action::Continue(stack) => self.take(&graph.parts.stacks[stack]),
+            Action::Deliver(message) | Action::Duplicate(message) | Action::Start(message) => {
+                let start = graph.parts.start(message);
+                let mut stack = graph.parts.stacks[start].clone();
+                self.last_run += 1;
+                stack.frames[0].0 = self.last_run;
+                let handler = design.handler_of(stack.root());
+                let act = |kind| Act::new(handler.role, self.last_run, handler.line, kind);
+                acts.push(act(ActKind::Start(stack.root().clone())));
+                acts.extend(transition.action.is_fault().then(|| act(ActKind::Duplicate)));
+                stack
+            }
+            Action::Restart(role) => {
+                let frames = self.stacks.iter().flat_map(|stack| &stack.frames);
+                let dead =
+                    frames.filter(|(_, frame)| moves::dies(design, frame, role)).cloned().collect();
+                self.stacks = self
+                    .stacks
+                    .iter()
+                    .flat_map(|it| moves::restart(design, it, role).stacks)
+                    .collect();
+                return Ok(vec![Act::new(role, 0, 0, ActKind::Restart(dead))]);
+            }
+        };
+        let values =
+            graph.state(transition.from).values[design.handler_of(&stack.top().1.message).role];
+        let mut outcomes =
+            Move::of(design, &stack, &graph.parts.values[values], self.last_run)?.outcomes;
+        let outcome = outcomes.swap_remove(transition.outcome);
+        self.last_run = outcome.last_run;
+        self.stacks.extend(outcome.stacks);
+        acts.extend(outcome.acts);
+        Ok(acts)
+    }
+
+    /// Removes the longest-waiting stack that equals `wanted` apart from its ids.
+    fn take(&mut self, wanted: &Stack) -> Stack {
+        let is_wanted = |stack: &Stack| {
+            let frames = stack.frames.iter().map(|it| &it.1);
+            stack.origin == wanted.origin && frames.eq(wanted.frames.iter().map(|it| &it.1))
+        };
+        self.stacks.remove(self.stacks.iter().position(is_wanted).expect("the path made the stack"))
+    }
+}
