@@ -45,6 +45,7 @@ class Step(NamedTuple):
 class Machine:
     def __init__(self, design: Design) -> None:
         self.design, self.code, self.handlers = design, design.code, design.handlers
+        self.elses = {op.jumps[0] for op in design.code if op.kind == "call"}
         self.ran: set[int] = set()
         self.ranks: dict[Task | Message, int] = {}  # Any fixed order makes equal states look equal.
 
@@ -88,7 +89,9 @@ class Machine:
         for n, task in enumerate(state.tasks):
             top, others = task.frames[-1], state.tasks[:n] + state.tasks[n + 1:]
             is_arrival = not self.has_begun(top) and self.arrives_separately(top.message)
-            yield True, list(self.run(Step(state).change(tasks=others), task, not is_arrival))
+            start = Step(state).change(tasks=others)
+            crashes = self.crash_before_else(start, task) if top.pc in self.elses else ()
+            yield True, [*self.run(start, task, not is_arrival), *crashes]
         events = [task.frames[0].message for task in state.tasks if task.kind == "event"]
         jobs = [task.frames[0].message for task in state.tasks if task.kind == "job"]
         busy = {self.role(it) for it in events + jobs if self.assumes(it, "one worker")}
@@ -259,9 +262,16 @@ class Machine:
         if not self.assumes(message, "no crashes") and not self.has_memory(message):
             yield from self.abort(step.tell(task, line, "FAULT: crashes", 1), task)
 
+    def crash_before_else(self, step: Step, caller: Task) -> Iterator[Step]:
+        """Crashes a caller whose callee has died. Other roles reach the same state through a late call."""
+        if self.assumes(caller.frames[-1].message, "no late calls"):
+            yield from self.crash(step, caller, self.code[caller.frames[-1].pc].line)
+
     def abort(self, step: Step, task: Task) -> Iterator[Step]:
         if len(task.frames) > 1:
-            yield from self.no_reply(step, Task(task.kind, task.frames[:-1]))
+            caller = Task(task.kind, task.frames[:-1])
+            yield from self.no_reply(step, caller)
+            yield from self.crash_before_else(step, caller)
         else:
             yield self.enqueue(step, task.frames[0].message, True) if task.kind == "event" else step
 
