@@ -9,6 +9,7 @@ extern crate alloc;
 
 mod act;
 mod code;
+mod compile;
 mod evaluate;
 mod interpreter;
 mod limit;
@@ -22,6 +23,7 @@ mod value;
 
 pub use act::{Act, ActKind, Timeout};
 pub use code::{Assumption, Design, Handler, Role, Rule, RuleKind, Trigger, Variable};
+pub use compile::classes;
 pub use interpreter::{Advance, Frame, Message, Stop};
 pub use limit::{Halt, Limit};
 pub use moves::Origin;
