@@ -11,7 +11,7 @@ mod phrase;
 use alloc::{string::String, vec::Vec};
 use core::{fmt, ops::Range};
 
-use crate::{Act, ActKind, Design, Message, RuleKind};
+use crate::{Act, ActKind, Design, Message, RuleKind, Witness};
 use narrator::Narrator;
 use phrase::Tense;
 
@@ -158,6 +158,13 @@ impl Design {
         let mut narrator = Narrator::new(self, acts, Tense::Present);
         let phrases = acts.iter().map(|act| narrator.follow(act));
         phrases.map(|it| phrase::text(&it.subject, &[&it])).collect()
+    }
+}
+
+impl Witness {
+    /// Tells how this run breaks the rule with this index.
+    pub fn tell(&self, design: &Design, rule: usize) -> Story {
+        design.tell(rule, &self.moves.concat(), Some(&self.cycle.concat()))
     }
 }
 
