@@ -114,7 +114,7 @@ pub static PATTERNS: &[Pattern] = &[
     }),
     pattern!("cache", "Cache invalidation", {
         "cache-stale-fill",
-        "The old price came back after an edit",
+        "A cleared cache still shows the old price",
         "Remember the highest version that EVICT has named, and refuse to cache an older one."
     }, {
         "cache-lost-eviction",

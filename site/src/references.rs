@@ -7,6 +7,7 @@ use coordinator_core::{
     protocols::ProtocolId,
     scenario::{Link, Scenario},
 };
+use coordinator_design::find_pattern;
 use coordinator_learn::run;
 
 use crate::{
@@ -68,10 +69,7 @@ impl References<'_> {
                 found(format!("{TO_ROOT}#/table/{run}?cell={variant}.{class}"), cell_class(rest))
             }
             "template" => found(template(rest)?, "to-run"),
-            "lab" if rest == "saga" || rest.starts_with("saga/") => {
-                found(format!("{TO_ROOT}lab.html#/{rest}"), "to-run")
-            }
-            "lab" => Err(format!("the Lab has no view `{rest}`: write `lab:saga`")),
+            "lab" => found(lab_view(rest)?, "to-run"),
             "tool" if TOOL_PAGES.iter().any(|tool| tool.name == rest) => {
                 found(format!("{TO_LEARN}{rest}.html"), "to-page")
             }
@@ -127,6 +125,17 @@ impl References<'_> {
         } else {
             Err(format!("`{file}` has no test `{function}`"))
         }
+    }
+}
+
+/// Returns the URL of a view of the Lab, such as `design`, or of one of its examples, such as `design/outbox`.
+fn lab_view(path: &str) -> Result<String, String> {
+    match path.split_once('/').map_or((path, None), |(view, id)| (view, Some(id))) {
+        ("design", Some(id)) if find_pattern(id).is_none() => {
+            Err(format!("there is no pattern or bug `{id}`: use an id from design/src/patterns.rs"))
+        }
+        ("design" | "saga", _) => Ok(format!("{TO_ROOT}lab.html#/{path}")),
+        _ => Err(format!("the Lab has no view `{path}`: write `lab:saga` or `lab:design`")),
     }
 }
 

@@ -85,6 +85,9 @@ fn questions_find_their_answers_among_the_first() {
         ("isolation levels", "learn/reference/isolation-levels.html"),
         ("repeatable read", "learn/reference/isolation-levels.html"),
         ("for update", "learn/reference/isolation-levels.html"),
+        ("customer charged twice", "learn/reference/service-patterns.html"),
+        ("webhook", "learn/reference/service-patterns.html"),
+        ("stale cache", "learn/reference/service-patterns.html"),
         ("write skew", "learn/concepts/write-skew.html"),
         ("non-repeatable read", "learn/concepts/read-skew.html"),
         ("TCC", "learn/concepts/tcc.html"),
@@ -114,6 +117,18 @@ fn questions_find_their_answers_among_the_first() {
     }
     let missing = directory.find("raft zebra").missing.unwrap_or_default();
     assert!(missing.contains("“zebra”"), "{missing}");
+}
+
+#[test]
+fn every_pattern_is_listed_by_name_and_every_bug_by_symptom() {
+    let page = include_str!("../../docs/reference/service-patterns.md");
+    for pattern in coordinator_design::PATTERNS {
+        let bugs = pattern.bugs.iter().map(|bug| (bug.symptom, bug.id));
+        for (text, id) in bugs.chain([(pattern.name, pattern.id)]) {
+            let link = format!("[{text}](lab:design/{id})");
+            assert!(page.contains(&link), "add {link}");
+        }
+    }
 }
 
 /// Returns the errors in a page with this text.
@@ -149,6 +164,7 @@ fn numbers_conditions_and_cells_are_held_against_the_runs() {
         ("[x](test:site/src/tests.rs#nothing)", "6: `site/src/tests.rs` has no test `nothing`"),
         ("[x](manual:nothing)", "6: there is no manual `docs/nothing.md`"),
         ("[x](manual:cli#nothing)", "6: `docs/cli.md` has no heading with the anchor `#nothing`"),
+        ("[x](lab:design/outbx)", "6: there is no pattern or bug `outbx`"),
         ("[x](lab:sagas)", "6: the Lab has no view `sagas`"),
         ("[x](elsewhere.html)", "6: unsupported link `elsewhere.html`"),
         ("<b>x</b>", "6: HTML is not allowed: write Markdown"),

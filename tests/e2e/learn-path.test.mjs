@@ -18,7 +18,7 @@ suite('the path through the course', (test) => {
     assert.equal((await stops(page)).length, 15);
     await eventually(async () => assert.deepEqual(await stops(page, '[aria-current]'), ['1']));
     const resources = await page.locator('.resources a').allTextContents();
-    assert.deepEqual(resources, ['Interview prep', 'Common mistakes', 'Which protocol to choose', 'Concepts']);
+    assert.deepEqual(resources, ['Interview prep', 'Common mistakes', 'Service patterns', 'Which protocol to choose', 'Concepts']);
     await link(page, 'Isolation levels').waitFor();
     await link(page, 'Where this runs in production').waitFor();
     const urls = await page.locator('main a:not(.button)').evaluateAll((all) => all.map((it) => it.href));

@@ -19,7 +19,7 @@ const SUMMARY: &str = "An order updates three databases, and any of them can cra
                        change, or none? In each task you read about a protocol, break it and implement it.";
 
 /// The URL, title and description of each resource that follows the course.
-const RESOURCES: [(&str, &str, &str); 4] = [
+const RESOURCES: [(&str, &str, &str); 5] = [
     (
         "interview/index.html",
         "Interview prep",
@@ -29,6 +29,11 @@ const RESOURCES: [(&str, &str, &str); 4] = [
         "reference/common-mistakes.html",
         "Common mistakes",
         "See each bug happen, and how to fix it.",
+    ),
+    (
+        "reference/service-patterns.html",
+        "Service patterns",
+        "Start from a symptom, and fix the design.",
     ),
     (
         "reference/comparison.html",

@@ -8,7 +8,8 @@ const FOLDED: &str = r#"<details class="folded">"#;
 
 /// Returns whether the page's blockquotes are cards rather than asides.
 pub(super) fn has_cards(page: &Page) -> bool {
-    page.kind == Kind::Reference && [COMPARISON, "common-mistakes"].contains(&&*page.slug)
+    page.kind == Kind::Reference
+        && [COMPARISON, "common-mistakes", "service-patterns"].contains(&&*page.slug)
 }
 
 /// Returns whether the page is laid out to print on one sheet.
