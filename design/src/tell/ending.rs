@@ -6,7 +6,7 @@ use core::mem;
 use super::{
     Mark, MarkKind, Sentence, Story, Unsent,
     narrator::{Narrator, Origin},
-    phrase::{self, Tense, join, name, show},
+    phrase::{self, Tense, join, show},
 };
 use crate::{Act, ActKind, Assumption, Message, Rule, RuleKind};
 
@@ -32,7 +32,7 @@ impl Narrator<'_> {
             (RuleKind::Eventually, None) => "is false when the run ends",
             (RuleKind::Eventually, Some([])) => {
                 self.add(self.standstill());
-                "stays false for ever"
+                "stays false"
             }
             (RuleKind::Eventually, Some(cycle)) => self.repeat(rule, cycle),
         };
@@ -81,8 +81,8 @@ impl Narrator<'_> {
         match optional.next() {
             None => format!("Nothing is left to run{unsent}."),
             Some(job) => format!(
-                "Nothing more has to run{unsent}. A “may” job, such as {}, need never start.",
-                name(self.design, &job)
+                "Nothing else must run{unsent}. “{}” could start, but it is a “may” job, so it need not.",
+                self.design.handler_of(&job).name
             ),
         }
     }

@@ -31,7 +31,7 @@ impl Narrator<'_> {
             (Timeout::Late, Progress::Sent) => format!("the request {is} still on its way to {to}"),
             (Timeout::Late, _) => format!("{to} {is} still handling it"),
         };
-        self.say("times", "timed", &format!("out on {request}: {fate}"));
+        self.say("times", "timed", &format!("out waiting for {request}: {fate}"));
         self.mark(MarkKind::Timeout, act.line, format!("This call timed out: {fate}."));
         self.update(act.run, |it| it.is_unanswered = true);
     }
@@ -127,12 +127,12 @@ impl Narrator<'_> {
                 self.story.unsent.push(Unsent { act: self.at, role, message });
             }
         } else {
-            let line = done.rfind(|it| it.run == id).map_or(op.span.at.line, |it| it.line);
-            self.mark(
-                MarkKind::Crash,
-                line,
-                format!("{who} crashed after line {line}, before it {deed}."),
-            );
+            let last = done.rfind(|it| {
+                it.run == id && !matches!(it.kind, ActKind::Start(_) | ActKind::Receive(_))
+            });
+            let (word, line) = last.map_or(("at", op.span.at.line), |it| ("after", it.line));
+            let text = format!("{who} crashed {word} line {line}, before it {deed}.");
+            self.mark(MarkKind::Crash, line, text);
         }
         format!("before it {deed}")
     }

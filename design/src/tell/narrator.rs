@@ -7,7 +7,7 @@ use super::{
     Mark, MarkKind, Story,
     phrase::{Phrase, Tense, Weight, list, name, show},
 };
-use crate::{Act, ActKind, Design, Message, Role, Rule, Trigger, Value};
+use crate::{Act, ActKind, Design, Message, Role, Rule, Trigger, Value, code::OpKind};
 
 /// One run of a handler.
 #[derive(Clone)]
@@ -42,7 +42,7 @@ pub(super) enum Progress {
     Failed,
 }
 
-/// A value that a run has seen, itself or through a call.
+/// A value that a run has seen, itself or through its caller or a callee.
 #[derive(Clone)]
 struct Read {
     /// The indices of the role and the variable.
@@ -207,8 +207,9 @@ impl<'a> Narrator<'a> {
                 self.abort(act.run, &run);
             }
             ActKind::Unanswered => {
-                self.say("gets", "got", "no reply");
-                self.say("gives", "gave", &format!("up on {}", name(self.design, &run.message)));
+                let (name, fails) =
+                    (name(self.design, &run.message), self.tense.of("fails", "failed"));
+                self.say("gets", "got", &format!("no reply, so {name} {fails}"));
                 self.abort(act.run, &run);
             }
             ActKind::Duplicate => self.duplicate(act, &run),
@@ -216,11 +217,9 @@ impl<'a> Narrator<'a> {
             ActKind::Crash(frame) => self.crash(act, &run, frame),
         }
         if !is_topic && self.phrase.weight > Weight::Implied {
-            self.phrase.subject = format!("In {}, ", self.title(&run, "the"));
-            if !matches!(&act.kind, ActKind::Call { request, .. } if self.design.handler_of(request).role == act.role)
-            {
-                self.topics[act.role] = Some(act.run);
-            }
+            let lead = if run.origin == Origin::Job { "Back in" } else { "Handling" };
+            self.phrase.subject = format!("{lead} {}, ", self.title(&run, "the"));
+            self.topics[act.role] = Some(act.run);
         }
     }
 
@@ -230,7 +229,8 @@ impl<'a> Narrator<'a> {
         self.take_effect(act);
         if let Some(callee) = callee {
             self.say("calls", "called", &format!("{label} on {to}"));
-            self.register(callee, message, Origin::Call(act.run));
+            self.register(callee, message, Origin::Call(act.run)).reads =
+                self.runs[&act.run].reads.clone();
             self.update(act.run, |it| it.call = Some((callee, act.line)));
             self.topics[self.design.handler_of(message).role] = Some(callee);
         } else {
@@ -255,7 +255,13 @@ impl<'a> Narrator<'a> {
             }
             self.phrase.clauses.push(clause);
         } else if seen.is_empty() {
-            self.say("changes", "changed", &format!("nothing at line {}", act.line));
+            let code = &self.design.handler_of(&self.runs[&act.run].message).code;
+            let target = code.iter().find_map(|op| match op.kind {
+                OpKind::Store { variable, .. } if op.span.at.line == act.line => Some(variable),
+                _ => None,
+            });
+            let target = target.map(|it| format!("{} at {}", variables[it].name, show(&old[it])));
+            self.say("leaves", "left", target.as_deref().unwrap_or("its values unchanged"));
         } else {
             self.say("sees", "saw", &format!("that {}", list(&seen)));
         }
@@ -271,7 +277,7 @@ impl<'a> Narrator<'a> {
         self.values[act.role] = new.to_vec();
     }
 
-    /// Drops the earlier reads of a value by a run and its callers, because the run has used it again.
+    /// Drops the earlier reads of a value by a run and its callers.
     fn forget(&mut self, mut id: u32, place: (usize, usize)) {
         while let Some(run) = self.runs.get_mut(&id) {
             run.reads.retain(|read| read.place != place);
@@ -289,6 +295,7 @@ impl<'a> Narrator<'a> {
         let stale = run.reads.iter().find(|it| is_stale(it)).cloned();
         run.reads.retain(|it| !is_stale(it));
         let Some(Read { place: (role, index), value, line }) = stale else { return };
+        self.forget(act.run, (role, index));
         let (old, new) = (show(&value), show(&self.values[role][index]));
         let (owner, mut name) =
             (&self.design.roles[role].name, self.design.roles[role].variables[index].name.clone());
@@ -299,7 +306,7 @@ impl<'a> Narrator<'a> {
         self.mark(MarkKind::Race, act.line, format!("When this ran, {name} was already {new}."));
         let (is, has) = (self.tense.of("is", "was"), self.tense.of("has", "had"));
         self.phrase.remarks.push(format!(
-            "Its read at line {line} {is} stale: {name} {has} since changed from {old} to {new}."
+            "The read at line {line} {is} stale: {name} {has} since changed from {old} to {new}."
         ));
     }
 
@@ -308,7 +315,9 @@ impl<'a> Narrator<'a> {
         if let Origin::Call(caller) = run.origin {
             self.say("replies", "replied", &value.map(show).unwrap_or_default());
             if value.is_some() {
-                self.update(caller, |it| it.reads.extend_from_slice(&run.reads));
+                self.update(caller, |it| it.reads.clone_from(&run.reads));
+            } else if self.tense == Tense::Past && !run.is_unanswered {
+                self.phrase.weight = Weight::Implied;
             }
         } else if run.has_effect && !run.is_unanswered {
             self.phrase.weight = Weight::Implied;

@@ -54,12 +54,12 @@ fn missing(members: &[Value], from: &[Value]) -> Vec<String> {
     members.iter().filter(|it| !from.contains(it)).map(show).collect()
 }
 
-/// Formats a value for a sentence. A word has quotes unless it looks like an id, such as `A` or `k1`.
+/// Formats a value for a sentence. A word has quotes unless it looks like an id, such as `Ann` or `k1`.
 pub(super) fn show(value: &Value) -> String {
     let is_id = |word: &str| {
         word.starts_with(char::is_alphabetic)
             && word.chars().all(char::is_alphanumeric)
-            && !word.ends_with(char::is_lowercase)
+            && !word.chars().all(char::is_lowercase)
     };
     match value {
         Value::Word(word) if !is_id(word) => format!("“{word}”"),
