@@ -30,7 +30,7 @@ const MAX_DIGITS: usize = 6;
 /// Bounds the recursion of the parser.
 const MAX_NESTING: usize = 32;
 /// With [`MAX_NESTING`], bounds the recursion of everything that walks an expression.
-const MAX_OPERATORS: usize = 200;
+const MAX_OPERATORS: usize = 100;
 
 type Compiled<T = ()> = Result<T, Diagnostic>;
 
