@@ -168,7 +168,7 @@ fn type_errors_are_found_without_a_search() {
         ("n = min(«1, state»)", "take numbers"),
         ("n = max(«ids») ids += me", "take numbers"),
         ("ids = {x in {1, me} where «x» == 1}", "can be a number or a word"),
-        ("let x = call ECHO(state) to Shop n = «x»", "is a word"),
+        ("let x = call ECHO(state) to Shop n = «x»", "can be a word"),
         ("let x = call ECHO(1) to Shop else { x = false } n = «x»", "can be"),
         ("either { let x = 1 } or { let x = me } n = «x»", "can be"),
         ("let x = me if ok { x = 1 } n = «x»", "can be"),

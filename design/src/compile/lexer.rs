@@ -58,6 +58,7 @@ impl Token<'_> {
 
 /// Returns the tokens of a source. The last is [`Kind::End`], directly after the one before it.
 pub(super) fn tokens(source: &str) -> Vec<Token<'_>> {
+    // Callers limit the length of the source, so every offset fits.
     let narrow = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
     let mut tokens = Vec::new();
     let mut rest = source.trim_start_matches(BYTE_ORDER_MARK);

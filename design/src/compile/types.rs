@@ -58,9 +58,10 @@ impl Types {
         all.iter().filter(|it| it.0.fits(self)).map(|it| it.1).collect::<Vec<_>>().join(" or ")
     }
 
-    /// Returns a predicate, such as "is a number".
-    fn described(self) -> String {
-        format!("{} {}", if self.is_mixed() { "can be" } else { "is" }, self.name())
+    /// Returns a predicate, such as "is a number". A later round might give a local more types.
+    fn described(self, expr: &Expr) -> String {
+        let may_vary = self.is_mixed() || matches!(expr.kind, ExprKind::Local(_));
+        format!("{} {}", if may_vary { "can be" } else { "is" }, self.name())
     }
 }
 
@@ -249,11 +250,16 @@ impl Scope {
                 if a == NONE || b == NONE || !(a | b).is_mixed() {
                     return Ok(BOOL);
                 }
-                let (span, this, other) =
-                    if a.is_mixed() { (left.span, a, b) } else { (right.span, b, a) };
-                let remedy =
-                    if this.is_mixed() { MIXED_REMEDY } else { "Compare values of one type." };
-                let (this, other) = (this.described(), other.described());
+                let remedy = if a.is_mixed() || b.is_mixed() {
+                    MIXED_REMEDY
+                } else {
+                    "Compare values of one type."
+                };
+                let (span, this, other) = if a.is_mixed() {
+                    (left.span, a.described(left), b.described(right))
+                } else {
+                    (right.span, b.described(right), a.described(left))
+                };
                 Err(error(span, format!("This {this}, but the other side {other}. {remedy}")))
             }
             Operator::Less | Operator::AtMost | Operator::Greater | Operator::AtLeast => {
@@ -308,7 +314,7 @@ impl Scope {
             return Ok(found);
         }
         let remedy = if found.is_mixed() { MIXED_REMEDY } else { remedy };
-        let problem = format!("This {}, but must be {}.", found.described(), allowed.name());
+        let problem = format!("This {}, but must be {}.", found.described(expr), allowed.name());
         Err(error(expr.span, format!("{problem} {remedy}")))
     }
 }
