@@ -1,6 +1,6 @@
 //! Highlights the code blocks of a rendered page.
 
-use coordinator_core::lab::{self, Class};
+use coordinator_core::lab::{self, Class, Span};
 use hl_lite::{Kind, Lang};
 
 use crate::body::escaped;
@@ -26,7 +26,8 @@ fn block(html: &str) -> Option<String> {
     let (code, rest) = rest.split_once(CLOSE)?;
     let code = unescaped(code);
     let code = match language {
-        "lab" => lab_code(&code),
+        "lab" => classified(&code, lab::classes(&code)),
+        "design" => classified(&code, coordinator_design::classes(&code)),
         "sql" => sql(&code),
         "console" => console(&code),
         "diff" => diff(&code),
@@ -111,10 +112,10 @@ fn diff(code: &str) -> String {
     code.split_inclusive('\n').map(line).collect()
 }
 
-/// Uses the Lab's own lexer, as its editor does.
-fn lab_code(code: &str) -> String {
+/// Highlights the tokens of a language's own lexer, as the Lab's editor does.
+fn classified(code: &str, tokens: Vec<(Span, Class)>) -> String {
     let (mut html, mut end) = (String::new(), 0);
-    for (token, class) in lab::classes(code) {
+    for (token, class) in tokens {
         let class = match class {
             Class::Keyword => "keyword",
             Class::Comment => "comment",
@@ -198,7 +199,10 @@ mod tests {
             [("python", Language::Python), ("javascript", Language::JavaScript)]
                 .map(|(name, language)| (name, task.answer(language)))
         });
-        for (language, code) in answers.chain(lab::TEMPLATES.iter().map(|it| ("lab", it.source))) {
+        let designs = coordinator_design::PATTERNS.iter().map(|it| ("design", it.fix));
+        for (language, code) in
+            answers.chain(designs).chain(lab::TEMPLATES.iter().map(|it| ("lab", it.source)))
+        {
             let html = highlighted(language, code);
             assert!(html.contains("code-keyword"), "{language}");
             assert_eq!(text(&html), code);

@@ -1,0 +1,123 @@
+//! The verdicts of the patterns, and the claims of the manual.
+
+use coordinator_design::{Design, Note, PATTERNS, Report, Ruling, pattern_source};
+
+/// The only rule that each bug breaks, and whether it does so without any fault.
+const BUGS: [(&str, &str, bool); 16] = [
+    ("outbox-dual-write", "Every order ships", false),
+    ("outbox-marks-first", "Every order ships", false),
+    ("inbox-check-then-insert", "No deposit counts twice", false),
+    ("inbox-marks-first", "Every deposit counts", false),
+    ("idempotency-key-not-passed-on", "Charged at most once", false),
+    ("idempotency-key-claim-never-freed", "Paid and charged", false),
+    ("reservation-trusts-payment", "The seat is sold once", true),
+    ("reservation-refund-on-timeout", "Payments match the seats sold", false),
+    ("semantic-lock-missing", "Never both refunded and sent", true),
+    ("semantic-lock-released-on-timeout", "Never both refunded and sent", false),
+    ("webhooks-last-arrival-wins", "App agrees with Billing", true),
+    ("webhooks-fetch-then-save", "App agrees with Billing", true),
+    ("lease-outlived", "At most one invoice is issued", true),
+    ("lease-never-expires", "The invoice is issued", false),
+    ("cache-stale-fill", "The cache has the current price", true),
+    ("cache-lost-eviction", "The cache has the current price", false),
+];
+
+/// Returns the broken rules and the report of a search, which must be small and conclusive.
+fn check(source: &str) -> (Vec<String>, Report) {
+    let design = Design::parse(source).expect(source);
+    let report = design.search().expect(source);
+    assert!(report.states < 15_000 && report.doubt.is_none(), "{source}\n{report:?}");
+    let rules = design.rules().iter().zip(&report.rules);
+    let broken = rules.filter(|it| *it.1 != Ruling::Holds).map(|it| it.0.name.clone()).collect();
+    (broken, report)
+}
+
+fn passes(source: &str) -> bool {
+    check(source).0.is_empty()
+}
+
+fn source(id: &str) -> &'static str {
+    pattern_source(id).expect(id)
+}
+
+#[test]
+fn every_fix_passes_without_a_weakness() {
+    for pattern in PATTERNS {
+        let (broken, Report { notes, .. }) = check(pattern.fix);
+        assert_eq!(broken, [""; 0], "{}", pattern.id);
+        assert!(notes.iter().all(Note::is_reminder), "{}: {notes:?}", pattern.id);
+    }
+}
+
+#[test]
+fn every_bug_breaks_its_rule() {
+    assert!(PATTERNS.iter().flat_map(|it| it.bugs).map(|it| it.id).eq(BUGS.map(|it| it.0)));
+    for (id, rule, is_race) in BUGS {
+        assert_eq!(check(source(id)).0, [rule], "{id}");
+        let calm = source(id).replacen('\n', " assume no crashes, no timeouts, no duplicates\n", 1);
+        assert_eq!(passes(&calm), !is_race, "{id}");
+    }
+}
+
+#[test]
+fn a_bug_has_the_rules_of_its_fix_and_both_fit_the_editor() {
+    let rules = |source: &'static str| source.rsplit_once("\n}\n").expect(source).1;
+    for pattern in PATTERNS {
+        for bug in pattern.bugs {
+            assert_eq!(rules(bug.source), rules(pattern.fix));
+            let mut lines = bug.source.lines().chain(pattern.fix.lines());
+            assert_eq!(lines.find(|line| line.len() > 60), None);
+        }
+    }
+}
+
+#[test]
+fn fetching_in_one_handler_at_a_time_fixes_webhooks() {
+    let bug = source("webhooks-fetch-then-save");
+    assert!(passes(&bug.replace("role App {", "role App { assume one worker")));
+}
+
+#[test]
+fn the_examples_of_the_manual_pass() {
+    let blocks = include_str!("../../docs/designs.md").split("```design\n").skip(1);
+    let blocks: Vec<_> = blocks.filter_map(|it| it.split("```").next()).collect();
+    let [events, calls, expiry] = blocks[..] else { panic!("test each example: {blocks:?}") };
+    assert_eq!([events, calls], ["outbox", "idempotency-key"].map(source));
+    let lock = format!(
+        r#"design 1 "Lock" role Shop {{
+             saved locked = false, sales = 0
+             every "checkout" for worker in {{1, 2}} when not locked {{
+               locked = true; if sales == 0 {{ sales += 1 }}; locked = false
+             }}
+             {expiry}
+           }}
+           eventually "One sale": Shop.sales == 1"#
+    );
+    assert!(passes(&lock));
+    assert!(!passes(&lock.replace(r#"and not running("checkout")"#, "")));
+}
+
+#[test]
+fn the_remedies_of_the_manual_expose_a_mistaken_pass() {
+    for (jobs, mistake, remedy) in [
+        (r#"every "retry" { n = 2 }"#, "every", "may"),
+        (r#"once "add" for w in {1, 2} { n += 1 }"#, "n += 1", "let old = n; n = old + 1"),
+        (r#"once "fill" { n = 2 }"#, "saved", "memory"),
+        (r#"every "add" { if n < 2 { n += 1 } }"#, "{ if", "for w in {1, 2} { if"),
+        (
+            r#"every "add" for w in {1, 2} when n < 2 { n += 1 }"#,
+            "when n < 2 {",
+            "{ if n >= 2 { return }",
+        ),
+        (
+            r#"once "send" { publish SET to A } on SET { n = 2 }"#,
+            "publish SET to A",
+            "call SET to A else { }",
+        ),
+    ] {
+        let source =
+            format!(r#"design 1 "" role A {{ saved n = 0 {jobs} }} eventually "Two": A.n == 2"#);
+        assert!(passes(&source), "{jobs}");
+        assert!(!passes(&source.replace(mistake, remedy)), "{remedy}");
+    }
+}
