@@ -35,7 +35,7 @@ pub(crate) use config::{choices, mistakes, no_options, options};
 pub use cost::{Case, Convention, Costs, Described, Formula};
 pub(crate) use declarations::AttemptHorizons;
 pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};
-pub(crate) use family::ANOMALIES;
+pub(crate) use family::{ANOMALIES, DESIGN_RULES};
 pub use family::{Ended, FamilyInfo, PropertyInfo, ProtocolFamily};
 pub(crate) use info::{CUSTOM, states};
 pub use info::{
@@ -47,6 +47,7 @@ pub use level::Level;
 pub use process::{Names, Process, ProcessId, ProcessSet, Role, Setup};
 pub(crate) use program::{
     ANY_PROGRAM, BY_PROGRAM,
+    design::{ANY_DESIGN, DESIGN, MAX_DESIGN_STEPS, Schedule, Scheduled, Turn},
     workflow::{ANY_WORKFLOW, Decisions, INTERRUPT_TIMEOUTS, Plan, WORKFLOW},
 };
 pub use program::{Program, Reached};

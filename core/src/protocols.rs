@@ -3,6 +3,7 @@
 
 // The modules are declared outside the macro so that rustfmt finds them.
 mod custom;
+pub(crate) mod design;
 pub mod external;
 pub mod kv;
 pub mod paxos_commit;
@@ -26,8 +27,8 @@ use custom::Custom;
 pub use custom::InvalidProtocol;
 
 use crate::protocol::{
-    BY_PROGRAM, CUSTOM, Code, Configuration, Configured, Erased, Options, Process, ProcessSet,
-    Protocol, ProtocolInfo, Role, Script, Setup, Variant, WORKFLOW, wire::EXTERNAL,
+    BY_PROGRAM, CUSTOM, Code, Configuration, Configured, DESIGN, Erased, Options, Process,
+    ProcessSet, Protocol, ProtocolInfo, Role, Script, Setup, Variant, WORKFLOW, wire::EXTERNAL,
 };
 
 /// Runs generic code for the protocol that an id names.
@@ -59,6 +60,9 @@ macro_rules! protocols {
                 }
                 if self == Self::WORKFLOW {
                     return visitor.visit::<workflow::Orchestration>();
+                }
+                if self == Self::DESIGN {
+                    return visitor.visit::<design::Services>();
                 }
                 if self.is_custom() {
                     return visitor.visit::<Erased>();
@@ -174,6 +178,9 @@ impl ProtocolId {
     /// The protocol that runs a scenario's saga workflow. It is not in the registry either.
     pub const WORKFLOW: Self = Self::of::<workflow::Orchestration>();
 
+    /// The protocol that runs a scenario's service design. It is not in the registry, and only the simulator can drive it.
+    pub const DESIGN: Self = Self::of::<design::Services>();
+
     /// Returns the handle for a protocol type.
     pub(crate) const fn of<P: Protocol>() -> Self {
         Self(&Of::<P>(PhantomData))
@@ -214,7 +221,7 @@ impl ProtocolId {
 
     /// Returns whether the protocol needs a [program](crate::protocol::Program).
     pub fn takes_program(self) -> bool {
-        [BY_PROGRAM, EXTERNAL, WORKFLOW].contains(&self.info().id)
+        [BY_PROGRAM, EXTERNAL, WORKFLOW, DESIGN].contains(&self.info().id)
     }
 
     /// Returns every protocol, in the order of the menu.

@@ -5,6 +5,7 @@
 
 mod anchor;
 mod blocked;
+mod design;
 mod inspect;
 mod interventions;
 mod local_work;
@@ -23,8 +24,9 @@ use alloc::{vec, vec::Vec};
 
 pub use anchor::{Edited, anchored, anchored_at, edited};
 use blocked::Scope;
+pub use design::{design_scenario, witness_scenario};
 pub(crate) use inspect::SourceLines;
-pub use inspect::{Variables, exchanges, simulate_prefix};
+pub use inspect::{Variables, exchanges, simulate_first_run, simulate_prefix};
 use interventions::Interventions;
 pub(crate) use random::Random;
 pub use recording::{is_recorded, recorded};
@@ -136,6 +138,10 @@ impl<'a> Simulation<'a> {
     /// Returns the trace, and the number of actions that its analysis tried.
     fn run(mut self, scope: Scope) -> (Trace, u64) {
         self.trace.end = self.play();
+        self.analyse(scope)
+    }
+
+    fn analyse(mut self, scope: Scope) -> (Trace, u64) {
         let mut spent = 0;
         self.trace.outlook = match self.trace.end {
             End::Quiet => Some(Vec::new()),
@@ -168,6 +174,13 @@ impl<'a> Simulation<'a> {
 
     /// Runs the simulation, and returns the reason why it ended.
     fn play(&mut self) -> End {
+        match self.scenario.program.as_ref().and_then(Program::scheduled) {
+            Some(program) => design::play(self, program),
+            None => self.play_agenda(),
+        }
+    }
+
+    fn play_agenda(&mut self) -> End {
         loop {
             if self.trace.len() >= self.max_steps || self.is_overgrown() || self.lacks_reply() {
                 break End::StepLimit;
@@ -310,38 +323,6 @@ impl<'a> Simulation<'a> {
         self.follow(first);
         self.lose_by_chance(messages);
         Ok(())
-    }
-
-    /// Returns the source line for the input in the events from `first` on: the line of a runtime error, or else of the
-    /// first effect.
-    fn first_line(&self, first: usize) -> Option<u32> {
-        let events = &self.trace.events[first..];
-        let broken = events.iter().find_map(|event| match event {
-            Event::Noted { note: Note::Broken { line, .. }, .. } => Some(*line),
-            _ => None,
-        });
-        if broken.is_some() {
-            return broken.filter(|line| *line > 0);
-        }
-        let process = events.iter().find_map(Event::process)?;
-        let running = self.world.node(process).running.as_ref()?;
-        running.queue.iter().find_map(Effect::line)
-    }
-
-    /// Returns the line of the handler that took an input or started work in the events from `first` on.
-    fn handler_line(&self, first: usize) -> Option<u32> {
-        let process = self.trace.events[first..].iter().find_map(|event| match event {
-            Event::Received { process, .. }
-            | Event::WorkBegan { process, .. }
-            | Event::WorkEnded { process, .. }
-            | Event::TimedOut { process, .. } => Some(*process),
-            // In the released reports, a restart with an empty log has no line.
-            Event::Recovered { process } => {
-                Some(*process).filter(|id| !self.world.node(*id).log.records().is_empty())
-            }
-            _ => None,
-        })?;
-        self.setup.code.line(&self.world.node(process).running.as_ref()?.state)
     }
 
     /// Ignores the outcome that a READ voter assumes after restarting without a record, because it is not a decision.

@@ -13,11 +13,14 @@ use crate::{
 };
 
 mod cuts;
+mod design;
 mod digest;
 mod message_names;
 mod occurrences;
 
 pub use cuts::Cut;
+pub use design::{DesignRun, MessageKind, RuleStatus};
+pub(crate) use design::{Judged, Moment};
 use digest::Fnv;
 pub(crate) use occurrences::{after, counts};
 
@@ -50,6 +53,7 @@ pub struct Trace {
     pub(crate) outlook: Option<Vec<Event>>,
     /// The step count at which the run was first extended beyond `patience_ticks`.
     pub(crate) prolonged_at: Option<u32>,
+    design: Option<design::Hidden>,
     initial: Snapshot,
     keyframes: Vec<Snapshot>,
 }
@@ -124,7 +128,7 @@ impl Fate {
 /// The reason why a run ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum End {
-    /// No events remain to be executed.
+    /// No events remain to be executed, or a design has broken an `always` rule.
     Quiet,
     /// Nothing has changed for `patience_ticks`, and only retries remain.
     Patience,
@@ -162,6 +166,7 @@ impl Trace {
             refused: Vec::new(),
             outlook: None,
             prolonged_at: None,
+            design: None,
             keyframes: Vec::new(),
             initial,
         }

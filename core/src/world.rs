@@ -26,7 +26,8 @@ use crate::{
     event::{Event, Loss, MessageId, Planned},
     fault::ActionError,
     protocol::{
-        Context, Effect, Input, Machine, MessageInfo, Outbox, ProcessId, Setup, Work, WorkOutcome,
+        Context, Effect, Erased, Input, Machine, MessageInfo, Outbox, ProcessId, Setup, Work,
+        WorkOutcome,
     },
     snapshot::{Rival, Snapshot},
 };
@@ -139,10 +140,7 @@ impl<P: Machine> World<P> {
         let effect = running.queue.pop_front().ok_or(ActionError::Idle(id))?;
         match effect {
             Effect::Send { to, message, again } => {
-                let (name, phase, vote) = (message.name_in(setup), message.phase(), message.vote());
-                let local = setup.share_host(id, to);
-                let message = self.network.send(id, to, message);
-                out.see(Event::Sent { message, from: id, to, name, phase, vote, again, local });
+                self.send(setup, (id, to), message, again, out);
             }
             Effect::Force(record) => {
                 out.see(wrote(id, &record, true));
@@ -162,6 +160,22 @@ impl<P: Machine> World<P> {
         }
         self.settle(setup, id, out);
         Ok(())
+    }
+
+    /// Puts a message in flight, and reports it.
+    pub(crate) fn send(
+        &mut self,
+        setup: &Setup,
+        (from, to): (ProcessId, ProcessId),
+        message: P::Message,
+        again: bool,
+        out: &mut dyn Observer,
+    ) -> MessageId {
+        let (name, phase, vote) = (message.name_in(setup), message.phase(), message.vote());
+        let local = setup.is_local(from, to);
+        let message = self.network.send(from, to, message);
+        out.see(Event::Sent { message, from, to, name, phase, vote, again, local });
+        message
     }
 
     fn deliver(
@@ -295,5 +309,24 @@ impl<P: Machine> World<P> {
             node.rival = Rival::Wrote;
             out.see(Event::RivalWrote { process: id });
         }
+    }
+}
+
+impl World<Erased> {
+    /// Runs code in a process that is up, in place of an input, and carries out its effects at once.
+    pub(crate) fn prompt<M: Machine, T>(
+        &mut self,
+        setup: &Setup,
+        id: ProcessId,
+        out: &mut dyn Observer,
+        code: impl FnOnce(&mut M::Node, &mut Outbox<M>) -> T,
+    ) -> T {
+        let running = self.nodes[id.index()].running.as_mut().expect("the process is up");
+        let mut outbox = Outbox::default();
+        let result = running.state.with(&mut outbox, code);
+        running.queue.extend(outbox.drain());
+        while self.advance(setup, id, out).is_ok() {}
+        self.settle(setup, id, out);
+        result
     }
 }

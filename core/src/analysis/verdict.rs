@@ -6,6 +6,7 @@
 mod atomic_commit;
 mod blocking;
 mod decisions;
+mod design;
 mod disturbance;
 mod faults;
 mod monitor;
@@ -184,7 +185,8 @@ impl Verdict {
     /// Evaluates the promised properties, followed by the others with these ids. Any store can be asked for `SER` and for
     /// each [`Anomaly`]. Other ids are ignored.
     pub fn asking(trace: &Trace, cursor: u32, ids: &[&str]) -> Self {
-        run::verdict(trace, cursor.min(trace.len()), ids)
+        let cursor = cursor.min(trace.len());
+        design::verdict(trace, cursor).unwrap_or_else(|| run::verdict(trace, cursor, ids))
     }
 
     /// Returns the first property that is violated.

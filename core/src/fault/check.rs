@@ -23,6 +23,17 @@ impl Fault {
                 return Err(format!("{} {otherwise}", setup.name(*process)));
             }
         }
+        if let Some(design) = setup.design() {
+            let applies = match self {
+                Self::Fail { process, times } => {
+                    *times == 1 && !design.roles()[process.index()].has_memory()
+                }
+                _ => self.kind().applies_to_designs(),
+            };
+            if !applies {
+                return Err("a design allows only network faults and crashes, and a role with `memory` crashes as a whole".into());
+            }
+        }
         match self {
             Self::Delay { ticks, .. } => bounded(*ticks, 1, MAX_TICK, "a delay in ticks"),
             Self::Fire { timer, .. } => {

@@ -141,10 +141,7 @@ impl<M: Machine> Operations for Of<M> {
 
     fn step(&self, cx: AnyContext<'_>, node: &mut AnyNode, input: AnyInput, out: &mut AnyOutbox) {
         let input = known_input::<M>(&input);
-        let node: &mut dyn Any = &mut *node.0;
-        let mut own = Outbox::<M>::default();
-        M::step(known_context(cx), node.downcast_mut().expect(ONE_RUN), input, &mut own);
-        out.effects.extend(own.effects.into_iter().map(erase::<M>));
+        node.with::<M, _>(out, |node, own| M::step(known_context(cx), node, input, own));
     }
 
     fn status(&self, cx: AnyContext<'_>, node: &AnyNode) -> Status {
@@ -242,6 +239,27 @@ impl<T: State + MessageInfo> Said for T {}
 
 trait Kept: State + RecordInfo {}
 impl<T: State + RecordInfo> Kept for T {}
+
+impl AnyNode {
+    /// Calls a function with the state and an outbox of machine `M`.
+    pub(crate) fn with<M: Machine, T>(
+        &mut self,
+        out: &mut AnyOutbox,
+        change: impl FnOnce(&mut M::Node, &mut Outbox<M>) -> T,
+    ) -> T {
+        let node: &mut dyn Any = &mut *self.0;
+        let mut own = Outbox::<M>::default();
+        let result = change(node.downcast_mut().expect(ONE_RUN), &mut own);
+        out.effects.extend(own.effects.into_iter().map(erase::<M>));
+        result
+    }
+}
+
+impl AnyMessage {
+    pub(crate) fn new(message: impl Any + Send + Sync + Clone + Eq + Hash + MessageInfo) -> Self {
+        Self(Arc::new(message))
+    }
+}
 
 impl Clone for AnyNode {
     fn clone(&self) -> Self {

@@ -82,8 +82,8 @@ impl ProtocolFamily {
     /// unknown code is returned unchanged.
     pub fn property_label(self, id: &str) -> String {
         let families = [self].into_iter().chain(Self::ALL);
-        match families.flat_map(|it| it.info().properties).chain(&ANOMALIES).find(|it| it.id == id)
-        {
+        let others = ANOMALIES.iter().chain(&DESIGN_RULES);
+        match families.flat_map(|it| it.info().properties).chain(others).find(|it| it.id == id) {
             Some(PropertyInfo { name, .. }) if name.contains(' ') => format!("“{name}” ({id})"),
             Some(PropertyInfo { name, .. }) => format!("{name} ({id})"),
             None => id.into(),
@@ -153,6 +153,12 @@ pub(crate) const ANOMALIES: [PropertyInfo; 4] = [
     property("LOST-UPDATE", "no lost update"),
     property("READ-SKEW", "no read skew"),
     property("WRITE-SKEW", "no write skew"),
+];
+
+/// The `always` and the `eventually` rules of a service design.
+pub(crate) const DESIGN_RULES: [PropertyInfo; 2] = [
+    property("ALWAYS", "rules that must always hold"),
+    property("EVENTUALLY", "rules that must eventually hold"),
 ];
 
 /// Garcia-Molina, Salem (1987).

@@ -180,6 +180,11 @@ impl Setup {
             .collect()
     }
 
+    /// Returns whether a message stays on one machine. Even a design's message to its own role crosses the network.
+    pub(crate) fn is_local(&self, from: ProcessId, to: ProcessId) -> bool {
+        self.share_host(from, to) && self.design().is_none()
+    }
+
     /// Returns whether two processes run on one machine.
     pub fn share_host(&self, a: ProcessId, b: ProcessId) -> bool {
         self.processes[a.index()].host == self.processes[b.index()].host

@@ -1,6 +1,7 @@
-//! A user's protocol as stored in a scenario: a Lab program, a program in another language, or a saga workflow.
-//! A script with values is stored in the same way.
+//! A user's protocol as stored in a scenario: a Lab program, a program in another language, a saga workflow or a
+//! service design. A script with values is stored in the same way.
 
+pub(super) mod design;
 mod external;
 pub(super) mod workflow;
 mod workload;
@@ -52,6 +53,8 @@ enum Kind {
     Workflow(Box<dyn Any + Send + Sync>),
     /// A [`workload::Stored`], hidden for the same reason.
     Workload(Box<dyn Any + Send + Sync>),
+    /// A [`design::Scheduled`], hidden for the same reason.
+    Design(Box<dyn Any + Send + Sync>),
 }
 
 /// The compression level for links. Sources are short, so the maximum is affordable.
@@ -134,19 +137,18 @@ impl Program {
         Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL, kind }))
     }
 
-    /// Parses a source, recording or workflow embedded in a file, and reports any error as one sentence.
+    /// Parses a source, recording, workflow or design embedded in a file, and reports any error as one sentence.
     pub(crate) fn read(text: &str) -> Result<Self, String> {
+        if let Some(design) = Self::read_design(text) {
+            return design;
+        }
         if Self::is_workflow_text(text) {
             return Self::read_workflow(text);
         }
         if text.trim_start().starts_with('{') {
             return Self::recording(text).map_err(|why| format!("`program`: {why}"));
         }
-        Self::parse(text).map_err(|errors| match &errors[..] {
-            [] => "`program` does not compile".into(),
-            [only] => format!("`program`, {only}"),
-            [first, more @ ..] => format!("`program`, {first} (and {} more)", more.len()),
-        })
+        Self::parse(text).map_err(|errors| first_error(&errors))
     }
 
     /// Returns the source compressed for a link (RFC 1951).
@@ -159,10 +161,13 @@ impl Program {
         String::from_utf8(decompress_to_vec_with_limit(packed, Recording::MAX_LENGTH).ok()?).ok()
     }
 
-    /// Returns the text that files and links store: a Lab source, a recording, the model of a workflow, or a script.
+    /// Returns the text that files and links store: a Lab source, a recording, a workflow, a design or a script.
     pub fn text(&self) -> &str {
         if let Some(plan) = self.plan() {
             return &plan.text;
+        }
+        if let Some(design) = self.scheduled() {
+            return &design.text;
         }
         if let Some(workload) = self.stored_workload() {
             return &workload.text;
@@ -226,6 +231,9 @@ impl Program {
         if let Some(plan) = self.plan() {
             return plan.processes();
         }
+        if let Some(design) = self.scheduled() {
+            return design.processes.clone();
+        }
         let count = |role| match role {
             lab::Role::Coordinator | lab::Role::Orchestrator => 1,
             lab::Role::Participant | lab::Role::Service => participants,
@@ -248,6 +256,14 @@ impl Program {
             }
         }
         processes
+    }
+}
+
+fn first_error(errors: &[Diagnostic]) -> String {
+    match errors {
+        [] => "`program` does not compile".into(),
+        [only] => format!("`program`, {only}"),
+        [first, more @ ..] => format!("`program`, {first} (and {} more)", more.len()),
     }
 }
 

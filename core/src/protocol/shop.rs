@@ -51,6 +51,9 @@ impl Setup {
     /// or acceptors than the shop has, all of them keep their short names.
     pub(super) fn shop_role(&self, id: ProcessId) -> Option<StoryRole> {
         let (short, process) = (self.name(id), self.processes.get(id.index())?);
+        if self.design().is_some() {
+            return None;
+        }
         if self.workflow().is_some() {
             return process.role.leads().then_some(StoryRole::new("", "Orchestrator", ("", "")));
         }

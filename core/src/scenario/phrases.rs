@@ -8,7 +8,7 @@ use alloc::{
 
 use super::{Fault, Label, MessageRef, Trigger};
 use crate::protocol::{
-    BY_PROGRAM, ProcessId, ProcessSet, ProtocolInfo, Setup, WORKFLOW, wire::EXTERNAL,
+    BY_PROGRAM, DESIGN, ProcessId, ProcessSet, ProtocolInfo, Setup, WORKFLOW, wire::EXTERNAL,
 };
 
 /// The processes and timers that phrases name.
@@ -240,7 +240,7 @@ fn read_message(text: &str, Names { setup, info }: Names<'_>) -> Result<MessageR
         let (rest, from) = around_last(rest, " from ")?;
         let (nth, what) = rest.split_once(' ')?;
         // A program may declare a message called MESSAGE.
-        let is_program = [BY_PROGRAM, EXTERNAL, WORKFLOW].contains(&info.id);
+        let is_program = [BY_PROGRAM, EXTERNAL, WORKFLOW, DESIGN].contains(&info.id);
         let is_any = what == "message" || !is_program && what.eq_ignore_ascii_case("message");
         let label = if is_any { None } else { Some(Label::new(what)?) };
         Some((copy, nth, label, from, to))

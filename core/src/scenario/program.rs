@@ -17,7 +17,7 @@ pub(super) struct Language {
 
 /// Every program. A page that does not refer to this omits the Lab's parser and evaluator (83 KB gzipped).
 pub(super) static LANGUAGE: Language = Language {
-    protocols: &[ProtocolId::LAB, ProtocolId::EXTERNAL, ProtocolId::WORKFLOW],
+    protocols: &[ProtocolId::LAB, ProtocolId::EXTERNAL, ProtocolId::WORKFLOW, ProtocolId::DESIGN],
     read: Program::read,
 };
 
@@ -43,6 +43,11 @@ impl Draft {
         self.program.as_ref().filter(|it| it.workload().is_none())
     }
 
+    /// Returns the service design that the processes run, if any.
+    pub fn design(&self) -> Option<&coordinator_design::Design> {
+        self.program.as_ref()?.design()
+    }
+
     /// Returns whether the protocol is one of the registry, as [`Setup::is_built_in`] does.
     pub(crate) fn is_built_in(&self) -> bool {
         self.user_program().is_none() && !self.protocol.is_custom()
@@ -53,6 +58,7 @@ impl Draft {
         let protocol = match (program.is_external(), program.is_lab()) {
             (true, _) => ProtocolId::EXTERNAL,
             (false, true) => ProtocolId::LAB,
+            (false, false) if program.design().is_some() => ProtocolId::DESIGN,
             (false, false) => ProtocolId::WORKFLOW,
         };
         let mut draft = Self::new(protocol, participants);
@@ -96,7 +102,7 @@ impl Draft {
             (false, Some(_)) => {
                 let name = self.protocol.info().name;
                 format!(
-                    "{name} does not take a `program`: only the protocols `lab`, `program` and `workflow` do"
+                    "{name} does not take a `program`: only the protocols `lab`, `program`, `workflow` and `design` do"
                 )
             }
         };

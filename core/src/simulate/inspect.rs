@@ -12,10 +12,10 @@ use crate::{
     event::Event,
     fault::Fault,
     protocol::{
-        Context, Effect, Erased, Fact, Input, Machine, ProcessId, ProcessSet, Program, Reached,
-        Setup, wire::Exchange,
+        Context, Effect, Erased, Fact, Input, Machine, Note, ProcessId, ProcessSet, Program,
+        Reached, Setup, wire::Exchange,
     },
-    scenario::{MAX_STEPS, Scenario},
+    scenario::{MAX_STEPS, Scenario, first_run},
     trace::Trace,
     world::{Action, World, planned},
 };
@@ -37,6 +37,49 @@ pub fn simulate_prefix(scenario: &Scenario, max_steps: u32) -> Trace {
         Simulation { max_steps: max_steps.min(MAX_STEPS), ..Simulation::new(scenario) };
     simulation.trace.end = simulation.play();
     simulation.trace
+}
+
+/// Simulates [`first_run`], without linking the code that only designs need.
+#[doc(hidden)]
+pub fn simulate_first_run() -> Trace {
+    let scenario = first_run();
+    let mut simulation = Simulation::new(&scenario);
+    simulation.trace.end = simulation.play_agenda();
+    simulation.analyse(super::Scope::Whole).0
+}
+
+impl Simulation<'_> {
+    /// Returns the source line for the input in the events from `first` on: the line of a runtime error, or else of the
+    /// first effect.
+    pub(super) fn first_line(&self, first: usize) -> Option<u32> {
+        let events = &self.trace.events[first..];
+        let broken = events.iter().find_map(|event| match event {
+            Event::Noted { note: Note::Broken { line, .. }, .. } => Some(*line),
+            _ => None,
+        });
+        if broken.is_some() {
+            return broken.filter(|line| *line > 0);
+        }
+        let process = events.iter().find_map(Event::process)?;
+        let running = self.world.node(process).running.as_ref()?;
+        running.queue.iter().find_map(Effect::line)
+    }
+
+    /// Returns the line of the handler that took an input or started work in the events from `first` on.
+    pub(super) fn handler_line(&self, first: usize) -> Option<u32> {
+        let process = self.trace.events[first..].iter().find_map(|event| match event {
+            Event::Received { process, .. }
+            | Event::WorkBegan { process, .. }
+            | Event::WorkEnded { process, .. }
+            | Event::TimedOut { process, .. } => Some(*process),
+            // In the released reports, a restart with an empty log has no line.
+            Event::Recovered { process } => {
+                Some(*process).filter(|id| !self.world.node(*id).log.records().is_empty())
+            }
+            _ => None,
+        })?;
+        self.setup.code.line(&self.world.node(process).running.as_ref()?.state)
+    }
 }
 
 /// Returns the requests and replies of a run, each with the cursor after its step. The first boots have cursor 0.

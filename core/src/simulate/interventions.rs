@@ -166,14 +166,20 @@ impl Simulation<'_> {
         }
     }
 
-    /// Applies an intervention, or records why it is impossible.
-    pub(super) fn intervene(&mut self, place: u16) {
+    /// Advances the clock to an intervention, and returns its fault.
+    pub(super) fn reach(&mut self, place: u16) -> Fault {
         let intervention = self.interventions.list[usize::from(place)].clone();
         if let Trigger::Tick(at) = intervention.trigger {
             self.clockwork.now = self.clockwork.now.max(Tick(at));
         }
         self.changed_at = self.clockwork.now;
-        if let Err(why) = self.act(place, &intervention.fault) {
+        intervention.fault
+    }
+
+    /// Applies an intervention, or records why it is impossible.
+    pub(super) fn intervene(&mut self, place: u16) {
+        let fault = self.reach(place);
+        if let Err(why) = self.act(place, &fault) {
             let step = Some(self.trace.len());
             self.trace.refuse(Refused { intervention: place, step, why });
         }
@@ -224,7 +230,7 @@ impl Simulation<'_> {
         Ok(Action::Finish(process, work, self.clockwork.outcome_of(process, work)))
     }
 
-    fn find(&self, message: MessageRef) -> Result<MessageId, ActionError> {
+    pub(super) fn find(&self, message: MessageRef) -> Result<MessageId, ActionError> {
         let missing =
             if message.copy > 0 { ActionError::NoCopy } else { ActionError::NotSent(message) };
         self.trace.message(message).ok_or(missing)

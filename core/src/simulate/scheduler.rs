@@ -256,6 +256,11 @@ impl Scheduler {
         self.work.outcome_now(process, planned)
     }
 
+    /// Returns the time at which a message is due.
+    pub(super) fn arrival(&self, message: MessageId) -> Tick {
+        self.arrivals[message.index()].at
+    }
+
     /// Postpones the arrival of a message.
     pub(super) fn delay(&mut self, message: MessageId, ticks: u32) {
         let Arrival { at, version, .. } = &mut self.arrivals[message.index()];

@@ -108,7 +108,7 @@ impl<P: Machine> World<P> {
     /// Checks that a message is in flight between two machines, where faults can affect it.
     fn crosses(&self, setup: &Setup, id: MessageId) -> Result<(), ActionError> {
         let flight = self.network.flight(id).ok_or(ActionError::NotInFlight)?;
-        if setup.share_host(flight.from, flight.to) {
+        if setup.is_local(flight.from, flight.to) {
             return Err(ActionError::Local);
         }
         Ok(())

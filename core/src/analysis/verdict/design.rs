@@ -1,0 +1,63 @@
+//! Reports the rules of a service design. A property's id is static, so the rules of each kind form one property.
+
+use alloc::{format, string::String, vec, vec::Vec};
+
+use coordinator_design::{Design, Halt, RuleKind};
+
+use super::{Blocking, Property, RUNS, Ruling, Verdict, rule::Judgement};
+use crate::{
+    protocol::{DESIGN_RULES, ProcessSet, PropertyInfo},
+    trace::{DesignRun, RuleStatus, Trace},
+};
+
+/// Judges the first `cursor` steps of a run, if it is that of a design.
+pub(super) fn verdict(trace: &Trace, cursor: u32) -> Option<Verdict> {
+    let (design, run) = (trace.setup.design()?, trace.design_run()?);
+    let (ruling, why) = match run.halt().filter(|_| cursor == trace.len()) {
+        Some(Halt::Error(error)) => (Ruling::Violated, format!("The design fails at {error}")),
+        Some(Halt::Limit(limit)) => (Ruling::Pending, format!("{limit}")),
+        _ => (Ruling::Holds, "No role has had a runtime error.".into()),
+    };
+    let mut properties = vec![property(RUNS, ruling, why)];
+    for (info, kind) in DESIGN_RULES.into_iter().zip([RuleKind::Always, RuleKind::Eventually]) {
+        let worst_first = [
+            (RuleStatus::Broken, Ruling::Violated, "is broken"),
+            (RuleStatus::Pending, Ruling::Pending, "is not decided"),
+            (RuleStatus::Holds, Ruling::Holds, "holds"),
+        ];
+        properties.extend(worst_first.into_iter().find_map(|(status, ruling, verb)| {
+            let sentences: Vec<_> = (0..design.rules().len())
+                .filter(|it| design.rules()[*it].kind == kind && run.status(*it, cursor) == status)
+                .map(|rule| sentence(design, run, rule, cursor, verb))
+                .collect();
+            (!sentences.is_empty()).then(|| property(info, ruling, sentences.join(" ")))
+        }));
+    }
+    Some(Verdict {
+        properties,
+        decisions: vec![None; design.roles().len()],
+        blocked: ProcessSet::EMPTY,
+        blocking: Blocking::Impossible,
+        blocked_why:
+            "Blocking does not apply to a design: its `eventually` rules say what must happen."
+                .into(),
+    })
+}
+
+fn property(PropertyInfo { id, name }: PropertyInfo, ruling: Ruling, why: String) -> Property {
+    let reason = Judgement::stated(ruling, "", ProcessSet::EMPTY).reason;
+    Property { id, name, ruling, reason, why }
+}
+
+/// Describes a rule with the values that it reads, at the cursor or where it broke.
+fn sentence(design: &Design, run: &DesignRun, rule: usize, cursor: u32, verb: &str) -> String {
+    let values = run.values(run.broken_at(rule).map_or(cursor, |it| it.min(cursor)));
+    let rule = &design.rules()[rule];
+    let read = |&(role, index): &(usize, usize)| {
+        let (value, role) = (&values[role][index], &design.roles()[role]);
+        format!("{}.{} is {value:#}", role.name, role.variables[index].name)
+    };
+    let reads: Vec<_> = rule.reads.iter().map(read).collect();
+    let colon = if reads.is_empty() { "" } else { ": " };
+    format!("“{}” {verb}{colon}{}.", rule.name, reads.join(", "))
+}

@@ -1,0 +1,155 @@
+//! The methods of a [`Program`] that is a service design.
+
+use alloc::{boxed::Box, format, string::String, vec::Vec};
+
+use coordinator_design::{Design, Halt, Outlook, Situation};
+use coordinator_lab as lab;
+use serde::{Deserialize, Serialize};
+
+use super::{ANY_PROGRAM, Kind, Program, STEPS, first_error};
+use crate::{
+    num::bounded,
+    protocol::{Costs, Process, ProtocolInfo, Role, Setup, Variant, info::states},
+};
+
+/// The protocol id of all designs.
+pub(crate) const DESIGN: &str = "design";
+
+/// The metadata common to all designs. No family describes them, so `family` means nothing.
+pub(crate) const ANY_DESIGN: ProtocolInfo = ProtocolInfo {
+    id: DESIGN,
+    name: "Service design",
+    about: "Services with their own databases run jobs, call each other and publish events.",
+    source: "The design included in this run.",
+    assumptions: "Handlers can crash, calls can time out, and events can arrive repeatedly, unless the design \
+                  assumes otherwise. Events and saved values are never lost.",
+    how_it_fails: "Check the design in the Lab to see which of its rules can break.",
+    options: &[],
+    variants: &[Variant { id: DESIGN, name: "Service design", set: &[] }],
+    states: states!["IDLE", "RUNNING"],
+    outcomes: &[STEPS[0]],
+    costs: |_| Costs::without("There are no published cost formulas for a design."),
+    ..ANY_PROGRAM
+};
+
+/// The number of steps after which a design's run is cut off, and the most turns that it can list.
+pub(crate) const MAX_DESIGN_STEPS: u32 = 2_000;
+const VERSION: u32 = 1;
+
+/// A step that a run takes as soon as it is possible and no earlier turn is.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Turn {
+    /// The index of the handler.
+    pub(crate) handler: usize,
+    /// The label of the handler's message.
+    pub(crate) label: String,
+    /// The position among the message's unfinished runs, oldest first, or `None` to start a job or deliver an event.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) run: Option<usize>,
+    /// The branch of each `either` on the way.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) branches: Vec<usize>,
+}
+
+/// The decisions of a run that are not faults.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Schedule {
+    pub(crate) turns: Vec<Turn>,
+    /// The number of final turns that form a cycle.
+    #[serde(default)]
+    pub(crate) cycle: usize,
+}
+
+/// A design and the schedule of one run.
+pub(crate) struct Scheduled {
+    pub(crate) design: Design,
+    /// Without a schedule, each instance of a `may` job starts once.
+    pub(crate) schedule: Option<Schedule>,
+    /// [`Design::outlook`]. A pointer, so that the simulator alone does not link the search.
+    pub(crate) outlook: fn(&Design, &Situation) -> Result<Vec<Outlook>, Halt>,
+    pub(super) processes: Vec<Process>,
+    pub(super) text: String,
+}
+
+/// The text of a design in links and files.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    design: u32,
+    source: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    schedule: Option<Schedule>,
+}
+
+impl Program {
+    /// Creates a program that runs a design, and starts each instance of its `may` jobs once.
+    pub fn from_design(design: Design) -> Self {
+        Self::with_schedule(design, None)
+    }
+
+    pub(crate) fn with_schedule(design: Design, schedule: Option<Schedule>) -> Self {
+        let file = File { design: VERSION, source: design.source().into(), schedule };
+        let text = serde_json::to_string(&file).expect("it is plain data") + "\n";
+        let processes: Vec<_> = (design.roles().iter().zip(0..))
+            .map(|(it, host)| Process { name: it.name.clone().into(), role: Role::Service, host })
+            .collect();
+        let roles = bounded(processes.len());
+        let info = ProtocolInfo { participants: (roles, roles), ..ANY_DESIGN };
+        let program = lab::Program::without_code(design.title());
+        let (schedule, outlook) = (file.schedule, Design::outlook);
+        let scheduled = Scheduled { design, schedule, outlook, processes, text };
+        Self::with_info(info, program, Kind::Design(Box::new(scheduled)))
+    }
+
+    /// Parses a design's source or its [text](Self::text). Returns `None` for another kind of program.
+    pub(super) fn read_design(text: &str) -> Option<Result<Self, String>> {
+        let parse = |source: &str| Design::parse(source).map_err(|errors| first_error(&errors));
+        let Some(fields) = text.trim_start().strip_prefix('{') else {
+            let mut words = text.lines().filter_map(|line| line.split_whitespace().next());
+            let first = words.find(|word| !word.starts_with(['#', '/']))?;
+            return (first == DESIGN).then(|| parse(text).map(Self::from_design));
+        };
+        fields.trim_start().starts_with("\"design\"").then(|| {
+            let file = File::read(text)
+                .map_err(|why| format!("`program` is not a valid design: {why}"))?;
+            Ok(Self::with_schedule(parse(&file.source)?, file.schedule))
+        })
+    }
+
+    /// Returns the service design, if the program is one.
+    pub fn design(&self) -> Option<&Design> {
+        self.scheduled().map(|it| &it.design)
+    }
+
+    pub(crate) fn scheduled(&self) -> Option<&Scheduled> {
+        if let Kind::Design(scheduled) = &self.0.kind { scheduled.downcast_ref() } else { None }
+    }
+}
+
+impl File {
+    fn read(text: &str) -> Result<Self, String> {
+        #[derive(Deserialize)]
+        struct Header {
+            design: u32,
+        }
+        let Header { design: version } =
+            serde_json::from_str(text).map_err(|it| format!("{it}"))?;
+        if version != VERSION {
+            return Err(format!("version {version} needs a newer release"));
+        }
+        let file: Self = serde_json::from_str(text).map_err(|it| format!("{it}"))?;
+        if file.schedule.as_ref().is_some_and(|it| it.turns.len() > MAX_DESIGN_STEPS as usize) {
+            return Err(format!("a schedule can have at most {MAX_DESIGN_STEPS} turns"));
+        }
+        Ok(file)
+    }
+}
+
+impl Setup {
+    /// Returns the service design that the processes run, if any.
+    pub fn design(&self) -> Option<&Design> {
+        self.program.as_ref()?.design()
+    }
+}

@@ -1,0 +1,83 @@
+//! Judges the rules of a design from the state of its run.
+
+use alloc::vec::Vec;
+use core::{iter, mem};
+
+use coordinator_design::{Origin, Outlook, Rule, RuleKind, Situation};
+
+use super::{Driver, Parcel, Run, Source};
+use crate::trace::{Moment, RuleStatus};
+
+impl Driver<'_, '_> {
+    /// Records the state after a step, and tests the `always` rules.
+    pub(super) fn observe(&mut self, is_bookkeeping: bool) {
+        self.discard_lost();
+        let cursor = self.simulation.trace.len();
+        let is_new = self.record.moments.last().is_none_or(|it| it.values != self.values);
+        for (rule, judged) in self.design.rules().iter().zip(&mut self.record.rules) {
+            if is_new && rule.kind == RuleKind::Always && judged.change.is_none() {
+                match rule.holds(&self.values) {
+                    Ok(true) => {}
+                    Ok(false) => judged.change = Some((cursor, RuleStatus::Broken)),
+                    Err(halt) => {
+                        judged.change = Some((cursor, RuleStatus::Pending));
+                        self.record.halt = Some(halt);
+                    }
+                }
+            }
+        }
+        let running = self.runs.iter().filter(|it| it.has_arrived);
+        let running = running.map(|it| it.frame.message().clone()).collect();
+        let (acts, values) = (mem::take(&mut self.acts), self.values.clone());
+        self.record.moments.push(Moment { acts, is_bookkeeping, values, running });
+    }
+
+    /// Judges the `eventually` rules of a run that has settled.
+    pub(super) fn conclude(&mut self) {
+        for (status, judged) in self.prospects().into_iter().zip(&mut self.record.rules) {
+            if judged.kind == RuleKind::Eventually {
+                judged.change = Some((self.simulation.trace.len(), status));
+            }
+        }
+    }
+
+    /// Returns the status of each rule by what can follow without faults. It is empty while a failure lasts.
+    pub(super) fn prospects(&self) -> Vec<RuleStatus> {
+        let (rules, setup) = (self.design.rules(), &self.simulation.setup);
+        let is_whole = setup.ids().all(|from| setup.ids().all(|to| self.reaches(from, to)));
+        if !is_whole || rules.iter().all(|it| it.kind == RuleKind::Always) {
+            return Vec::new();
+        }
+        let status = |(outlook, rule): (Outlook, &Rule)| match outlook {
+            _ if rule.kind == RuleKind::Always => RuleStatus::Pending,
+            Outlook::Stuck => RuleStatus::Broken,
+            Outlook::Holds if rule.holds(&self.values) == Ok(true) => RuleStatus::Holds,
+            _ => RuleStatus::Pending,
+        };
+        let outlooks = (self.program.outlook)(self.design, &self.situation()).unwrap_or_default();
+        outlooks.into_iter().zip(rules).map(status).collect()
+    }
+
+    /// Returns the state as the search sees it. No awaited reply may be in flight.
+    fn situation(&self) -> Situation {
+        let task = |root: &Run| {
+            let origin = match root.source {
+                Source::Job => Origin::Job,
+                Source::Event(_) => Origin::Event,
+                Source::Call(_) => Origin::Late,
+            };
+            let stack = iter::successors(Some(root), |it| Some(&self.runs[self.find(it.awaits?)?]));
+            (origin, stack.map(|it| it.frame.clone()).collect())
+        };
+        let tasks = self.runs.iter().filter(|it| self.caller_of(it.id).is_none()).map(task);
+        let waiting = self.parcels.iter().filter_map(Parcel::event).cloned();
+        let spent =
+            self.started.iter().filter(|it| self.design.handlers()[it.handler].trigger.is_once());
+        Situation::new(
+            self.values.clone(),
+            tasks.collect(),
+            waiting.collect(),
+            spent.cloned().collect(),
+        )
+    }
+}

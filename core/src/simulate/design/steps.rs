@@ -1,0 +1,291 @@
+//! Carries out the steps of a design's run.
+
+use alloc::{vec, vec::Vec};
+use core::mem;
+
+use coordinator_design::{Act, ActKind, Assumption, Message, Stop, Timeout, Value};
+
+use super::{Content, Driver, Move, Parcel, Run, Simulation, Source};
+use crate::{
+    event::{Event, MessageId},
+    num::bounded,
+    protocol::{AnyMessage, ProcessId},
+    protocols::design::{Envelope, Services},
+    trace::{MessageKind, Tick},
+    world::Action,
+};
+
+impl Driver<'_, '_> {
+    /// Takes a step, which happens at once if an intervention asks for it.
+    pub(super) fn perform(&mut self, next: &Move, branches: &[usize], intervention: Option<u16>) {
+        if intervention.is_none() {
+            self.simulation.clockwork.now = self.time_of(next);
+        }
+        self.step(intervention, &|driver| match *next {
+            Move::Start(ref job) => {
+                let at = driver.start(job, Source::Job);
+                Some(driver.advance(at, branches))
+            }
+            Move::Continue(at) => Some(driver.advance(at, branches)),
+            Move::Arrive(at) => driver.arrive(at),
+            Move::TimeOut(at) => driver.time_out(at),
+            Move::Resend(at) => {
+                driver.resend(at);
+                None
+            }
+        });
+    }
+
+    /// Records a change as one step. The change returns the role whose handlers it affected.
+    pub(super) fn step(
+        &mut self,
+        intervention: Option<u16>,
+        change: &dyn Fn(&mut Self) -> Option<ProcessId>,
+    ) {
+        let Simulation { trace, clockwork, .. } = &mut *self.simulation;
+        let (first, messages) = (trace.events.len(), trace.messages.len());
+        trace.open_step(clockwork.now, intervention);
+        let role = change(self);
+        let Simulation { trace, world, setup, last_of, .. } = &mut *self.simulation;
+        let is_silent = trace.events.len() == first;
+        if let Some(process) = role {
+            let is_busy = self.runs.iter().any(|it| it.role == process && it.has_arrived);
+            world.prompt::<Services, _>(setup, process, &mut trace.events, |node, _| {
+                node.is_busy = is_busy;
+                self.values[process.index()].clone_from(&node.values);
+            });
+            // Only its events attribute a step to a process.
+            if trace.events.len() == first {
+                let status = world.node(process).status.clone();
+                trace.events.push(Event::Changed { process, was: status.outcome_status, status });
+            }
+        }
+        trace.close_step(last_of, self.acts.last().map(|it| it.line));
+        self.simulation.follow(first);
+        self.simulation.lose_by_chance(messages);
+        let sent = MessageId(bounded(messages));
+        if let Some(parcel) = self.parcels.iter_mut().find(|it| it.flights == [sent]) {
+            parcel.due = self.simulation.clockwork.arrival(sent);
+        }
+        self.observe(is_silent && matches!(self.acts[..], [Act { kind: ActKind::Return(_), .. }]));
+    }
+
+    pub(super) fn note(&mut self, at: usize, kind: ActKind) {
+        let run = &self.runs[at];
+        self.moved.push(run.id);
+        self.acts.push(Act::new(run.role.index(), run.id, run.line, kind));
+    }
+
+    /// Adds a run, and returns its index.
+    fn start(&mut self, message: &Message, source: Source) -> usize {
+        let (at, has_arrived) = (self.runs.len(), !matches!(source, Source::Call(_)));
+        let (role, line) = (self.role_of(message), self.design.handlers()[message.handler].line);
+        let frame = self.design.frame(message.clone());
+        self.last_id += 1;
+        self.runs.push(Run {
+            id: self.last_id,
+            frame,
+            role,
+            source,
+            has_arrived,
+            awaits: None,
+            line,
+        });
+        if has_arrived {
+            self.started.retain(|it| it != message);
+            self.started.push(message.clone());
+            self.note(at, ActKind::Start(message.clone()));
+        }
+        at
+    }
+
+    /// Gives a run the turn.
+    fn advance(&mut self, at: usize, branches: &[usize]) -> ProcessId {
+        let Run { id, role, source, .. } = self.runs[at];
+        let caller = if let Source::Call(caller) = source { Some(caller) } else { None };
+        let Simulation { trace, world, setup, clockwork, scenario, .. } = &mut *self.simulation;
+        let records = world.node(role).log.stable();
+        let result = world.prompt::<Services, _>(setup, role, &mut trace.events, |node, out| {
+            node.is_busy = true;
+            node.run(self.design, &self.runs[at].frame, branches, caller, out)
+        });
+        if let Some(step) =
+            trace.steps.last_mut().filter(|_| world.node(role).log.stable() > records)
+        {
+            step.at = Tick(step.at.0.saturating_add(scenario.environment.force_ticks.into()));
+            clockwork.now = step.at;
+        }
+        let Ok(advance) = result.map_err(|halt| self.record.halt = Some(halt)) else { return role };
+        self.acts.extend(advance.acts(role.index(), id, self.last_id + 1));
+        self.moved.push(id);
+        (self.runs[at].frame, self.runs[at].line) = (advance.frame, advance.line);
+        match (advance.stop, caller) {
+            (Stop::Call(request), _) => {
+                self.start(&request, Source::Call(role));
+                self.runs[at].awaits = Some(self.last_id);
+                self.post(Content::Request(self.last_id), role, self.role_of(&request));
+            }
+            (Stop::Publish(event), _) => {
+                let to = self.role_of(&event);
+                self.post(Content::Event(event), role, to);
+                self.park(at);
+            }
+            (Stop::Return(value), _) => {
+                self.runs.remove(at);
+                if let Some(caller) = caller {
+                    self.post(Content::Reply(id, value), role, caller);
+                }
+            }
+            (Stop::Fail | Stop::Unanswered, Some(caller)) => {
+                self.runs.remove(at);
+                self.post(Content::Failure(id), role, caller);
+            }
+            (Stop::Fail | Stop::Unanswered, None) => self.abort(at),
+            _ => self.park(at),
+        }
+        role
+    }
+
+    /// Runs the code before a run's next turn, so that its frame is one that the search knows.
+    fn park(&mut self, at: usize) {
+        let frame = &mut self.runs[at].frame;
+        // The run's next step reports any error.
+        let next = self.design.advance(frame, &[], false).ok().and_then(|mut all| all.pop());
+        if let Some(paused) = next.filter(|it| it.stop == Stop::Pause) {
+            *frame = paused.frame;
+        }
+    }
+
+    /// Ends a run without a reply. Its event returns to the broker, or its caller takes its `else`.
+    pub(super) fn abort(&mut self, at: usize) {
+        let Run { id, frame, role: to, source, .. } = self.runs.remove(at);
+        if let Source::Event(from) = source {
+            self.enqueue(Content::Event(frame.message().clone()), from, to, None);
+        }
+        self.resume(id, Err(()));
+    }
+
+    /// Gives the result of a run to its caller, if that still waits.
+    fn resume(&mut self, callee: u32, result: Result<Option<Value>, ()>) {
+        let Some(at) = self.caller_of(callee) else { return };
+        let caller = &mut self.runs[at];
+        match result {
+            Ok(value) => self.design.answer(&mut caller.frame, value),
+            Err(()) => self.design.give_up(&mut caller.frame),
+        }
+        caller.awaits = None;
+        self.moved.push(caller.id);
+        self.park(at);
+    }
+
+    /// Records the content of the message that the open step has sent.
+    fn post(&mut self, content: Content, from: ProcessId, to: ProcessId) {
+        let message = MessageId(bounded(self.record.kinds.len()));
+        self.record.kinds.push(match content {
+            Content::Event(_) => MessageKind::Event,
+            Content::Request(_) => MessageKind::Request,
+            Content::Reply(..) => MessageKind::Reply,
+            Content::Failure(_) => MessageKind::Failure,
+        });
+        self.enqueue(content, from, to, Some(message));
+    }
+
+    /// Adds a parcel, or merges it with an identical event. An event without a message returns to the head of its queue.
+    fn enqueue(
+        &mut self,
+        content: Content,
+        from: ProcessId,
+        to: ProcessId,
+        message: Option<MessageId>,
+    ) {
+        let (is_ordered, may_merge) =
+            (self.assumes(to, Assumption::InOrder), !self.assumes(to, Assumption::NoDuplicates));
+        let mut queue = self.parcels.iter_mut().filter(|it| it.to == to && it.event().is_some());
+        let twin = match (is_ordered, message) {
+            (true, Some(_)) => queue.next_back(),
+            (true, None) => queue.next(),
+            (false, _) => queue.find(|it| it.content == content),
+        };
+        if let Some(twin) = twin.filter(|it| may_merge && it.content == content) {
+            return twin.flights.extend(message);
+        }
+        let (flights, due) = (Vec::from_iter(message), self.simulation.clockwork.now);
+        let at = message.map_or(0, |_| self.parcels.len());
+        self.parcels.insert(at, Parcel { content, from, to, flights, copies: Vec::new(), due });
+    }
+
+    fn resend(&mut self, at: usize) {
+        let parcel = &mut self.parcels[at];
+        let Some(event) = parcel.event() else { return };
+        let message = AnyMessage::new(Envelope(self.design.label(event)));
+        let Simulation { trace, world, setup, .. } = &mut *self.simulation;
+        parcel.flights =
+            vec![world.send(setup, (parcel.from, parcel.to), message, true, &mut trace.events)];
+        self.record.kinds.push(MessageKind::Event);
+    }
+
+    fn arrive(&mut self, at: usize) -> Option<ProcessId> {
+        let Simulation { trace, world, setup, .. } = &mut *self.simulation;
+        let (parcel, first) = (&mut self.parcels[at], trace.events.len());
+        for message in mem::take(&mut parcel.flights) {
+            let done = world.apply(setup, &Action::Deliver(message), &mut trace.events);
+            debug_assert!(done.is_ok(), "a parcel's messages are in flight");
+        }
+        parcel.flights.extend(parcel.copies.pop());
+        trace.events[first..].iter().find(|it| matches!(it, Event::Received { .. }))?;
+        let (content, from, to) = (parcel.content.clone(), parcel.from, parcel.to);
+        let is_repeated = !parcel.flights.is_empty();
+        if !is_repeated {
+            self.parcels.remove(at);
+        }
+        match content {
+            Content::Event(event) => {
+                let at = self.start(&event, Source::Event(from));
+                if is_repeated {
+                    self.note(at, ActKind::Duplicate);
+                    self.check(to, Assumption::NoDuplicates);
+                }
+            }
+            Content::Request(id) => {
+                let at = self.find(id)?;
+                self.runs[at].has_arrived = true;
+                self.note(at, ActKind::Receive(self.runs[at].frame.message().clone()));
+                self.park(at);
+            }
+            Content::Reply(id, value) => self.resume(id, Ok(value)),
+            Content::Failure(id) => self.resume(id, Err(())),
+        }
+        Some(to)
+    }
+
+    fn time_out(&mut self, at: usize) -> Option<ProcessId> {
+        let parcel = &self.parcels[at];
+        let callee = parcel.callee()?;
+        let timeout = match parcel.content {
+            Content::Request(_) if parcel.flights.is_empty() => Timeout::RequestLost,
+            Content::Request(_) => Timeout::Late,
+            _ => Timeout::ReplyLost,
+        };
+        let caller = self.caller_of(callee)?;
+        let role = self.runs[caller].role;
+        if !self.design.may_time_out(&self.runs[caller].frame) {
+            self.contradict(role, Assumption::NoTimeouts);
+        } else if timeout == Timeout::Late {
+            self.check(role, Assumption::NoLateCalls);
+        }
+        self.note(caller, ActKind::TimeOut(timeout));
+        self.resume(callee, Err(()));
+        Some(role)
+    }
+
+    /// Removes the lost requests and replies that no run waits for.
+    pub(super) fn discard_lost(&mut self) {
+        for at in (0..self.parcels.len()).rev() {
+            let lost = self.parcels[at].callee().filter(|_| self.parcels[at].flights.is_empty());
+            if let Some(id) = lost.filter(|id| self.caller_of(*id).is_none()) {
+                self.parcels.remove(at);
+                self.runs.retain(|it| it.id != id);
+            }
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! The run of a service design, in the terms of its language.
+
+use alloc::{sync::Arc, vec::Vec};
+use core::any::Any;
+
+use coordinator_design::{Act, Assumption, Halt, Message, RuleKind, Value};
+
+use super::Trace;
+use crate::event::MessageId;
+
+/// What the handlers of a design did in a run, and what became of its rules.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct DesignRun {
+    /// One entry for each cursor.
+    pub(crate) moments: Vec<Moment>,
+    pub(crate) rules: Vec<Judged>,
+    pub(crate) kinds: Vec<MessageKind>,
+    pub(crate) waiting: Vec<Message>,
+    pub(crate) repeats_from: Option<u32>,
+    pub(crate) contradiction: Option<(u32, usize, Assumption)>,
+    pub(crate) halt: Option<Halt>,
+}
+
+/// The state at a cursor, and the step before it.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Moment {
+    pub(crate) acts: Vec<Act>,
+    pub(crate) is_bookkeeping: bool,
+    pub(crate) values: Vec<Vec<Value>>,
+    pub(crate) running: Vec<Message>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Judged {
+    pub(crate) kind: RuleKind,
+    /// The cursor at which the status changes for good, and the new status.
+    pub(crate) change: Option<(u32, RuleStatus)>,
+}
+
+/// The status of a design's rule at one point in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum RuleStatus {
+    /// An `always` rule has been true so far, or the run has settled with an `eventually` rule true.
+    Holds,
+    /// An `always` rule has been false, or the run can continue for ever without an `eventually` rule staying true.
+    Broken,
+    /// The run does not decide the rule.
+    Pending,
+}
+
+/// The purpose of a message in a design's run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum MessageKind {
+    /// A published event.
+    Event,
+    /// The request of a call.
+    Request,
+    /// The reply of a handler that returned.
+    Reply,
+    /// The reply of a handler that failed.
+    Failure,
+}
+
+impl DesignRun {
+    fn at(&self, cursor: u32) -> Option<&Moment> {
+        self.moments.get(cursor as usize).or(self.moments.last())
+    }
+
+    fn after(&self, step: u32) -> Option<&Moment> {
+        self.moments.get(step.saturating_add(1) as usize)
+    }
+
+    /// Returns the acts of a step.
+    pub fn acts(&self, step: u32) -> &[Act] {
+        self.after(step).map_or(&[], |it| &it.acts)
+    }
+
+    /// Returns whether a step only begins the run, or ends a handler that has no caller.
+    pub fn is_bookkeeping(&self, step: u32) -> bool {
+        self.after(step).is_some_and(|it| it.is_bookkeeping)
+    }
+
+    /// Returns the values of each role at a cursor. A role that is down has those with which it will restart.
+    pub fn values(&self, cursor: u32) -> &[Vec<Value>] {
+        self.at(cursor).map_or(&[], |it| &it.values)
+    }
+
+    /// Returns the message of each handler that is in progress at a cursor.
+    pub fn running(&self, cursor: u32) -> &[Message] {
+        self.at(cursor).map_or(&[], |it| &it.running)
+    }
+
+    /// Returns the status of the rule with this index. An `eventually` rule is pending until the run ends.
+    pub fn status(&self, rule: usize, cursor: u32) -> RuleStatus {
+        match self.rules.get(rule) {
+            Some(Judged { change: Some((since, status)), .. }) if *since <= cursor => *status,
+            Some(Judged { kind: RuleKind::Always, .. }) => RuleStatus::Holds,
+            _ => RuleStatus::Pending,
+        }
+    }
+
+    /// Returns the first cursor at which the rule with this index is broken.
+    pub fn broken_at(&self, rule: usize) -> Option<u32> {
+        let (cursor, status) = self.rules.get(rule)?.change?;
+        (status == RuleStatus::Broken).then_some(cursor)
+    }
+
+    /// Returns the first of the final steps that could repeat for ever, if the run ends for that reason.
+    pub fn repeats_from(&self) -> Option<u32> {
+        self.repeats_from
+    }
+
+    /// Returns the events that still wait at the end.
+    pub fn waiting(&self) -> &[Message] {
+        &self.waiting
+    }
+
+    /// Returns the purpose of a message.
+    pub fn message_kind(&self, message: MessageId) -> Option<MessageKind> {
+        self.kinds.get(message.index()).copied()
+    }
+
+    /// Returns the first step with a fault that the design rules out, the index of the role, and its assumption.
+    pub fn contradiction(&self) -> Option<(u32, usize, Assumption)> {
+        self.contradiction
+    }
+
+    /// Returns the error or limit in the design's code that ended the run.
+    pub fn halt(&self) -> Option<&Halt> {
+        self.halt.as_ref()
+    }
+}
+
+/// A [`DesignRun`]. Its type is hidden, so that code that only passes traces on does not link its destructor.
+#[derive(Clone, Debug)]
+pub(super) struct Hidden(Arc<dyn Any + Send + Sync>);
+
+/// The other fields of a trace determine this one.
+impl PartialEq for Hidden {
+    fn eq(&self, _other: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for Hidden {}
+
+impl Trace {
+    /// Returns the run in the terms of its service design, if it has one.
+    pub fn design_run(&self) -> Option<&DesignRun> {
+        self.design.as_ref()?.0.downcast_ref()
+    }
+
+    pub(crate) fn set_design_run(&mut self, run: DesignRun) {
+        self.design = Some(Hidden(Arc::new(run)));
+    }
+}
