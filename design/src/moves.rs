@@ -165,7 +165,7 @@ impl<'a> Move<'a> {
                 Stop::Pause => self.park(outcome, stack),
                 Stop::Commit(_) => self.proceed(outcome, stack, line),
                 Stop::Publish(event) => {
-                    self.proceed(Outcome { published: Some(event), ..outcome }, stack, line)
+                    self.proceed(Outcome { published: Some(event), ..outcome }, stack, line);
                 }
                 Stop::Call(request) => self.call(outcome, &stack, request, line)?,
                 Stop::Return(value) => self.reply(outcome, stack, value),

@@ -100,6 +100,10 @@ pub enum Note {
     AtomicGuards(Vec<String>),
     /// The transaction at this line increments the number with this name, and uses it.
     Sequence(String, u32),
+    /// The handler of the event with this name has a `fail` at this line, which the broker retries.
+    Redelivered(String, u32),
+    /// The role with this name has `memory`, and no twin.
+    OneProcess(String),
 }
 
 impl Note {
@@ -109,15 +113,27 @@ impl Note {
             Self::DeadBranch(line)
             | Self::NeverFalse(_, line)
             | Self::Constant(_, line)
-            | Self::Sequence(_, line) => Some(*line),
-            Self::Crowded | Self::NoEventually | Self::Repairs(_) | Self::AtomicGuards(_) => None,
+            | Self::Sequence(_, line)
+            | Self::Redelivered(_, line) => Some(*line),
+            Self::Crowded
+            | Self::NoEventually
+            | Self::Repairs(_)
+            | Self::AtomicGuards(_)
+            | Self::OneProcess(_) => None,
         }
     }
 
     /// Returns whether the note asks the reader to compare the design with the real system, rather than reporting a
     /// weakness of the design.
     pub fn is_reminder(&self) -> bool {
-        matches!(self, Self::Repairs(_) | Self::AtomicGuards(_) | Self::Sequence(..))
+        matches!(
+            self,
+            Self::Repairs(_)
+                | Self::AtomicGuards(_)
+                | Self::Sequence(..)
+                | Self::Redelivered(..)
+                | Self::OneProcess(_)
+        )
     }
 }
 
@@ -150,6 +166,15 @@ impl fmt::Display for Note {
                 "The `for` or `when` of {} is tested atomically with the job's first step. If your code queries first \
                  and updates later, use `if`.",
                 quoted(jobs)
+            ),
+            Self::Redelivered(event, line) => write!(
+                f,
+                "If {event} fails at line {line}, it is delivered again without limit. If your queue drops a task \
+                 that throws, write `return`."
+            ),
+            Self::OneProcess(role) => write!(
+                f,
+                "{role} has `memory`, so it is checked as one process. If you run several, declare them as `role A, B`."
             ),
             Self::Sequence(name, line) => write!(
                 f,

@@ -51,12 +51,7 @@ impl Design {
                 handler.code.iter().map(move |op| (&self.roles[handler.role], &op.kind))
             })
         };
-        let receivers = || {
-            ops().filter_map(|(_, op)| match op {
-                OpKind::Publish(event) => Some(&self.roles[self.handlers[event.handler].role]),
-                _ => None,
-            })
-        };
+        let receivers = || self.event_handlers().map(|it| &self.roles[it.role]);
         let crashes = ops().any(|(role, _)| !role.assumes(Assumption::NoCrashes));
         let timeouts = ops().any(|(_, op)| matches!(op, OpKind::Call { may_time_out: true, .. }));
         let duplicates = receivers().any(|role| !role.assumes(Assumption::NoDuplicates));
@@ -78,7 +73,7 @@ impl Design {
         });
         let bounds = [
             overlaps.then(|| format!("{COPIES} copies of each event")),
-            abandons.then(|| "1 abandoned copy of each call".into()),
+            abandons.then(|| "1 late copy of each call".into()),
         ];
         let bounds = listed(bounds.into_iter().flatten());
         let bounds = if bounds.is_empty() {
@@ -154,6 +149,45 @@ impl Design {
             notes.extend(labels(|job| job.trigger == Trigger::Every).map(Note::Repairs));
         }
         notes.extend(labels(has_atomic_guard).map(Note::AtomicGuards));
+        for note in
+            self.sequences().into_iter().chain(self.redeliveries()).chain(self.single_processes())
+        {
+            if !notes.contains(&note) {
+                notes.push(note);
+            }
+        }
+        notes
+    }
+
+    /// Returns the handler of each `publish`.
+    fn event_handlers(&self) -> impl Iterator<Item = &Handler> {
+        self.handlers.iter().flat_map(|it| &it.code).filter_map(|op| match &op.kind {
+            OpKind::Publish(event) => Some(&self.handlers[event.handler]),
+            _ => None,
+        })
+    }
+
+    fn redeliveries(&self) -> impl Iterator<Item = Note> {
+        self.event_handlers().filter_map(|handler| {
+            let fail = handler
+                .code
+                .iter()
+                .find(|op| matches!(op.kind, OpKind::Fail { is_explicit: true }))?;
+            Some(Note::Redelivered(handler.name.clone(), fail.span.at.line))
+        })
+    }
+
+    fn single_processes(&self) -> impl Iterator<Item = Note> {
+        // Roles that are declared together share their source.
+        let is_single = |handler: &&Handler| {
+            self.handlers.iter().filter(|it| it.code[0].span == handler.code[0].span).count() == 1
+        };
+        let roles = self.handlers.iter().filter(is_single).map(|it| &self.roles[it.role]);
+        roles.filter(|it| it.has_memory()).map(|it| Note::OneProcess(it.name.clone()))
+    }
+
+    fn sequences(&self) -> Vec<Note> {
+        let mut notes = Vec::new();
         for handler in &self.handlers {
             let variables = &self.roles[handler.role].variables;
             // Only transactions use values, so the code up to the next `Begin` has no other use of them.
@@ -165,7 +199,7 @@ impl Design {
                     {
                         let note =
                             Note::Sequence(variable.name.clone(), transaction[0].span.at.line);
-                        notes.extend((!notes.contains(&note)).then_some(note));
+                        notes.push(note);
                     }
                 }
             }

@@ -8,6 +8,8 @@ mod graph;
 mod parts;
 mod state;
 mod table;
+#[cfg(test)]
+mod tests;
 mod witness;
 
 use alloc::{vec, vec::Vec};

@@ -1,0 +1,168 @@
+use alloc::{format, string::ToString, vec, vec::Vec};
+
+use crate::{ActKind, Design, Doubt, Limit, Note, Outlook, Report, Ruling, Situation, Value};
+
+fn design(body: &str) -> Design {
+    Design::parse(&format!("design 1 \"Test\" {body}")).expect("the design is valid")
+}
+
+fn search(body: &str) -> Report {
+    design(body).search().expect("no run reaches an error")
+}
+
+/// Returns the number of faults that break the first rule, or `None` if it holds.
+fn faults(body: &str) -> Option<usize> {
+    match &search(body).rules[0] {
+        Ruling::Broken(it) => {
+            Some(it.moves.iter().flatten().filter(|act| act.kind.is_fault()).count())
+        }
+        Ruling::Holds => None,
+        Ruling::Undecided => panic!("the search is inconclusive"),
+    }
+}
+
+#[test]
+fn an_idle_role_loses_its_memory() {
+    let buffer = r#"role A { saved stored = false  memory full = false
+        once "take" { full = true }  every "flush" when full { stored = true } } eventually "r": A.stored"#;
+    assert_eq!(faults(buffer), Some(1));
+    assert_eq!(faults(&buffer.replace("memory", "saved")), None);
+}
+
+#[test]
+fn a_restart_ends_the_holder_of_a_mutex() {
+    let mutex = r#"role A { memory locked = false  saved n = 0
+        every "work" for thread in {1, 2} when not locked { locked = true  if n == 0 { n += 1 }  locked = false } }
+        eventually "r": A.n == 1"#;
+    assert_eq!(faults(mutex), None);
+    assert_eq!(faults(&mutex.replace("memory", "saved")), Some(1));
+}
+
+#[test]
+fn memory_is_not_rolled_back() {
+    let cache =
+        r#"role A { memory n = 0  once "a" { transaction { n = 1  fail } } } always "r": A.n == 0"#;
+    assert_eq!(faults(cache), Some(0));
+    assert_eq!(faults(&cache.replace("memory", "saved")), None);
+}
+
+#[test]
+fn a_request_on_its_way_is_not_running() {
+    let early = r#"assume no crashes, no timeouts role A { saved sent = false, done = false, early = false
+        once "a" { sent = true  call WORK to A }  on WORK { done = true }
+        may "b" when sent and not running(WORK) { early = not done } } always "r": not A.early"#;
+    assert_eq!(faults(early), Some(0));
+    assert_eq!(
+        faults(&early.replace("sent = true", "").replace("on WORK {", "on WORK { sent = true")),
+        None
+    );
+}
+
+#[test]
+fn only_a_late_call_outlives_its_timeout() {
+    let late = r#"role A { saved over = false, late = false
+        once "a" { call WORK to A else { over = true } }  on WORK { late = over } } always "r": not A.late"#;
+    assert_eq!(faults(late), Some(1));
+    assert_eq!(faults(&format!("assume no late calls {late}")), None);
+}
+
+#[test]
+fn progress_relies_on_neither_may_nor_either() {
+    let job =
+        |job: &str| faults(&format!(r#"role A {{ saved x = false  {job} }} eventually "r": A.x"#));
+    assert_eq!(job(r#"every "a" { x = true }"#), None);
+    assert_eq!(job(r#"may "a" { x = true }"#), Some(0));
+    assert_eq!(job(r#"every "a" { either { x = true } or { } }"#), Some(0));
+    assert_eq!(job(r#"every "a" { x = not x }"#), Some(0));
+}
+
+#[test]
+fn a_cycle_tries_every_job() {
+    let report = search(
+        r#"role A { saved x = 0  every "a" { x = 0 }  every "b" { x = 1  x = 0 } } eventually "r": A.x == 2"#,
+    );
+    let Ruling::Broken(witness) = &report.rules[0] else { panic!("the rule is not broken") };
+    let starts = witness.cycle.iter().flatten().filter(|act| matches!(act.kind, ActKind::Start(_)));
+    assert_eq!((starts.count(), witness.cycle.len()), (2, 3));
+}
+
+#[test]
+fn a_limit_or_an_idle_handler_prevents_a_pass() {
+    let choices =
+        format!(r#"once "a" {{ transaction {{ {} }} }}"#, "either { } or { } ".repeat(20));
+    for (code, doubt) in [
+        (r#"every "a" { n += 1 }"#, Doubt::Limit(Limit::Numbers("A.n".into()))),
+        (r#"every "a" { publish E to A } on E { }"#, Doubt::Limit(Limit::Waiting("E".into()))),
+        (r#"every "a" { s += count(s) }"#, Doubt::Limit(Limit::Size(1))),
+        (r#"every "a" { s = {max(s + 1) + max(s + 1)} }"#, Doubt::Limit(Limit::Size(1))),
+        (r#"every "a" { s = {max(s + 0) + 1} }"#, Doubt::Limit(Limit::States(500))),
+        (&choices, Doubt::Limit(Limit::Step(1))),
+        ("on E { n = 1 }", Doubt::Idle(vec![("E in A".into(), 1)])),
+    ] {
+        let body = format!(
+            r#"assume no duplicates role A {{ saved n = 0, s = {{}} {code} }} always "r": A.n >= 0"#
+        );
+        let report = design(&body).search_within(500).expect("no run reaches an error");
+        assert_eq!((report.rules, report.doubt), (vec![Ruling::Undecided], Some(doubt)), "{code}");
+    }
+}
+
+#[test]
+fn errors_that_need_a_run_name_their_remedy() {
+    for (code, remedy) in [
+        (r#"once "a" { n = min({n} - 0) }"#, "add a default member"),
+        (r#"once "a" { let x = call E to A else { }  n = x } on E { return 1 }"#, "on every path"),
+        (r#"once "a" { call E to A } on E { call E to A }"#, "Publish one"),
+    ] {
+        let body = format!(r#"role A {{ saved n = 0 {code} }} always "r": A.n >= 0"#);
+        assert!(design(&body).search().expect_err(code).to_string().contains(remedy), "{code}");
+    }
+}
+
+#[test]
+fn a_pass_names_the_ways_to_pass_by_mistake() {
+    let report = search(
+        r#"role A { saved next = 0, rows = {}, unused = 0  memory m = 0
+        every "add" when next == 0 { transaction { next += 1  rows += next }  publish E to A }
+        on E { if next == 0 { fail } } }
+        always "fixed": A.unused == 0  eventually "easy": A.next >= 0"#,
+    );
+    let expected = [
+        Note::DeadBranch(3),
+        Note::Constant("fixed".into(), 4),
+        Note::NeverFalse("easy".into(), 4),
+        Note::Repairs(vec!["add".into()]),
+        Note::AtomicGuards(vec!["add".into()]),
+        Note::Sequence("next".into(), 2),
+        Note::Redelivered("E".into(), 3),
+        Note::OneProcess("A".into()),
+    ];
+    assert_eq!(report.notes, expected);
+    let twins = search(r#"role A, B { memory n = 0  once "a" { n += 1 } } always "r": A.n <= 1"#);
+    assert_eq!(twins.notes, [Note::NoEventually]);
+}
+
+#[test]
+fn the_scope_names_only_the_faults_that_were_tried() {
+    let design = design(
+        r#"assume no crashes role A { assume no late calls  once "a" { call E to B } }
+        role B { saved n = 0  on E { n = 1 }  every "b" when not running(E) { n = 0 } } always "r": B.n <= 1"#,
+    );
+    assert_eq!(
+        design.scope(),
+        "The check covers every order of steps for the design's ids, with any number of timeouts, assuming \
+         `no crashes`, `no late calls` (A) and that “b” can tell whether E in B is running."
+    );
+}
+
+#[test]
+fn an_outlook_distinguishes_a_risk_from_being_stuck() {
+    let design = design(
+        r#"role A { saved n = 0  every "a" when n == 0 { either { n = 1 } or { n = 2 } } } eventually "r": A.n == 1"#,
+    );
+    for (n, outlook) in [(0, Outlook::AtRisk), (1, Outlook::Holds), (2, Outlook::Stuck)] {
+        let situation =
+            Situation::new(vec![vec![Value::Number(n)]], Vec::new(), Vec::new(), Vec::new());
+        assert_eq!(design.outlook(&situation), Ok(vec![outlook]));
+    }
+}
