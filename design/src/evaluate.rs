@@ -45,7 +45,7 @@ impl Scope<'_> {
             ExprKind::Filter { source, condition } => self.filter(source, condition)?,
             ExprKind::Not(inner) => Value::Bool(!self.test(inner)?),
             ExprKind::Count(set) => {
-                Value::Number(self.set(set)?.len().try_into().unwrap_or(i64::MAX))
+                Value::Number(self.set(set)?.len().try_into().expect("sets are small"))
             }
             ExprKind::Min(set) => {
                 self.set(set)?.first().cloned().ok_or_else(|| empty(expr, "min"))?

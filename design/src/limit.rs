@@ -7,7 +7,7 @@ use coordinator_lab::{Diagnostic, Severity, Span};
 
 /// The number of copies of one event that can be handled at once.
 pub(crate) const COPIES: usize = 2;
-pub(crate) const MAX_STATES: usize = 200_000;
+pub(crate) const MAX_STATES: usize = 500_000;
 /// The number of values that one saved number can take.
 pub(crate) const MAX_NUMBERS: usize = 16;
 pub(crate) const MAX_WAITING: usize = 12;

@@ -46,7 +46,7 @@ const REMEDIES: &[(&str, &str)] = &[
     ("var const", "Declare a value with `saved` or `memory` in a role, or with `let` in a handler."),
     ("try catch", "Handle a failed call with `call NAME(a) to Role else { }`."),
     ("sleep wait", "A design has no clocks. Any time can pass between two steps, so leave the wait out."),
-    ("call", "A `call` is a statement in a handler. Write `let reply = call NAME(a) to Role`, and then use `reply`."),
+    ("call", "A reply can only be assigned to a handler's local. Write `let reply = call NAME(a) to Role`, and then use `reply`."),
     ("assume", "Move `assume` to directly after the title, or to the start of a role or block."),
 ];
 

@@ -134,20 +134,13 @@ impl Compiler<'_> {
                 self.made_words.push(token);
                 Value::Word(token.content().into())
             }
-            (Kind::Number, _) => {
-                let number = text.parse().ok().filter(|_| text.len() <= MAX_DIGITS);
-                Value::Number(number.ok_or_else(|| {
-                    error(
-                        span,
-                        format!("A number can have at most {MAX_DIGITS} digits. Use fewer."),
-                    )
-                })?)
+            (Kind::Number, _) => Value::Number(number(token)?),
+            (_, "-") if self.cursor.ahead(1).kind == Kind::Number => {
+                self.cursor.advance();
+                Value::Number(-number(self.cursor.peek())?)
             }
             (_, "-") => {
-                return Err(error(
-                    span,
-                    "Write a negative number as a subtraction, as in `(0 - 1)`.",
-                ));
+                return Err(error(span, "To negate a value, subtract it, as in `(0 - n)`."));
             }
             (_, "not") => return Err(error(span, "Put `not` and its condition in parentheses.")),
             _ => return Err(self.cursor.expected("a value", &[])),
@@ -220,4 +213,11 @@ impl Compiler<'_> {
         self.watched.push(handler);
         Ok(ExprKind::Running(handler))
     }
+}
+
+fn number(Token { text, span, .. }: Token<'_>) -> Compiled<i64> {
+    let number = text.parse().ok().filter(|_| text.len() <= MAX_DIGITS);
+    number.ok_or_else(|| {
+        error(span, format!("A number can have at most {MAX_DIGITS} digits. Use fewer."))
+    })
 }

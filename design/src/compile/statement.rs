@@ -111,8 +111,13 @@ impl Compiler<'_> {
     fn effect_keyword(&mut self) -> Compiled<Span> {
         let Token { text, span, .. } = self.cursor.advance();
         if self.body.commit.is_some() {
-            let message = format!("`{text}` cannot be in a transaction. Put it before or after.");
-            return Err(error(span, message));
+            let remedy = match text {
+                "transaction" => "Put it before or after.",
+                _ => {
+                    "If your code sends before it commits, put this before the transaction. Otherwise put it after."
+                }
+            };
+            return Err(error(span, format!("`{text}` cannot be in a transaction. {remedy}")));
         }
         Ok(span)
     }

@@ -166,3 +166,11 @@ fn an_outlook_distinguishes_a_risk_from_being_stuck() {
         assert_eq!(design.outlook(&situation), Ok(vec![outlook]));
     }
 }
+
+#[test]
+fn numbers_can_be_negative() {
+    assert_eq!(
+        faults(r#"role A { saved n = -1  once "a" { n = n - -1 -1 } } always "r": A.n + 1 == 0"#),
+        None
+    );
+}
