@@ -103,6 +103,15 @@ pub(crate) fn json(value: &impl Serialize) -> String {
     text.expect("every key is a string") + "\n"
 }
 
+/// Escapes every control character except the line feed, so that a terminal shows it as text. JSON keeps its value.
+pub(crate) fn printable(text: &str) -> String {
+    let escaped = |it: char| match it {
+        _ if it == '\n' || !it.is_control() => it.to_string(),
+        _ => format!("\\u{:04x}", u32::from(it)),
+    };
+    text.chars().map(escaped).collect()
+}
+
 /// Prints a result and returns its exit status.
 pub(crate) fn give(answer: Result<Answer, Problem>) -> ExitCode {
     let answer = match answer.and_then(|it| print(&it.text).map(|()| it)) {

@@ -1,6 +1,7 @@
 //! The command-line arguments and their help text.
 
 mod conflicts;
+pub(crate) mod design;
 pub(crate) mod explain;
 pub(crate) mod lab;
 mod numbers;
@@ -185,6 +186,9 @@ pub(crate) enum Command {
     /// Checks and runs your own sagas: saga files, AWS Step Functions, Seata, Temporal, Python and JavaScript.
     #[command(subcommand)]
     Saga(saga::Saga),
+    /// Checks your own service designs, such as an outbox, an idempotency key or a webhook.
+    #[command(subcommand)]
+    Design(design::Design),
     /// Prints a completion script for a shell.
     #[command(
         after_help = "For Bash, add this to ~/.bashrc: eval \"$(coordinator completions bash)\""

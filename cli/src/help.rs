@@ -10,7 +10,7 @@ use crate::{args::Args, base_url::BaseUrl};
 type Page = (&'static str, &'static str);
 
 /// The page of each command. A subcommand that is not listed has the page of its parent.
-const PAGES: [(&str, Page); 20] = [
+const PAGES: [(&str, Page); 21] = [
     ("coordinator list", ("cli", "#find-and-play-runs")),
     ("coordinator run", ("cli", "#find-and-play-runs")),
     ("coordinator compare", ("cli", "#compare-protocols-and-costs")),
@@ -30,6 +30,7 @@ const PAGES: [(&str, Page); 20] = [
     ("coordinator saga fix", ("sagas", "#fixes")),
     ("coordinator saga run", ("cli", "#play-a-run")),
     ("coordinator saga new", ("sagas", "#choose-an-input")),
+    ("coordinator design", ("designs", "")),
     ("coordinator completions", ("cli", "#shell-completions")),
 ];
 

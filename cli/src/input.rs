@@ -15,7 +15,7 @@ use coordinator_core::{
 
 use crate::{
     answer::{Problem, warn},
-    lab,
+    design, lab,
 };
 
 /// The prefix of the code in a link.
@@ -94,7 +94,7 @@ fn read_with_origin(text: &str) -> Result<Input, Problem> {
             format!("the link `{text}` does not point to a run: it must contain `{ROUTE}`");
         return Err(Problem::new(missing));
     }
-    if is_file("json") || is_file("txt") || is_file("lab") || text.contains(is_separator) {
+    if ["json", "txt", "lab", "design"].into_iter().any(is_file) || text.contains(is_separator) {
         return Err(Problem::new(format_args!("cannot find the file `{text}`")));
     }
     as_link()
@@ -176,6 +176,7 @@ fn utf16(name: &impl Display, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<
 
 fn from_file(name: impl Display, file: impl Read, is_lab: bool) -> Result<Input, Problem> {
     let text = text_of(&name, file)?;
+    design::refuse_source(&name, &text)?;
     let scenario = if is_text(&text) {
         Scenario::from_text(&text).map_err(|why| why.to_string())
     } else if text.trim_start().starts_with('{') {
@@ -186,7 +187,7 @@ fn from_file(name: impl Display, file: impl Read, is_lab: bool) -> Result<Input,
         Err("not a scenario file or Lab source: it must begin with `{`, `protocol:` or `lab 1`"
             .into())
     };
-    if scenario.is_err() && (is_lab || is_program(&text)) {
+    if scenario.is_err() && (is_lab || header(&text).next() == Some("lab")) {
         let program = lab::program(&name, &text)?;
         lab::warn_of_overrides(&name, &program);
         let run = Draft::of_program(&program, PARTICIPANTS).build();
@@ -213,11 +214,11 @@ fn is_text(text: &str) -> bool {
     text.starts_with('#') || text.to_ascii_lowercase().starts_with("protocol")
 }
 
-/// Returns whether a file is a Lab program, which starts with its version.
-fn is_program(text: &str) -> bool {
+/// Returns the words of the first line of code, in which a Lab program or a design names its language.
+pub(crate) fn header(text: &str) -> impl Iterator<Item = &str> {
     let mut lines = text.lines().map(str::trim);
     let first = lines.find(|line| !line.is_empty() && !line.starts_with("//"));
-    first.and_then(|line| line.split_whitespace().next()) == Some("lab")
+    first.unwrap_or_default().split_whitespace()
 }
 
 fn unreadable(name: impl Display, why: &io::Error) -> Problem {

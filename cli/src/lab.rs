@@ -23,7 +23,7 @@ use crate::{
     answer::{Answer, Problem, Status, json, warn},
     args::lab as args,
     base_url::BaseUrl,
-    check,
+    check, design,
     input::{self, Origin},
     output, run,
 };
@@ -40,9 +40,15 @@ pub(crate) fn lab(command: &args::Lab, base: &BaseUrl) -> Result<Answer, Problem
     }
 }
 
+fn source(file: &str) -> Result<String, Problem> {
+    let text = input::text(file)?;
+    design::refuse_source(format_args!("`{file}`"), &text)?;
+    Ok(text)
+}
+
 /// Reads a program, reporting each error with its location.
 fn read(args: &args::Program) -> Result<Program, Problem> {
-    let program = program(&args.file, &input::text(&args.file)?)?;
+    let program = program(&args.file, &source(&args.file)?)?;
     match args.judge {
         Some(judge) => {
             program.judged_as(judge.into()).map_err(|errors| mistakes(&args.file, &errors))
@@ -61,7 +67,8 @@ pub(crate) fn warn_of_overrides(file: impl Display, program: &Program) {
     program.checked().overridden_settings().for_each(|it| warn(format_args!("{file}:{it}")));
 }
 
-fn mistakes(file: impl Display, errors: &[Diagnostic]) -> Problem {
+/// Reports each error with its file, line and column.
+pub(crate) fn mistakes(file: impl Display, errors: &[Diagnostic]) -> Problem {
     Problem::several(errors.iter().map(|error| format!("{file}:{error}")))
 }
 
@@ -210,7 +217,7 @@ fn play(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
 }
 
 fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
-    let text = input::text(&args.file)?;
+    let text = source(&args.file)?;
     let formatted = format(&text).map_err(|errors| mistakes(&args.file, &errors))?;
     let differs = formatted != text;
     if args.check {

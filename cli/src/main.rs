@@ -13,6 +13,7 @@ mod child;
 mod compare;
 mod completions;
 mod cost;
+mod design;
 mod explain;
 mod export;
 mod help;
@@ -65,6 +66,7 @@ fn execute(args: &Args) -> Result<Answer, Problem> {
         Command::Lab(command) => lab::lab(command, base),
         Command::Program(command) => program::program(command, base),
         Command::Saga(command) => saga::saga(command, base),
+        Command::Design(command) => design::design(command, base),
         Command::Completions { shell } => Ok(completions::completions(*shell)),
     }
 }

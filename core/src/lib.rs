@@ -84,6 +84,7 @@ pub mod tla_models;
 pub mod analysis;
 pub mod batch;
 pub mod compare;
+pub mod design;
 pub mod export;
 pub mod goal;
 pub mod job;

@@ -3,6 +3,7 @@
 //!
 //! Scenarios use the scenario file format. Invalid input throws an `Error` that describes the problem.
 
+mod design;
 mod limits;
 mod participants;
 mod scenario;
@@ -19,6 +20,7 @@ use serde::Serialize;
 use tsify::Tsify;
 use wasm_bindgen::prelude::*;
 
+pub use design::check_design;
 pub use story::{crash_map, explain};
 
 /// The number of states to search between checks for a result.

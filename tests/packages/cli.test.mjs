@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ROOT, VERSION, run, scratch, unpack } from './harness.mjs';
 
-const LIBRARIES = ['checker', 'core', 'lab', 'program', 'saga', 'workflow'].map((name) => `coordinator-${name}`);
+const LIBRARIES = ['checker', 'core', 'design', 'lab', 'program', 'saga', 'workflow'].map((name) => `coordinator-${name}`);
 
 // Both installations are unoptimised and share their compiled dependencies.
 process.env.CARGO_PROFILE_RELEASE_OPT_LEVEL = '0';

@@ -47,8 +47,8 @@ cargo xtask release record VERSION [--built CHECKOUT]
 cargo xtask test [STEP...]             run every check, or only the named steps
 cargo xtask test --changed [REVISION]  run the checks for the files that differ from REVISION (default: main)
 cargo xtask fuzz [TARGET...] [--seconds 300]
-                                       fuzz the parsers of links, scenarios, goals, lab, wire, sagas and recordings,
-                                       each for that long; needs a C++ compiler
+                                       fuzz the parsers of links, scenarios, goals, lab, wire, sagas, recordings
+                                       and designs, each for that long; needs a C++ compiler
 cargo xtask bench [page|checker]       benchmark the simulator and the site; `page` measures the existing
                                        build only, and `checker` compares the checker with stateright
 cargo xtask bench programs             time checks of Python and JavaScript programs beside the Lab's

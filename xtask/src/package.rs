@@ -18,10 +18,11 @@ use crate::{browser, js, page};
 pub(crate) const PURPOSES: [Purpose; 2] = [Purpose::Test, Purpose::Wheel];
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The CLI and the libraries that it depends on.
-const CRATES: [&str; 7] = [
+const CRATES: [&str; 8] = [
     "coordinator-checker",
     "coordinator-lab",
     "coordinator-workflow",
+    "coordinator-design",
     "coordinator-saga",
     "coordinator-core",
     "coordinator-program",

@@ -16,8 +16,8 @@ use crate::setup::{self, Purpose};
 const TABLE: &str = "docs/compatibility.md";
 const FIXTURES: &str = "tests/compatibility";
 /// The crates that `record/rust.mjs` reads.
-const CRATES: [&str; 9] =
-    ["checker", "core", "lab", "workflow", "saga", "program", "learn", "worker", "web"];
+const CRATES: [&str; 10] =
+    ["checker", "core", "lab", "workflow", "design", "saga", "program", "learn", "worker", "web"];
 
 /// Records a release, given `VERSION [--built CHECKOUT]`.
 pub(crate) fn record(words: &[&str]) -> Result<()> {
@@ -135,7 +135,9 @@ fn document(environment: &Environment, checkout: &Path, target: &Path) -> Result
     let mut cargo = cargo(environment, checkout, target)?;
     cargo.args(["doc", "--locked", "--lib", "--no-deps"]);
     cargo.arg("--features=coordinator-core/reference-model");
-    cargo.args(CRATES.map(|name| format!("--package=coordinator-{name}")));
+    // An earlier release lacks the newer crates.
+    let crates = CRATES.iter().filter(|name| checkout.join(name).is_dir());
+    cargo.args(crates.map(|name| format!("--package=coordinator-{name}")));
     // The JSON output is unstable.
     cargo.env("RUSTC_BOOTSTRAP", "1");
     cargo.env("RUSTDOCFLAGS", "-Z unstable-options --output-format json --document-hidden-items");

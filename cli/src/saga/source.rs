@@ -67,6 +67,7 @@ pub(super) fn read(file: &str) -> Result<(Vec<u8>, String), Failure> {
     let bytes = input::bytes(file, MAX_BYTES as u64)?;
     let invalid = |error| Failure::Invalid { file: file.into(), text: None, error };
     let text = decode(&bytes).map_err(invalid)?;
+    crate::design::refuse_source(format_args!("`{file}`"), &text)?;
     Ok((bytes, text))
 }
 

@@ -1,6 +1,6 @@
 // Writes the Rust client of a release from rustdoc's JSON. Usage: node rust.mjs DOC_DIRECTORY FIXTURES
 // The client leaves out the checks that the client of an earlier release already makes.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import process from 'node:process';
 import { releasesWith } from '../releases.mjs';
@@ -13,7 +13,7 @@ import { Printer } from './rust/syntax.mjs';
 /** @typedef {import('./rust/api.mjs').Json} Json */
 
 /** The crates whose items are frozen. */
-const LIBRARIES = ['checker', 'lab', 'workflow', 'core', 'saga', 'program', 'learn'];
+const LIBRARIES = ['checker', 'lab', 'workflow', 'design', 'core', 'saga', 'program', 'learn'];
 /** The crates of the site, which promise only their paths. */
 const APPLICATIONS = ['worker', 'web'];
 /** The CLI's feature that enables `reference-model` in the core. */
@@ -22,7 +22,9 @@ const WIDTH = 130;
 
 const [directory, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const crateName = (/** @type {string} */ name) => `coordinator_${name}`;
-const api = new Api(directory, [...LIBRARIES, ...APPLICATIONS].map(crateName));
+// An earlier release lacks the newer crates.
+const libraries = LIBRARIES.filter((name) => existsSync(resolve(directory, `${crateName(name)}.json`)));
+const api = new Api(directory, [...libraries, ...APPLICATIONS].map(crateName));
 
 /**
  * Returns a file of the client of each earlier release.
@@ -133,7 +135,7 @@ function saveIndex(name) {
 }
 
 mkdirSync(join(fixtures, 'api'), { recursive: true });
-for (const name of LIBRARIES) save(name, library(name));
-save('libraries', [LIBRARIES.map((name) => `#[path = "${name}.rs"] mod ${crateName(name)}_client;`)]);
+for (const name of libraries) save(name, library(name));
+save('libraries', [libraries.map((name) => `#[path = "${name}.rs"] mod ${crateName(name)}_client;`)]);
 save('applications', APPLICATIONS.map((name) => application(crateName(name))));
 for (const name of ['libraries', 'applications']) saveIndex(name);

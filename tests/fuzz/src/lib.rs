@@ -9,9 +9,9 @@ mod targets;
 
 use std::{fs, io, path::Path};
 
-use targets::{goals, lab, links, recordings, sagas, scenarios, wire};
+use targets::{designs, goals, lab, links, recordings, sagas, scenarios, wire};
 
-const TARGETS: [&Target; 7] = [
+const TARGETS: [&Target; 8] = [
     &links::TARGET,
     &scenarios::TARGET,
     &goals::TARGET,
@@ -19,6 +19,7 @@ const TARGETS: [&Target; 7] = [
     &wire::TARGET,
     &sagas::TARGET,
     &recordings::TARGET,
+    &designs::TARGET,
 ];
 
 /// A parser to fuzz.

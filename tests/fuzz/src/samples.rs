@@ -41,7 +41,8 @@ pub(crate) fn keywords(sources: &[&str]) -> BTreeSet<String> {
 
 /// Returns the runs of the library, a run of each kind of program that the library lacks, and a script that uses all syntax.
 pub(crate) fn scenarios() -> Vec<Scenario> {
-    let programs = crate::lab::scenarios().chain(crate::wire::scenarios());
+    let programs =
+        crate::lab::scenarios().chain(crate::wire::scenarios()).chain(crate::designs::scenarios());
     let script = "protocol: kv\nscript: cash = -$5, n = 3; T1: r(n for update) w(cash) \
         w(n = -n + 1 if cash - $2 <= n); T2: w(other = 7); order: T2 T1 T2";
     let script = Scenario::from_text(script).expect("it is valid");

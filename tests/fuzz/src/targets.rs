@@ -1,5 +1,6 @@
 //! One module for each target. Its documentation describes the layout of an input.
 
+pub(crate) mod designs;
 pub(crate) mod goals;
 pub(crate) mod lab;
 pub(crate) mod links;

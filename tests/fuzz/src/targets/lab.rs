@@ -38,7 +38,7 @@ fn run(input: &[u8]) -> bool {
     true
 }
 
-fn check_diagnostics(source: &str, diagnostics: &[Diagnostic]) {
+pub(super) fn check_diagnostics(source: &str, diagnostics: &[Diagnostic]) {
     for diagnostic in diagnostics {
         assert_ne!(diagnostic.message, "");
         check_span(source, diagnostic.span);
@@ -48,7 +48,7 @@ fn check_diagnostics(source: &str, diagnostics: &[Diagnostic]) {
     }
 }
 
-fn check_span(source: &str, span: Span) {
+pub(super) fn check_span(source: &str, span: Span) {
     let text = source.get(span.start as usize..span.end as usize);
     assert!(text.is_some(), "{span:?} is not a range of the source");
 }

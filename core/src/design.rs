@@ -1,0 +1,277 @@
+//! Checks a service design, and reports the result as plain data for the CLI, the JavaScript API and the web worker.
+//! Fields may be added, but not renamed or removed.
+
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec,
+    vec::Vec,
+};
+
+use coordinator_design::{Design, MarkKind, Report, Ruling, Witness};
+use coordinator_lab::Diagnostic;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    scenario::{Invalid, Link, Scenario},
+    simulate::{design_scenario, simulate, witness_scenario},
+};
+
+/// Parses a design, searches its runs, and replays a counterexample to each broken rule in the simulator.
+///
+/// # Errors
+/// If the source is invalid, or a run reaches an error, such as `min` of an empty set.
+pub fn check(source: &str) -> Result<DesignReport, Vec<Diagnostic>> {
+    let design = Design::parse(source)?;
+    let search = design.search().map_err(|error| vec![error])?;
+    Ok(DesignReport::of(&design, &search))
+}
+
+/// The result of checking a design.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct DesignReport {
+    /// The title of the design.
+    pub title: String,
+    /// `broken` if any rule is broken, and `holds` only if every rule holds.
+    pub result: DesignResult,
+    /// The result as a sentence.
+    pub sentence: String,
+    /// The number of states that the search found.
+    pub states: usize,
+    /// The result for each rule, in source order.
+    pub rules: Vec<RuleReport>,
+    /// The faults, assumptions and bounds under which a rule holds.
+    pub scope: String,
+    /// The reasons why some rules are undecided.
+    pub doubts: Vec<Remark>,
+    /// The weaknesses of a design that passes, such as a branch that never ran.
+    pub notes: Vec<Remark>,
+    /// The points at which a design that passes is likely to differ from the real system.
+    pub reminders: Vec<Remark>,
+    /// The run of the first counterexample or, if there is none, a run without faults.
+    pub run: DesignLink,
+}
+
+/// The result for a design or one of its rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum DesignResult {
+    /// No run within the scope breaks it.
+    Holds,
+    /// The simulator reproduced a run that breaks it.
+    Broken,
+    /// The check is inconclusive.
+    Undecided,
+}
+
+/// The result for one rule of a design.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
+#[non_exhaustive]
+pub struct RuleReport {
+    /// The label of the rule, which need not be unique.
+    pub name: String,
+    /// The first line of the rule.
+    pub line: u32,
+    /// Whether the rule holds.
+    pub result: DesignResult,
+    /// A run that breaks the rule, if it is broken.
+    pub counterexample: Option<Counterexample>,
+}
+
+/// A run that breaks a rule of a design with the fewest faults.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Counterexample {
+    /// A sentence with the rule and the values that make it false.
+    pub why: String,
+    /// What happened and, for an `eventually` rule, why nothing repairs it.
+    pub story: Vec<DesignStep>,
+    /// The lines to highlight in the source.
+    pub marks: Vec<DesignMark>,
+    /// The run.
+    pub run: DesignLink,
+}
+
+/// A step in the story of a counterexample.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
+#[non_exhaustive]
+pub struct DesignStep {
+    /// A description of the step.
+    pub sentence: String,
+    /// The line that it concerns.
+    pub line: Option<u32>,
+    /// Whether it is a crash, a timeout or a duplicate.
+    pub fault: bool,
+}
+
+/// An annotation of a design's source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct DesignMark {
+    /// `crash`, `timeout`, `duplicate`, `race` or `rule`.
+    pub kind: String,
+    /// The first line.
+    pub line: u32,
+    /// The last line.
+    pub last_line: u32,
+    /// The text to show above the first line.
+    pub text: String,
+}
+
+/// A qualification of a design's result.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
+#[non_exhaustive]
+pub struct Remark {
+    /// The text, with code in backticks.
+    pub sentence: String,
+    /// The line that it concerns.
+    pub line: Option<u32>,
+}
+
+/// A run of a design, as either a link or a scenario file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
+#[non_exhaustive]
+pub struct DesignLink {
+    /// A link to the run, unless it would be too long to open.
+    pub link: Option<String>,
+    /// The text of a scenario file, if there is no link.
+    pub file: Option<String>,
+}
+
+impl DesignReport {
+    /// Reports a search of `design`. A rule is undecided if the simulator does not reproduce its witness.
+    pub fn of(design: &Design, search: &Report) -> Self {
+        let doubts = search.doubt.iter().map(|it| Remark::new(it, it.line()));
+        let (mut doubts, mut rules): (Vec<_>, Vec<_>) = (doubts.collect(), Vec::new());
+        for (index, (rule, ruling)) in design.rules().iter().zip(&search.rules).enumerate() {
+            let (name, line) = (rule.name.clone(), rule.lines.0);
+            let (result, counterexample) = match ruling {
+                Ruling::Holds => (DesignResult::Holds, None),
+                Ruling::Broken(witness) => match Counterexample::replay(design, index, witness) {
+                    Ok(counterexample) => (DesignResult::Broken, Some(counterexample)),
+                    Err(why) => {
+                        let sentence = format!(
+                            "The search found a run that may break “{name}”, but could not confirm it ({why}). \
+                             Use fewer ids or steps to get a shorter run."
+                        );
+                        doubts.push(Remark { sentence, line: Some(line) });
+                        (DesignResult::Undecided, None)
+                    }
+                },
+                _ => (DesignResult::Undecided, None),
+            };
+            rules.push(RuleReport { name, line, result, counterexample });
+        }
+        let notes = |are_reminders| {
+            let notes = search.notes.iter().filter(|it| it.is_reminder() == are_reminders);
+            notes.map(|it| Remark::new(it, it.line())).collect()
+        };
+        let (result, sentence) = conclusion(&rules);
+        let run = rules.iter().find_map(|it| Some(it.counterexample.as_ref()?.run.clone()));
+        Self {
+            title: design.title().into(),
+            result,
+            sentence,
+            states: search.states,
+            rules,
+            scope: design.scope(),
+            doubts,
+            notes: notes(false),
+            reminders: notes(true),
+            run: run.unwrap_or_else(|| DesignLink::new(design_scenario(design))),
+        }
+    }
+}
+
+fn conclusion(rules: &[RuleReport]) -> (DesignResult, String) {
+    let count = |result| rules.iter().filter(|it| it.result == result).count();
+    let (result, singular, plural) = if count(DesignResult::Broken) > 0 {
+        (DesignResult::Broken, "is broken", "are broken")
+    } else if count(DesignResult::Undecided) > 0 {
+        (DesignResult::Undecided, "is undecided", "are undecided")
+    } else {
+        (DesignResult::Holds, "holds", "hold")
+    };
+    let sentence = match (count(result), rules.len()) {
+        (1, 1) => format!("The rule {singular}."),
+        (1, all) => format!("1 of {all} rules {singular}."),
+        (2, 2) => format!("Both rules {plural}."),
+        (some, all) if some == all => format!("All {all} rules {plural}."),
+        (some, all) => format!("{some} of {all} rules {plural}."),
+    };
+    (result, sentence)
+}
+
+impl Counterexample {
+    fn replay(design: &Design, rule: usize, witness: &Witness) -> Result<Self, Invalid> {
+        let run = DesignLink::new(witness_scenario(design, rule, witness)?);
+        let story = witness.tell(design, rule);
+        let steps = story.steps.into_iter();
+        let steps =
+            steps.map(|it| DesignStep { sentence: it.text, line: it.line, fault: it.is_fault });
+        let marks = story.marks.into_iter().map(|it| {
+            let kind = match it.kind {
+                MarkKind::Crash => "crash",
+                MarkKind::Timeout => "timeout",
+                MarkKind::Duplicate => "duplicate",
+                MarkKind::Race => "race",
+                _ => "rule",
+            };
+            DesignMark { kind: kind.into(), line: it.lines.0, last_line: it.lines.1, text: it.text }
+        });
+        Ok(Self { why: story.headline, story: steps.collect(), marks: marks.collect(), run })
+    }
+}
+
+impl Remark {
+    fn new(sentence: &impl ToString, line: Option<u32>) -> Self {
+        Self { sentence: sentence.to_string(), line }
+    }
+}
+
+impl DesignLink {
+    fn new(scenario: Scenario) -> Self {
+        let run = Link { check: Some(simulate(&scenario).digest()), ..Link::new(scenario) };
+        let link = run.shareable();
+        Self { file: link.is_none().then(|| run.scenario.to_json()), link }
+    }
+
+    /// Reads the link or the file. Returns `None` if it is invalid.
+    pub fn scenario(&self) -> Option<Scenario> {
+        match &self.link {
+            Some(link) => Link::parse(link).ok().map(|it| it.scenario),
+            None => Scenario::from_json(self.file.as_ref()?).ok(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_design::pattern_source;
+
+    use super::*;
+
+    #[test]
+    fn a_finding_that_does_not_replay_is_neither_reported_nor_a_pass() {
+        let design = Design::parse(pattern_source("outbox-dual-write").unwrap()).unwrap();
+        let mut search = design.search().unwrap();
+        assert_eq!(DesignReport::of(&design, &search).result, DesignResult::Broken);
+        let Ruling::Broken(witness) = &mut search.rules[1] else { panic!("no order is lost") };
+        witness.moves.clear();
+        let report = DesignReport::of(&design, &search);
+        assert_eq!(report.result, DesignResult::Undecided);
+        assert_eq!(report.rules[1].counterexample, None);
+        assert_eq!(report.doubts[0].line, Some(report.rules[1].line));
+        assert_eq!(report.run.scenario(), Some(design_scenario(&design)));
+    }
+}

@@ -1,0 +1,21 @@
+//! Checks of service designs.
+
+use coordinator_core::design;
+use wasm_bindgen::prelude::*;
+
+use crate::object;
+
+/// Checks the rules of a service design, with any number of faults. This call blocks until the search ends.
+///
+/// Throws an `Error` if the design is invalid. Its message starts with the line and column, as in `3:5: `.
+#[wasm_bindgen(unchecked_return_type = "DesignReport")]
+pub fn check_design(
+    #[wasm_bindgen(unchecked_param_type = "string")] source: &JsValue,
+) -> Result<JsValue, JsError> {
+    let source = source.as_string();
+    let source = source.ok_or_else(|| JsError::new("the source of a design must be a string"))?;
+    let report = design::check(&source).map_err(|errors| {
+        JsError::new(&errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))
+    })?;
+    object(&report)
+}
