@@ -31,9 +31,11 @@ def result(source: str, max_states: int) -> dict[str, object]:
     return {"Ok": {
         "faults": [faults.get(r) for r in range(len(design.rules))],
         "has_doubt": bool(verdict.doubt),
-        "horizon": search.horizon,
+        "has_limit": bool(search.limit),
         "states": len(search.states),
         "dead_lines": verdict.dead_lines,
+        "never_false": sum(it.kind == "eventually" and r not in verdict.was_false for r, it in enumerate(design.rules)),
+        "was_crowded": search.was_crowded,
     }}
 
 

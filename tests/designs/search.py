@@ -19,7 +19,6 @@ class Search:
         self.best = {0: ((0, 0), 0)}  # For each state: its cost, and the state before it.
         self.owed: dict[int, list[set[int]]] = {}  # For each owed move, its outcomes without a fault.
         self.limit, self.was_crowded = "", False
-        self.horizon: int | None = None  # The fewest faults of a state that a limit left unexplored.
         self.numbers: list[set[int]] = [set() for _ in machine.design.initial]
 
     def levels(self) -> Iterator[list[int]]:
@@ -31,8 +30,6 @@ class Search:
                 level.append(n)
                 if self.is_within_limits(self.states[n]):
                     self.expand(n, heap)
-                elif self.horizon is None:
-                    self.horizon = cost[0]
             if not heap or heap[0][0][0] > cost[0]:
                 yield level
                 level = []
