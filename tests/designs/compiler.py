@@ -310,6 +310,9 @@ class Design:
                 return lambda saved, env: frozenset(x for x in source(saved, env) if test(saved, {**env, name: x}))
             items = self.listed(self.expression, "}")
             return lambda saved, env: frozenset(need(line, item(saved, env), int, str) for item in items)
+        if self.eat("-"):
+            digits = self.expect(bool(re.fullmatch("[0-9]{1,6}", self.peek())), "a number")
+            return lambda saved, env: -int(digits)
         value: Value = {"true": True, "false": False, "me": self.role or None}.get(token)
         if re.fullmatch("[0-9]{1,6}", token):
             value = int(token)

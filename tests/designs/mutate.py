@@ -111,7 +111,7 @@ def operators(it: Outline) -> Iterator[Edit]:
 
 
 def constants(it: Outline) -> Iterator[Edit]:
-    for group in (["true", "false"], ["0", "1", "2", "3"], sorted({f'"{word}"' for word, _ in it.words})):
+    for group in (["true", "false"], ["-1", "0", "1", "2", "3"], sorted({f'"{word}"' for word, _ in it.words})):
         for n in it.find(*group):
             yield from ((n, n + 1, other) for other in group)
             yield from [(n - 1, n + 1, "")] if it.texts[n - 1] == "," else []

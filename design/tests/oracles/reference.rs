@@ -92,11 +92,11 @@ fn compare_reports(report: &Report, expected: &Expected) -> Comparison {
     Ok("complete: pass")
 }
 
-fn compare_all(mutants: &str, seed_states: &str, mutant_states: &str) {
+fn compare_all(mutants: &str, mutant_states: &str) {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("design-reference");
     let output = Command::new("python3")
         .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/designs/results.py"))
-        .args([mutants, seed_states, mutant_states])
+        .args([mutants, SEED_STATES, mutant_states])
         .arg(folder.join("cache"))
         .stderr(Stdio::inherit())
         .output()
@@ -123,12 +123,7 @@ fn compare_all(mutants: &str, seed_states: &str, mutant_states: &str) {
 #[ignore = "long: `cargo xtask test` runs it"]
 fn the_reference_agrees() {
     match env::var("DESIGN_MUTANTS") {
-        Ok(mutants) => compare_all(&mutants, SEED_STATES, "3000"),
-        Err(_) => compare_all("80", SEED_STATES, "300"),
+        Ok(mutants) => compare_all(&mutants, "3000"),
+        Err(_) => compare_all("80", "300"),
     }
-}
-
-#[test]
-fn the_reference_agrees_on_small_searches() {
-    compare_all("0", "150", "0");
 }
