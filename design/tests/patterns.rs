@@ -102,6 +102,11 @@ fn the_remedies_of_the_manual_expose_a_mistaken_pass() {
     for (jobs, mistake, remedy) in [
         (r#"every "retry" { n = 2 }"#, "every", "may"),
         (r#"once "add" for w in {1, 2} { n += 1 }"#, "n += 1", "let old = n; n = old + 1"),
+        (
+            r#"once "send" { publish SET to A } on SET { call PUT to A else { fail } } on PUT { n = 2 }"#,
+            "fail",
+            "return",
+        ),
         (r#"once "fill" { n = 2 }"#, "saved", "memory"),
         (r#"every "add" { if n < 2 { n += 1 } }"#, "{ if", "for w in {1, 2} { if"),
         (
