@@ -2,6 +2,7 @@
 //! store's run for PostgreSQL, and [`tla()`] exports a protocol as a TLA+ module.
 
 mod csv;
+mod design;
 mod diagram;
 mod mermaid;
 mod plantuml;

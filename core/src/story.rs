@@ -22,6 +22,7 @@ mod consensus;
 mod counterfactual;
 mod crash;
 mod crash_map;
+mod design;
 mod deviation;
 mod fix;
 mod intervention;
@@ -52,6 +53,9 @@ pub use alternative::{Alternative, Alternatives};
 pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, Moment, MovedCrash};
+use design::Told;
+#[doc(hidden)]
+pub use design::design_story;
 pub use fix::Fix;
 pub use outcome::Ending;
 #[doc(hidden)]
@@ -77,7 +81,7 @@ pub struct Explanation {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", tsify(optional))]
     pub allowed: Option<String>,
-    /// At most six statements that lead to the outcome.
+    /// At most six statements that lead to the outcome, or the whole story of a design's broken rule.
     pub cause: Vec<Cause>,
     /// The beats, which cover every step in order.
     pub beats: Vec<Beat>,
@@ -90,12 +94,19 @@ pub struct Explanation {
 impl Explanation {
     /// Explains a run. This replays it without some of its faults, a bounded number of times.
     pub fn of(trace: &Trace) -> Self {
+        if let Some(told) = Told::of(trace, &[]) {
+            return told.explanation();
+        }
         Self::judged(trace, &Verdict::at(trace, trace.len()))
     }
 
     /// Explains how a run violates one of the properties with these ids, such as those that a search asked about, even
-    /// if it violates others too. If it violates none of them, this equals [`Explanation::of`].
+    /// if it violates others too. If it violates none of them, this equals [`Explanation::of`]. The label of a design's
+    /// rule also counts as an id.
     pub fn about(trace: &Trace, properties: &[&str]) -> Self {
+        if let Some(told) = Told::of(trace, properties) {
+            return told.explanation();
+        }
         let asked = Verdict::asking(trace, trace.len(), properties);
         Self::judged(trace, &outcome::narrowed(asked, properties))
     }

@@ -39,7 +39,7 @@ pub struct Sentence {
     pub line: Option<u32>,
     /// Whether it describes a fault.
     pub is_fault: bool,
-    /// The index of its last act. A sentence about what follows the run has the run's last act.
+    /// The index of its last act. The acts of a cycle count too, and the closing sentence is one past the end.
     pub act: usize,
 }
 
@@ -91,14 +91,11 @@ pub struct Unsent {
 pub struct Caption {
     /// The indices of the acts.
     pub acts: Range<usize>,
-    /// The index of the role that acts.
-    pub role: usize,
+
     /// The name of the handler or of the fault.
     pub title: String,
     /// The text, with its full stop.
     pub text: String,
-    /// Whether it describes a fault.
-    pub is_fault: bool,
 }
 
 impl Design {
@@ -128,14 +125,13 @@ impl Design {
         Story { steps: phrase::sentences(&phrases), ..narrator.story }
     }
 
-    /// Returns captions that cover the acts of a run in order.
-    pub fn captions(&self, acts: &[Act]) -> Vec<Caption> {
+    /// Returns captions that cover the acts of a run in order. One begins at each index for which `is_break` holds.
+    pub fn captions(&self, acts: &[Act], is_break: &dyn Fn(usize) -> bool) -> Vec<Caption> {
         let mut narrator = Narrator::new(self, acts, Tense::Present);
         let phrases: Vec<_> = acts.iter().map(|act| narrator.follow(act)).collect();
         let caption = |group: &[&phrase::Phrase]| {
             let (first, last) = (group[0], group[group.len() - 1]);
             let title = match acts[last.act].kind {
-                ActKind::Duplicate => "Duplicate",
                 ActKind::TimeOut(_) => "Timeout",
                 ActKind::Crash(_) | ActKind::Restart(_) => "Crash",
                 _ => {
@@ -144,13 +140,13 @@ impl Design {
             };
             Caption {
                 acts: first.act..last.act + 1,
-                role: acts[first.act].role,
+
                 title: title.into(),
                 text: phrase::text(&first.subject, group),
-                is_fault: last.is_fault,
             }
         };
-        phrase::groups(phrases.iter()).iter().map(|group| caption(group)).collect()
+        let parts = phrases.chunk_by(|_, next| !is_break(next.act));
+        parts.flat_map(|it| phrase::groups(it.iter())).map(|group| caption(&group)).collect()
     }
 
     /// Describes each act of a run in the present tense.

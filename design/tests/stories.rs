@@ -62,7 +62,9 @@ fn stories(source: &str) -> Vec<String> {
         );
 
         let acts = witness.moves.concat();
-        assert!(design.captions(&acts).into_iter().flat_map(|it| it.acts).eq(0..acts.len()));
+        assert!(
+            design.captions(&acts, &|_| false).into_iter().flat_map(|it| it.acts).eq(0..acts.len())
+        );
         assert!(design.narrate(&acts).iter().all(|it| it.ends_with('.')));
         let faults = acts.iter().filter(|it| it.kind.is_fault()).count();
         assert_eq!(story.steps.iter().filter(|it| it.is_fault).count(), faults, "{story}");

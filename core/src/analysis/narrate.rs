@@ -1,9 +1,11 @@
 //! Describes the steps and interventions of a run in English.
 
 mod counted;
+mod design;
 mod saga;
 mod timers;
 mod transactions;
+mod work;
 
 use alloc::{
     format,
@@ -19,10 +21,7 @@ use super::verdict::failure;
 use crate::{
     event::{Event, Loss, MessageId},
     fault::Fault,
-    protocol::{
-        Note, OutcomeStatus, ProcessId, ProcessSet, Program, ProtocolInfo, Role, Setup, Work,
-        WorkOutcome,
-    },
+    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Program, ProtocolInfo, Role, Setup},
     scenario::{
         Intervention, LeftOut, NoPlace, Scenario,
         phrases::{self, Names},
@@ -37,6 +36,9 @@ pub fn step(trace: &Trace, step: u32) -> String {
 
 /// Returns a sentence for each notable event of a step.
 pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
+    if let Some(sentences) = design::sentences(trace, step) {
+        return sentences;
+    }
     // The shop's names are too long to list once for each direction.
     if let [Event::Cut { from, to }, Event::Cut { from: back, to: forth }] = trace.events_of(step)
         && (from, to) == (forth, back)
@@ -79,9 +81,9 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
             let label = trace.setup.record_label(written);
             format!("{} {how} “{label}” to its log.", name(process))
         }
-        Event::WorkBegan { process, work } => work_began(&trace.setup, name(process), *work),
+        Event::WorkBegan { process, work } => work::began(&trace.setup, name(process), *work),
         Event::WorkEnded { process, work, outcome } => {
-            work_ended(&trace.setup, name(process), *work, *outcome)
+            work::ended(&trace.setup, name(process), *work, *outcome)
         }
         Event::TimedOut { process, timer } => {
             format!("{} {}.", name(process), timeout_in(trace, timer.kind))
@@ -169,45 +171,6 @@ fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
         }
         _ => return None,
     })
-}
-
-fn work_began(setup: &Setup, name: &str, work: Work) -> String {
-    let (does, step) = match work {
-        Work::Prepare => return format!("{name} prepares."),
-        Work::Step(step) => ("executes", step),
-        Work::Compensate(step) => ("compensates", step),
-    };
-    format!("{name} {does} {}.", setup.step_label("step", step))
-}
-
-/// Describes how local work ended.
-fn work_ended(setup: &Setup, name: &str, work: Work, outcome: WorkOutcome) -> String {
-    let (does, did, step) = match work {
-        Work::Prepare => {
-            return match outcome {
-                WorkOutcome::Done => format!("{name} is ready to vote YES."),
-                // Unlike the built-in protocols, a program may retry.
-                WorkOutcome::Failed if !setup.is_built_in() => {
-                    format!("{name} fails to prepare: it can try again or vote NO.")
-                }
-                WorkOutcome::Refused | WorkOutcome::Failed => {
-                    format!("{name} cannot prepare: it has to vote NO.")
-                }
-                WorkOutcome::ReadOnly => format!("{name} made no changes, so it votes READ-ONLY."),
-            };
-        }
-        Work::Step(step) => ("execute", "executed", step),
-        Work::Compensate(step) => ("compensate", "compensated", step),
-    };
-    let step = setup.step_label("step", step);
-    match outcome {
-        WorkOutcome::Done => format!("{name} has {did} {step}."),
-        WorkOutcome::Refused => format!("{name} refuses to {does} {step}."),
-        WorkOutcome::ReadOnly => format!("{name} has nothing to do for {step}."),
-        WorkOutcome::Failed => {
-            format!("{name} fails to {does} {step}, and its data is unchanged.")
-        }
-    }
 }
 
 fn message_sentence(trace: &Trace, event: &Event) -> Option<String> {
@@ -383,6 +346,9 @@ fn listed(first: &[String], count: usize) -> String {
 
 /// Explains why a run ended.
 pub fn end(trace: &Trace) -> String {
+    if let Some(run) = trace.design_run() {
+        return design::end(trace, run).into();
+    }
     let patience = trace.scenario.environment.patience_ticks;
     match trace.end {
         End::Quiet => "The run ends: no events remain.".into(),

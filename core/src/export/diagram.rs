@@ -28,6 +28,7 @@ use crate::{
     story::BeatKind,
     trace::{Fate, MessageView, Trace},
 };
+pub(super) use content::MarkKind;
 
 /// The limit for a requested width or height, in pixels.
 const MAX_SIZE: i32 = 16_384;
@@ -56,6 +57,7 @@ pub struct Diagram {
     row_width: i32,
     rows: i32,
     is_interactive: bool,
+    is_design: bool,
     /// The x coordinate of each cursor.
     cursors: Vec<i32>,
     /// The title, extent and kind of each beat. The title is empty if it does not fit.
@@ -182,6 +184,7 @@ impl Diagram {
             row_width: spacing.row_width,
             rows: spacing.rows,
             is_interactive: false,
+            is_design: trace.design_run().is_some(),
             cursors: spacing.cursors.clone(),
             beats: spacing.beats(&content),
             arrows: trace.messages.iter().enumerate().map(arrow).collect(),

@@ -3,7 +3,7 @@
 use alloc::{format, string::String};
 use core::fmt::Write;
 
-use super::sequence::{Arrow, Line, escaped, lines};
+use super::sequence::{Arrow, Line, escaped, lane, lines};
 use crate::trace::Trace;
 
 /// Writes the diagram, with messages in sending order. A lost message ends in a cross and shows the cause.
@@ -17,7 +17,7 @@ pub(super) fn plantuml(trace: &Trace) -> String {
         put(format_args!("title {}", plain(title)));
     }
     for id in trace.setup.ids() {
-        match (trace.setup.name(id), trace.setup.display_name(id)) {
+        match (lane(trace, id), trace.setup.display_name(id)) {
             (name, shown) if name == shown => put(format_args!("participant {name}")),
             (name, shown) => put(format_args!("participant \"{}\" as {name}", plain(shown))),
         }

@@ -2,9 +2,14 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_design::Design;
+
+use super::design;
 use crate::{
     analysis::{consequences, narrate},
     event::{Event, Loss},
+    protocol::ProcessId,
+    story::Explanation,
     trace::{Fate, MessageView, Trace},
 };
 
@@ -31,12 +36,24 @@ pub(super) fn lines(trace: &Trace) -> Vec<Line<'_>> {
             lines.extend(over_all(trace, text.into()));
         }
         lines.extend(trace.events_of(cursor).iter().filter_map(|event| line(trace, event)));
+        if let Some((id, _, words)) = design::mark(trace, cursor) {
+            lines.push(Line::Note { from: lane(trace, id), to: lane(trace, id), words });
+        }
+    }
+    if trace.design_run().is_some() {
+        lines.extend(over_all(trace, Explanation::of(trace).outcome));
     }
     for it in consequences::at_end(trace) {
-        let process = trace.setup.name(it.process);
+        let process = lane(trace, it.process);
         lines.push(Line::Note { from: process, to: process, words: it.text });
     }
     lines
+}
+
+/// Returns the id of a process in a diagram. The name of a design's role could be a keyword there, such as `Note`.
+pub(super) fn lane(trace: &Trace, id: ProcessId) -> &str {
+    const ROLES: [&str; Design::MAX_ROLES] = ["r1", "r2", "r3", "r4", "r5", "r6", "r7", "r8"];
+    if trace.design_run().is_some() { ROLES[id.index()] } else { trace.setup.name(id) }
 }
 
 /// Replaces each character that a diagram language could read as markup with its `escape`.
@@ -77,7 +94,7 @@ fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {
         }
         Event::Delayed { message } => {
             let message = &trace.messages[message.index()];
-            let (from, to) = (trace.setup.name(message.from), trace.setup.name(message.to));
+            let (from, to) = (lane(trace, message.from), lane(trace, message.to));
             return Some(Line::Note { from, to, words: format!("{} is delayed", message.name) });
         }
         Event::Cut { from, to } => {
@@ -85,6 +102,7 @@ fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {
             return over_all(trace, format!("partition blocks messages from {from} to {to}"));
         }
         Event::Healed => return over_all(trace, "the network heals".into()),
+        Event::Wrote { name, .. } if trace.design_run().is_some() => format!("saves {name}"),
         Event::Wrote { name: record, forced, .. } => {
             let how = if *forced { "forced" } else { "lazy" };
             format!("logs {} ({how})", trace.setup.record_label(record))
@@ -109,16 +127,16 @@ fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {
         | Event::Disarmed { .. }
         | Event::Noted { .. } => return None,
     };
-    let process = trace.setup.name(event.process()?);
+    let process = lane(trace, event.process()?);
     Some(Line::Note { from: process, to: process, words })
 }
 
 fn sent<'a>(trace: &'a Trace, message: &MessageView, arrow: Arrow, remark: &str) -> Line<'a> {
-    let (from, to) = (trace.setup.name(message.from), trace.setup.name(message.to));
+    let (from, to) = (lane(trace, message.from), lane(trace, message.to));
     Line::Message { from, to, arrow, words: format!("{}{remark}", message.name) }
 }
 
 fn over_all(trace: &Trace, words: String) -> Option<Line<'_>> {
-    let processes = &trace.setup.processes;
-    Some(Line::Note { from: &processes.first()?.name, to: &processes.last()?.name, words })
+    let (first, last) = (trace.setup.ids().next()?, trace.setup.ids().last()?);
+    Some(Line::Note { from: lane(trace, first), to: lane(trace, last), words })
 }

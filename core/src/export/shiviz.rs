@@ -22,8 +22,9 @@ const NETWORK: &str = "network";
 pub(super) fn shiviz(trace: &Trace) -> String {
     // An uploaded file starts with two lines of regular expressions; empty ones select the defaults.
     let mut text = String::from("\n\n");
+    let network = if trace.setup.named(NETWORK).is_some() { "the-network" } else { NETWORK };
     for Entry { host, clock, step } in log(trace) {
-        let hosts = trace.setup.processes.iter().map(|process| &*process.name).chain([NETWORK]);
+        let hosts = trace.setup.processes.iter().map(|process| &*process.name).chain([network]);
         let hosts: Vec<&str> = hosts.collect();
         let known = hosts.iter().zip(&clock).filter(|(_, count)| **count > 0);
         let known: Vec<String> = known.map(|(host, count)| format!("\"{host}\":{count}")).collect();

@@ -12,6 +12,7 @@ use crate::{
     analysis::{consequences, narrate},
     num::bounded,
     scenario::{Link, entry_of},
+    story::Explanation,
     trace::Trace,
 };
 
@@ -141,6 +142,7 @@ impl<'a> Page<'a> {
         let scenario = &trace.scenario;
         let variant = scenario.info().variant_of(&scenario.options).name;
         let protocol = trace.setup.workflow().map_or(variant, |it| &it.definition().name);
+        let protocol = trace.setup.design().map_or(protocol, |it| it.title());
         let own = &scenario.notes.title;
         let title =
             if own.is_empty() { entry_of(scenario).map_or(protocol, |it| it.title) } else { own };
@@ -149,7 +151,8 @@ impl<'a> Page<'a> {
         self.paragraph("st-title", 21, title);
         let mut summary = Vec::from([variant.into()]);
         summary.extend(consequences::at_end(trace).iter().map(|it| it.label(&trace.setup)));
-        summary.push(narrate::end(trace));
+        let outcome = trace.design_run().map(|_| Explanation::of(trace).outcome);
+        summary.push(outcome.unwrap_or_else(|| narrate::end(trace)));
         self.paragraph("st-text", 14, &summary.join(". "));
         self.y += MARGIN;
     }

@@ -107,6 +107,7 @@ pub(super) fn play<'a>(simulation: &mut Simulation<'a>, program: &'a Scheduled) 
         End::StepLimit
     });
     driver.record.waiting = driver.parcels.iter().filter_map(Parcel::event).cloned().collect();
+    driver.record.narrate(driver.design);
     driver.simulation.trace.set_design_run(driver.record);
     end
 }

@@ -4,6 +4,7 @@
 //! beat begins when a receiver reacts, or when a timer fires. Each fault and the violation have their own beat,
 //! and rounds that only repeat earlier messages or keep the books are folded into the one before.
 
+mod design;
 mod store;
 
 use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
@@ -13,6 +14,7 @@ use serde::Serialize;
 
 use super::{
     caption::{self, Caption, MAX_WORDS, Title},
+    design::Told,
     outcome::{self, breach::Breach, remains},
     store::Store,
 };
@@ -35,7 +37,7 @@ pub struct Beat {
     pub last_step: u32,
     /// A title of one to three words, such as `Vote`.
     pub title: String,
-    /// A description of at most 25 words. The last one of a run says what the data is left with.
+    /// A description of at most 25 words, except in a design. The last one of a run says what the data is left with.
     pub caption: String,
     #[serde(skip)]
     kind: BeatKind,
@@ -65,6 +67,9 @@ pub enum BeatKind {
 impl Beat {
     /// Returns the beats of a run. Unlike an [`Explanation`](super::Explanation), this needs no replay.
     pub fn all(trace: &Trace) -> Vec<Self> {
+        if let Some(told) = Told::of(trace, &[]) {
+            return told.beats();
+        }
         let verdict = Verdict::at(trace, trace.len());
         Self::judged(trace, &verdict, Store::of(trace, &verdict).as_ref())
     }

@@ -53,13 +53,22 @@ pub struct Cause {
 }
 
 impl Cause {
+    pub(super) const fn new(
+        sentence: String,
+        step: u32,
+        line: Option<u32>,
+        is_harmful: bool,
+    ) -> Self {
+        Self { sentence, step, line, is_counterfactual: false, is_harmful }
+    }
+
     /// Returns whether the statement describes a replay without the faults, rather than an event of the run. Such a
     /// statement is always the last one.
     pub const fn is_counterfactual(&self) -> bool {
         self.is_counterfactual
     }
 
-    /// Returns whether the statement describes what turns the earlier ones into an anomaly.
+    /// Returns whether the statement describes what turns the earlier ones into an anomaly, or a fault in a design's run.
     pub const fn is_harmful(&self) -> bool {
         self.is_harmful
     }

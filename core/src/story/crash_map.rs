@@ -27,6 +27,7 @@ const MAX_PLANNED_STEPS: u32 = 250_000;
 const MAX_WORK: u64 = 20_000_000;
 /// The number of moments to try first.
 const FIRST_MOMENTS: u32 = 8;
+const RULED_OUT: &str = "The assumptions of the design rule out this run.";
 const NOT_TRIED: &str = "This crash was not tried, because the earlier ones led to very long runs.";
 
 /// The result of crashing one process at each moment of a run.
@@ -148,6 +149,9 @@ fn moment(
     *work += cost;
     let has_crashed = replay.steps.iter().any(|it| it.intervention == Some(0));
     Ok(has_crashed.then(|| {
+        if replay.design_run().is_some_and(|it| it.contradiction().is_some()) {
+            return Moment { step, result: Ending::Unknown, outcome: RULED_OUT.into(), harm: None };
+        }
         let verdict = Verdict::at(&replay, replay.len());
         let outcome = outcome::sentence(&replay, &verdict);
         let violated = outcome::violation(&verdict).and_then(|it| harm(it.id)).map(String::from);
@@ -165,6 +169,7 @@ fn harm(property: &str) -> Option<&'static str> {
         "S1" => "Half done",
         "S2" => "Runs twice",
         "S3" => "Wrong order",
+        "ALWAYS" | "EVENTUALLY" => "Rule broken",
         "DIRTY" => "Dirty read",
         _ => return None,
     })

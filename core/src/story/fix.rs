@@ -198,7 +198,7 @@ impl Broken<'_> {
         let end = match ending {
             Ending::Committed => format!("{every} {unit} {}", verb(Decision::Commit)),
             Ending::Aborted => format!("{every} {unit} {}", verb(Decision::Abort)),
-            Ending::Mixed | Ending::ReadOnly => format!("{every} {unit} finishes"),
+            Ending::Mixed | Ending::ReadOnly | Ending::Holds => format!("{every} {unit} finishes"),
             Ending::Parked => "an operator is alerted".into(),
             Ending::Blocked => {
                 let who = group(&trace.setup, verdict.blocked);

@@ -9,6 +9,7 @@ use alloc::{format, string::String, vec::Vec};
 use serde::{Deserialize, Serialize};
 
 use super::{
+    design::Told,
     store::{Flaw, Store},
     violation,
     words::{agree, group},
@@ -51,6 +52,8 @@ pub enum Ending {
     Mixed,
     /// A run at a level with a [`Promise`] of its own has an anomaly or is not serialisable, but keeps that promise.
     Anomaly,
+    /// Every rule of a service design holds.
+    Holds,
 }
 
 impl Ending {
@@ -67,6 +70,7 @@ impl Ending {
             Self::Aborted => "aborted",
             Self::Mixed => "mixed",
             Self::Anomaly => "anomaly",
+            Self::Holds => "holds",
         }
     }
 
@@ -81,6 +85,9 @@ impl Ending {
     }
 
     pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Self {
+        if let Some(told) = Told::of(trace, &[]) {
+            return told.ending().0;
+        }
         let is_parked =
             |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
         let decisions = decisions(trace, verdict);
@@ -220,6 +227,9 @@ fn is_shop_saga(trace: &Trace) -> bool {
 
 /// Returns the outcome as a sentence.
 pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
+    if let Some(told) = Told::of(trace, &[]) {
+        return told.outcome();
+    }
     let (setup, clause) = (&trace.setup, clause(trace, verdict));
     let store = Store::of(trace, verdict);
     if let Some((store, harm)) = store.as_ref().and_then(|it| Some((it, it.harm.as_ref()?))) {

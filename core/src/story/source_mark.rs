@@ -27,7 +27,8 @@ pub struct SourceMark {
 pub enum SourceMarkKind {
     /// A statement of the cause describes this line.
     Cause,
-    /// A crash fell after this line. If the handler had no effect yet, this is its first line.
+    /// A crash fell after this line. If the handler had no effect yet, this is its first line. In a design, the text
+    /// says where in the line it fell.
     Crash,
     /// A crash discarded the send or write of this line.
     NeverRan,

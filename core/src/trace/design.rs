@@ -1,9 +1,9 @@
 //! The run of a service design, in the terms of its language.
 
-use alloc::{sync::Arc, vec::Vec};
+use alloc::{string::String, sync::Arc, vec::Vec};
 use core::any::Any;
 
-use coordinator_design::{Act, Assumption, Halt, Message, RuleKind, Value};
+use coordinator_design::{Act, Assumption, Design, Halt, Message, RuleKind, Value};
 
 use super::Trace;
 use crate::event::MessageId;
@@ -19,6 +19,8 @@ pub struct DesignRun {
     pub(crate) repeats_from: Option<u32>,
     pub(crate) contradiction: Option<(u32, usize, Assumption)>,
     pub(crate) halt: Option<Halt>,
+    /// The sentences for the acts of each step. They are stored, so that code that shows them links no narrator.
+    pub(crate) sentences: Vec<Vec<String>>,
 }
 
 /// The state at a cursor, and the step before it.
@@ -75,6 +77,18 @@ impl DesignRun {
     /// Returns the acts of a step.
     pub fn acts(&self, step: u32) -> &[Act] {
         self.after(step).map_or(&[], |it| &it.acts)
+    }
+
+    pub(crate) fn sentences(&self, step: u32) -> &[String] {
+        self.sentences.get(step as usize).map_or(&[], |it| it)
+    }
+
+    /// Describes the acts of a run that has ended.
+    pub(crate) fn narrate(&mut self, design: &Design) {
+        let steps = self.moments.iter().skip(1);
+        let acts: Vec<_> = steps.clone().flat_map(|it| it.acts.clone()).collect();
+        let mut all = design.narrate(&acts).into_iter();
+        self.sentences = steps.map(|it| all.by_ref().take(it.acts.len()).collect()).collect();
     }
 
     /// Returns whether a step only begins the run, or ends a handler that has no caller.

@@ -36,9 +36,7 @@ impl Narrator<'_> {
             }
             (RuleKind::Eventually, Some(cycle)) => self.repeat(rule, cycle),
         };
-        for step in &mut self.story.steps {
-            step.act = step.act.min(act);
-        }
+
         let colon = if values.is_empty() { "" } else { ": " };
         let headline = format!("“{}” {verdict}{colon}{values}.", rule.name);
         marks.push(Mark {

@@ -20,14 +20,17 @@ impl Narrator<'_> {
         let Some(callee) = run.call.and_then(|(callee, _)| self.runs.get_mut(&callee)) else {
             return self.say("times", "timed", "out");
         };
-        callee.origin = Origin::Abandoned;
+        callee.origin = Origin::Late;
         let (request, to) =
             (self.design.label(&callee.message), &self.design.role_of(&callee.message).name);
         let (is, has) = (self.tense.of("is", "was"), self.tense.of("has", "had"));
         let fate = match (fate, callee.progress) {
             (_, Progress::Failed) => format!("{to} {has} failed to handle it"),
             (Timeout::RequestLost, _) => format!("the request {is} lost"),
-            (Timeout::ReplyLost, _) => format!("{to} {has} handled it, but the reply {is} lost"),
+            (Timeout::ReplyLost, _) => format!(
+                "{to} {has} handled it, but the reply {} not arrive",
+                self.tense.of("does", "did")
+            ),
             (Timeout::Late, Progress::Sent) => format!("the request {is} still on its way to {to}"),
             (Timeout::Late, _) => format!("{to} {is} still handling it"),
         };
@@ -43,7 +46,7 @@ impl Narrator<'_> {
             self.update(caller, |it| it.is_unanswered = true);
         }
         if let Some((callee, _)) = run.call {
-            self.update(callee, |it| it.origin = Origin::Abandoned);
+            self.update(callee, |it| it.origin = Origin::Late);
         }
     }
 
@@ -51,7 +54,10 @@ impl Narrator<'_> {
         let moment = self.interrupt(act.role, act.run, run, frame);
         self.say("crashes", "crashed", &moment);
         let mut running = self.runs.values().filter(|it| it.progress == Progress::Running);
-        if running.any(|it| self.design.handler_of(&it.message).role == act.role) {
+        let next = self.acts.get(self.at + 1).filter(|it| it.role == act.role);
+        if !next.is_some_and(|it| matches!(it.kind, ActKind::Crash(_)))
+            && running.any(|it| self.design.handler_of(&it.message).role == act.role)
+        {
             self.phrase
                 .remarks
                 .push(format!("Only this handler {}.", self.tense.of("dies", "died")));
@@ -164,7 +170,7 @@ impl Narrator<'_> {
             (Some((Stop::Call(request), _)), _) => with("calls", "called", request),
             (_, Origin::Event) => with("acknowledges", "acknowledged", &run.message),
             (_, Origin::Call(_)) => with("replies to", "replied to", &run.message),
-            (_, Origin::Job | Origin::Abandoned) => self.tense.of("finishes", "finished").into(),
+            (_, Origin::Job | Origin::Late) => self.tense.of("finishes", "finished").into(),
         }
     }
 }

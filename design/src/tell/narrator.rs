@@ -21,6 +21,7 @@ pub(super) struct Run {
     pub(super) is_unanswered: bool,
     /// Its position, from 1, among overlapping runs of one message. It is 0 if none overlaps.
     copy: usize,
+    /// Whether it has written or sent something since it last only read.
     has_effect: bool,
     reads: Vec<Read>,
 }
@@ -31,7 +32,7 @@ pub(super) enum Origin {
     Event,
     /// This run waits for the reply.
     Call(u32),
-    Abandoned,
+    Late,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,6 +50,7 @@ struct Read {
     place: (usize, usize),
     value: Value,
     line: u32,
+    run: u32,
 }
 
 pub(super) struct Narrator<'a> {
@@ -126,7 +128,7 @@ impl<'a> Narrator<'a> {
     pub(super) fn title(&self, run: &Run, article: &str) -> String {
         let name = name(self.design, &run.message);
         match run.copy {
-            _ if run.origin == Origin::Abandoned => format!("the abandoned request {name}"),
+            _ if run.origin == Origin::Late => format!("the late request {name}"),
             0 => name,
             copy @ 1..=3 => {
                 format!("{article} {} copy of {name}", ["first", "second", "third"][copy - 1])
@@ -160,6 +162,8 @@ impl<'a> Narrator<'a> {
                 Progress::Returned | Progress::Failed => again = " again",
             }
         }
+        let count = |kind| self.acts.iter().take(self.at).filter(|it| it.kind == kind).count();
+        let is_new = count(ActKind::Publish(message.clone())) > count(act.kind.clone());
         let is_job = self.design.handler_of(message).trigger != Trigger::On;
         let run = self.register(act.run, message, if is_job { Origin::Job } else { Origin::Event });
         (run.copy, run.progress) = (copy, Progress::Running);
@@ -167,6 +171,9 @@ impl<'a> Narrator<'a> {
         let mut title = self.title(&run, "a");
         match run.origin {
             Origin::Call(_) if copy == 0 => self.phrase.weight = Weight::Implied,
+            Origin::Event if copy == 0 && !again.is_empty() && is_new => {
+                title = format!("another {title}")
+            }
             Origin::Job | Origin::Event if copy == 0 => title += again,
             _ => {}
         }
@@ -208,15 +215,15 @@ impl<'a> Narrator<'a> {
             }
             ActKind::Unanswered => {
                 let (name, fails) =
-                    (name(self.design, &run.message), self.tense.of("fails", "failed"));
-                self.say("gets", "got", &format!("no reply, so {name} {fails}"));
+                    (name(self.design, &run.message), self.tense.of("has failed", "had failed"));
+                self.say("gives", "gave", &format!("up on {name}, because its call {fails}"));
                 self.abort(act.run, &run);
             }
             ActKind::Duplicate => self.duplicate(act, &run),
             ActKind::TimeOut(fate) => self.time_out(act, &run, *fate),
             ActKind::Crash(frame) => self.crash(act, &run, frame),
         }
-        if !is_topic && self.phrase.weight > Weight::Implied {
+        if (!is_topic || self.topics[act.role].is_none()) && self.phrase.weight > Weight::Implied {
             let lead = if run.origin == Origin::Job { "Back in" } else { "Handling" };
             self.phrase.subject = format!("{lead} {}, ", self.title(&run, "the"));
             self.topics[act.role] = Some(act.run);
@@ -225,6 +232,7 @@ impl<'a> Narrator<'a> {
 
     fn send(&mut self, act: &Act, message: &Message, callee: Option<u32>) {
         let (label, to) = (self.design.label(message), &self.design.role_of(message).name);
+        self.phrase.has_receiver = true;
         self.story.unsent.retain(|it| it.message != *message);
         self.take_effect(act);
         if let Some(callee) = callee {
@@ -261,8 +269,12 @@ impl<'a> Narrator<'a> {
                 _ => None,
             });
             let target = target.map(|it| format!("{} at {}", variables[it].name, show(&old[it])));
+            // Without a change, only the request's name says what the step was for.
+            self.topics[act.role]
+                .take_if(|_| matches!(self.runs[&act.run].origin, Origin::Call(_)));
             self.say("leaves", "left", target.as_deref().unwrap_or("its values unchanged"));
         } else {
+            self.update(act.run, |it| it.has_effect = false);
             self.say("sees", "saw", &format!("that {}", list(&seen)));
         }
         for index in (0..old.len()).filter(|&index| old[index] != new[index]) {
@@ -270,7 +282,12 @@ impl<'a> Narrator<'a> {
             self.forget(act.run, (act.role, index));
         }
         for index in kept() {
-            let read = Read { place: (act.role, index), value: old[index].clone(), line: act.line };
+            let read = Read {
+                place: (act.role, index),
+                value: old[index].clone(),
+                line: act.line,
+                run: act.run,
+            };
             self.forget(act.run, read.place);
             self.update(act.run, |it| it.reads.push(read));
         }
@@ -286,16 +303,18 @@ impl<'a> Narrator<'a> {
         }
     }
 
-    /// Notes a write or a message, and remarks on a value that another run has changed since this one read it.
+    /// Notes a write or a message, and remarks on the latest read whose value another run has since changed.
     fn take_effect(&mut self, act: &Act) {
         self.phrase.weight = Weight::Effect;
         let Some(run) = self.runs.get_mut(&act.run) else { return };
         run.has_effect = true;
         let is_stale = |read: &Read| self.values[read.place.0][read.place.1] != read.value;
-        let stale = run.reads.iter().find(|it| is_stale(it)).cloned();
+        let stale = run.reads.iter().rfind(|it| is_stale(it)).cloned();
         run.reads.retain(|it| !is_stale(it));
-        let Some(Read { place: (role, index), value, line }) = stale else { return };
+        let Some(Read { place: (role, index), value, line, run }) = stale else { return };
         self.forget(act.run, (role, index));
+        let reader =
+            if run == act.run { "it".into() } else { name(self.design, &self.runs[&run].message) };
         let (old, new) = (show(&value), show(&self.values[role][index]));
         let (owner, mut name) =
             (&self.design.roles[role].name, self.design.roles[role].variables[index].name.clone());
@@ -304,10 +323,10 @@ impl<'a> Narrator<'a> {
             name = format!("{owner}.{name}");
         }
         self.mark(MarkKind::Race, act.line, format!("When this ran, {name} was already {new}."));
-        let (is, has) = (self.tense.of("is", "was"), self.tense.of("has", "had"));
-        self.phrase.remarks.push(format!(
-            "The read at line {line} {is} stale: {name} {has} since changed from {old} to {new}."
-        ));
+        let (is, has) = (self.tense.of("is now", "was by then"), self.tense.of("saw", "had seen"));
+        self.phrase
+            .remarks
+            .push(format!("Earlier, {reader} {has} that {name} was {old}, but {name} {is} {new}."));
     }
 
     fn finish(&mut self, act: &Act, run: &Run, value: Option<&Value>) {

@@ -81,15 +81,14 @@ pub(super) fn join(items: &[String], conjunction: &str) -> String {
 /// Returns `PLACED(A)` for an event or a request, and `“place” for A` for a job.
 pub(super) fn name(design: &Design, message: &Message) -> String {
     let handler = design.handler_of(message);
-    let argument = |(value, name): (&Value, &String)| match value {
-        Value::Number(number) => format!("{name} {number}"),
-        _ => show(value),
-    };
-    let arguments: Vec<_> = message.arguments.iter().zip(&handler.locals).map(argument).collect();
-    match handler.trigger {
-        Trigger::On => design.label(message),
-        _ if arguments.is_empty() => format!("“{}”", handler.name),
-        _ => format!("“{}” for {}", handler.name, list(&arguments)),
+    let pairs = message.arguments.iter().zip(&handler.locals);
+    let arguments: Vec<_> =
+        pairs.map(|(value, name)| format!("{name} = {}", show(value))).collect();
+    match &message.arguments[..] {
+        _ if handler.trigger == Trigger::On => design.label(message),
+        [] => format!("“{}”", handler.name),
+        [word @ Value::Word(_)] => format!("“{}” for {}", handler.name, show(word)),
+        _ => format!("“{}” with {}", handler.name, list(&arguments)),
     }
 }
 
@@ -117,6 +116,8 @@ pub(super) struct Phrase {
     pub(super) remarks: Vec<String>,
     pub(super) weight: Weight,
     pub(super) is_fault: bool,
+    /// Whether it names a second role, after which "it" would be ambiguous.
+    pub(super) has_receiver: bool,
 }
 
 /// Groups consecutive phrases of one run. A fault stands alone, unless it is only a remark.
@@ -153,7 +154,8 @@ pub(super) fn sentences(phrases: &[Phrase]) -> Vec<Sentence> {
     let mut sentence = |group: &[&Phrase]| {
         let (first, last) = (group[0], group[group.len() - 1]);
         let subject = if antecedent == Some(first.run) { "It" } else { &first.subject };
-        antecedent = (last.remarks.is_empty() && !last.is_fault).then_some(last.run);
+        let is_plain = |it: &&Phrase| it.remarks.is_empty() && !it.is_fault && !it.has_receiver;
+        antecedent = group.iter().all(is_plain).then_some(last.run);
         let line = group.iter().max_by_key(|it| it.weight).map(|it| it.line).filter(|&it| it > 0);
         Sentence { text: text(subject, group), line, is_fault: last.is_fault, act: last.act }
     };

@@ -15,6 +15,7 @@ use super::{
 };
 use crate::{
     event::Event,
+    export::design,
     protocol::{Decision, Work, WorkOutcome},
     story::Beat,
     trace::{Fate, MessageView, Trace},
@@ -34,7 +35,7 @@ pub(super) enum Item {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum MarkKind {
+pub(in crate::export) enum MarkKind {
     Forced,
     Lazy,
     Timeout,
@@ -176,7 +177,8 @@ impl Content {
                         Item::Arrive(message.index())
                     }
                     _ => {
-                        let Some((process, (kind, text))) = event.process().zip(mark(trace, event))
+                        let Some((process, (kind, text))) =
+                            event.process().zip(mark(trace, step, event))
                         else {
                             continue;
                         };
@@ -206,7 +208,10 @@ impl Content {
     }
 }
 
-fn mark(trace: &Trace, event: &Event) -> Option<(MarkKind, String)> {
+fn mark(trace: &Trace, step: u32, event: &Event) -> Option<(MarkKind, String)> {
+    if let Some((_, kind, text)) = design::mark(trace, step) {
+        return (trace.events_of(step).first() == Some(event)).then_some((kind, text));
+    }
     let info = trace.scenario.info();
     let (kind, text) = match event {
         Event::Wrote { name, forced, .. } => {

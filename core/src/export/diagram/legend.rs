@@ -42,7 +42,8 @@ impl Diagram {
     }
 
     /// Like [`Self::legend`], for the symbols that this diagram uses. It names the sides of each partition.
-    pub(in crate::export) fn own_legend(&self, width: i32) -> (String, i32) {
+    #[doc(hidden)]
+    pub fn own_legend(&self, width: i32) -> (String, i32) {
         let is_used = |(key, _): &(Key, &str)| match *key {
             Key::Mark(kind) => {
                 let is_write = matches!(kind, MarkKind::Forced | MarkKind::Lazy);
@@ -54,6 +55,9 @@ impl Diagram {
             Key::Wall => false,
         };
         let word = |(key, word): (Key, &str)| {
+            if self.is_design && key == Key::Mark(MarkKind::Forced) {
+                return (key, "saves a value".into());
+            }
             // A saga is completed or compensated rather than committed or aborted.
             let is_decision = matches!(key, Key::Mark(MarkKind::Decided(_)));
             let mark = self.marks.iter().find(|it| is_decision && Key::Mark(it.kind) == key);

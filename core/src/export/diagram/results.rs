@@ -8,6 +8,7 @@ use crate::{
         saga_progress::{self, Backward, Forward, Row, SagaProgress, SagaState},
         verdict::{Verdict, has_part},
     },
+    export::design,
     protocol::{Decision, ProcessId, ProtocolFamily, Role},
     trace::{End, Trace},
 };
@@ -48,6 +49,10 @@ pub(super) fn of(trace: &Trace) -> Vec<Option<(Tone, String)>> {
     };
     let result = |id: ProcessId| {
         let view = &last.processes[id.index()];
+        if trace.design_run().is_some() {
+            let down = (!view.up).then(|| (Tone::Neutral, "down".into()));
+            return design::harm(trace, id).map(|it| (Tone::Wrong, it)).or(down);
+        }
         if let Some(harm) = harm.iter().find(|it| it.process == id) {
             return Some((Tone::Wrong, harm.text.clone()));
         }

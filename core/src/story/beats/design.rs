@@ -1,0 +1,77 @@
+//! Groups the steps of a design's run: a beat is one fault, or consecutive steps of one handler.
+
+use alloc::{string::String, vec::Vec};
+use core::iter;
+
+use super::{Beat, BeatKind, fault};
+use crate::{analysis::narrate, event::Event, story::design::Told};
+
+impl Told<'_> {
+    pub(in crate::story) fn beats(&self) -> Vec<Beat> {
+        let (trace, violation) = (self.trace, self.violation());
+        let is_break = |act: usize| {
+            let (before, step) = (self.steps[act - 1], self.steps[act]);
+            before + 1 < step
+                || before < step && [violation, self.run.repeats_from()].contains(&Some(step))
+        };
+        let mut captions = self.design.captions(&self.acts, &is_break).into_iter().peekable();
+        let mut beats = Vec::<Beat>::new();
+        for step in 0..trace.len() {
+            let own = iter::from_fn(|| captions.next_if(|it| self.steps[it.acts.start] == step));
+            let (titles, texts): (Vec<_>, Vec<_>) = own.map(|it| (it.title, it.text)).unzip();
+            let kind = fault(trace, step).map_or(BeatKind::Round, |it| BeatKind::Fault(it.kind()));
+            let event = trace.events_of(step).first();
+            let continues = |last: &Beat| {
+                let is_reply =
+                    matches!(event, Some(Event::Received { .. })) && last.kind == BeatKind::Round;
+                self.run.is_bookkeeping(step)
+                    || texts.is_empty() && (is_reply || !self.run.acts(step).is_empty())
+            };
+            if !beats.last().is_some_and(continues) {
+                // The step that begins the run needs no beat of its own.
+                let start = beats.pop_if(|_| step == 1 && kind == BeatKind::Round);
+                beats.push(Beat {
+                    first_step: start.map_or(step + 1, |it| it.first_step),
+                    last_step: step,
+                    title: titles.into_iter().next().unwrap_or_else(|| title(event)),
+                    caption: if texts.is_empty() {
+                        narrate::step(trace, step)
+                    } else {
+                        texts.join(" ")
+                    },
+                    kind,
+                    is_milestone: true,
+                    heading: None,
+                    remark: Some(String::new()),
+                    closing: None,
+                });
+            }
+            let beat = beats.last_mut().expect("the first step begins a beat");
+            beat.last_step = step + 1;
+            if violation == Some(step + 1) {
+                (beat.kind, beat.title) = (BeatKind::Violation, "Rule broken".into());
+            }
+            if step + 1 == trace.len() {
+                let closing = [beat.caption.clone(), self.ending().1];
+                (beat.caption, beat.closing) = (closing.join(" "), Some(closing));
+            }
+        }
+        beats
+    }
+}
+
+/// Names a step in which no handler acts, given its first event.
+fn title(event: Option<&Event>) -> String {
+    String::from(match event {
+        Some(Event::Recovered { .. }) => "Restart",
+        Some(Event::Sent { .. }) => "Redelivery",
+        Some(Event::Received { .. }) => "Reply",
+        Some(Event::Lost { .. }) => "Loss",
+        Some(Event::Duplicated { .. }) => "Duplicate",
+        Some(Event::Delayed { .. }) => "Delay",
+        Some(Event::Cut { .. }) => "Partition",
+        Some(Event::Healed) => "Heal",
+        Some(Event::Began) => "Start",
+        _ => "Error",
+    })
+}

@@ -1,0 +1,128 @@
+//! Explains the run of a service design in the words of its narrator.
+
+use alloc::{format, string::String, vec::Vec};
+
+use coordinator_design::{Act, Design, Halt, Mark, MarkKind, RuleKind, Story};
+
+use super::{Cause, Ending, Explanation, SourceMark, SourceMarkKind};
+use crate::{
+    analysis::narrate,
+    num::bounded,
+    protocol::DESIGN_RULES,
+    trace::{DesignRun, End, RuleStatus, Trace},
+};
+
+/// Returns the story of the first rule that a design's run breaks, or else of the whole run. Each of its `act` fields
+/// is a step, counted from 1.
+#[doc(hidden)]
+pub fn design_story(trace: &Trace) -> Option<Story> {
+    Some(Told::of(trace, &[])?.story())
+}
+
+/// A design's run, and the rule to explain.
+pub(super) struct Told<'a> {
+    pub(super) trace: &'a Trace,
+    pub(super) design: &'a Design,
+    pub(super) run: &'a DesignRun,
+    pub(super) acts: Vec<Act>,
+    /// The index of each act's step.
+    pub(super) steps: Vec<u32>,
+    pub(super) broken: Option<usize>,
+}
+
+impl<'a> Told<'a> {
+    /// Selects the rule that breaks first, and prefers those that `asked` names by their label or property.
+    pub(super) fn of(trace: &'a Trace, asked: &[&str]) -> Option<Self> {
+        let (design, run) = (trace.setup.design()?, trace.design_run()?);
+        let acts = (0..trace.len())
+            .flat_map(|step| run.acts(step).iter().map(move |it| (step, it.clone())));
+        let (steps, acts) = acts.unzip();
+        let ranks = design.rules().iter().enumerate().filter_map(|(index, rule)| {
+            let property = DESIGN_RULES[usize::from(rule.kind != RuleKind::Always)].id;
+            let is_asked = asked.contains(&&*rule.name) || asked.contains(&property);
+            Some((!is_asked, run.broken_at(index)?, index))
+        });
+        Some(Self { trace, design, run, acts, steps, broken: ranks.min().map(|it| it.2) })
+    }
+
+    fn story(&self) -> Story {
+        let end = self.run.repeats_from().filter(|_| self.violation().is_none());
+        let (acts, cycle) =
+            self.acts.split_at(self.steps.partition_point(|it| *it < end.unwrap_or(u32::MAX)));
+        let mut story = match self.broken {
+            Some(rule) => self.design.tell(rule, acts, Some(cycle)),
+            None => self.design.recount(&self.acts),
+        };
+        let places = (story.steps.iter_mut().map(|it| &mut it.act))
+            .chain(story.marks.iter_mut().map(|it| &mut it.act))
+            .chain(story.unsent.iter_mut().map(|it| &mut it.act));
+        for act in places {
+            *act = self.steps.get(*act).map_or(self.trace.len(), |step| step + 1) as usize;
+        }
+        story
+    }
+
+    /// Returns the cursor at which the rule breaks, if it is an `always` rule.
+    pub(super) fn violation(&self) -> Option<u32> {
+        self.run
+            .broken_at(self.broken.filter(|it| self.design.rules()[*it].kind == RuleKind::Always)?)
+    }
+
+    /// Returns the kind of outcome, and a short sentence about it.
+    pub(super) fn ending(&self) -> (Ending, String) {
+        let (trace, rules) = (self.trace, self.design.rules());
+        let pending =
+            (0..rules.len()).find(|it| self.run.status(*it, trace.len()) == RuleStatus::Pending);
+        match (self.broken, self.run.halt(), pending) {
+            (Some(rule), ..) => (Ending::Violated, format!("“{}” is broken.", rules[rule].name)),
+            (_, Some(Halt::Error(error)), _) => {
+                (Ending::Violated, format!("The design fails at {error}"))
+            }
+            (_, Some(Halt::Limit(limit)), _) => (Ending::Unknown, format!("{limit}")),
+            _ if trace.end == End::StepLimit => {
+                (Ending::Unknown, "The run was cut off before it broke any rule.".into())
+            }
+            (.., Some(rule)) => {
+                let last = trace.snapshot(trace.len());
+                let down = trace.setup.ids().find(|id| !last.processes[id.index()].up);
+                let why =
+                    down.map(|id| format!(", because {} is still down", trace.setup.name(id)));
+                let (name, why) = (&rules[rule].name, why.unwrap_or_default());
+                (Ending::Unknown, format!("This run does not decide “{name}”{why}."))
+            }
+            _ => (Ending::Holds, "Every rule holds in this run.".into()),
+        }
+    }
+
+    pub(super) fn outcome(&self) -> String {
+        let outcome = if self.broken.is_some() { self.story().headline } else { self.ending().1 };
+        let Some((_, role, _)) = self.run.contradiction() else { return outcome };
+        let role = &self.design.roles()[role].name;
+        format!("{outcome} The run has a fault that the assumptions of {role} rule out.")
+    }
+
+    pub(super) fn explanation(&self) -> Explanation {
+        let Story { steps, marks, .. } = self.story();
+        let told = steps.into_iter().filter(|it| it.is_fault || self.broken.is_some());
+        let mut cause: Vec<_> =
+            told.map(|it| Cause::new(it.text, bounded(it.act), it.line, it.is_fault)).collect();
+        if self.broken.is_none() || cause.is_empty() {
+            cause.push(Cause::new(narrate::end(self.trace), self.trace.len(), None, false));
+        }
+        let mark = |Mark { kind, lines, text, act, .. }| {
+            let kind =
+                if kind == MarkKind::Crash { SourceMarkKind::Crash } else { SourceMarkKind::Cause };
+            SourceMark { line: lines.0, step: bounded(act), kind, text }
+        };
+        Explanation {
+            result: self.ending().0,
+            outcome: self.outcome(),
+            anomaly: None,
+            allowed: None,
+            focus: Some(cause.iter().position(Cause::is_harmful).unwrap_or(cause.len() - 1)),
+            cause,
+            beats: self.beats(),
+            marks: marks.into_iter().map(mark).collect(),
+        }
+    }
+}
