@@ -188,8 +188,11 @@ impl Played {
         if sentences.is_empty() { Ok(self) } else { Err(Unplayable::Refused(sentences)) }
     }
 
-    /// Returns the name and one-word decision of each process, in setup order.
+    /// Returns the name and one-word decision of each process, in setup order. A design has none.
     pub fn decisions(&self) -> Vec<(&str, &'static str)> {
+        if self.trace.setup.design().is_some() {
+            return Vec::new();
+        }
         let made = self.verdict.decisions.iter();
         let word = |made: &Option<Decision>| made.map_or("undecided", Decision::name);
         self.trace.setup.ids().map(|id| self.trace.setup.name(id)).zip(made.map(word)).collect()

@@ -16,7 +16,7 @@ use crate::{
 pub struct Tally {
     /// The number of runs.
     pub runs: u32,
-    /// The runs, grouped by outcome.
+    /// The runs, grouped by outcome. It is empty for a design, whose roles decide nothing.
     pub endings: BTreeMap<Ending, Group>,
     /// Runs in which a process is blocked at the end.
     pub blocked: Option<Group>,
@@ -80,7 +80,9 @@ impl Tally {
     pub(super) fn count(&mut self, seed: u32, run: &Run<'_>, measures: &[Measure]) {
         let one = Group { runs: 1, seed };
         let mut tally = Self { runs: 1, ..Self::default() };
-        tally.endings.insert(Ending::of(run), one);
+        if run.trace.setup.design().is_none() {
+            tally.endings.insert(Ending::of(run), one);
+        }
         let Verdict { blocked, .. } = &run.verdict;
         tally.blocked = (!blocked.is_empty()).then_some(one);
         tally.violated.extend(run.verdict.violated().map(|property| (property.id.into(), one)));

@@ -88,6 +88,7 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         row("verdict", "Violated", &|run| words(run.violated())),
         row("promise", "Promises", &|run| {
             let own = Promise::of(&run.trace.setup).map(Promise::summary);
+            let own = own.or_else(|| run.trace.setup.design().map(|_| "its own rules".into()));
             words(own.unwrap_or_else(|| run.family().info().promise.into()))
         }),
         row("messages", "Messages", &|run| Value::Count(run.total.messages)),
@@ -123,7 +124,7 @@ fn alike<T: PartialEq>(values: &[T]) -> bool {
 
 /// A run at its end.
 pub(crate) struct Run<'a> {
-    trace: &'a Trace,
+    pub(crate) trace: &'a Trace,
     snapshot: Snapshot,
     pub(crate) verdict: Verdict,
     total: Counts,
@@ -190,6 +191,9 @@ impl<'a> Run<'a> {
 
     fn violated(&self) -> String {
         if let Some(it) = self.verdict.violated() {
+            if self.trace.setup.design().is_some() {
+                return it.why.clone();
+            }
             return format!("{}: {}", it.id, it.name);
         }
         match Occurrence::allowed(self.trace, self.trace.len()).first() {

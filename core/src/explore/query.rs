@@ -204,6 +204,10 @@ impl Query {
     /// If the goal does not apply to the protocol, is not a valid expression for the run, or cannot be evaluated by a
     /// search.
     pub fn target(&self) -> core::result::Result<Target, QueryError> {
+        if self.scenario.design().is_some() {
+            let why = "a design has its own search: check it in the Lab, or use `coordinator design check`";
+            return Err(QueryError::GoalNotApplicable(why.into()));
+        }
         let info = self.scenario.info();
         let is_known = matches!(self.goal, Goal::Expression(_))
             || Goal::of(info).any(|known| known == self.goal);

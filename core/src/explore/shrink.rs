@@ -57,7 +57,8 @@ const MAX_RUNS: u32 = 4_000;
 /// event triggers if that preserves the outcome.
 pub fn shrink(scenario: &Scenario) -> Scenario {
     let trace = simulate(scenario);
-    let mut shrinking = Shrinking { symptom: Symptom::of(&trace), runs: 0 };
+    let mut shrinking =
+        Shrinking { symptom: Symptom::of(&trace), rules: broken_rules(&trace), runs: 0 };
     let mut best = shrinking.with_plain_moments(scenario.clone());
     best = shrinking.without_halves(best);
     best = shrinking.with_plain_moments(best);
@@ -66,7 +67,14 @@ pub fn shrink(scenario: &Scenario) -> Scenario {
 
 struct Shrinking {
     symptom: Symptom,
+    rules: Vec<usize>,
     runs: u32,
+}
+
+/// Returns the broken rules of a design, which a symptom does not tell apart.
+fn broken_rules(trace: &Trace) -> Vec<usize> {
+    let Some(run) = trace.design_run() else { return Vec::new() };
+    (0..run.rules.len()).filter(|it| run.broken_at(*it).is_some()).collect()
 }
 
 impl Shrinking {
@@ -81,8 +89,8 @@ impl Shrinking {
         draft.interventions.extend_from_slice(these);
         let scenario = draft.build().ok()?;
         let trace = simulate(&scenario);
-        (trace.refused.is_empty() && self.symptom.shows(&trace) && is_recorded(&scenario))
-            .then_some(scenario)
+        let is_alike = self.symptom.shows(&trace) && broken_rules(&trace) == self.rules;
+        (trace.refused.is_empty() && is_alike && is_recorded(&scenario)).then_some(scenario)
     }
 
     /// Delta debugging (Zeller, Hildebrandt, 2002): leaves out halves, then quarters, then single ones.

@@ -26,7 +26,7 @@ impl Fault {
         if let Some(design) = setup.design() {
             let applies = match self {
                 Self::Fail { process, times } => {
-                    *times == 1 && !design.roles()[process.index()].has_memory()
+                    *times > 0 && !design.roles()[process.index()].has_memory()
                 }
                 _ => self.kind().applies_to_designs(),
             };

@@ -51,14 +51,14 @@ macro_rules! phrases {
 
         pub(crate) fn $write(value: &$type, names: Names<'_>) -> String {
             match *value {
-                $($($shape)+ => filled($phrase, &Holes { $($hole,)* ..EMPTY }, names),)+
+                $($($shape)+ => filled(worded($phrase, names), &Holes { $($hole,)* ..EMPTY }, names),)+
             }
         }
 
         /// Parses a phrase. The error describes the closest template's mismatch, or is `None` if no template is close.
         pub(crate) fn $read(text: &str, names: Names<'_>) -> Result<$type, Option<String>> {
             let mut nearest = None;
-            $(match matched($phrase, text, names) {
+            $(match matched(worded($phrase, names), text, names) {
                 Ok(Some(Holes { $($hole,)* .. })) => return Ok($($shape)+),
                 Ok(None) => {}
                 Err(why) => nearest = nearest.or(Some(why)),
@@ -112,6 +112,18 @@ phrases! { Fault, FAULTS, fault, read_fault;
     "the forced write of {process} fails" [process] (Fault::FailWrite(process));
     "the forced write of {process} is reported failed, but is on disk" [process]
         (Fault::UncertainWrite(process));
+}
+
+/// Returns the template for a run. In that of a design, [`Fault::Fail`] crashes one handler.
+fn worded(phrase: &'static str, names: Names<'_>) -> &'static str {
+    match phrase {
+        _ if names.info.id != DESIGN => phrase,
+        "the next local work of {process} fails" => "the latest handler of {process} crashes",
+        "the next {times} pieces of local work of {process} fail" => {
+            "handler {times} of {process} crashes, counting from the latest"
+        }
+        _ => phrase,
+    }
 }
 
 /// Splits a template into the text before the next placeholder, the placeholder's name, and the rest.

@@ -130,6 +130,7 @@ impl<'s, 'a> Driver<'s, 'a> {
     fn begin(simulation: &'s mut Simulation<'a>, program: &'a Scheduled) -> Self {
         let design = &program.design;
         let rules = design.rules().iter().map(|it| Judged { kind: it.kind, change: None });
+        let rule = program.schedule.as_ref().and_then(|it| it.rule);
         let mut driver = Self {
             simulation,
             program,
@@ -142,7 +143,7 @@ impl<'s, 'a> Driver<'s, 'a> {
             last_id: 0,
             values: design.roles().iter().map(coordinator_design::Role::initial).collect(),
             acts: Vec::new(),
-            record: DesignRun { rules: rules.collect(), ..DesignRun::default() },
+            record: DesignRun { rule, rules: rules.collect(), ..DesignRun::default() },
         };
         driver.observe(true);
         driver.simulation.step(None, &Action::Begin).expect("the simulation is new");

@@ -15,8 +15,11 @@ use crate::{
 /// interventions of `scenario` and any impossible actions are dropped.
 ///
 /// # Errors
-/// If the actions need more interventions than a scenario allows.
+/// If the actions need more interventions than a scenario allows, or it runs a design.
 pub fn steer(scenario: &Scenario, actions: &[Action]) -> Result<Scenario, Invalid> {
+    if scenario.design().is_some() {
+        return Err(Invalid::Combination("the order of a design's steps cannot be set by actions"));
+    }
     // The notes describe the original run, so they are dropped.
     let alone = Draft { interventions: Vec::new(), notes: Notes::default(), ..scenario.draft() };
     let calm = alone.build()?;

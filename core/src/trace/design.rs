@@ -14,6 +14,7 @@ pub struct DesignRun {
     /// One entry for each cursor.
     pub(crate) moments: Vec<Moment>,
     pub(crate) rules: Vec<Judged>,
+    pub(crate) rule: Option<usize>,
     pub(crate) kinds: Vec<MessageKind>,
     pub(crate) waiting: Vec<Message>,
     pub(crate) repeats_from: Option<u32>,
@@ -119,6 +120,11 @@ impl DesignRun {
     pub fn broken_at(&self, rule: usize) -> Option<u32> {
         let (cursor, status) = self.rules.get(rule)?.change?;
         (status == RuleStatus::Broken).then_some(cursor)
+    }
+
+    /// Returns the index of the rule whose finding the scenario was made from. With other faults, that rule may hold.
+    pub fn rule(&self) -> Option<usize> {
+        self.rule.filter(|it| *it < self.rules.len())
     }
 
     /// Returns the first of the final steps that could repeat for ever, if the run ends for that reason.

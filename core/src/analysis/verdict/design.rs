@@ -4,7 +4,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 
 use coordinator_design::{Design, Halt, RuleKind};
 
-use super::{Blocking, Property, RUNS, Ruling, Verdict, rule::Judgement};
+use super::{Blocking, Property, PropertySet, RUNS, Ruling, Verdict, rule::Judgement};
 use crate::{
     protocol::{DESIGN_RULES, ProcessSet, PropertyInfo},
     trace::{DesignRun, RuleStatus, Trace},
@@ -42,6 +42,15 @@ pub(super) fn verdict(trace: &Trace, cursor: u32) -> Option<Verdict> {
             "Blocking does not apply to a design: its `eventually` rules say what must happen."
                 .into(),
     })
+}
+
+/// Returns which of `RUNS` and [`DESIGN_RULES`] are violated at a cursor, if the run is that of a design.
+pub(super) fn violated(trace: &Trace, cursor: u32) -> Option<PropertySet> {
+    let run = trace.design_run()?;
+    let has_failed = cursor == trace.len() && matches!(run.halt(), Some(Halt::Error(_)));
+    let broken = (0..run.rules.len()).filter(|it| run.status(*it, cursor) == RuleStatus::Broken);
+    let bits = broken.map(|it| if run.rules[it].kind == RuleKind::Always { 0b010 } else { 0b100 });
+    Some(bits.fold(has_failed.into(), |set, bit| set | bit))
 }
 
 fn property(PropertyInfo { id, name }: PropertyInfo, ruling: Ruling, why: String) -> Property {

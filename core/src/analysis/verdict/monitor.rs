@@ -14,8 +14,8 @@ use super::{
 use crate::{
     event::{Event, Loss, MessageId},
     protocol::{
-        Decision, Names, OutcomeStatus, ProcessId, ProcessSet, PropertyInfo, ProtocolFamily,
-        ProtocolInfo, Purpose, Role, Setup, WorkOutcome,
+        DESIGN_RULES, Decision, Names, OutcomeStatus, ProcessId, ProcessSet, PropertyInfo,
+        ProtocolFamily, ProtocolInfo, Purpose, Role, Setup, WorkOutcome,
     },
 };
 
@@ -25,6 +25,8 @@ pub struct Monitor {
     memory: Memory,
     /// Whether the Lab program has failed; `None` for a built-in protocol.
     program: Option<ProgramReason>,
+    /// For a design, the violated properties. Events do not determine them, so they are copied from its trace.
+    pub(super) design: Option<PropertySet>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -36,7 +38,7 @@ enum Memory {
 }
 
 impl Monitor {
-    /// Creates a monitor that has seen no event.
+    /// Creates a monitor that has seen no event. To judge a design, use [`Self::at`] instead.
     pub fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
         let is_workflow = setup.workflow().is_some();
         let memory = match info.family {
@@ -50,7 +52,11 @@ impl Monitor {
             ProtocolFamily::Saga => Memory::Saga(saga::Observations::new(info, setup)),
         };
         let has_code = !setup.is_built_in() && !is_workflow;
-        Self { memory, program: has_code.then_some(ProgramReason::Runs) }
+        Self {
+            memory,
+            design: setup.design().map(|_| 0),
+            program: has_code.then_some(ProgramReason::Runs),
+        }
     }
 
     /// Makes a new monitor also judge the properties with these ids, if they apply to its family. They follow the others.
@@ -182,6 +188,11 @@ impl Monitor {
     /// Returns the properties that are judged. RUNS comes first, because other violations may follow from it.
     pub(crate) fn properties(&self) -> Vec<(PropertyInfo, PropertyKind)> {
         let runs = self.program.map(|_| (RUNS, PropertyKind::Safety)).into_iter();
+        if self.design.is_some() {
+            return runs
+                .chain(DESIGN_RULES.into_iter().zip([PropertyKind::Safety, PropertyKind::Liveness]))
+                .collect();
+        }
         let (family, kinds): (_, &[_]) = match &self.memory {
             Memory::AtomicCommit(_) => {
                 (ProtocolFamily::AtomicCommit, &atomic_commit::RULES.map(|rule| rule.0))
@@ -221,7 +232,7 @@ impl Monitor {
 
     /// Returns the properties that are violated whatever happens later.
     pub(crate) fn violated(&self, setup: &Setup) -> PropertySet {
-        self.ruled(setup, Future::Open, Ruling::Violated)
+        self.design.unwrap_or_else(|| self.ruled(setup, Future::Open, Ruling::Violated))
     }
 
     /// Returns the properties that are violated if nothing changes any more.

@@ -83,6 +83,7 @@ impl Monitor {
     /// Returns the monitor after `cursor` steps that also judges the properties with these ids.
     pub(crate) fn asked_at(trace: &Trace, cursor: u32, ids: &[&str]) -> Self {
         let mut monitor = Self::new(trace.scenario.info(), &trace.setup).asking(ids);
+        monitor.design = super::design::violated(trace, 0);
         for step in 0..cursor.min(trace.len()) {
             monitor.see_step(trace, step);
         }
@@ -91,6 +92,7 @@ impl Monitor {
 
     /// Observes the next step of a run.
     pub(crate) fn see_step(&mut self, trace: &Trace, step: u32) {
+        self.design = super::design::violated(trace, step + 1);
         if trace.steps[step as usize].is_idle_timeout {
             self.wait();
         }

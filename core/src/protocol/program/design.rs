@@ -53,9 +53,12 @@ pub(crate) struct Turn {
 }
 
 /// The decisions of a run that are not faults.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Schedule {
+    /// The index of the rule that the run is about.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) rule: Option<usize>,
     pub(crate) turns: Vec<Turn>,
     /// The number of final turns that form a cycle.
     #[serde(default)]

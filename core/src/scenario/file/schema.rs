@@ -22,6 +22,7 @@ pub(super) fn version(_: &mut SchemaGenerator) -> Schema {
 pub(super) fn protocols(_: &mut SchemaGenerator) -> Schema {
     // Whether this build plays programs makes no difference to what a file may be.
     let mut names = BTreeMap::from([
+        ("design", "Service design"),
         ("lab", "Protocol from the Lab"),
         ("program", "Recorded program"),
         ("workflow", "Saga workflow"),

@@ -24,7 +24,7 @@ impl Driver<'_, '_> {
 
     pub(super) fn inject(&mut self, place: u16, fault: &Fault) -> Result<(), ActionError> {
         match *fault {
-            Fault::Fail { process, .. } => return self.kill(place, process),
+            Fault::Fail { process, times } => return self.kill(place, process, times),
             Fault::Deliver(message) => return self.deliver(place, self.simulation.find(message)?),
             _ => {}
         }
@@ -83,10 +83,22 @@ impl Driver<'_, '_> {
         Ok(())
     }
 
-    /// Ends the handler of a role that moved last, and leaves the others running.
-    fn kill(&mut self, place: u16, role: ProcessId) -> Result<(), ActionError> {
-        let mut latest = self.moved.iter().rev().filter_map(|id| self.find(*id));
-        let at = latest.find(|at| self.runs[*at].role == role).ok_or(ActionError::Idle(role))?;
+    /// Returns the indices of a role's runs, starting with the one that moved last.
+    pub(super) fn latest_first(&self, role: ProcessId) -> Vec<usize> {
+        let all = self.moved.iter().rev().filter_map(|id| self.find(*id));
+        let mut own = Vec::new();
+        for at in all.filter(|at| self.runs[*at].role == role) {
+            if !own.contains(&at) {
+                own.push(at);
+            }
+        }
+        own
+    }
+
+    /// Ends the `nth` latest handler of a role, counted from 1, and leaves the others running.
+    fn kill(&mut self, place: u16, role: ProcessId, nth: u16) -> Result<(), ActionError> {
+        let at =
+            *self.latest_first(role).get(usize::from(nth) - 1).ok_or(ActionError::Idle(role))?;
         self.step(Some(place), &|driver| {
             driver.note(at, ActKind::Crash(driver.runs[at].frame.clone()));
             driver.bury(role, &[at]);

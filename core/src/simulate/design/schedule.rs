@@ -18,6 +18,8 @@ use crate::{
 const COPIES: usize = 2;
 /// The number of jobs and events that start after the last fault or turn before a run is cut off.
 const MAX_STARTS: usize = 100;
+/// The same once a rule is broken, if it is not the one that the run is about.
+const GRACE_STARTS: usize = 12;
 /// The number of parcels, or of possible moves, above which a run is cut off.
 const MAX_PENDING: usize = 256;
 
@@ -115,7 +117,11 @@ impl<'a> Rounds<'a> {
         let mut moves: Vec<_> = moves.iter().collect();
         moves.sort_by_key(|it| rank(it));
         let Some(&next) = moves.first() else { return Ok(wait.unwrap_or(Next::Settled(None))) };
-        if driver.record.rules.iter().any(|it| it.change.is_some()) {
+        let record = &driver.record;
+        let is_decided = record.rule().is_none_or(|it| record.broken_at(it).is_some());
+        if record.rules.iter().any(|it| it.change.is_some())
+            && (is_decided || self.seen.len() > GRACE_STARTS)
+        {
             return Ok(Next::Stop(End::Quiet));
         }
         if rank(next).is_some() {

@@ -31,8 +31,8 @@ pub fn witness_scenario(
 ) -> Result<Scenario, Invalid> {
     let failed =
         |why| Invalid::Program(format!("the simulator cannot reproduce the finding: {why}"));
-    let draft =
-        transcribe(design, witness).ok_or_else(|| failed("one of its steps is impossible"))?;
+    let draft = transcribe(design, rule, witness)
+        .ok_or_else(|| failed("one of its steps is impossible"))?;
     let scenario = draft.build()?;
     let trace = simulate(&scenario);
     let is_reproduced = trace.design_run().is_some_and(|run| {
@@ -50,7 +50,7 @@ fn draft(design: &Design, schedule: Option<Schedule>) -> Draft {
     )
 }
 
-fn transcribe(design: &Design, witness: &Witness) -> Option<Draft> {
+fn transcribe(design: &Design, rule: usize, witness: &Witness) -> Option<Draft> {
     let calm = design_scenario(design);
     let mut simulation = Simulation::new(&calm);
     let mut scribe = Scribe {
@@ -63,7 +63,7 @@ fn transcribe(design: &Design, witness: &Witness) -> Option<Draft> {
     let before = scribe.turns.len();
     scribe.follow(&witness.cycle.concat())?;
     let Scribe { turns, interventions, .. } = scribe;
-    let schedule = Schedule { cycle: turns.len() - before, turns };
+    let schedule = Schedule { rule: Some(rule), cycle: turns.len() - before, turns };
     Some(Draft { interventions, ..draft(design, Some(schedule)) })
 }
 
@@ -102,12 +102,12 @@ impl Scribe<'_, '_> {
                 ActKind::Choose(branch) => branches.push(*branch),
                 ActKind::TimeOut(timeout) => self.time_out(act.run, *timeout)?,
                 ActKind::Crash(_) => {
-                    self.arrived(act.run)?;
-                    let own =
-                        self.driver.runs.iter().filter(|it| it.role == role && it.has_arrived);
-                    match own.count() {
+                    let at = self.arrived(act.run)?;
+                    let own = self.driver.latest_first(role);
+                    let times = bounded(own.iter().position(|it| *it == at)? + 1);
+                    match own.len() {
                         1 => self.restart(role)?,
-                        _ => self.inject(Fault::Fail { process: role, times: 1 })?,
+                        _ => self.inject(Fault::Fail { process: role, times })?,
                     }
                 }
                 ActKind::Restart(_) => self.restart(role)?,
@@ -160,6 +160,7 @@ impl Scribe<'_, '_> {
         let sent_in = trace.messages[trace.message(original)?.index()].sent_in;
         self.driver.inject(0, &Fault::Duplicate(named)).ok()?;
         let (trigger, fault) = (Trigger::Sent(original), Fault::Duplicate(original));
+        // The duplication is a step, which now precedes the faults since the sending.
         let steps = &self.driver.simulation.trace.steps[sent_in as usize..];
         let mut later = steps.iter().filter(|it| it.intervention.is_some()).count() - 1;
         for earlier in self.interventions.iter_mut().rev() {
