@@ -142,7 +142,7 @@ impl Design {
                 acts: first.act..last.act + 1,
 
                 title: title.into(),
-                text: phrase::text(&first.subject, group),
+                text: phrase::text(group),
             }
         };
         let parts = phrases.chunk_by(|_, next| !is_break(next.act));
@@ -153,7 +153,7 @@ impl Design {
     pub fn narrate(&self, acts: &[Act]) -> Vec<String> {
         let mut narrator = Narrator::new(self, acts, Tense::Present);
         let phrases = acts.iter().map(|act| narrator.follow(act));
-        phrases.map(|it| phrase::text(&it.subject, &[&it])).collect()
+        phrases.map(|it| phrase::text(&[&it])).collect()
     }
 }
 

@@ -3,7 +3,9 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt::Write;
 
-use crate::{analysis::verdict::Verdict, protocol::Decision, scenario::Link, trace::Trace};
+use crate::{
+    analysis::verdict::Verdict, protocol::Decision, scenario::Link, story::Ending, trace::Trace,
+};
 
 /// Writes a test that asserts the [`crate::goal`] conditions that hold at the end of the run.
 pub(super) fn rust_test(trace: &Trace) -> String {
@@ -22,11 +24,21 @@ pub(super) fn rust_test(trace: &Trace) -> String {
     } else {
         format!("//! {name}, exported from this run: `{}`.", Link::new(scenario.clone()).address())
     });
-    line(HEAD);
+    let is_design = trace.design_run().is_some();
+    line(if is_design { DESIGN_HEAD } else { HEAD });
     line(&format!("const RUN: &str = {};\n", literal(&run)));
     line(TEST);
-    for condition in conditions(trace) {
-        line(&format!("    check(\"{condition}\");"));
+    if is_design {
+        // A goal cannot name a design's rules.
+        line(&format!(
+            "    assert_eq!(Ending::of_run(&trace), Ending::{:?});",
+            Ending::of_run(trace)
+        ));
+    } else {
+        line(CHECK);
+        for condition in conditions(trace) {
+            line(&format!("    check(\"{condition}\");"));
+        }
     }
     line("}");
     text
@@ -50,11 +62,16 @@ use coordinator_core::{
 };
 ";
 
+const DESIGN_HEAD: &str = "
+use coordinator_core::{scenario::Scenario, simulate::simulate, story::Ending};
+";
+
 const TEST: &str = r#"#[test]
 fn run_has_the_expected_outcome() {
     let run = Scenario::from_text(RUN).expect("it is a run");
-    let trace = simulate(&run);
-    let end = TraceCursor::at_end(&trace);
+    let trace = simulate(&run);"#;
+
+const CHECK: &str = r#"    let end = TraceCursor::at_end(&trace);
     let check = |condition: &str| {
         let condition = Expression::parse(condition, &run).expect("it is a condition");
         assert!(condition.holds(&end), "{}", condition.sentence(&trace.setup));

@@ -29,7 +29,7 @@ use super::{
 use crate::{analysis::verdict::Verdict, fault::Fault, simulate::SourceLines, trace::Trace};
 
 /// The number of places for statements. Two faults may share one, and are listed apart if something happened between them.
-const MAX_STATEMENTS: usize = 5;
+pub(super) const MAX_STATEMENTS: usize = 5;
 /// The maximum number of statements about faults.
 const MAX_FAULTS: usize = 3;
 

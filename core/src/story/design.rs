@@ -4,7 +4,9 @@ use alloc::{format, string::String, vec::Vec};
 
 use coordinator_design::{Act, Design, Halt, Mark, MarkKind, RuleKind, Story};
 
-use super::{Cause, Ending, Explanation, SourceMark, SourceMarkKind};
+use super::{
+    BeatKind, Cause, Ending, Explanation, SourceMark, SourceMarkKind, cause::MAX_STATEMENTS,
+};
 use crate::{
     analysis::narrate,
     num::bounded,
@@ -103,10 +105,15 @@ impl<'a> Told<'a> {
 
     pub(super) fn explanation(&self) -> Explanation {
         let Story { steps, marks, .. } = self.story();
-        let told = steps.into_iter().filter(|it| it.is_fault || self.broken.is_some());
+        let beats = self.beats();
+        let told = steps.into_iter().filter(|_| self.broken.is_some());
         let mut cause: Vec<_> =
             told.map(|it| Cause::new(it.text, bounded(it.act), it.line, it.is_fault)).collect();
-        if self.broken.is_none() || cause.is_empty() {
+        if cause.is_empty() {
+            let faults = beats.iter().filter(|it| matches!(it.kind(), BeatKind::Fault(_)));
+            let faults =
+                faults.map(|it| Cause::new(it.description().into(), it.first_step, None, false));
+            cause.extend(faults.take(MAX_STATEMENTS));
             cause.push(Cause::new(narrate::end(self.trace), self.trace.len(), None, false));
         }
         let mark = |Mark { kind, lines, text, act, .. }| {
@@ -121,7 +128,7 @@ impl<'a> Told<'a> {
             allowed: None,
             focus: Some(cause.iter().position(Cause::is_harmful).unwrap_or(cause.len() - 1)),
             cause,
-            beats: self.beats(),
+            beats,
             marks: marks.into_iter().map(mark).collect(),
         }
     }

@@ -232,7 +232,7 @@ impl<'a> Narrator<'a> {
 
     fn send(&mut self, act: &Act, message: &Message, callee: Option<u32>) {
         let (label, to) = (self.design.label(message), &self.design.role_of(message).name);
-        self.phrase.has_receiver = true;
+
         self.story.unsent.retain(|it| it.message != *message);
         self.take_effect(act);
         if let Some(callee) = callee {
@@ -313,8 +313,11 @@ impl<'a> Narrator<'a> {
         run.reads.retain(|it| !is_stale(it));
         let Some(Read { place: (role, index), value, line, run }) = stale else { return };
         self.forget(act.run, (role, index));
-        let reader =
-            if run == act.run { "it".into() } else { name(self.design, &self.runs[&run].message) };
+        let reader = if run == act.run {
+            "this handler".into()
+        } else {
+            name(self.design, &self.runs[&run].message)
+        };
         let (old, new) = (show(&value), show(&self.values[role][index]));
         let (owner, mut name) =
             (&self.design.roles[role].name, self.design.roles[role].variables[index].name.clone());
@@ -323,10 +326,10 @@ impl<'a> Narrator<'a> {
             name = format!("{owner}.{name}");
         }
         self.mark(MarkKind::Race, act.line, format!("When this ran, {name} was already {new}."));
-        let (is, has) = (self.tense.of("is now", "was by then"), self.tense.of("saw", "had seen"));
+        let has = self.tense.of("has", "had");
         self.phrase
             .remarks
-            .push(format!("Earlier, {reader} {has} that {name} was {old}, but {name} {is} {new}."));
+            .push(format!("But {name} {has} changed from {old} to {new} since {reader} read it."));
     }
 
     fn finish(&mut self, act: &Act, run: &Run, value: Option<&Value>) {

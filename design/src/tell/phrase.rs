@@ -116,8 +116,6 @@ pub(super) struct Phrase {
     pub(super) remarks: Vec<String>,
     pub(super) weight: Weight,
     pub(super) is_fault: bool,
-    /// Whether it names a second role, after which "it" would be ambiguous.
-    pub(super) has_receiver: bool,
 }
 
 /// Groups consecutive phrases of one run. A fault stands alone, unless it is only a remark.
@@ -141,23 +139,20 @@ pub(super) fn groups<'a>(phrases: impl Iterator<Item = &'a Phrase>) -> Vec<Vec<&
     groups
 }
 
-pub(super) fn text(subject: &str, group: &[&Phrase]) -> String {
+pub(super) fn text(group: &[&Phrase]) -> String {
     let told = group.iter().filter(|it| it.weight > Weight::Implied || it.act == group[0].act);
     let clauses: Vec<_> = told.flat_map(|it| it.clauses.clone()).collect();
-    let main = (!clauses.is_empty()).then(|| format!("{subject} {}.", join(&clauses, ", and ")));
+    let main = (!clauses.is_empty())
+        .then(|| format!("{} {}.", group[0].subject, join(&clauses, ", and ")));
     let remarks = group.iter().flat_map(|it| it.remarks.clone());
     main.into_iter().chain(remarks).collect::<Vec<_>>().join(" ")
 }
 
 pub(super) fn sentences(phrases: &[Phrase]) -> Vec<Sentence> {
-    let mut antecedent = None;
-    let mut sentence = |group: &[&Phrase]| {
-        let (first, last) = (group[0], group[group.len() - 1]);
-        let subject = if antecedent == Some(first.run) { "It" } else { &first.subject };
-        let is_plain = |it: &&Phrase| it.remarks.is_empty() && !it.is_fault && !it.has_receiver;
-        antecedent = group.iter().all(is_plain).then_some(last.run);
+    let sentence = |group: &[&Phrase]| {
+        let last = group[group.len() - 1];
         let line = group.iter().max_by_key(|it| it.weight).map(|it| it.line).filter(|&it| it > 0);
-        Sentence { text: text(subject, group), line, is_fault: last.is_fault, act: last.act }
+        Sentence { text: text(group), line, is_fault: last.is_fault, act: last.act }
     };
     let told = phrases.iter().filter(|it| it.weight > Weight::Implied);
     groups(told).iter().map(|group| sentence(group)).collect()

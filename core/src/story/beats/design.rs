@@ -52,7 +52,8 @@ impl Told<'_> {
                 (beat.kind, beat.title) = (BeatKind::Violation, "Rule broken".into());
             }
             if step + 1 == trace.len() {
-                let closing = [beat.caption.clone(), self.ending().1];
+                let repeats = self.run.repeats_from().map_or("", |_| "This can repeat for ever. ");
+                let closing = [beat.caption.clone(), [repeats, &self.ending().1].concat()];
                 (beat.caption, beat.closing) = (closing.join(" "), Some(closing));
             }
         }
