@@ -1,6 +1,7 @@
 //! Compares the simulator's runs of service designs with their search. `DESIGN_MUTANTS` sets the number of mutants.
 
 mod runs;
+mod stories;
 
 use std::{env, fs, path::Path, process::Command, sync::LazyLock};
 
