@@ -1,7 +1,7 @@
 //! Command results and their output to the terminal.
 
 use std::{
-    fmt::{Display, Formatter, Result as Written},
+    fmt::{Display, Formatter, Result as Written, Write as _},
     io::{self, ErrorKind, Write},
     process::ExitCode,
 };
@@ -100,16 +100,20 @@ pub(crate) fn interventions(all: &[String], ordering: &[String]) -> Vec<String> 
 /// Formats a value as JSON with a trailing newline.
 pub(crate) fn json(value: &impl Serialize) -> String {
     let text = serde_json::to_string_pretty(value);
-    text.expect("every key is a string") + "\n"
+    printable(&text.expect("every key is a string")) + "\n"
 }
 
 /// Escapes every control character except the line feed, so that a terminal shows it as text. JSON keeps its value.
 pub(crate) fn printable(text: &str) -> String {
-    let escaped = |it: char| match it {
-        _ if it == '\n' || !it.is_control() => it.to_string(),
-        _ => format!("\\u{:04x}", u32::from(it)),
-    };
-    text.chars().map(escaped).collect()
+    let mut escaped = String::with_capacity(text.len());
+    for character in text.chars() {
+        if character.is_control() && character != '\n' {
+            let _ = write!(escaped, "\\u{:04x}", u32::from(character));
+        } else {
+            escaped.push(character);
+        }
+    }
+    escaped
 }
 
 /// Prints a result and returns its exit status.

@@ -84,7 +84,9 @@ pub(crate) fn run_or_variant(text: &str) -> Result<Scenario, Problem> {
 }
 
 fn read(text: &str) -> Result<Scenario, Problem> {
-    Ok(Played::whole(input::read(text)?)?.trace.scenario)
+    let link = input::read(text)?;
+    crate::design::refuse_run(&link.scenario)?;
+    Ok(Played::whole(link)?.trace.scenario)
 }
 
 fn words(report: &Comparison) -> String {

@@ -1,11 +1,14 @@
 //! `coordinator design`: commands for service designs.
 
-use std::{fmt::Display, iter};
+use std::{fmt::Display, iter, path::Path};
 
 use coordinator_core::{
+    analysis::verdict::Ruling,
     design::{self, DesignLink, DesignReport, DesignResult},
     lab::nearest,
-    report::grouped,
+    report::{Played, grouped},
+    scenario::Scenario,
+    trace::RuleStatus,
 };
 use coordinator_design::{PATTERNS, pattern_source};
 
@@ -37,14 +40,55 @@ pub(crate) fn refuse_source(name: impl Display, text: &str) -> Result<(), Proble
     Ok(())
 }
 
-fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
-    let (name, source) = if args.file.contains(input::ROUTE) {
-        let source = input::read(&args.file)?.scenario.design().map(|it| it.source().to_owned());
-        let other = || Problem::new("this link has no service design: use `coordinator check`");
-        ("link", source.ok_or_else(other)?)
+/// Fails if a run is of a design.
+pub(crate) fn refuse_run(scenario: &Scenario) -> Result<(), Problem> {
+    if scenario.design().is_some() {
+        return Err(Problem::new(
+            "this command does not apply to a service design: give its link or file to `coordinator design check`",
+        ));
+    }
+    Ok(())
+}
+
+/// Returns the values and the status of each rule at the cursor, if the run is of a design.
+pub(crate) fn verdict(played: &Played) -> Option<Vec<String>> {
+    let (design, run) = (played.trace.setup.design()?, played.trace.design_run()?);
+    let mut lines = vec!["Values:".into()];
+    for (role, values) in design.roles().iter().zip(run.values(played.cursor)) {
+        let values = role.variables.iter().zip(values);
+        lines.extend(values.map(|(it, value)| format!("  {}.{} = {value:#}", role.name, it.name)));
+    }
+    lines.push("Rules in this run:".into());
+    for (index, rule) in design.rules().iter().enumerate() {
+        let status = match run.status(index, played.cursor) {
+            RuleStatus::Holds => "holds",
+            RuleStatus::Broken => "BROKEN",
+            _ => "pending",
+        };
+        lines.push(format!("  {status:7}  {} (line {})", rule.name, rule.lines.0));
+    }
+    let open = played.verdict.properties.iter().filter(|it| it.ruling != Ruling::Holds);
+    lines.extend(open.map(|it| it.why.clone()));
+    Some(lines)
+}
+
+/// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name for errors.
+fn read(file: &str) -> Result<(&str, String), Problem> {
+    let scenario = if file.contains("#/") && !Path::new(file).exists() {
+        input::read(file)?.scenario
     } else {
-        (&*args.file, input::text(&args.file)?)
+        let text = input::text(file)?;
+        match Scenario::from_json(&text).or_else(|_| Scenario::from_text(&text)) {
+            Ok(scenario) => scenario,
+            Err(_) => return Ok((file, text)),
+        }
     };
+    let other = || Problem::new("this run has no service design: use `coordinator check`");
+    Ok(("design", scenario.design().ok_or_else(other)?.source().into()))
+}
+
+fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
+    let (name, source) = read(&args.file)?;
     let mut report = design::check(&source).map_err(|errors| lab::mistakes(name, &errors))?;
     let found = report.rules.iter_mut().flat_map(|rule| &mut rule.counterexample);
     base.apply(found.flat_map(|it| &mut it.run.link).chain(&mut report.run.link));
@@ -53,8 +97,8 @@ fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
         DesignResult::Broken => ("Fail", Status::Failed),
         _ => ("Inconclusive", Status::Inconclusive),
     };
-    let text = if args.json { json(&report) } else { text(verdict, &report) };
-    Ok(Answer { text: printable(&text), note: None, status })
+    let text = if args.json { json(&report) } else { printable(&text(verdict, &report)) };
+    Ok(Answer { text, note: None, status })
 }
 
 fn text(verdict: &str, report: &DesignReport) -> String {

@@ -9,7 +9,7 @@ use coordinator_core::{
 };
 
 use crate::{
-    answer::{Answer, Problem},
+    answer::{Answer, Problem, printable},
     args::{self, FileFormat},
     base_url::BaseUrl,
     input,
@@ -33,6 +33,11 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
             Some(path) => return module(&scenario, path),
             None => (tla(&scenario, None).map_err(Problem::new)?.to_string(), None),
         },
+    };
+    // The labels and words of a design may contain any character.
+    let text = match scenario.design() {
+        Some(_) => text.split("\r\n").map(printable).collect::<Vec<_>>().join("\r\n"),
+        None => text,
     };
     let Some(path) = &args.output else {
         return Ok(Answer { note, ..Answer::fine(text) });

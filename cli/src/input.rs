@@ -217,7 +217,8 @@ fn is_text(text: &str) -> bool {
 /// Returns the words of the first line of code, in which a Lab program or a design names its language.
 pub(crate) fn header(text: &str) -> impl Iterator<Item = &str> {
     let mut lines = text.lines().map(str::trim);
-    let first = lines.find(|line| !line.is_empty() && !line.starts_with("//"));
+    let first =
+        lines.find(|line| !line.is_empty() && !line.starts_with("//") && !line.starts_with('#'));
     first.unwrap_or_default().split_whitespace()
 }
 

@@ -14,11 +14,11 @@ use coordinator_core::{
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, Status, json},
+    answer::{Answer, Problem, Status, json, printable},
     args,
     assertions::{self, Assertion},
     base_url::BaseUrl,
-    input,
+    design, input,
 };
 
 /// Runs the `run` command.
@@ -103,9 +103,8 @@ impl Words<'_> {
         lines.push(String::new());
         lines.extend(self.steps());
         lines.push(String::new());
-        lines.extend(self.verdict());
-        lines.push(String::new());
-        lines.extend(self.costs());
+        let of_protocol = || [self.verdict(), vec![String::new()], self.costs()].concat();
+        lines.extend(design::verdict(self.0).unwrap_or_else(of_protocol));
         if !self.1.is_empty() {
             lines.push("\nAssertions:".into());
             lines.extend(self.1.iter().map(Assertion::line));
@@ -114,12 +113,15 @@ impl Words<'_> {
             Some(address) => format!("\nLink: {}\n", base.join(&address)),
             None => "\nThe program is too long for a link: share the file instead.\n".into(),
         });
-        lines.join("\n")
+        printable(&lines.join("\n"))
     }
 
     /// Returns the run's library name, protocol and non-default settings.
     fn heading(&self) -> Vec<String> {
         let scenario = &self.0.trace.scenario;
+        if let Some(design) = scenario.design() {
+            return vec![format!("Service design: {}", design.title())];
+        }
         let info = scenario.info();
         let mut lines = Vec::new();
         if let Some(entry) = entry_of(scenario) {

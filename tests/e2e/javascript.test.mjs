@@ -37,6 +37,19 @@ const evaluate = (page, expression) =>
 suite(
   'the engine for JavaScript',
   (test) => {
+    test('checks a service design, and replays its counterexample', async ({ page, open }) => {
+      await ready(page, open);
+      const checked = (/** @type {string} */ id) =>
+        `check_design(${JSON.stringify(readFileSync(new URL(`../../design/patterns/${id}.design`, import.meta.url), 'utf8'))})`;
+      const { result, rules, run: { link, file } } = await evaluate(page, checked('outbox-dual-write'));
+      assert.deepEqual([result, rules[0].counterexample, rules[1].result, file], ['broken', null, 'broken', null]);
+      assert.equal(await evaluate(page, `explain('${link}').result`), 'violated');
+      assert.match((await evaluate(page, `check('${link}')`)).thrown, /design/);
+      assert.equal((await evaluate(page, checked('outbox'))).result, 'holds');
+      assert.match((await evaluate(page, "check_design('role A {}')")).thrown, /^1:1: /);
+      assert.match((await evaluate(page, 'check_design()')).thrown, /must be a string/);
+    });
+
     test('plays a run on a plain page, and says what is wrong with another', async ({ page, open }) => {
       await ready(page, open);
       await button(page, 'Play').click();

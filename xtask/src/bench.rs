@@ -42,6 +42,15 @@ pub(crate) fn bench(scope: Scope) -> Result<()> {
     run(command.args(words).env("CHROME", browser::chrome().context("there is no Chromium")?))
 }
 
+/// Times each design pattern natively beside the Python reference, and then in a fresh build of the site.
+pub(crate) fn designs() -> Result<()> {
+    let environment = setup::set_up(Purpose::Test)?;
+    page::build(&environment)?;
+    print!("{}", native("design-speed", "all patterns")?);
+    let chrome = browser::chrome().context("there is no Chromium")?;
+    run(environment.command("node")?.arg("xtask/bench/designs.mjs").env("CHROME", chrome))
+}
+
 /// Takes screenshots of the site in `dist`, for review and for the README.
 pub(crate) fn screens() -> Result<()> {
     let environment = setup::set_up(Purpose::Test)?;

@@ -53,6 +53,7 @@ cargo xtask bench [page|checker]       benchmark the simulator and the site; `pa
                                        build only, and `checker` compares the checker with stateright
 cargo xtask bench programs             time checks of Python and JavaScript programs beside the Lab's
 cargo xtask bench sagas                time checks of a saga in Python, JavaScript and Temporal
+cargo xtask bench designs              time checks of the design patterns beside the Python reference, and in the site
 cargo xtask screens                    take screenshots of the built site
 
 Every command accepts --yes (-y): install system packages with sudo without asking.";
@@ -99,6 +100,7 @@ fn run(words: &[&str]) -> Result<ExitCode> {
         ["bench", "checker"] => bench::checker::bench()?,
         ["bench", "programs"] => bench::programs::bench()?,
         ["bench", "sagas"] => bench::sagas::bench()?,
+        ["bench", "designs"] => bench::designs()?,
         ["screens"] => bench::screens()?,
         ["seal"] => page::preview::finish_trunk_build()?,
         [] | ["help"] => println!("{USAGE}"),

@@ -31,7 +31,7 @@ pub(crate) enum Design {
 #[derive(Debug, Arguments)]
 #[command(after_help = CHECK)]
 pub(crate) struct Check {
-    /// A design file, a link to a run of a design, or - for standard input.
+    /// A design file, a link or scenario file with a design, or - for standard input.
     pub(crate) file: String,
     /// Prints JSON.
     #[arg(long)]

@@ -36,6 +36,11 @@ impl Participants {
 
     /// Returns the scenario to play. Its interventions must still name existing processes.
     pub(crate) fn for_run(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
+        if self.is_given() && scenario.design().is_some() {
+            return Err(Problem::new(
+                "a service design has roles of its own: remove --participants and --votes",
+            ));
+        }
         if self.all_votes() == Some(true) {
             return Err(Problem::new(
                 "a run has one set of votes: list them, as in `--votes yes,no`, or use `check` to search all",

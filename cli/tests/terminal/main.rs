@@ -6,6 +6,7 @@ mod batch;
 mod compare;
 mod completions;
 mod cost;
+mod design;
 mod explain;
 mod export;
 mod heard;

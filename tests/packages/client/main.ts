@@ -1,9 +1,11 @@
-import init, { check, simulate, type Limits } from 'coordinator';
+import init, { check, check_design, simulate, type Limits } from 'coordinator';
 
 await init();
 const limits: Limits = { participants: 2, crashes: 1 };
 const blocked: string[] = simulate('2pc-coordinator-crash').blocked;
 document.querySelector('output')!.textContent = `${blocked} ${check('2pc-unilateral', limits).property}`;
+
+export const firstLine = (source: string): number | null | undefined => check_design(source).rules[0]?.counterexample?.story[0]?.line;
 
 // @ts-expect-error The declarations must reject a value of the wrong type.
 limits.crashes = 'many';
