@@ -4,7 +4,7 @@ import { indentService, indentUnit, syntaxHighlighting, syntaxTree } from '@code
 import { EditorState } from '@codemirror/state';
 import { tagHighlighter, tags } from '@lezer/highlight';
 
-/** @typedef {'lab' | 'python' | 'javascript' | 'typescript' | 'yaml'} Language */
+/** @typedef {'lab' | 'design' | 'python' | 'javascript' | 'typescript' | 'yaml'} Language */
 /**
  * Takes a Lab source split at the caret. Returns JSON: null, or the offset of the word there and its completions.
  * @typedef {(before: string, after: string) => string} Complete
@@ -36,6 +36,8 @@ export function languageBasics(language, complete) {
       interactionDelay: 0,
     }),
     language === 'lab' ? lab(complete) : syntaxHighlighting(highlighter),
+    // A design has the braces and comments of the Lab's language, but not its words.
+    language === 'design' ? lab(() => 'null') : [],
     language === 'python' ? members('self') : [],
     language === 'javascript' || language === 'typescript' ? members('this') : [],
   ];

@@ -43,8 +43,10 @@ export const theme = EditorView.theme({
   '.cm-lineNumbers .cm-gutterElement': { position: 'relative', padding: '0 1ch 0 1.75ch' },
   '.is-cause, .crashed, .never-ran': { background: 'var(--violation-soft)' },
   '.never-ran::after': { content: 'attr(data-never-ran)', marginLeft: '3ch', color: 'var(--violation)', font: '600 13px var(--font)' },
-  '.cm-line.crashed::after': {
-    content: '"✕ " attr(data-crashed)',
+  '.cm-line.crashed::after': { content: '"✕ " attr(data-crashed)' },
+  '.cm-line.fault::before': { content: '"✕ " attr(data-fault)', contain: 'inline-size', whiteSpace: 'normal' },
+  '.number-fault': { display: 'flex', alignItems: 'end', justifyContent: 'end' },
+  '.cm-line.crashed::after, .cm-line.fault::before': {
     display: 'block',
     margin: '0 calc(-1 * var(--gap-4)) 0 -1ch',
     padding: '2px var(--gap-2)',

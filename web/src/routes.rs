@@ -4,6 +4,7 @@
 //! the library. Nothing here touches the browser.
 
 pub mod compare;
+pub mod design;
 pub mod embed;
 pub mod lab;
 pub(crate) mod learn;
@@ -41,6 +42,8 @@ pub const STAGE_ROUTE: &str = "#/stage/";
 pub const PROGRAM_ROUTE: &str = "#/program/";
 /// The fragment of the Lab's saga view. A slash and the id of a template may follow.
 pub const SAGA_ROUTE: &str = "#/saga";
+/// The fragment of the Lab's design view. A slash and the id of a pattern may follow.
+const DESIGN_ROUTE: &str = "#/design";
 
 /// The embed page, relative to the site root.
 pub const EMBED_PAGE: &str = "embed.html";
@@ -252,6 +255,7 @@ pub fn other_page(address: &str) -> Option<String> {
         (LAB_PAGE, STAGE_ROUTE),
         (LAB_PAGE, PROGRAM_ROUTE),
         (LAB_PAGE, SAGA_ROUTE),
+        (LAB_PAGE, DESIGN_ROUTE),
     ];
     behind("#/task/")
         .map(learn::task)

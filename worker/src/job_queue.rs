@@ -21,7 +21,7 @@ use coordinator_core::{
 };
 
 use crate::{
-    crash_map,
+    crash_map, design,
     messages::{
         CONVENTION, Figures, Reply, Request, SmallerCase, Ticket, split_options, with_options,
     },
@@ -100,6 +100,7 @@ impl JobQueue {
             }
             Request::MovedCrashMap { link } => return answer(crash_map::answer_moved(&link)),
             Request::Safeguard { link } => return answer(safeguard::answer(&link)),
+            Request::Design { source } => return answer(design::answer(&source)),
             Request::Read { text } => return answer(read(&text)),
             Request::Shrink { link } => return answer(shrunk(&link)),
             Request::Check { link, settings } => {

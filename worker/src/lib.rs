@@ -7,6 +7,7 @@ pub mod messages;
 pub mod saga;
 
 pub mod crash_map;
+pub mod design;
 mod job_queue;
 pub mod safeguard;
 mod serve;

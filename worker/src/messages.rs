@@ -27,7 +27,7 @@ use serde::{Deserialize, Serialize};
 use crate::{safeguard::Safeguard, saga};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 27;
+pub const VERSION: u32 = 28;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -142,6 +142,11 @@ pub enum Request {
         /// The run.
         link: String,
     },
+    /// Checks a service design. Only ending the worker stops it.
+    Design {
+        /// The source.
+        source: String,
+    },
 }
 
 /// Appends named options to the link code of a [`Request::Check`] or [`Request::SmallerCase`], as a query string.
@@ -162,7 +167,7 @@ pub fn split_options(link: &str) -> (&str, Options) {
 pub enum Reply {
     /// The worker is ready for requests. Sent at startup with ticket 0.
     Ready,
-    /// The text that [`Request::Write`] asked for.
+    /// The text that [`Request::Write`] asked for, or the [answer](crate::design::Answer) to [`Request::Design`] as JSON.
     Written(String),
     /// The link of the run that [`Request::Read`] asked for.
     Read(String),

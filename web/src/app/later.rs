@@ -14,7 +14,7 @@ use yew::prelude::*;
 use crate::{
     app::unseen::Unseen,
     pages::{
-        check::{Check, CheckProps},
+        check::{self, CheckProps},
         present::{Present, PresentProps},
     },
     widgets::{
@@ -25,6 +25,7 @@ use crate::{
         },
         counters::paxos_commit::PaxosCosts,
         crash_map::CrashMapBar,
+        design_link::DesignLink,
         lazy::Lazy,
         menu::{ActionMenu, MessageMenu},
         panels::inspector::{diagram, inspector},
@@ -47,7 +48,7 @@ impl Later {
     /// Returns the entry points.
     pub fn views() -> &'static Self {
         static VIEWS: Later = Later {
-            check: |props| html! { <Check ..props /> },
+            check: check::view,
             present: |props| html! { <Present ..props /> },
             unseen: |page, opened_by| html! { <Unseen {page} {opened_by} /> },
             widget,
@@ -61,6 +62,7 @@ fn widget(widget: Lazy) -> Html {
         Lazy::Panel(state, at, dispatch, worker) => inspector(&state, &at, &dispatch, &worker),
         Lazy::Diagram(state, dispatch) => diagram(&state, &dispatch),
         Lazy::Legend => html! { <><h3>{ "The sequence diagram" }</h3>{ legend() }</> },
+        Lazy::DesignLink(run) => html! { <DesignLink {run} /> },
         Lazy::Levels(run, dispatch) => html! { <Levels {run} {dispatch} explains=true /> },
         Lazy::RunNext(run, cursor, dispatch) => html! { <RunNext {run} {cursor} {dispatch} /> },
         Lazy::Conclusion(props) => html! { <Conclusion ..props /> },

@@ -38,6 +38,7 @@ use crate::{
         notices::{notice, problem_panel},
         top_bar::{screen_link, top_bar},
     },
+    widgets::design_link::DesignLink,
 };
 use advanced::use_advanced_open;
 use answer::{announcement, preset_outcome, use_preset};
@@ -63,6 +64,22 @@ pub struct CheckProps {
     pub check: SearchHandle,
     /// The fault matrix.
     pub table: FaultMatrixHandle,
+}
+
+/// Renders the Check screen, or the way to the Lab if the run is a design's.
+pub(crate) fn view(props: CheckProps) -> Html {
+    let CheckProps { state, theme, on_theme, worker, .. } = &props;
+    if state.screen == Screen::Table || !state.run.is_design() {
+        return html! { <Check ..props /> };
+    }
+    html! {
+        <div class="app">
+            { top_bar(state, *theme, on_theme, worker) }
+            <main class="panel" tabindex="-1">
+                <p>{ "Every run of a design is checked beside its source. " }<DesignLink run={state.run.clone()} /></p>
+            </main>
+        </div>
+    }
 }
 
 /// Renders the Check screen.

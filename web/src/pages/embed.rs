@@ -25,6 +25,7 @@ use crate::{
     widgets::{
         conclusion::{Conclusion, Offer},
         controls::{live_line::live_line, transport::transport},
+        design_link::DesignLink,
         scene::{Place, caption, scene},
         space_time::SpaceTime,
     },
@@ -96,7 +97,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
     use_effect_with(theme, |theme| use_theme::apply(*theme));
     use_run_keys(true, &dispatch);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
-    let is_named = run.entry.is_some() || !run.scenario().notes.title.is_empty();
+    let is_named = run.entry.is_some() || run.is_design() || !run.scenario().notes.title.is_empty();
     let protocol = if routes::lab::is_recording(run.scenario()) {
         Some(format!("{} (recorded): ", run.name()))
     } else {
@@ -106,6 +107,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
         <>
             <header class="embed-head">
                 <h1>{ protocol }{ run.title() }</h1>
+                if run.is_design() { <DesignLink run={run.clone()} target="_blank" /> }
                 <a href={format!("./{}", state.address())} target="_blank" rel="noopener">
                     { "Open in Coordinator" }
                 </a>

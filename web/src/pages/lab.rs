@@ -7,6 +7,7 @@ mod choice;
 mod code_editor;
 mod completion;
 mod controls;
+mod designs;
 pub mod document;
 mod files_menu;
 mod frame;

@@ -116,7 +116,7 @@ pub fn Play(props: &PlayProps) -> Html {
                     { dashboard(&at, state.view.convention, &dispatch) }
                     <div class="side-card closer">
                         <LookCloser {details} dispatch={dispatch.clone()} />
-                        { screen_link("Check every schedule", false, Screen::Check, state) }
+                        { check_link(state) }
                         if has_diagram || details.panel.is_some() {
                             { step_controls(state, range, &dispatch) }
                         }
@@ -134,6 +134,14 @@ pub fn Play(props: &PlayProps) -> Html {
             <Help />
         </div>
     }
+}
+
+/// Links to the page that searches every run.
+fn check_link(state: &UseReducerHandle<State>) -> Html {
+    if state.run.is_design() {
+        return lazy(Lazy::DesignLink(state.run.clone()));
+    }
+    screen_link("Check every schedule", false, Screen::Check, state)
 }
 
 #[derive(PartialEq, Properties)]

@@ -11,7 +11,8 @@ use coordinator_core::{
 use coordinator_learn::solution::Slot;
 
 use crate::routes::{
-    COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, PROGRAM_ROUTE, Route, STAGE_ROUTE, Screen, other_page, saga,
+    COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, PROGRAM_ROUTE, Route, STAGE_ROUTE, Screen, design,
+    other_page, saga,
 };
 
 /// The names after the Lab's route that select no template or run.
@@ -39,6 +40,8 @@ pub enum Opened {
     Recording(Box<Link>),
     /// A saga.
     Saga(saga::Content),
+    /// A service design.
+    Design(design::Content),
     /// An invalid URL, with an error message.
     Unreadable(String),
 }
@@ -47,6 +50,9 @@ pub enum Opened {
 pub fn parse(fragment: &str) -> Opened {
     if let Some(name) = fragment.strip_prefix(STAGE_ROUTE) {
         return stage(name);
+    }
+    if let Some(content) = design::parse(fragment) {
+        return Opened::Design(content);
     }
     if let Some(content) = saga::parse(fragment) {
         return Opened::Saga(content);
@@ -80,6 +86,9 @@ pub fn parse(fragment: &str) -> Opened {
     match playable(&run) {
         Ok(link) if is_workflow(&link.scenario) => {
             Opened::Saga(saga::Content::Run(link.into(), attachment))
+        }
+        Ok(link) if link.scenario.design().is_some() => {
+            Opened::Design(design::Content::Run(link.into()))
         }
         Ok(link) if is_recording(&link.scenario) => Opened::Recording(Box::new(link)),
         Ok(link) if link.scenario.user_program().is_some() => Opened::Run(Box::new(link)),

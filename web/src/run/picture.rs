@@ -2,6 +2,7 @@
 //!
 //! Only [`Run::of`] refers to [`arranger`], so no picture and none of their styles are in the first load.
 
+mod design;
 mod part;
 mod paxos;
 mod saga;
@@ -33,7 +34,9 @@ pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 
 /// Returns the function that arranges the picture of a run, if its protocol has one.
 pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
-    if pre_commits::applies(trace) {
+    if trace.setup.design().is_some() {
+        Some(design::arrange)
+    } else if pre_commits::applies(trace) {
         Some(three_phase::arrange)
     } else if StoredVotes::applies(&trace.setup) {
         Some(paxos::arrange)

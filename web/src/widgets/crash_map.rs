@@ -87,7 +87,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
     let setup = &run.trace.setup;
     let named = added.as_ref().and_then(|(name, restart)| Some((setup.named(name)?, *restart)));
     let target = crash_target(setup).unwrap_or(ProcessId(0));
-    let (process, restart) = named.unwrap_or((target, false));
+    let (process, restart) = named.unwrap_or((target, run.is_design()));
     let moves = (*moving).as_ref().filter(|_| adding_to.as_ref() != Some(run));
     // While a moment plays, the map stays that of the original run, so that the user can try its other moments.
     let playing =
@@ -137,6 +137,8 @@ fn choices(run: &Run, may_move: bool, chosen: Choice, on_choose: &Callback<Choic
     let setup = &run.trace.setup;
     let added =
         [false, true].into_iter().flat_map(|it| setup.ids().map(move |id| Choice::Add(id, it)));
+    // The roles of a design always restart.
+    let added = added.filter(|it| !run.is_design() || matches!(it, Choice::Add(_, true)));
     let all: Vec<_> = may_move.then_some(Choice::Move).into_iter().chain(added).collect();
     let label = |choice: &Choice| match *choice {
         Choice::Move => MOVE.into(),
@@ -348,8 +350,10 @@ fn segments(run: &Run, map: &CrashMap, track: &Scale) -> Html {
     };
     let starts = [0].into_iter().chain(map.moments.iter().map(|it| it.step - 1 + map.stride));
     let ends = map.moments.iter().map(|it| it.step - 1).chain([run.end()]);
+    let (word, short) =
+        if run.is_design() { ("Not tried", "–") } else { ("Already down", "down") };
     let gaps = starts.zip(ends).filter(|(from, to)| from < to).map(|(from, to)| {
-        html! { <div class="is-gap" style={track.span(from, to)} aria-hidden="true" data-word="Already down" data-short="down" /> }
+        html! { <div class="is-gap" style={track.span(from, to)} aria-hidden="true" data-word={word} data-short={short} /> }
     });
     ranges.map(segment).chain(gaps).collect()
 }

@@ -26,13 +26,15 @@ pub fn dashboard(at: &Rc<AtCursor>, convention: Convention, dispatch: &Dispatch)
                 <Faults at={at.clone()} dispatch={dispatch.clone()} />
                 <p class="about">{ "Or click the coloured bar. It shows what a crash at each moment leads to." }</p>
             </div>
-            <div class="side-card">
-                <h3>{ format!("Cost with N = {}", participants(&at.run)) }</h3>
-                <Counters at={at.clone()} {convention} />
-                if paxos_commit::applies_to(&at.run) {
-                    { lazy(Lazy::PaxosCosts(at.run.clone(), convention)) }
-                }
-            </div>
+            if !at.run.is_design() {
+                <div class="side-card">
+                    <h3>{ format!("Cost with N = {}", participants(&at.run)) }</h3>
+                    <Counters at={at.clone()} {convention} />
+                    if paxos_commit::applies_to(&at.run) {
+                        { lazy(Lazy::PaxosCosts(at.run.clone(), convention)) }
+                    }
+                </div>
+            }
         </section>
     }
 }

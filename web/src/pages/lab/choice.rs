@@ -1,6 +1,7 @@
 //! The Lab's opening view: the user's saved work, and a choice of what to write.
 
 use coordinator_core::lab::TEMPLATES;
+use coordinator_design::PATTERNS;
 use coordinator_learn::{
     course::Lesson,
     solution::{Language, Slot},
@@ -46,6 +47,7 @@ pub(super) fn Choice() -> Html {
             <div class="lab-options">
                 { course_task() }
                 { own_protocol() }
+                { own_design() }
                 <section>
                     <h3>{ "A saga from your own system" }</h3>
                     <p>{ "Paste a saga file, or a Step Functions or Seata definition, and see each way that it can end half done." }</p>
@@ -99,6 +101,19 @@ fn own_protocol() -> Html {
     }
 }
 
+fn own_design() -> Html {
+    html! {
+        <section>
+            <h3>{ "A design of your own" }</h3>
+            <p>{ "Describe your services and rules in a few lines, and check an outbox, a webhook or a retry as you type." }</p>
+            <ul>
+                <li><a href={routes::design::home()}>{ "Write a design" }</a></li>
+                <li><a href={routes::learn::page("reference", "service-patterns")}>{ "Fix a well-known bug" }</a></li>
+            </ul>
+        </section>
+    }
+}
+
 /// Links to every saved document.
 fn saved_work() -> Html {
     let mut all = Vec::new();
@@ -116,6 +131,13 @@ fn saved_work() -> Html {
     }
     all.push((Location::Lab, routes::lab::own_program(), "My protocol in the Lab language".into()));
     all.push((Location::Saga, routes::saga::home(), "My saga".into()));
+    all.push((Location::Design(None), routes::design::home(), "My design".into()));
+    for pattern in PATTERNS {
+        let bugs = pattern.bugs.iter().map(|it| (it.id, it.symptom));
+        for (id, name) in bugs.chain([(pattern.id, pattern.name)]) {
+            all.push((Location::Design(Some(id)), routes::design::of_pattern(id), name.into()));
+        }
+    }
     all.retain(|(location, ..)| location.is_saved(&Browser));
     html! {
         if !all.is_empty() {

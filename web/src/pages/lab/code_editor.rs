@@ -1,4 +1,4 @@
-//! The code editor for the Lab's language, Python, JavaScript and saga definitions. A page has at most one.
+//! The code editor for the Lab's language, designs, Python, JavaScript and saga definitions. A page has at most one.
 
 mod source;
 
@@ -27,6 +27,7 @@ thread_local! {
 #[serde(rename_all = "lowercase")]
 pub(super) enum Language {
     Lab,
+    Design,
     Python,
     JavaScript,
     /// TypeScript, which includes JavaScript.

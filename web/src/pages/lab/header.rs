@@ -6,7 +6,7 @@ use coordinator_core::scenario::Link;
 use yew::prelude::*;
 
 use super::{
-    choice,
+    choice, designs,
     frame::{Command, FrameProps},
     sagas,
 };
@@ -37,9 +37,9 @@ pub(super) fn top_bar(
     worker: &WorkerHandle,
 ) -> Html {
     let run = view.exported.clone().or_else(|| Some(view.player.as_ref()?.state.run.clone()));
-    let play = match run.clone().filter(|run| lab::is_workflow(run.scenario())) {
+    let play = match run.clone().filter(|run| lab::is_workflow(run.scenario()) || run.is_design()) {
         Some(run) => html! { <RunLink {run} /> },
-        None if [choice::VIEW, sagas::VIEW].contains(&view.view) => {
+        None if [choice::VIEW, designs::VIEW, sagas::VIEW].contains(&view.view) => {
             html! { <a href={entry_url(Screen::Play)}>{ "Play" }</a> }
         }
         None => play_link(),

@@ -37,7 +37,13 @@ pub(super) fn use_address(state: &Store) {
     let dispatcher = state.dispatcher();
     use_pasted_link(move |link| match lab::url_of(link).map(|_| lab::parse(link)) {
         None
-        | Some(Opened::Choice | Opened::Program(_) | Opened::Recording(_) | Opened::Saga(_)) => {
+        | Some(
+            Opened::Choice
+            | Opened::Program(_)
+            | Opened::Recording(_)
+            | Opened::Saga(_)
+            | Opened::Design(_),
+        ) => {
             follow(link);
         }
         Some(opened) => dispatcher.dispatch(Action::Open(opened)),

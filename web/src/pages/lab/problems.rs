@@ -1,6 +1,6 @@
 //! Lists errors, warnings and notes, each linked to its location in the source.
 
-use core::ops::Range;
+use std::{ops::Range, rc::Rc};
 
 use coordinator_core::lab::{Diagnostic, Severity};
 use coordinator_worker::messages::Remark;
@@ -45,7 +45,7 @@ pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -
             </p>
             if !problems.is_empty() || !remarks.is_empty() {
                 <ol>
-                    { for problems.iter().enumerate().map(|it| item(document, it)) }
+                    { for problems.iter().enumerate().map(|it| item(&document.text, document.is_read_only(), it)) }
                     { for remarks.iter().map(|it| remark(document, it)) }
                 </ol>
             }
@@ -60,14 +60,14 @@ fn remark(document: &Document, Remark { line, start, end, words }: &Remark) -> H
     let code = code.unwrap_or_default().trim_end_matches([' ', '{']);
     html! {
         <li key={format!("{start}{words}")} class="has-remark">
-            { place(document, "Note", (*line, part), &format!("`{code}` {words}")) }
+            { place(&document.text, "Note", (*line, part), &format!("`{code}` {words}")) }
         </li>
     }
 }
 
 /// Renders a message that links to its source location.
-fn place(document: &Document, kind: &str, (line, part): (u32, Range<usize>), words: &str) -> Html {
-    let text = document.text.clone();
+fn place(text: &Rc<str>, kind: &str, (line, part): (u32, Range<usize>), words: &str) -> Html {
+    let text = text.clone();
     let onclick = Callback::from(move |_: MouseEvent| code_editor::select(&text, part.clone()));
     html! {
         <button type="button" class="place" {onclick}>
@@ -78,11 +78,16 @@ fn place(document: &Document, kind: &str, (line, part): (u32, Range<usize>), wor
     }
 }
 
-fn item(document: &Document, (nth, problem): (usize, &Diagnostic)) -> Html {
+/// Renders a diagnostic of `text`, with the button for its fix.
+pub(super) fn item(
+    text: &Rc<str>,
+    is_read_only: bool,
+    (nth, problem): (usize, &Diagnostic),
+) -> Html {
     let Diagnostic { severity, span, message, fix, concept } = problem;
-    let text = document.text.clone();
     let part = span.start as usize..span.end as usize;
-    let mend = fix.clone().filter(|_| !document.is_read_only()).map(|fix| {
+    let mend = fix.clone().filter(|_| !is_read_only).map(|fix| {
+        let text = text.clone();
         let name =
             if fix.text.is_empty() { "Remove".into() } else { format!("Use {}", fix.text.trim()) };
         let onclick = Callback::from(move |_: MouseEvent| {
@@ -96,7 +101,7 @@ fn item(document: &Document, (nth, problem): (usize, &Diagnostic)) -> Html {
     };
     html! {
         <li key={nth} {class}>
-            { place(document, kind, (span.at.line, part), message) }
+            { place(text, kind, (span.at.line, part), message) }
             { mend }
             if let Some(concept) = concept {
                 <small>{ term(concept, "Why") }</small>

@@ -51,6 +51,9 @@ pub(super) struct RunViewProps {
     /// Called when the user returns to the story or the sequence diagram.
     #[prop_or_default]
     pub(super) on_return: Callback<()>,
+    /// Whether the page already tells the outcome, so that the run needs no conclusion.
+    #[prop_or_default]
+    pub(super) is_explained: bool,
     /// Content at the end of the row of tabs.
     #[prop_or_default]
     pub(super) children: Html,
@@ -88,12 +91,12 @@ pub(super) fn RunView(props: &RunViewProps) -> Html {
         <>
             <div class="run-head">
                 { tabs("Diagram", &all) }
-                <Counters at={at.clone()} convention={CONVENTION} />
+                if !state.run.is_design() { <Counters at={at.clone()} convention={CONVENTION} /> }
                 { props.children.clone() }
             </div>
             <div class="run-body">
-                if state.shows_outcome() && props.other.is_none() {
-                    <Conclusion run={state.run.clone()} folded={!is_wrong} on_line={props.on_line.clone()}
+                if state.shows_outcome() && props.other.is_none() && !props.is_explained {
+                    <Conclusion run={state.run.clone()} folded={!is_wrong || state.run.is_design()} on_line={props.on_line.clone()}
                         offer={if is_wrong { Offer::Replay } else { Offer::Nothing }} dispatch={dispatch.clone()} />
                 }
                 <div class="run-drawing">

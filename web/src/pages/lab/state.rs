@@ -259,7 +259,11 @@ impl State {
                 }
             }
             // Another view opens these.
-            Opened::Choice | Opened::Program(_) | Opened::Recording(_) | Opened::Saga(_) => {}
+            Opened::Choice
+            | Opened::Program(_)
+            | Opened::Recording(_)
+            | Opened::Saga(_)
+            | Opened::Design(_) => {}
             Opened::Unreadable(why) => self.notice = Some(why.into()),
         }
         self.replay();

@@ -77,25 +77,35 @@ impl Versions {
     }
 }
 
-/// Returns the declared protocol name, even if the source has errors.
-fn name_of(text: &str) -> Option<&str> {
+/// Returns the name that follows `keyword`, even if the source has errors.
+pub(super) fn name_of<'a>(text: &'a str, keyword: &str) -> Option<&'a str> {
     let mut lines = text.lines();
-    let name = lines.find_map(|line| line.trim().strip_prefix("protocol")?.split('"').nth(1));
+    let name = lines.find_map(|line| line.trim().strip_prefix(keyword)?.split('"').nth(1));
     name.map(str::trim).filter(|name| !name.is_empty())
 }
 
 /// Returns the file name for a download, such as `two-phase-commit.lab`.
 pub fn file_name(text: &str) -> String {
-    let letters = name_of(text).unwrap_or("protocol").chars();
+    format!("{}.lab", file_stem(text, "protocol"))
+}
+
+/// Returns the name that follows `keyword`, as a file name without an extension.
+pub(super) fn file_stem(text: &str, keyword: &str) -> String {
+    let letters = name_of(text, keyword).unwrap_or(keyword).chars();
     let plain = letters.map(|it| if it.is_alphanumeric() { it.to_ascii_lowercase() } else { '-' });
     let words: String = plain.collect();
     let words: Vec<&str> = words.split('-').filter(|word| !word.is_empty()).collect();
-    format!("{}.lab", if words.is_empty() { "protocol".into() } else { words.join("-") })
+    if words.is_empty() { keyword.into() } else { words.join("-") }
 }
 
 /// Returns the protocol name and line count, to distinguish versions.
 pub fn summary(text: &str) -> String {
-    let name = name_of(text).unwrap_or("Untitled");
+    summary_of(text, "protocol")
+}
+
+/// Like [`summary`], for the name that follows `keyword`.
+pub(super) fn summary_of(text: &str, keyword: &str) -> String {
+    let name = name_of(text, keyword).unwrap_or("Untitled");
     match text.lines().count() {
         1 => format!("{name}, 1 line"),
         lines => format!("{name}, {lines} lines"),

@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::{
     LabLanguage,
     choice::Choice,
+    designs::Designs,
     languages,
     programs::{Content, Programs},
     sagas::{Sagas, use_dropped_saga},
@@ -27,6 +28,7 @@ enum View {
     LabLanguage,
     Programs(Content),
     Sagas,
+    Designs(routes::design::Content),
 }
 
 /// Renders the Lab page.
@@ -57,6 +59,7 @@ pub fn Lab() -> Html {
                 View::LabLanguage => html! { <LabLanguage /> },
                 View::Programs(content) => html! { <Programs {key} {content} {on_copy} /> },
                 View::Sagas => html! { <Sagas {dropped} /> },
+                View::Designs(content) => html! { <Designs {key} {content} /> },
             } }
         </>
     }
@@ -77,6 +80,7 @@ fn view_of(fragment: &str) -> View {
         Opened::Program(slot) => View::Programs(Content::Saved(slot)),
         Opened::Recording(link) => View::Programs(Content::Recording(link.into())),
         Opened::Saga(_) => View::Sagas,
+        Opened::Design(content) => View::Designs(content),
         _ => View::LabLanguage,
     }
 }

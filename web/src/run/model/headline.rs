@@ -21,6 +21,9 @@ impl Headline {
                 "Watch two-phase commit keep them consistent. Then break it.".into(),
             ),
             (Some(entry), _) => (run.title(), in_display_words(run, entry.watch_for)),
+            _ if run.is_design() => {
+                (run.title(), format!("{}, {}", run.protocol(), narrate::faults(&run.trace)))
+            }
             (None, Some(fault)) => {
                 (fault.into(), format!("{}, {}", setting(), narrate::faults(&run.trace)))
             }
@@ -34,6 +37,7 @@ impl Headline {
 pub(crate) fn one_line(run: &Run) -> String {
     match first_fault(run) {
         Some(fault) => format!("{fault} · {}, {}", run.name(), narrate::faults(&run.trace)),
+        None if run.is_design() => run.title(),
         None => format!("{} · {}", run.title(), run.name()),
     }
 }

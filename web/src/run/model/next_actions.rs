@@ -8,6 +8,7 @@ use coordinator_core::{
     simulate::{repairs, simulate},
     story::{Ending, Fix},
 };
+use coordinator_design::Assumption;
 
 use super::{markers::MarkerKind, run::Run};
 use crate::routes;
@@ -40,6 +41,9 @@ fn faults(run: &Run) -> impl Iterator<Item = Fault> {
 
 /// Returns the process whose crash teaches the most: the leader, or the middle service of a choreography, which has none.
 pub(crate) fn crash_target(setup: &Setup) -> Option<ProcessId> {
+    if let Some(design) = setup.design() {
+        return setup.ids().find(|id| !design.roles()[id.index()].assumes(Assumption::NoCrashes));
+    }
     let leaders = setup.leaders().without(setup.with_role(Role::Bus));
     let middle = || setup.workers().into_iter().nth(setup.workers().len() as usize / 2);
     leaders.into_iter().next().or_else(middle)

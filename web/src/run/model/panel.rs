@@ -66,6 +66,10 @@ impl Panel {
         }
     }
 
+    pub(crate) const fn is_about_costs(self) -> bool {
+        matches!(self, Self::Costs | Self::CostChart)
+    }
+
     /// Returns the tab that contains this panel.
     pub const fn tab(self) -> Tab {
         match self {

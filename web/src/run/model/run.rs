@@ -115,6 +115,11 @@ impl Run {
         &self.trace.scenario
     }
 
+    /// Returns whether the run is one of a service design, which has no votes, decisions or costs.
+    pub(crate) fn is_design(&self) -> bool {
+        self.scenario().design().is_some()
+    }
+
     /// Makes the explanation that of one of these properties, if the run violates any. A search calls this on the run
     /// that it has found, before anything has read the explanation.
     pub(crate) fn explain(&self, properties: &[&str]) {
@@ -174,6 +179,9 @@ impl Run {
             return entry.title.into();
         }
         let scenario = self.scenario();
+        if self.is_design() {
+            return self.name().into();
+        }
         // The failures of a workflow's tasks are neither votes nor faults, so a count would mislead.
         if scenario.program.as_ref().is_some_and(|program| program.workflow().is_some()) {
             return format!("A run of {}", self.name());

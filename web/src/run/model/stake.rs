@@ -108,7 +108,7 @@ pub(crate) struct Stake {
 
 /// Returns whether a run's participants are the shop's databases.
 pub(crate) fn is_shop(run: &Run) -> bool {
-    run.trace.setup.workers().into_iter().all(|id| database(run, id).is_some())
+    !run.is_design() && run.trace.setup.workers().into_iter().all(|id| database(run, id).is_some())
 }
 
 /// Returns what a service's step does, if the service is one of the shop's.

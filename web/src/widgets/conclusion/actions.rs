@@ -118,6 +118,8 @@ fn further_reading(run: &Run) -> Option<(&'static str, String)> {
     // The first run's lesson is the start of the course, which the page already links to.
     if run.entry.is_some_and(|it| it.id == FIRST.id) {
         Some(("Check your own saga", routes::saga::home()))
+    } else if run.is_design() {
+        Some(("Open the design", routes::design::of_run(&Link::new(run.scenario().clone()))))
     } else if routes::lab::is_workflow(run.scenario()) {
         routes::lab::of(&Link::new(run.scenario().clone())).map(|url| ("Open the findings", url))
     } else {

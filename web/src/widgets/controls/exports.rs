@@ -34,7 +34,7 @@ pub const POPOVER: &str = "exports";
 /// Renders the menu of Play and Check.
 #[component]
 pub fn Exports(props: &ExportsProps) -> Html {
-    files("Compare this run, or open another from a file", lazy(Lazy::Files(props.clone())))
+    files("Do more with this run, or open another", lazy(Lazy::Files(props.clone())))
 }
 
 /// Renders a menu with `content`, summarised by `about`.

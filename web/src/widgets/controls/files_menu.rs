@@ -14,6 +14,7 @@ use crate::{
     platform::{dialog, worker::WorkerHandle},
     routes::{compare::many_runs, comparison},
     run::store::{Action, Dispatch},
+    widgets::design_link::DesignLink,
 };
 
 /// Renders the menu's entries.
@@ -43,8 +44,12 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
                 { presenting(dispatch) }
             </ul>
             <ul>
-                <li><a href={comparison(&code)}>{ "Compare this run with another protocol" }</a></li>
-                <li><a href={many_runs(run.scenario())}>{ "Many runs…" }</a></li>
+                if run.is_design() {
+                    <li><DesignLink run={run.clone()} /></li>
+                } else {
+                    <li><a href={comparison(&code)}>{ "Compare this run with another protocol" }</a></li>
+                    <li><a href={many_runs(run.scenario())}>{ "Many runs…" }</a></li>
+                }
             </ul>
             <h2>{ "Import a run" }</h2>
             <label class="file">

@@ -10,6 +10,7 @@ use coordinator_core::{
     scenario::{Fault, Trigger},
     snapshot::{ProcessView, Rival},
 };
+use coordinator_design::{Assumption, Design};
 
 use super::entries::{Around, Entry, Group, Page};
 use crate::run::{
@@ -27,6 +28,9 @@ pub(super) fn groups(around: &Around<'_>, id: ProcessId) -> Vec<Group> {
     let Some(view) = around.process(id) else {
         return vec![];
     };
+    if let Some(design) = around.run.scenario().design() {
+        return of_role(around, design, id, view);
+    }
     let mut groups = vec![
         Group::new(if view.up { "Crash" } else { "Down" }, crash(around, id, view)),
         Group::new("Timers", timers(around, id, view)),
@@ -43,6 +47,32 @@ pub(super) fn groups(around: &Around<'_>, id: ProcessId) -> Vec<Group> {
     let log = [vec![flush(around, id, view)], disk(around, id, view)].concat();
     groups.push(Group::rare("Log", log));
     groups
+}
+
+/// Returns the groups for a role of a design, which has no votes, timers or log.
+fn of_role(around: &Around<'_>, design: &Design, id: ProcessId, view: &ProcessView) -> Vec<Group> {
+    let role = &design.roles()[id.index()];
+    let note =
+        role.assumes(Assumption::NoCrashes).then(|| "The design assumes that it never does".into());
+    let mut faults = vec![if view.up {
+        Entry::now("crash", "Crash here", Fault::Crash(id)).with_note(note)
+    } else {
+        Entry::now("recover", "Restart", Fault::Recover(id))
+    }];
+    let mut running =
+        around.run.trace.design_run().into_iter().flat_map(|it| it.running(around.cursor));
+    if !role.has_memory() && running.any(|it| design.handlers()[it.handler].role == id.index()) {
+        faults.push(Entry::now(
+            "fail-once",
+            "Crash only the handler that acted last",
+            Fault::Fail { process: id, times: 1 },
+        ));
+    }
+    vec![
+        Group::new("Crash", faults),
+        Group::new("Network", network(around, id)),
+        Group::new("Inspect", look(around, id)),
+    ]
 }
 
 fn look(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {

@@ -46,10 +46,11 @@ pub fn inspector(
 ) -> Html {
     let (details, family) = (state.details(), state.run.scenario().info().family);
     let Details { panel: Some(chosen), diagram } = details else { return html! {} };
+    let (chosen, has_costs) = (available(chosen, &state.run), !state.run.is_design());
     html! {
         <section class="inspector" aria-label="Inspector">
             <style>{ STYLE }</style>
-            <Tabs {chosen} {diagram} {family} dispatch={dispatch.clone()} />
+            <Tabs {chosen} {diagram} {family} {has_costs} dispatch={dispatch.clone()} />
             if state.selection != Selection::None {
                 { selection_strip(at, state.selection, dispatch) }
             }
@@ -77,7 +78,7 @@ pub(crate) fn diagram(state: &State, dispatch: &Dispatch) -> Html {
 /// Renders the open panel.
 pub fn panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, worker: &WorkerHandle) -> Html {
     let State { run, selection, view, .. } = state;
-    match state.details().panel.unwrap_or(Panel::Events) {
+    match available(state.details().panel.unwrap_or(Panel::Events), run) {
         Panel::Events | Panel::Diagram => html! {
             <>
                 { watch_for(run) }
@@ -99,6 +100,11 @@ pub fn panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, worker: &Wor
             <SetupPanel run={run.clone()} dispatch={dispatch.clone()} worker={worker.clone()} />
         },
     }
+}
+
+/// Returns the panel to show for one that a link or an earlier run has opened.
+fn available(panel: Panel, run: &Run) -> Panel {
+    if run.is_design() && panel.is_about_costs() { Panel::Verdict } else { panel }
 }
 
 /// Renders the description of a library run.

@@ -170,7 +170,7 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
     };
     let fact = |name: Html, value: String| html! { <><dt>{ name }</dt><dd>{ value }</dd></> };
     html! {
-        <dl class={classes!("facts", (!view.up).then_some("lost"))}>
+        <dl class={classes!("facts", (!view.up && !run.is_design()).then_some("lost"))}>
             if !writes {
                 { for view.status.facts.iter().map(|it| fact(it.name.to_string().into(), labels::fact(setup, &it.value))) }
             }

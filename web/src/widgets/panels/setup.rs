@@ -19,10 +19,13 @@ use crate::{
     platform::worker::WorkerHandle,
     routes,
     run::{model::run::Run, store::Dispatch},
-    widgets::controls::{
-        choices::{Choices, use_wrong},
-        field::{SelectField, field, number_field},
-        term::term,
+    widgets::{
+        controls::{
+            choices::{Choices, use_wrong},
+            field::{SelectField, field, number_field},
+            term::term,
+        },
+        design_link::DesignLink,
     },
 };
 use faults::faults;
@@ -50,9 +53,13 @@ pub fn SetupPanel(props: &SetupPanelProps) -> Html {
     html! {
         <div class="panel setup">
             { faults(run, dispatch, worker) }
-            { participants_and_votes(&choices) }
-            { protocol_choices(&choices) }
-            { times(&choices) }
+            if run.is_design() {
+                <p>{ "The source of the design sets everything else. " }<DesignLink run={run.clone()} /></p>
+            } else {
+                { participants_and_votes(&choices) }
+                { protocol_choices(&choices) }
+                { times(&choices) }
+            }
         </div>
     }
 }

@@ -18,12 +18,14 @@ pub(super) struct TabsProps {
     /// Whether the sequence diagram is open too.
     pub(super) diagram: bool,
     pub(super) family: ProtocolFamily,
+    pub(super) has_costs: bool,
     pub(super) dispatch: Dispatch,
 }
 
 #[component]
 pub(super) fn Tabs(props: &TabsProps) -> Html {
-    let TabsProps { chosen, diagram, family, dispatch } = props.clone();
+    let TabsProps { chosen, diagram, family, has_costs, dispatch } = props.clone();
+    let panels = || chosen.tab().panels(family).filter(|it| has_costs || !it.is_about_costs());
     let first = move |tab: Tab| tab.panels(family).next().unwrap_or(Panel::Events);
     use_effect_with((), |()| {
         let has_focus =
@@ -72,9 +74,9 @@ pub(super) fn Tabs(props: &TabsProps) -> Html {
                 }
             </div>
             <IconButton icon={Icon::Cross} name="Close the details" onclick={close} />
-            if chosen.tab().panels(family).count() > 1 {
+            if panels().count() > 1 {
                 <div class="panel-switch" role="group" aria-label="View" data-tab={chosen.tab().id()}>
-                    for panel in chosen.tab().panels(family) {
+                    for panel in panels() {
                         <button key={panel.id()} type="button" aria-pressed={(panel == chosen).to_string()}
                             onclick={show.reform(move |_| panel)}>
                             { panel.name() }

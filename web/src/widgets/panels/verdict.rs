@@ -9,6 +9,7 @@ use coordinator_core::{
     fault::Fault,
     protocol::{Decision, ProcessId},
     simulate::Repair,
+    trace::RuleStatus,
 };
 use yew::prelude::*;
 
@@ -30,7 +31,21 @@ const STYLE: &str = include_str!("verdict.css");
 
 /// Renders the verdict at the cursor.
 pub fn verdict_panel(at: &AtCursor, dispatch: &Dispatch) -> Html {
-    html! { <>{ rulings(at, dispatch) }<style>{ STYLE }</style></> }
+    html! { <>{ rules(at).unwrap_or_else(|| rulings(at, dispatch)) }<style>{ STYLE }</style></> }
+}
+
+/// Renders the status of each rule, if the run is a design's.
+fn rules(at: &AtCursor) -> Option<Html> {
+    let (design, states) = at.run.scenario().design().zip(at.run.trace.design_run())?;
+    let all = design.rules().iter().enumerate().map(|(nth, rule)| {
+        let (class, shape, words) = match states.status(nth, at.cursor) {
+            RuleStatus::Holds => ("holds", Icon::Check, "Holds in this run, up to this step."),
+            RuleStatus::Broken => ("violated", Icon::Cross, "Broken in this run."),
+            _ => ("open", Icon::Open, "Not decided yet."),
+        };
+        entry(class, shape, rule.name.clone().into(), html! { <p>{ words }</p> })
+    });
+    Some(html! { <div class="panel verdict"><ul class="rulings">{ for all }</ul></div> })
 }
 
 fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {

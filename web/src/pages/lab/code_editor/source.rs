@@ -65,7 +65,11 @@ impl Source {
         let Self { text, language, read_only, keeps_history, label, problems, error } = self;
         let offsets = Offsets::new(text);
         let at = |byte: u32| offsets.at(byte as usize);
-        let tokens = if *language == Language::Lab { classes(text) } else { Vec::new() };
+        let tokens = match language {
+            Language::Lab => classes(text),
+            Language::Design => coordinator_design::classes(text),
+            _ => Vec::new(),
+        };
         let tokens = tokens
             .into_iter()
             .filter_map(|(span, class)| Some((at(span.start), at(span.end), css_class(class)?)));

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::lab;
+use coordinator_design::{PATTERNS, pattern_source};
 use coordinator_learn::solution::{Backup, MAX_SOURCE, Slot, Solution};
 use coordinator_saga::Settings;
 
@@ -18,6 +19,7 @@ const LAB_SOURCE: &str = "coordinator-lab";
 const LAB_STAGE: &str = "coordinator-lab-stage";
 const LAB_PROGRAM: &str = "coordinator-lab-program";
 const SAGA: &str = "coordinator-saga";
+const DESIGN: &str = "coordinator-design";
 
 /// Identifies a saved document.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,6 +31,8 @@ pub(in crate::pages::lab) enum Location {
     Program(Slot),
     /// The saga, whose text is the stored form of a [`Draft`].
     Saga,
+    /// The user's own design, or their version of the pattern with this id. Each has its own backups.
+    Design(Option<&'static str>),
 }
 
 /// The values that are saved with a text, but never backed up.
@@ -93,6 +97,9 @@ impl Location {
     pub(in crate::pages::lab) fn starter(&self) -> Rc<str> {
         match self {
             Self::Lab => lab::TEMPLATES[0].source.into(),
+            Self::Design(id) => {
+                id.and_then(pattern_source).unwrap_or(PATTERNS[0].bugs[0].source).into()
+            }
             Self::Saga => Draft::unnamed("").to_text(),
             Self::Stage(_) | Self::Program(_) => "".into(),
         }
@@ -121,7 +128,7 @@ impl Location {
     }
 
     pub(super) const fn fits(&self, text: &str) -> bool {
-        !matches!(self, Self::Program(_)) || text.len() <= MAX_SOURCE
+        !matches!(self, Self::Program(_) | Self::Design(_)) || text.len() <= MAX_SOURCE
     }
 
     /// Returns the key of the backups. A program has its source under the same key.
@@ -129,6 +136,7 @@ impl Location {
         match self {
             Self::Lab | Self::Stage(_) => format!("{LAB_SOURCE}-versions"),
             Self::Program(slot) => solutions::key(&slot.name()),
+            Self::Design(_) => format!("{}-versions", self.key()),
             Self::Saga => format!("{SAGA}-versions"),
         }
     }
@@ -140,6 +148,8 @@ impl Location {
             Self::Stage(name) => format!("{LAB_SOURCE}-solution-{name}"),
             Self::Program(_) => self.backups_key(),
             Self::Saga => SAGA.into(),
+            Self::Design(None) => DESIGN.into(),
+            Self::Design(Some(id)) => format!("{DESIGN}-pattern-{id}"),
         }
     }
 
@@ -167,6 +177,8 @@ impl Location {
             } else {
                 (own, source.filter(|_| differ))
             };
+        } else if let Self::Design(_) = self {
+            record.text = storage.read(&self.key()).map(Rc::from);
         } else if *self == Self::Saga
             && let Some((draft, settings)) = storage.read(SAGA).as_deref().map(Draft::decode)
         {
@@ -193,6 +205,10 @@ impl Location {
         let mut entries = vec![];
         if !Rc::ptr_eq(versions, &stored.versions) {
             entries.push((self.backups_key(), versions.all().first().map(|_| versions.to_json())));
+        }
+        if let Self::Design(_) = self {
+            entries.push(entry(&self.key(), text));
+            return storage.write_all(&entries);
         }
         if *self == Self::Saga {
             entries.push(entry(SAGA, &Draft::from_text(text).encode(metadata.settings)));

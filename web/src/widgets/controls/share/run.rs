@@ -52,5 +52,7 @@ pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
             <TaskBuilder run={run.clone()} on_link={move |url| setter.set(url)} />
         </>
     };
+    // A goal cannot name the rules of a design.
+    let homework = (!run.is_design()).then_some(homework);
     html! { <ShareDialog title="Share this run" {link} {downloads} {embed} {homework} {homework_url} {onclose} /> }
 }

@@ -1,0 +1,158 @@
+//! The Lab's view of a service design: its source, its verdict and a run.
+
+mod state;
+mod toolbar;
+mod verdict;
+
+use coordinator_core::design::Counterexample;
+use coordinator_worker::messages::Request;
+use gloo_timers::callback::Timeout;
+use yew::prelude::*;
+
+use super::{
+    code_editor::{self, CodeEditor, Language},
+    dispatching, files_menu,
+    frame::{self, Frame, Player, use_frame},
+    on, parts, problems,
+    run_view::{self, Maps, RunView},
+    saved::Browser,
+    state::Part,
+};
+use crate::{
+    hooks::{
+        use_job::LongJob,
+        use_pasted_link::{follow, use_pasted_link},
+    },
+    platform::media::reduced_motion,
+    routes::design::Content,
+};
+use state::{Action, Check, State};
+
+/// The class of the view.
+pub(super) const VIEW: &str = "design-view";
+/// The styles, bundled with this code to keep them out of the first load.
+const STYLE: &str = include_str!("designs/designs.css");
+/// The idle time after typing before the source is searched.
+const REST_MS: u32 = 250;
+
+/// The handle of the view's state.
+type Store = UseReducerHandle<State>;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct DesignsProps {
+    pub(super) content: Content,
+}
+
+/// Renders the view. Other content needs a new instance.
+#[component]
+pub(super) fn Designs(props: &DesignsProps) -> Html {
+    let state: Store = use_reducer(|| State::open(&Browser, &props.content, !reduced_motion()));
+    let (send, player) = use_frame(&state, state.run.as_ref());
+    use_pasted_link(follow);
+    use_check(&state);
+    let on_line = use_callback(state.dispatcher(), |line, state| {
+        state.dispatch(Action::Front(Part::Editor));
+        // The editor can take the focus only after its pane has been rendered.
+        Timeout::new(0, move || code_editor::show_line(line)).forget();
+    });
+    let shared = state.clone();
+    let class = classes!("lab-run", state.current_run().is_none().then_some("is-stale"));
+    html! {
+        <Frame view={VIEW} style={STYLE} title={state.title()} layout="lab-parts" front={state.front.name()}
+            player={player.clone()} link={move |()| shared.share()} send={send.clone()}>
+            { frame::notice(state.notice.as_deref(), None, &send) }
+            <div class="design-head">
+                { toolbar::view(&state, &send) }
+                { files_menu::unreadable(&state.saved, &send) }
+            </div>
+            { parts(state.front, &dispatching(&state, Action::Front)) }
+            { editor(&state) }
+            { verdict::view(&state, &on_line) }
+            { frame::run_pane(class, player.map(|it| run(&state, it, on_line)), "A run of the design appears here.") }
+        </Frame>
+    }
+}
+
+/// Searches each valid source in a worker of its own, which the next edit ends.
+#[hook]
+fn use_check(state: &Store) {
+    let state = state.clone();
+    use_effect_with((state.check == Check::Pending).then(|| state.text.clone()), move |text| {
+        let job = LongJob::default();
+        let timer = text.clone().map(|text| {
+            let (job, request) = (job.clone(), Request::Design { source: text.to_string() });
+            let heard = dispatching(&state, move |it| Action::Heard(text.clone(), Box::new(it)));
+            Timeout::new(if state.is_edited { REST_MS } else { 0 }, move || {
+                job.start(&request, heard)
+            })
+        });
+        move || drop((timer, job))
+    });
+}
+
+fn editor(state: &Store) -> Html {
+    let (run, read_only) = (state.current_run(), state.linked.is_some());
+    let shown = state.counterexample().filter(|_| !state.has_other_run());
+    let (marks, cause) = match (shown, run) {
+        (Some(it), _) => (vec![], it.marks.first().map(|it| it.line)),
+        (None, run) => run.map(run_view::source_marks).unwrap_or_default(),
+    };
+    let acting = run.filter(|it| it.cursor < it.run.end() && run_view::follows_lines(it));
+    let acting = acting.and_then(|it| it.run.trace.steps[it.cursor.checked_sub(1)? as usize].line);
+    let (problems, error) = match &state.check {
+        Check::Invalid(errors) => (errors.clone(), None),
+        Check::Halted(line, message) => {
+            ([].into(), Some((*line, AttrValue::from(message.clone()))))
+        }
+        _ => ([].into(), None),
+    };
+    let remarks = state.report().into_iter().flat_map(|it| it.doubts.iter().chain(&it.notes));
+    html! {
+        <section class="lab-editor" aria-label="Editor">
+            <CodeEditor language={Language::Design} label="Design" text={state.text.clone()} {read_only} keeps_history=true
+                problems={problems.clone()} {error} {marks} lines={shown.map(marked_lines).unwrap_or_default()}
+                cause={cause.filter(|_| !state.is_edited)} acting={acting.map(u32::from)} run={run.map_or(0, |it| it.run.digest)}
+                remarks={remarks.filter_map(|it| it.line).collect::<Vec<_>>()} on_change={dispatching(state, Action::Type)} />
+            if !problems.is_empty() {
+                <div class="problems">
+                    <ol>{ for problems.iter().enumerate().map(|it| problems::item(&state.text, read_only, it)) }</ol>
+                </div>
+            }
+            { toolbar::footer(state) }
+        </section>
+    }
+}
+
+/// Returns the editor's annotations for the cause. Marks that start at one line share its banner.
+fn marked_lines(found: &Counterexample) -> Vec<(u32, &'static str, Option<String>)> {
+    let mut lines = Vec::new();
+    for mark in &found.marks {
+        let here = found.marks.iter().filter(|it| it.line == mark.line && it.kind != "rule");
+        let words = here.map(|it| &*it.text).collect::<Vec<_>>().join(" ");
+        lines.extend((mark.line..=mark.last_line).map(|line| (line, "is-cause", None)));
+        lines.extend((!words.is_empty()).then_some((mark.line, "fault", Some(words))));
+    }
+    lines
+}
+
+fn run(state: &Store, player: Player, on_line: Callback<u32>) -> Html {
+    let is_other = state.has_other_run();
+    html! {
+        <RunView {player} maps={Maps::Worker} {on_line} is_explained={!is_other}>
+            <p class="design-run">
+                if state.current_run().is_none() {
+                    { "A run of an earlier version" }
+                } else if is_other {
+                    <b>{ "A changed run. " }</b>
+                    <button type="button" class="plain" onclick={on(state, Action::Select(state.rule))}>
+                        { "Back to the verdict’s run" }
+                    </button>
+                } else if state.rule.is_some() {
+                    { "The run that breaks the rule" }
+                } else if state.report().is_some() {
+                    { "A run without faults" }
+                }
+            </p>
+        </RunView>
+    }
+}

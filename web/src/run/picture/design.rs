@@ -1,0 +1,209 @@
+//! The picture of a service design: a card with the values of each role, and the messages that were never sent.
+
+use coordinator_core::{
+    event::Event, num::bounded, protocol::ProcessId, story::design_story, trace::DesignRun,
+};
+use coordinator_design::{Design, Trigger, Unsent, Variable};
+
+use super::{Card, Drawing, Part, Picture, Room, Tone, rect, tenths};
+use crate::run::{
+    diagram::{
+        Point, Rect, Size,
+        free_space::FreeSpace,
+        nodes::{Density, StageLayout},
+        route::Route,
+        text_width,
+    },
+    model::{at_cursor::AtCursor, run::Run},
+};
+
+/// The most lines of one value. Its tooltip has the rest.
+const MAX_LINES: i32 = 4;
+/// The height that a loop or an arc needs with its label.
+const LANE: i32 = 44;
+
+struct Roles {
+    layout: StageLayout,
+    unsent: Vec<Unsent>,
+}
+
+/// What the cards and labels need in a whole run. Widths are in tenths of the font size.
+struct Needs {
+    /// The width of each variable's name and of its longest value, by role.
+    rows: Vec<Vec<(i32, i32)>>,
+    name: i32,
+    label: i32,
+    has_loop: bool,
+}
+
+/// Arranges the largest cards that fit, preferably with room for labels between them, or else the lowest picture.
+pub(super) fn arrange(run: &Run, Room { size, .. }: Room) -> Option<Box<dyn Picture>> {
+    let (design, states) = run.scenario().design().zip(run.trace.design_run())?;
+    let unsent = design_story(&run.trace)?.unsent;
+    let width = |text: &str| text_width(text, 10);
+    let rows = design.roles().iter().enumerate().map(|(role, it)| {
+        let row = |(nth, it): (usize, &Variable)| {
+            let values = (0..=run.end()).map(|at| width(&states.values(at)[role][nth].to_string()));
+            (
+                width(&it.name) + if it.is_memory { 48 } else { 0 },
+                values.max().unwrap_or(0) * 11 / 10,
+            )
+        };
+        it.variables.iter().enumerate().map(row).collect()
+    });
+    let sent = run.trace.messages.iter().map(|it| (width(&it.name), it.from == it.to));
+    let messages = sent.chain(
+        unsent
+            .iter()
+            .map(|it| (width(&design.label(&it.message)), receiver(design, it) == it.role)),
+    );
+    let (label, has_loop) = messages.fold((0, false), |all, it| (all.0.max(it.0), all.1 || it.1));
+    let name = design.roles().iter().map(|it| text_width(&it.name, 12)).max()?;
+    let needs = &Needs { rows: rows.collect(), name, label, has_loop };
+    let scales = (12..=17).rev().map(|it| (it, true)).chain((11..=14).rev().map(|it| (it, false)));
+    let all = scales.flat_map(|scale| {
+        (1..=bounded(needs.rows.len()))
+            .rev()
+            .filter_map(move |columns| needs.grid(size, scale, columns))
+    });
+    Some(Box::new(Roles { layout: all.min_by_key(|it| it.size.height)?, unsent }))
+}
+
+fn receiver(design: &Design, unsent: &Unsent) -> usize {
+    design.handlers()[unsent.message.handler].role
+}
+
+impl Needs {
+    /// Returns a grid of cards, unless they would be too narrow. The style sheet uses the same measures.
+    fn grid(
+        &self,
+        room: Size,
+        (font, is_spaced): (i32, bool),
+        columns: i32,
+    ) -> Option<StageLayout> {
+        let (em, count) = (|it| tenths(font, it), bounded::<i32>(self.rows.len()));
+        let gap = if is_spaced { em(self.label + 50).max(112) } else { 14 };
+        let width = ((room.width - 16 + gap) / columns - gap).min(em(170));
+        let inner = ((width - 4) * 10 / font - 14).max(1);
+        let widest = self.rows.iter().flatten().fold(self.name, |most, it| most.max(it.0));
+        if columns > 1 && inner < widest.clamp(if is_spaced { 96 } else { 78 }, 130) {
+            return None;
+        }
+        let row = |&(name, value): &(i32, i32)| {
+            let below = if name + value + 6 <= inner {
+                0
+            } else {
+                (value * 9 / 8 / inner + 1).min(MAX_LINES)
+            };
+            18 + 12 * below
+        };
+        let height = |rows: &Vec<_>| em(36 + rows.iter().map(row).sum::<i32>()) + 6;
+        let (mut cards, mut bottom) = (Vec::new(), 0);
+        let gap = ((room.width - 16 - columns * width) / columns).clamp(gap, gap.max(em(140)));
+        for roles in self.rows.chunks(bounded(columns)) {
+            let y = match bottom {
+                0 if self.has_loop => LANE,
+                0 => 6,
+                _ => bottom + LANE + if is_spaced { em(20) } else { 0 },
+            };
+            let left = (room.width + gap - bounded::<i32>(roles.len()) * (width + gap)) / 2;
+            let tallest = roles.iter().map(height).max()?;
+            cards.extend(
+                (0..)
+                    .zip(roles)
+                    .map(|(nth, _)| rect(left + nth * (width + gap), y, width, tallest)),
+            );
+            bottom = y + tallest;
+        }
+        bottom += if columns == count && (count > 2 || !is_spaced) { LANE } else { 6 };
+        for card in &mut cards {
+            card.y += (room.height - bottom).max(0) / 2;
+        }
+        let size = Size { height: room.height.max(bottom), ..room };
+        Some(StageLayout { size, density: Density::Full, font, cards, machines: Vec::new() })
+    }
+}
+
+impl Picture for Roles {
+    fn style(&self) -> (&'static str, &'static [&'static str]) {
+        ("design-picture", &[include_str!("design.css")])
+    }
+
+    fn layout(&self) -> &StageLayout {
+        &self.layout
+    }
+
+    fn draw(&self, at: &AtCursor) -> Drawing {
+        let (trace, mut drawing) = (&at.run.trace, Drawing::default());
+        let Some((design, states)) = trace.setup.design().zip(trace.design_run()) else {
+            return drawing;
+        };
+        drawing.cards = trace.setup.ids().map(|id| (id, card(at, design, states, id))).collect();
+        let (mut space, font) = (FreeSpace::new(&self.layout), self.layout.font);
+        for unsent in self.unsent.iter().filter(|it| it.act <= at.cursor as usize) {
+            let [from, to] =
+                [unsent.role, receiver(design, unsent)].map(|it| ProcessId(bounded(it)));
+            let (route, name) = (self.route(from, to), design.label(&unsent.message));
+            let size =
+                Size { width: text_width(&name, font).max(5 * font) + font, height: 3 * font };
+            drawing.paths.push(("design-missing", route.path()));
+            if let Some(center) = space.reserve_on(size, route.rest(50), route) {
+                let lines = [Part::text("design-unsent-name", name), Part::text("", "never sent")];
+                drawing.taken.push(Rect::around(center, size));
+                drawing
+                    .panels
+                    .push(Part::group("design-unsent", lines).at(Rect::around(center, size)));
+            }
+        }
+        drawing
+    }
+
+    fn route(&self, from: ProcessId, to: ProcessId) -> Route {
+        if from != to {
+            return Route::between(&self.layout, from, to);
+        }
+        let card = self.layout.card(from);
+        let point = |eighths: i32, rise: i32| Point {
+            x: card.x + card.size.width * eighths / 8,
+            y: card.y - rise,
+        };
+        Route::curve(point(1, 0), point(4, LANE + 8), point(7, 0))
+    }
+}
+
+fn card(at: &AtCursor, design: &Design, states: &DesignRun, id: ProcessId) -> Card {
+    let (role, cursor) = (id.index(), at.cursor);
+    let (variables, values) = (&design.roles()[role].variables, &states.values(cursor)[role]);
+    // A rule stays broken, but a value that has changed since then is not what broke it.
+    let is_wrong = |nth: usize| {
+        let readers =
+            design.rules().iter().enumerate().filter(|(_, it)| it.reads.contains(&(role, nth)));
+        let mut moments = readers.filter_map(|(rule, _)| states.broken_at(rule));
+        moments.any(|it| it <= cursor && states.values(it)[role][nth] == values[nth])
+    };
+    let row = |(nth, it): (usize, &Variable)| {
+        let memory = it
+            .is_memory
+            .then(|| Part::text("design-memory", "memory").hint("A crash resets this value."));
+        let name =
+            Part { children: memory.into_iter().collect(), ..Part::text("design-name", &it.name) };
+        let value = Part::text("design-value", values[nth].to_string()).with(if is_wrong(nth) {
+            "is-wrong"
+        } else {
+            ""
+        });
+        Part::group("design-row", [name, value]).hint(format!("{} = {}", it.name, values[nth]))
+    };
+    let running = states.running(cursor).iter().map(|it| &design.handlers()[it.handler]);
+    let has_restarted =
+        at.run.trace.events_until(cursor).contains(&Event::Recovered { process: id });
+    let state = match running.filter(|it| it.role == role).collect::<Vec<_>>()[..] {
+        _ if !at.snapshot.processes[role].up => (Tone::Down, "Crashed".into()),
+        _ if (0..values.len()).any(is_wrong) => (Tone::Wrong, "Rule broken".into()),
+        [] => (Tone::Idle, if has_restarted { "Restarted, idle" } else { "Idle" }.into()),
+        [only] if only.trigger == Trigger::On => (Tone::Active, format!("Handles {}", only.name)),
+        [only] => (Tone::Active, format!("Runs “{}”", only.name)),
+        ref all => (Tone::Active, format!("Runs {} handlers", all.len())),
+    };
+    Card { class: "", state: Some(state), body: variables.iter().enumerate().map(row).collect() }
+}
