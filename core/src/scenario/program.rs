@@ -21,9 +21,11 @@ pub(super) static LANGUAGE: Language = Language {
     read: Program::read,
 };
 
-/// Only workflows, which the library needs.
-pub(super) static WORKFLOWS: Language =
-    Language { protocols: &[ProtocolId::WORKFLOW], read: Program::read_workflow };
+/// Only workflows, which the library needs, and designs, which Play opens.
+pub(super) static WORKFLOWS: Language = Language {
+    protocols: &[ProtocolId::WORKFLOW, ProtocolId::DESIGN],
+    read: |text| Program::read_design(text).unwrap_or_else(|| Program::read_workflow(text)),
+};
 
 /// Returns the protocol with this id. Those that take a program are recognised only if `language` is given.
 pub(super) fn protocol_of(id: &str, language: Option<&Language>) -> Option<ProtocolId> {

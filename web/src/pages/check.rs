@@ -32,13 +32,15 @@ use crate::{
         },
         store::{Dispatch, State},
     },
-    widgets::controls::{
-        footer::footer,
-        help::Help,
-        notices::{notice, problem_panel},
-        top_bar::{screen_link, top_bar},
+    widgets::{
+        controls::{
+            footer::footer,
+            help::Help,
+            notices::{notice, problem_panel},
+            top_bar::{screen_link, top_bar},
+        },
+        design_link::DesignLink,
     },
-    widgets::design_link::DesignLink,
 };
 use advanced::use_advanced_open;
 use answer::{announcement, preset_outcome, use_preset};

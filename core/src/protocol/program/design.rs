@@ -107,7 +107,7 @@ impl Program {
     }
 
     /// Parses a design's source or its [text](Self::text). Returns `None` for another kind of program.
-    pub(super) fn read_design(text: &str) -> Option<Result<Self, String>> {
+    pub(crate) fn read_design(text: &str) -> Option<Result<Self, String>> {
         let parse = |source: &str| Design::parse(source).map_err(|errors| first_error(&errors));
         let Some(fields) = text.trim_start().strip_prefix('{') else {
             let mut words = text.lines().filter_map(|line| line.split_whitespace().next());

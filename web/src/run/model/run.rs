@@ -12,8 +12,8 @@ use coordinator_core::{
     fault::Nature,
     num::bounded,
     protocol::{ProcessId, WorkOutcome},
-    scenario::{Entry, FIRST, Fault, Scenario, entry_of, first_run, origin_of},
-    simulate::simulate,
+    scenario::{Entry, FIRST, Fault, Scenario, entry_of, origin_of},
+    simulate::{simulate, simulate_first_run},
     story::{Beat, Explanation},
     trace::Trace,
 };
@@ -84,7 +84,7 @@ impl Run {
 
     /// Returns the first run, without linking in other protocols, the library or the evaluation of properties.
     pub fn first() -> Self {
-        let trace = simulate(&first_run()).with_shop_names();
+        let trace = simulate_first_run().with_shop_names();
         let (beats, markers) = (Beat::of_correct_commit(&trace), with_violation(&trace, None));
         Self::plain(trace, Some(&FIRST), beats, markers)
     }

@@ -1,0 +1,106 @@
+// Service designs in the Lab, in Play and in embeds.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { assertAccessible } from './harness/axe.mjs';
+import { markedLines, setSource, source } from './harness/editor.mjs';
+import { DEVICES, cardFlaws } from './harness/layout.mjs';
+import { suite } from './harness/suite.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const [BUG, FIX] = ['outbox-dual-write', 'outbox'].map((id) =>
+  readFileSync(new URL(`../../design/patterns/${id}.design`, import.meta.url), 'utf8'));
+const STILL = { ...DEVICES.desktop, reducedMotion: 'reduce' };
+
+/** @type {(page: Page, text: string) => Promise<void>} */
+const says = (page, text) => page.locator('.design-verdict', { hasText: text }).waitFor({ state: 'attached' });
+/** @type {(page: Page, name: string | RegExp) => Promise<void>} */
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+
+/** @param {Page} page */
+async function share(page) {
+  await press(page, 'Share');
+  const link = await page.getByRole('textbox', { name: 'Link' }).inputValue();
+  await page.keyboard.press('Escape');
+  return link;
+}
+
+suite('a design', (test) => {
+  test('is checked as it is typed, apart from changes to its run', async ({ page, open }) => {
+    await open('lab.html');
+    await page.getByRole('link', { name: 'Write a design' }).click();
+    await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
+    assert.deepEqual(await markedLines(page, 'fault'), [9]);
+    assert.deepEqual(await cardFlaws(page), []);
+    await assertAccessible(page);
+    for (const key of ['End', 'Enter']) await page.getByRole('slider', { name: 'Crash map' }).press(key);
+    await page.getByText('A changed run').waitFor();
+    await says(page, 'Broken: Every order ships');
+
+    await setSource(page, FIX.replace('to Shipping', 'to Shiping'));
+    await says(page, 'has an error');
+    assert.equal(await page.locator('.design-rules, .cm-line.fault').count(), 0);
+    await press(page, 'Use Shipping');
+    await says(page, 'Holds: Every order ships');
+    await setSource(page, FIX.replace('on PLACED', 'on LOST { shipped = {} }\n  on PLACED'));
+    await says(page, 'Undecided: Every order ships');
+    await setSource(page, FIX.replace('outbox -= id', 'let least = min({1} - {1})'));
+    await says(page, 'Line 13');
+  }, STILL);
+
+  test('keeps its stored format, and survives patterns, links and files', async ({ page, context, open, url }) => {
+    const mine = `${FIX}// Mine\n`;
+    await open('lab.html#/design/outbox-dual-write');
+    await page.getByRole('button', { name: 'Pause' }).waitFor();
+    const link = await share(page);
+    await page.evaluate((text) => Object.assign(localStorage, {
+      'coordinator-design': text,
+      'coordinator-design-versions': '[{"text":"design 1 \\"Older\\"","at":1700000000000}]',
+      'coordinator-design-pattern-inbox': 'design 1 "My inbox"',
+    }), mine);
+    await setSource(page, FIX);
+    await says(page, 'Holds: Every order ships');
+    await open('lab.html#/design/inbox');
+    await page.getByRole('heading', { name: 'My inbox' }).waitFor();
+    const other = await context.newPage();
+    await other.goto(`${url}lab.html#/design`);
+    await page.goto(link);
+    await page.getByText('The run that breaks the rule').waitFor();
+    assert.equal(await source(other), mine);
+    await press(page, 'Edit a copy');
+    await says(other, 'Broken: Every order ships');
+    await press(page, 'Files');
+    await page.getByRole('button', { name: 'Older, 1 line' }).waitFor();
+    await press(page, /^Transactional outbox/);
+    await press(page, 'Files');
+    const [file] = await Promise.all([page.waitForEvent('download'), press(page, /^Save as a file/)]);
+    assert.deepEqual([file.suggestedFilename(), readFileSync(await file.path(), 'utf8')], ['transactional-outbox.design', mine]);
+    const buffer = Buffer.from(`\ufeff${BUG.replaceAll('\n', '\r\n')}`);
+    await page.locator('input[type=file]').setInputFiles({ name: 'a.design', mimeType: 'text/plain', buffer });
+    await page.getByText('The run that breaks the rule').waitFor();
+  }, DEVICES.desktop);
+
+  test('plays on every page in its own words, which stay text', async ({ page, open }) => {
+    const markup = '<img src=x onerror=alert(1)>';
+    await open('lab.html#/design');
+    await setSource(page, BUG.replace(/"(Commit, then publish|place|A|Every order ships)"/g, `"${markup}"`));
+    await says(page, `Broken: ${markup}`);
+    const code = (await share(page)).split('#/lab/')[1];
+    const assertOwnWords = async () => {
+      assert.equal(await page.locator('img').count(), 0);
+      assert.doesNotMatch(await page.locator('main').ariaSnapshot(), /\b(saga|participants?|votes?|customer|decision|cost)\b/i);
+    };
+    for (const route of ['lab.html#/lab/', 'embed.html#/embed/', '#/present/', '#/play/']) {
+      await open(route + code);
+      await page.locator('.design-value.is-wrong', { hasText: markup }).waitFor();
+      await assertOwnWords();
+    }
+    await press(page, 'Every event and log');
+    for (const name of ['Events', 'Setup', 'State', 'Results']) {
+      await page.getByRole('tab', { name }).click();
+      await assertOwnWords();
+    }
+    await page.getByRole('link', { name: 'Edit in the Lab' }).click();
+    await says(page, `Broken: ${markup}`);
+  }, STILL);
+});
