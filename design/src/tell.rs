@@ -102,7 +102,7 @@ impl Design {
     /// Tells how a run of this design breaks the rule with this index.
     ///
     /// The story of an `always` rule stops where the rule is first false. For an `eventually` rule, `cycle` has the
-    /// acts that can then repeat for ever. It is empty if nothing has to run, and `None` if that is unknown.
+    /// acts that can then repeat without end. It is empty if nothing has to run, and `None` if that is unknown.
     pub fn tell(&self, rule: usize, acts: &[Act], cycle: Option<&[Act]>) -> Story {
         let rule = &self.rules[rule];
         let mut narrator = Narrator::new(self, acts, Tense::Past);

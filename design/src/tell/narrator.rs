@@ -172,7 +172,7 @@ impl<'a> Narrator<'a> {
         match run.origin {
             Origin::Call(_) if copy == 0 => self.phrase.weight = Weight::Implied,
             Origin::Event if copy == 0 && !again.is_empty() && is_new => {
-                title = format!("another {title}")
+                title = format!("another {title}");
             }
             Origin::Job | Origin::Event if copy == 0 => title += again,
             _ => {}
@@ -237,8 +237,8 @@ impl<'a> Narrator<'a> {
         self.take_effect(act);
         if let Some(callee) = callee {
             self.say("calls", "called", &format!("{label} on {to}"));
-            self.register(callee, message, Origin::Call(act.run)).reads =
-                self.runs[&act.run].reads.clone();
+            let reads = self.runs[&act.run].reads.clone();
+            self.register(callee, message, Origin::Call(act.run)).reads = reads;
             self.update(act.run, |it| it.call = Some((callee, act.line)));
             self.topics[self.design.handler_of(message).role] = Some(callee);
         } else {
