@@ -44,6 +44,15 @@ impl Stack {
         self.frames.last().expect("a stack has a frame")
     }
 
+    /// Estimates the operations that copying and numbering the stack take.
+    fn cost(&self) -> usize {
+        let cost = |(_, frame): &(u32, Frame)| {
+            let values = frame.locals.iter().flatten().chain(&frame.message.arguments);
+            1 + (frame.locals.len() + values.map(Value::weight).sum::<usize>()) / 8
+        };
+        self.frames.iter().map(cost).sum()
+    }
+
     fn top_mut(&mut self) -> &mut Frame {
         &mut self.frames.last_mut().expect("a stack has a frame").1
     }
@@ -101,11 +110,6 @@ impl<'a> Move<'a> {
         let has_turn = !(arrives && this.arrives_separately(&frame.message));
         this.run(&start, stack, has_turn.then_some(values))?;
         while let Some((outcome, stack)) = this.open.pop() {
-            if this.outcomes.len() + this.open.len() > MAX_BRANCHES
-                || this.operations > MAX_OPERATIONS
-            {
-                return Err(Halt::Limit(Limit::Step(design.next_op(frame).span.at.line)));
-            }
             this.run(&outcome, &stack, None)?;
         }
         Ok(this)
@@ -155,8 +159,14 @@ impl<'a> Move<'a> {
                 outcome.acts.extend(advance.acts(role, *run, outcome.last_run));
             }
             let Advance { frame, values: after, stop, line, blocks, operations, .. } = advance;
-            self.operations += operations + stack.frames.len() + outcome.stacks.len();
             *stack.top_mut() = frame;
+            self.operations +=
+                operations + outcome.stacks.iter().chain([&stack]).map(Stack::cost).sum::<usize>();
+            if self.outcomes.len() + self.open.len() > MAX_BRANCHES
+                || self.operations > MAX_OPERATIONS
+            {
+                return Err(Halt::Limit(Limit::Step(line)));
+            }
             outcome.blocks.extend(blocks);
             if values.is_some() {
                 outcome.values = Some(after);

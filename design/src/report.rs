@@ -86,6 +86,8 @@ impl fmt::Display for Doubt {
 pub enum Note {
     /// The branch at this line never ran.
     DeadBranch(u32),
+    /// No code sends to the handler with this name and line, although the same code ran in another role.
+    Unaddressed(String, u32),
     /// The `eventually` rule with this name and line was true in every state.
     NeverFalse(String, u32),
     /// No code assigns a value that the `always` rule with this name and line reads.
@@ -111,6 +113,7 @@ impl Note {
     pub fn line(&self) -> Option<u32> {
         match self {
             Self::DeadBranch(line)
+            | Self::Unaddressed(_, line)
             | Self::NeverFalse(_, line)
             | Self::Constant(_, line)
             | Self::Sequence(_, line)
@@ -142,6 +145,9 @@ impl fmt::Display for Note {
         let quoted = |labels: &[String]| listed(labels.iter().map(|label| format!("“{label}”")));
         match self {
             Self::DeadBranch(line) => write!(f, "The branch at line {line} never ran."),
+            Self::Unaddressed(handler, _) => {
+                write!(f, "{handler} never ran, because no `call` or `publish` names it.")
+            }
             Self::NeverFalse(rule, _) => {
                 write!(f, "“{rule}” was never false, so it demands no progress.")
             }

@@ -22,7 +22,7 @@ pub(crate) fn listed(phrases: impl IntoIterator<Item = impl Into<String>>) -> St
 
 impl Expr {
     /// Returns whether the expression or any part of it passes a test.
-    fn contains(&self, test: &impl Fn(&ExprKind) -> bool) -> bool {
+    pub(crate) fn contains(&self, test: &impl Fn(&ExprKind) -> bool) -> bool {
         use ExprKind as E;
         test(&self.kind)
             || match &self.kind {
@@ -44,7 +44,7 @@ impl Expr {
 }
 
 impl Design {
-    /// Returns the faults, assumptions and bounds that a pass covers, in one or two sentences.
+    /// Returns the faults, assumptions and bounds that a pass covers, as sentences.
     pub fn scope(&self) -> String {
         let ops = || {
             self.handlers.iter().flat_map(|handler| {
@@ -72,15 +72,10 @@ impl Design {
                 && matches!(op, OpKind::Call { may_time_out, .. } if *may_time_out || !role.assumes(Assumption::NoCrashes))
         });
         let bounds = [
-            overlaps.then(|| format!("{COPIES} copies of each event")),
-            abandons.then(|| "1 late copy of each call".into()),
+            overlaps.then(|| format!(" At most {COPIES} copies of an event are handled at once.")),
+            abandons.then(|| " Of identical calls that overlap, at most one becomes late.".into()),
         ];
-        let bounds = listed(bounds.into_iter().flatten());
-        let bounds = if bounds.is_empty() {
-            bounds
-        } else {
-            format!(" At most {bounds} can be in progress at once.")
-        };
+        let bounds: String = bounds.into_iter().flatten().collect();
         format!(
             "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}"
         )
@@ -116,7 +111,38 @@ impl Design {
                 }
             }
         }
+        let crashes = |it: &&Handler| !self.roles[it.role].assumes(Assumption::NoCrashes);
+        for handler in self.handlers.iter().filter(crashes) {
+            let role = &self.roles[handler.role];
+            // A job that never begins cannot break an `always` rule.
+            if handler.trigger == Trigger::Once && self.demands_progress() {
+                phrases.push("that no crash loses the first step or call of a `once` job".into());
+            }
+            let calls = handler.code.iter().any(|op| matches!(op.kind, OpKind::Call { .. }));
+            if calls && role.has_memory() && role.assumes(Assumption::NoLateCalls) {
+                phrases.push(format!(
+                    "that {} never crashes while it waits for another role",
+                    role.name
+                ));
+            }
+        }
         listed(phrases)
+    }
+
+    fn demands_progress(&self) -> bool {
+        self.rules.iter().any(|rule| rule.kind == RuleKind::Eventually)
+    }
+
+    /// Returns a note for each `on` handler that no code names. If another role shares its code, it does not count as idle.
+    pub(crate) fn unaddressed(&self) -> impl Iterator<Item = Note> {
+        let is_named = |index| {
+            self.handlers.iter().flat_map(|it| &it.code).any(|op| {
+                matches!(&op.kind, OpKind::Publish(request) | OpKind::Call { request, .. } if request.handler == index)
+            })
+        };
+        (self.handlers.iter().enumerate())
+            .filter(move |&(index, it)| it.trigger == Trigger::On && !is_named(index))
+            .map(|(_, it)| Note::Unaddressed(self.full_name(it), it.line))
     }
 
     /// Returns a handler's name together with its role.
@@ -143,10 +169,10 @@ impl Design {
             (!labels.is_empty()).then_some(labels)
         };
         let mut notes = Vec::new();
-        if self.rules.iter().all(|rule| rule.kind == RuleKind::Always) {
-            notes.push(Note::NoEventually);
-        } else {
+        if self.demands_progress() {
             notes.extend(labels(|job| job.trigger == Trigger::Every).map(Note::Repairs));
+        } else {
+            notes.push(Note::NoEventually);
         }
         notes.extend(labels(has_atomic_guard).map(Note::AtomicGuards));
         for note in

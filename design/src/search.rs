@@ -173,13 +173,16 @@ impl Search<'_> {
         if is_unbroken {
             doubt = doubt.or_else(|| self.idle_handlers());
         }
-        let notes = if is_unbroken && doubt.is_none() { self.notes() } else { Vec::new() };
+        let mut notes = if is_unbroken && doubt.is_none() { self.notes() } else { Vec::new() };
         if doubt.is_none() || !self.rulings.contains(&Ruling::Undecided) {
             doubt = None;
             self.rulings
                 .iter_mut()
                 .filter(|it| **it == Ruling::Undecided)
                 .for_each(|it| *it = Ruling::Holds);
+        }
+        if self.graph.was_crowded && self.rulings.contains(&Ruling::Holds) {
+            notes.insert(0, Note::Crowded);
         }
         Report { states: self.graph.nodes.len(), rules: self.rulings, doubt, notes }
     }
@@ -208,7 +211,7 @@ impl Search<'_> {
                 notes.push(Note::Constant(rule.name.clone(), rule.lines.0));
             }
         }
-        notes.extend(self.graph.was_crowded.then_some(Note::Crowded));
+        notes.extend(design.unaddressed());
         notes.extend(design.reminders());
         notes
     }

@@ -23,6 +23,15 @@ impl Value {
         members.dedup();
         Self::Set(members.into())
     }
+
+    /// Estimates the work of hashing or comparing the value.
+    pub(crate) fn weight(&self) -> usize {
+        match self {
+            Self::Bool(_) | Self::Number(_) => 1,
+            Self::Word(word) => 1 + word.len() / 16,
+            Self::Set(members) => 1 + members.iter().map(Self::weight).sum::<usize>(),
+        }
+    }
 }
 
 /// Formats the value as in a source. The alternate form, `{:#}`, omits the quotes of words that are plain names.

@@ -126,7 +126,10 @@ fn mistakes_in_declarations_get_a_remedy() {
         ("on A(a, a) { n = «a» }", "Two parameters"),
         ("on A «when» ok { }", "use `if`"),
         ("every «relay» { }", "double quotes"),
-        ("every \"relay\" when running(«relay») { }", "`\"relay\"`"),
+        ("every \"relay\" when not running(«relay») { }", "`\"relay\"`"),
+        ("on A { } may \"a\" when ok and «running(A)» { }", "`not running"),
+        ("on A { } may \"a\" when not (ok or not «running(A)») { }", "`not running"),
+        ("on A { } may \"a\" when not «running(A) == ok» { }", "`not running"),
         ("«Memory» a = 0 on A { }", "`memory`"),
         ("saved a = «min({})»", "empty"),
         ("«assume» no crashes", "start of a role"),
@@ -196,7 +199,7 @@ fn unusual_designs_are_valid() {
         "on A { if ok { return 1 } return me } on B { let x = call A to Shop }",
         "on A { if ok { let x = 1 n = x } else { let x = me state = x } }",
         "on A(_, _) { call A(1, ok) to Shop else if ok { } }",
-        "may \"A\" when running(A) or running(\"A\") { } on A { }",
+        "may \"A\" when not (running(A) or running(\"A\")) { } on A { }",
     ] {
         parsed(&with_role(declarations));
     }

@@ -74,6 +74,7 @@ class Design:
         self.used: set[int] = set()
         self.commit: Op | None = None
         self.is_in_guard = False
+        self.signs: list[int] = []  # For each `running`: -1 if it is negated, 0 if it is compared, or else 1.
         self.take("design"), self.take("1"), self.label()
         everywhere = self.assumptions("every role", ASSUMPTIONS)
         while self.eat("role"):
@@ -175,6 +176,8 @@ class Design:
                 self.is_in_guard = True
                 handler.guard = self.typed(bool)
                 self.is_in_guard = False
+                if any(sign != -1 for sign in self.signs):
+                    raise DesignError(line, "`running` must be negated")
             handler.entry = len(self.code)
             self.handlers.append(handler)
             self.block("no timeouts" not in self.assumes[self.role])
@@ -280,11 +283,12 @@ class Design:
         return lambda saved, env: need(line, inner(saved, env), kind)
 
     def expression(self, level: int = 0) -> Expr:
-        line, first_word = self.line(), len(self.words)
+        line, first_word, first_sign = self.line(), len(self.words), len(self.signs)
         if level == len(LEVELS):
             return self.atom()
         if not LEVELS[level] and self.eat("not"):
             inner = self.expression(level)
+            self.signs[first_sign:] = [-it for it in self.signs[first_sign:]]
             return lambda saved, env: not need(line, inner(saved, env), bool)
         left = self.expression(level + 1)
         while self.peek() in LEVELS[level]:
@@ -293,6 +297,7 @@ class Design:
             left = binary(line, sign, left, self.expression(level + 1))
             if "==" in LEVELS[level]:
                 self.compared.update(range(first_word, len(self.words)))
+                self.signs[first_sign:] = [0 for _ in self.signs[first_sign:]]
                 break
         return left
 
@@ -341,6 +346,7 @@ class Design:
             raise DesignError(line, "`running` is only allowed in a job's `when`")
         handler, _ = (self.role, self.label() if self.peek()[0] == '"' else self.name()), self.take(")")
         self.watched[handler] = line
+        self.signs.append(1)
         return lambda saved, env: handler in env[RUNNING]
 
     def variable(self, line: int, role: str, name: str) -> Expr:

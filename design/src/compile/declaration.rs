@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     Assumption, Design, Halt, Handler, Role, Rule, RuleKind, Trigger, Variable,
-    code::{Expr, OpKind},
+    code::{Expr, ExprKind, OpKind, Operator},
     evaluate::Scope,
     limit::MAX_MEMBERS,
 };
@@ -157,6 +157,7 @@ impl Compiler<'_> {
         self.body.is_in_guard = true;
         let guard = (is_job && self.cursor.eat("when")).then(|| self.expression()).transpose()?;
         self.body.is_in_guard = false;
+        guard.iter().try_for_each(|it| check_running(it, false))?;
         self.body.may_time_out = !self.roles[role].assumes(Assumption::NoTimeouts);
         self.block()?;
         self.emit(self.cursor.previous().span, OpKind::Return(None));
@@ -211,5 +212,25 @@ impl Compiler<'_> {
         }
         let lines = (start.at.line, self.cursor.previous().span.at.line);
         Ok(Rule { kind, name, lines, reads, condition })
+    }
+}
+
+/// Rejects a guard that a running handler could make true.
+///
+/// The search lets a handler die only straight after a step. That covers a later death only if the handler's absence
+/// never keeps a job from starting.
+fn check_running(expr: &Expr, is_negated: bool) -> Compiled {
+    match &expr.kind {
+        ExprKind::Running(_) if is_negated => Ok(()),
+        ExprKind::Not(inner) => check_running(inner, !is_negated),
+        ExprKind::Binary(Operator::And | Operator::Or, left, right) => {
+            check_running(left, is_negated).and_then(|()| check_running(right, is_negated))
+        }
+        _ if expr.contains(&|it| matches!(it, ExprKind::Running(_))) => {
+            let message = "A job can only wait for a handler to end. Write `not running(…)`, \
+                           or test a value that the handler sets when it starts.";
+            Err(error(expr.span, message))
+        }
+        _ => Ok(()),
     }
 }

@@ -18,24 +18,39 @@ pub(super) struct Edge {
 
 const UNVISITED: Id = 0;
 /// Marks a state that is outside the region, or whose component is complete.
-const DONE: Id = Id::MAX;
+pub(super) const DONE: Id = Id::MAX;
+/// Marks a state that may belong to an ending within the component that is being pruned.
+const KEPT: Id = DONE - 1;
 
-/// Returns the endings within `region`, each in ascending order. Ids are less than `count`.
+/// Returns the endings within `region`, each in ascending order.
+///
+/// `marks` has [`DONE`] for each state, before and after. The time can be quadratic, so each round asks whether it
+/// `can_afford` its edges. If not, the result is incomplete.
 pub(super) fn endings<'a>(
     region: Vec<Id>,
-    count: usize,
+    marks: &mut [Id],
     edges: impl Fn(Id) -> &'a [Edge],
+    mut can_afford: impl FnMut(usize) -> bool,
 ) -> Vec<Vec<Id>> {
-    let (mut found, mut regions, mut low) = (Vec::new(), vec![region], vec![DONE; count]);
-    while let Some(region) = regions.pop() {
-        components(&region, &mut low, &edges, |component| {
+    let (mut found, mut regions) = (Vec::new(), vec![region]);
+    while let Some(region) = regions.pop()
+        && can_afford(region.iter().map(|&it| 1 + edges(it).len()).sum())
+    {
+        components(&region, marks, &edges, |component, marks| {
             component.sort_unstable();
-            let is_inside = |edge: &Edge| component.binary_search(&edge.to).is_ok();
-            let can_stay = |state: &Id| {
-                let mut actions = edges(*state).chunk_by(|a, b| a.action == b.action);
-                actions.all(|outcomes| outcomes.iter().any(is_inside))
-            };
-            let kept: Vec<_> = component.iter().copied().filter(can_stay).collect();
+            for &state in &*component {
+                marks[state as usize] = KEPT;
+            }
+            // Exits tend to be far from the start, so going backwards removes a whole path to one in a single round.
+            for &state in component.iter().rev() {
+                let mut actions = edges(state).chunk_by(|a, b| a.action == b.action);
+                if !actions.all(|outcomes| outcomes.iter().any(|it| marks[it.to as usize] == KEPT))
+                {
+                    marks[state as usize] = DONE;
+                }
+            }
+            let kept: Vec<_> =
+                component.iter().copied().filter(|&it| marks[it as usize] == KEPT).collect();
             if kept.len() == component.len() {
                 found.push(kept);
             } else if !kept.is_empty() {
@@ -51,7 +66,7 @@ fn components<'a>(
     region: &[Id],
     low: &mut [Id],
     edges: impl Fn(Id) -> &'a [Edge],
-    mut found: impl FnMut(&mut [Id]),
+    mut found: impl FnMut(&mut [Id], &mut [Id]),
 ) {
     for &state in region {
         low[state as usize] = UNVISITED;
@@ -76,7 +91,7 @@ fn components<'a>(
                     path.push((state, rest, base));
                 }
                 [] if low[at] == id(base + 1) => {
-                    found(&mut stack[base..]);
+                    found(&mut stack[base..], low);
                     stack.drain(base..).for_each(|member| low[member as usize] = DONE);
                 }
                 [] => {}
@@ -105,6 +120,25 @@ mod tests {
     }
 
     #[test]
+    fn a_walk_towards_an_exit_takes_one_round() {
+        let steps = |it: Id| {
+            vec![Edge { action: 0, to: it.saturating_sub(1) }, Edge { action: 1, to: it + 1 }]
+        };
+        let graph: Vec<_> = (0..99).map(steps).chain([Vec::new()]).collect();
+        let mut rounds = 0;
+        let found = endings(
+            (0..100).collect(),
+            &mut [DONE; 100],
+            |it| &graph[it as usize],
+            |_| {
+                rounds += 1;
+                true
+            },
+        );
+        assert_eq!((found, rounds), (vec![vec![99]], 1));
+    }
+
+    #[test]
     fn endings_are_the_maximal_sets_that_meet_the_definition() {
         let mut seed = 1_u32;
         let mut random = |bound: u32| {
@@ -121,7 +155,12 @@ mod tests {
             let all: Vec<u32> = (1..1 << STATES).filter(|&set| is_ending(set, &graph)).collect();
             let mut expected = all.clone();
             expected.retain(|&set| all.iter().all(|&other| other == set || other & set != set));
-            let found = endings((0..STATES).collect(), graph.len(), |it| &graph[it as usize]);
+            let found = endings(
+                (0..STATES).collect(),
+                &mut [DONE; STATES as usize],
+                |it| &graph[it as usize],
+                |_| true,
+            );
             let mut found: Vec<u32> =
                 found.iter().map(|it| it.iter().map(|state| 1 << state).sum()).collect();
             found.sort_unstable();

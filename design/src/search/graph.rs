@@ -5,14 +5,14 @@ use core::cmp::Reverse;
 
 use super::{
     Situation,
-    endings::{Edge, endings},
+    endings::{DONE, Edge, endings},
     parts::{OPERATION, Parts},
     state::{Action, State},
     table::{Id, Table, id},
 };
 use crate::{
     Design, Halt, Limit, Value,
-    limit::{MAX_BYTES, MAX_NUMBERS, MAX_OPERATIONS, MAX_WAITING, MAX_WORK},
+    limit::{MAX_NUMBERS, MAX_OPERATIONS, MAX_WAITING},
 };
 
 /// The faults and the moves on the way to a state.
@@ -63,6 +63,8 @@ pub(super) struct Graph<'a> {
     world_ids: Table<Vec<Id>>,
     worlds: Vec<World>,
     queue: BinaryHeap<Reverse<(Cost, Id)>>,
+    /// A buffer for [`endings`].
+    marks: Vec<Id>,
     /// Buffers for the successor that is being built.
     next: State,
     packed: Vec<Id>,
@@ -86,6 +88,7 @@ impl<'a> Graph<'a> {
             world_ids: Table::default(),
             worlds: Vec::new(),
             queue: [Reverse(((0, 0), 0))].into(),
+            marks: Vec::new(),
             packed: Vec::new(),
         };
         graph.number_next();
@@ -106,14 +109,20 @@ impl<'a> Graph<'a> {
         self.nodes[node as usize].cost
     }
 
-    pub(super) fn owed(&self, node: Id) -> &[Edge] {
-        self.nodes[node as usize].owed.as_deref().unwrap_or_default()
-    }
-
     /// Returns the endings of a level. No ending spans two levels, because its states reach each other without a fault.
-    pub(super) fn endings(&self, level: &[Id]) -> Vec<Vec<Id>> {
-        let expanded = level.iter().copied().filter(|&it| self.nodes[it as usize].owed.is_some());
-        endings(expanded.collect(), self.nodes.len(), |node| self.owed(node))
+    pub(super) fn endings(&mut self, level: &[Id]) -> Vec<Vec<Id>> {
+        let owed = |node: Id| self.nodes[node as usize].owed.as_deref();
+        let expanded = level.iter().copied().filter(|&it| owed(it).is_some()).collect();
+        let can_afford = |edges: usize| {
+            self.parts.spend(4 * edges);
+            let is_spent = self.parts.check_reserve().is_err();
+            if is_spent {
+                self.limit.get_or_insert(Limit::Work);
+            }
+            !is_spent
+        };
+        self.marks.resize(self.nodes.len(), DONE);
+        endings(expanded, &mut self.marks, |it| owed(it).unwrap_or_default(), can_afford)
     }
 
     /// Visits and returns the unvisited states that need the fewest faults, nearest first.
@@ -138,7 +147,7 @@ impl<'a> Graph<'a> {
                 Err(Halt::Limit(limit)) => {
                     // The work before a step is given up has not been counted.
                     if matches!(limit, Limit::Step(_) | Limit::Size(_)) {
-                        self.parts.work += OPERATION * MAX_OPERATIONS;
+                        self.parts.spend(OPERATION * MAX_OPERATIONS);
                     }
                     self.limit.get_or_insert(limit);
                 }
@@ -148,24 +157,20 @@ impl<'a> Graph<'a> {
         Ok(level)
     }
 
-    fn check_budget(&self) -> Result<(), Halt> {
-        let is_spent = self.parts.work > MAX_WORK || self.parts.bytes > MAX_BYTES;
-        if is_spent { Err(Halt::Limit(Limit::Work)) } else { Ok(()) }
-    }
-
     /// Evaluates the rules in a state, and returns whether its values are within the limits.
     fn judge(&mut self, node: Id, state: &State) -> Result<bool, Halt> {
-        self.check_budget()?;
+        self.parts.check_budget()?;
         let (world, is_new) = self.world_ids.intern(state.values.as_slice());
         self.nodes[node as usize].world = world;
         if is_new {
             let rules = &self.parts.design.rules;
             self.worlds.push(World { is_false: vec![false; rules.len()], is_within_limits: false });
-            let values: Vec<_> = state.values.iter().map(|&it| &self.parts.values[it]).collect();
+            let values: Vec<_> =
+                state.values.iter().map(|&it| self.parts.values[it].clone()).collect();
             for (rule, is_false) in rules.iter().zip(&mut self.worlds[world as usize].is_false) {
                 let mut scope = rule.scope(&values);
                 *is_false = !scope.test(&rule.condition)?;
-                self.parts.work += OPERATION * scope.operations;
+                self.parts.spend(OPERATION * scope.operations);
             }
             self.worlds[world as usize].is_within_limits = self.note_values(state);
         }
@@ -212,7 +217,7 @@ impl<'a> Graph<'a> {
             if self.is_calm && !is_owed {
                 continue;
             }
-            self.check_budget()?;
+            self.parts.check_budget()?;
             self.transitions(node, state, action, found)?;
             for transition in found.drain(..) {
                 let (cost, to) = ((faults + transition.faults, moves + 1), transition.to);
@@ -260,7 +265,7 @@ impl<'a> Graph<'a> {
         let role = self.parts.summary(stack).active_role;
         for (outcome, change) in self.parts.changes(stack, state.values[role])?.iter().enumerate() {
             let faults = change.faults + u32::from(action.is_fault());
-            self.parts.work += 1 + change.blocks.len();
+            self.parts.spend(1 + change.blocks.len());
             if faults == 0 || state.allows(&self.parts, change) && self.admits_fault(state) {
                 change.blocks.iter().for_each(|&block| self.ran[block] = true);
                 self.next.follow(state, &self.parts, action, role, change);
@@ -279,7 +284,7 @@ impl<'a> Graph<'a> {
     /// Returns the id of the successor that has just been built.
     fn number_next(&mut self) -> Id {
         self.next.pack(&mut self.packed);
-        self.parts.work += self.packed.len();
+        self.parts.spend(self.packed.len());
         let (node, is_new) = self.states.intern(self.packed.as_slice());
         if is_new {
             self.parts.bytes += 128 + 4 * self.packed.len();

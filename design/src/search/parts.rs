@@ -4,8 +4,9 @@ use alloc::{rc::Rc, vec::Vec};
 
 use super::table::{Id, Map, Table};
 use crate::{
-    Design, Halt, Message, Origin, Trigger, Value,
+    Design, Halt, Limit, Message, Origin, Trigger, Value,
     evaluate::{Scope, members},
+    limit::{MAX_BYTES, MAX_WORK},
     moves::{self, Move, Outcome, Stack},
 };
 
@@ -51,10 +52,10 @@ pub(super) struct Parts<'a> {
     /// An estimate of the search's memory that is the same on every platform.
     pub(super) bytes: usize,
     /// An estimate of the search's time that is the same on every platform.
-    pub(super) work: usize,
+    work: usize,
 }
 
-fn bytes<'a>(values: impl IntoIterator<Item = &'a Value>) -> usize {
+pub(super) fn bytes<'a>(values: impl IntoIterator<Item = &'a Value>) -> usize {
     64 + values.into_iter().map(|value| 24 * (1 + members(value).len())).sum::<usize>()
 }
 
@@ -75,13 +76,33 @@ impl<'a> Parts<'a> {
         }
     }
 
+    pub(super) fn spend(&mut self, work: usize) {
+        self.work = self.work.saturating_add(work);
+    }
+
+    /// Fails if no further state may be expanded.
+    pub(super) fn check_budget(&self) -> Result<(), Halt> {
+        self.check_within(MAX_WORK, MAX_BYTES)
+    }
+
+    /// Fails if the reserve is spent too, which pays for the endings and witnesses of the states that were found.
+    pub(super) fn check_reserve(&self) -> Result<(), Halt> {
+        self.check_within(2 * MAX_WORK, MAX_BYTES + MAX_BYTES / 4)
+    }
+
+    fn check_within(&self, work: usize, bytes: usize) -> Result<(), Halt> {
+        if self.work > work || self.bytes > bytes { Err(Halt::Limit(Limit::Work)) } else { Ok(()) }
+    }
+
     pub(super) fn number_values(&mut self, values: &[Value]) -> Id {
+        self.spend(values.iter().map(Value::weight).sum());
         let (id, is_new) = self.values.intern(values);
         self.bytes += if is_new { bytes(values) } else { 0 };
         id
     }
 
     pub(super) fn number_message(&mut self, message: &Message) -> Id {
+        self.spend(message.arguments.iter().map(Value::weight).sum());
         let (id, is_new) = self.messages.intern(message);
         self.bytes += if is_new { bytes(&message.arguments) } else { 0 };
         id
@@ -144,7 +165,7 @@ impl<'a> Parts<'a> {
             return Ok(known.clone());
         }
         let found = Move::of(self.design, &self.stacks[stack], &self.values[values], 0)?;
-        self.work += OPERATION * found.operations;
+        self.spend(OPERATION * found.operations);
         let changes: Rc<[_]> =
             found.outcomes.into_iter().map(|it| self.number_outcome(it)).collect();
         self.changes.insert((stack, values), changes.clone());
@@ -180,7 +201,7 @@ impl<'a> Parts<'a> {
                 found.extend(self.design.instances_in(index, &mut scope)?);
             }
         }
-        self.work += OPERATION * scope.operations;
+        self.spend(OPERATION * scope.operations);
         self.bytes += 64 + 4 * found.len();
         let jobs: Rc<[_]> = found.iter().map(|job| self.number_message(job)).collect();
         self.jobs.insert(key, jobs.clone());

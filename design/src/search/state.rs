@@ -140,7 +140,7 @@ impl State {
         for (index, role) in parts.design.roles.iter().enumerate() {
             if !self.is_busy(parts, index) {
                 for &job in parts.jobs(index, self.values[index], &running)?.iter() {
-                    if !self.spent.contains(&job)
+                    if self.spent.binary_search(&job).is_err()
                         && self.roots(parts, Origin::Job).all(|it| it != job)
                     {
                         actions.push(Action::Start(job));

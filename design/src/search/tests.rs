@@ -174,3 +174,38 @@ fn numbers_can_be_negative() {
         None
     );
 }
+
+#[test]
+fn the_scope_names_the_runs_that_a_pass_leaves_out() {
+    let callee =
+        "role B { assume no crashes  saved n = 0  on E { n = 1 } } eventually \"r\": B.n == 1";
+    for (caller, clause) in [
+        (r#"assume no timeouts  once "a" { call E to B }"#, "first step or call of a `once` job"),
+        (r#"every "a" { call E to B }"#, "identical calls that overlap"),
+        (
+            r#"assume no late calls  memory m = 0  every "a" { call E to B }"#,
+            "A never crashes while",
+        ),
+    ] {
+        let body = format!("role A {{ {caller} }} {callee}");
+        assert_eq!(faults(&body), None);
+        assert!(design(&body).scope().contains(clause), "{clause}");
+    }
+}
+
+#[test]
+fn a_pass_names_a_twin_that_gets_no_message() {
+    let report = search(
+        r#"role A, B { saved n = 0  on E { n = 1 } } role C { once "a" { call E to A } } always "r": A.n + B.n <= 1"#,
+    );
+    assert_eq!(report.notes, [Note::Unaddressed("E in B".into(), 1), Note::NoEventually]);
+}
+
+#[test]
+fn withheld_faults_are_noted_beside_a_broken_rule() {
+    let report = search(
+        r#"assume no duplicates role A { saved n = 0  once "a" for i in {1, 2, 3} { publish E to A }  on E { n = 1 } }
+        always "broken": A.n == 0  always "holds": A.n <= 1"#,
+    );
+    assert_eq!(report.notes, [Note::Crowded]);
+}

@@ -4,6 +4,7 @@ use alloc::{collections::VecDeque, vec, vec::Vec};
 
 use super::{
     graph::{Graph, Transition},
+    parts::{OPERATION, bytes},
     state::Action,
     table::{Id, Map},
 };
@@ -36,6 +37,7 @@ impl Graph<'_> {
 
     /// Returns the owed transitions without a fault that stay within an ending.
     fn staying(&mut self, node: Id, ending: &[Id]) -> Result<Vec<Transition>, Halt> {
+        self.parts.check_reserve()?;
         let (state, mut found) = (self.state(node), Vec::new());
         for action in state.actions(&mut self.parts)? {
             if action.is_owed(&self.parts) {
@@ -50,7 +52,9 @@ impl Graph<'_> {
     fn cycle(&mut self, home: Id, ending: &[Id]) -> Result<Vec<Transition>, Halt> {
         let mut cycle: Vec<Transition> = Vec::new();
         for first in self.staying(home, ending)? {
-            if cycle.len() >= LONG_CYCLE || cycle.iter().any(|it| it.action == first.action) {
+            let is_enough = cycle.len() >= LONG_CYCLE
+                || !cycle.is_empty() && self.parts.check_budget().is_err();
+            if is_enough || cycle.iter().any(|it| it.action == first.action) {
                 continue;
             }
             let (mut via, mut queue) =
@@ -82,6 +86,7 @@ struct Runs {
 
 impl Runs {
     fn follow(&mut self, graph: &mut Graph<'_>, transition: Transition) -> Result<Vec<Act>, Halt> {
+        graph.parts.check_reserve()?;
         let (design, mut acts) = (graph.parts.design, Vec::new());
         let stack = match transition.action {
             Action::Continue(stack) => self.take(&graph.parts.stacks[stack]),
@@ -110,9 +115,10 @@ impl Runs {
         };
         let values =
             graph.state(transition.from).values[design.handler_of(&stack.top().1.message).role];
-        let mut outcomes =
-            Move::of(design, &stack, &graph.parts.values[values], self.last_run)?.outcomes;
-        let outcome = outcomes.swap_remove(transition.outcome);
+        let mut found = Move::of(design, &stack, &graph.parts.values[values], self.last_run)?;
+        let outcome = found.outcomes.swap_remove(transition.outcome);
+        graph.parts.spend(OPERATION * found.operations);
+        graph.parts.bytes += 256 * outcome.acts.len() + bytes(outcome.values.iter().flatten());
         self.last_run = outcome.last_run;
         self.stacks.extend(outcome.stacks);
         acts.extend(outcome.acts);
