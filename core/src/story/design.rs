@@ -14,7 +14,7 @@ use crate::{
     trace::{DesignRun, End, RuleStatus, Trace},
 };
 
-/// Returns the story of the first rule that a design's run breaks, or else of the whole run. Each of its `act` fields
+/// Returns the story of the rule that a design's run breaks, or else of the whole run. Each of its `act` fields
 /// is a step, counted from 1.
 #[doc(hidden)]
 pub fn design_story(trace: &Trace) -> Option<Story> {
@@ -33,7 +33,7 @@ pub(super) struct Told<'a> {
 }
 
 impl<'a> Told<'a> {
-    /// Selects the rule that breaks first, and prefers those that `asked` names by their label or property.
+    /// Selects a broken rule: one that `asked` names by its label or property, the one that the run was made for, or the first.
     pub(super) fn of(trace: &'a Trace, asked: &[&str]) -> Option<Self> {
         let (design, run) = (trace.setup.design()?, trace.design_run()?);
         let acts = (0..trace.len())
@@ -42,7 +42,7 @@ impl<'a> Told<'a> {
         let ranks = design.rules().iter().enumerate().filter_map(|(index, rule)| {
             let property = DESIGN_RULES[usize::from(rule.kind != RuleKind::Always)].id;
             let is_asked = asked.contains(&&*rule.name) || asked.contains(&property);
-            Some((!is_asked, run.broken_at(index)?, index))
+            Some(((!is_asked, run.rule() != Some(index)), run.broken_at(index)?, index))
         });
         Some(Self { trace, design, run, acts, steps, broken: ranks.min().map(|it| it.2) })
     }

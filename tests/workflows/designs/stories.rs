@@ -159,3 +159,10 @@ fn exports_of_code_are_true_or_refused() {
     let run = Scenario::from_text(&trace.scenario.to_text()).expect("it is a run");
     assert_eq!(Ending::of_run(&simulate(&run)), Ending::Violated);
 }
+
+#[test]
+fn a_finding_explains_its_own_rule_although_another_breaks_earlier() {
+    let source = r#"design 1 "T" role App { saved a = 0 once "go" { a = 1; a = 2 } }
+        always "Later": App.a < 2 always "Earlier": App.a < 1"#;
+    assert_eq!(Explanation::of(&finding(&parse(source))).outcome, "“Later” is broken: App.a is 2.");
+}
