@@ -124,6 +124,6 @@ fn compare_all(mutants: &str, mutant_states: &str) {
 fn the_reference_agrees() {
     match env::var("DESIGN_MUTANTS") {
         Ok(mutants) => compare_all(&mutants, "3000"),
-        Err(_) => compare_all("80", "300"),
+        Err(_) => compare_all("90", "300"),
     }
 }
