@@ -71,7 +71,7 @@ impl System for Payment {
     fn steps(&self, steps: &mut Steps<'_, Self>) {
         let is_waiting = self.requests[AWAITED].is_some();
         steps.add(Owed, !is_waiting && !self.is_paid, |it| {
-            it.requests[AWAITED] = Some(Next::LookUp)
+            it.requests[AWAITED] = Some(Next::LookUp);
         });
         // Client times out or crashes.
         steps.add(Fault, is_waiting && self.requests[ABANDONED].is_none(), |it| {
