@@ -152,9 +152,9 @@ def memory(it: Outline) -> Iterator[Edit]:
 
 
 def running(it: Outline) -> Iterator[Edit]:
-    for (start, _), handler, sign in itertools.product(it.jobs(), it.handlers, ("not", "")):
+    for (start, _), handler in itertools.product(it.jobs(), it.handlers):
         body = min(a for a, _ in it.blocks if a > start)
-        yield body, body, f"{'and' if 'when' in it.texts[start:body] else 'when'} {sign} running({handler.name})"
+        yield body, body, f"{'and' if 'when' in it.texts[start:body] else 'when'} not running({handler.name})"
 
 
 def extremes(it: Outline) -> Iterator[Edit]:
