@@ -7,7 +7,9 @@ use wasm_bindgen_test::wasm_bindgen_test;
 #[wasm_bindgen_test]
 fn every_published_link_plays_in_the_browser_as_it_plays_natively() {
     let mut played = 0;
-    for line in include_str!("../links/v1.txt").lines() {
+    for line in
+        include_str!("../links/v1.txt").lines().chain(include_str!("../links/designs.txt").lines())
+    {
         let (code, digest) = line.split_once(' ').expect("a code and a digest");
         let link = Link::parse(code).expect("it opens");
         assert_eq!(format!("{:08x}", simulate(&link.scenario).digest()), digest, "{code}");

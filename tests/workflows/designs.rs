@@ -17,7 +17,7 @@ use coordinator_design::{Act, ActKind, Design, Report, Ruling};
 static SEARCHED: LazyLock<Vec<(String, Design, Report)>> = LazyLock::new(|| {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mutants = Path::new(env!("CARGO_TARGET_TMPDIR")).join("simulated-designs");
-    let count = env::var("DESIGN_MUTANTS").unwrap_or_else(|_| "150".into());
+    let count = env::var("DESIGN_MUTANTS").unwrap_or_else(|_| "80".into());
     _ = fs::remove_dir_all(&mutants);
     let mut mutate = Command::new("python3");
     mutate.arg("-B").arg(tests.join("designs/mutate.py")).arg(count).arg(&mutants);

@@ -46,7 +46,7 @@ pub(crate) struct Judged {
 pub enum RuleStatus {
     /// An `always` rule has been true so far, or the run has settled with an `eventually` rule true.
     Holds,
-    /// An `always` rule has been false, or the run can continue for ever without an `eventually` rule staying true.
+    /// An `always` rule has been false, or the run is stuck where nothing must make an `eventually` rule stay true.
     Broken,
     /// The run does not decide the rule.
     Pending,
@@ -127,7 +127,7 @@ impl DesignRun {
         self.rule.filter(|it| *it < self.rules.len())
     }
 
-    /// Returns the first of the final steps that could repeat for ever, if the run ends for that reason.
+    /// Returns the first of the final steps that lead back to the same state, if the run ends for that reason.
     pub fn repeats_from(&self) -> Option<u32> {
         self.repeats_from
     }
