@@ -73,6 +73,9 @@ impl Design {
         });
         let bounds = [
             overlaps.then(|| format!(" At most {COPIES} copies of an event are handled at once.")),
+            // A duplicate makes up for a merged event, but only until faults stop.
+            (duplicates && self.demands_progress())
+                .then(|| " Identical waiting events merge.".into()),
             abandons.then(|| " Of identical calls that overlap, at most one becomes late.".into()),
         ];
         let bounds: String = bounds.into_iter().flatten().collect();

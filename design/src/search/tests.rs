@@ -209,3 +209,20 @@ fn withheld_faults_are_noted_beside_a_broken_rule() {
     );
     assert_eq!(report.notes, [Note::Crowded]);
 }
+
+#[test]
+fn the_scope_says_that_progress_can_rely_on_merged_events() {
+    let pair = r#"assume one worker role A { saved n = 0  on E { n = min(n + 1, 2) }
+        every "a" { n = 0  publish E to A  publish E to A } } eventually "r": A.n < 2"#;
+    assert_eq!(faults(pair), None);
+    assert!(design(pair).scope().contains("events merge"));
+}
+
+#[test]
+fn large_locals_count_towards_the_cost_of_a_step() {
+    let (word, choices) = ("x".repeat(15_000), "either { } or { } ".repeat(11));
+    let report = search(&format!(
+        r#"assume no crashes role A {{ saved n = 0  once "a" {{ let w = "{word}" {choices} n = 1 }} }} always "r": A.n < 2"#
+    ));
+    assert_eq!(report.doubt, Some(Doubt::Limit(Limit::Step(1))));
+}
