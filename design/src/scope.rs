@@ -44,7 +44,7 @@ impl Expr {
 }
 
 impl Design {
-    /// Returns the faults, assumptions and bounds that a pass covers, as sentences.
+    /// Returns the faults, assumptions and bounds that a pass covers, in one or two sentences.
     pub fn scope(&self) -> String {
         let ops = || {
             self.handlers.iter().flat_map(|handler| {
@@ -72,13 +72,14 @@ impl Design {
                 && matches!(op, OpKind::Call { may_time_out, .. } if *may_time_out || !role.assumes(Assumption::NoCrashes))
         });
         let bounds = [
-            overlaps.then(|| format!(" At most {COPIES} copies of an event are handled at once.")),
+            overlaps.then(|| format!("handles at most {COPIES} copies of an event at once")),
             // A duplicate makes up for a merged event, but only until faults stop.
             (duplicates && self.demands_progress())
-                .then(|| " Identical waiting events merge.".into()),
-            abandons.then(|| " Of identical calls that overlap, at most one becomes late.".into()),
+                .then(|| "lets identical waiting events merge".into()),
+            abandons.then(|| "lets at most one of identical overlapping calls become late".into()),
         ];
-        let bounds: String = bounds.into_iter().flatten().collect();
+        let bounds = listed(bounds.into_iter().flatten());
+        let bounds = if bounds.is_empty() { bounds } else { format!(" It {bounds}.") };
         format!(
             "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}"
         )
