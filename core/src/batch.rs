@@ -111,7 +111,8 @@ impl Batch {
         Ok(Self { scenario: scenario.clone(), rates, convention, length })
     }
 
-    /// Simulates the run for a seed. Its scenario includes only the random faults that take effect.
+    /// Simulates the run for a seed. Its scenario includes only the random faults that take effect, and that
+    /// a design's assumptions allow.
     pub fn run(&self, seed: u32) -> Trace {
         let given = self.scenario.interventions.len();
         let mut draft = Draft { seed, ..self.scenario.draft() };
@@ -125,9 +126,10 @@ impl Batch {
         // Remove the random faults that had no effect. The run may then end earlier and make others ineffective, so
         // repeat until none is left.
         loop {
+            let ruled_out = ruled_out(&trace);
             let without_effect = |place: usize| {
                 let here = |it: &Refused| usize::from(it.intervention) == place;
-                place >= given && trace.refused.iter().any(here)
+                place >= given && (ruled_out == Some(place) || trace.refused.iter().any(here))
             };
             let mut draft = trace.scenario.draft();
             let mut place = 0..;
@@ -170,6 +172,15 @@ impl Batch {
             }
         }
     }
+}
+
+/// Returns the index of the last fault before a design's run contradicts its assumptions.
+fn ruled_out(trace: &Trace) -> Option<usize> {
+    let (step, ..) = trace.design_run()?.contradiction()?;
+    let places = trace.steps[..=step as usize].iter().filter_map(|it| it.intervention);
+    places
+        .map(usize::from)
+        .rfind(|it| !matches!(trace.scenario.interventions[*it].fault, Fault::Recover(_)))
 }
 
 /// Builds a draft that differs from a valid scenario only in its seed, crashes, recoveries and losses.

@@ -179,7 +179,7 @@ impl ProtocolId {
     pub const WORKFLOW: Self = Self::of::<workflow::Orchestration>();
 
     /// The protocol that runs a scenario's service design. It is not in the registry, and only the simulator can drive it.
-    pub const DESIGN: Self = Self::of::<design::Services>();
+    pub(crate) const DESIGN: Self = Self::of::<design::Services>();
 
     /// Returns the handle for a protocol type.
     pub(crate) const fn of<P: Protocol>() -> Self {

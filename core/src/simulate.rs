@@ -74,7 +74,8 @@ pub(crate) fn simulate_to_end(scenario: &Scenario) -> (Trace, u64) {
     // Every input of a program in another language is a JSON exchange.
     let weight = trace.setup.program.as_ref().map_or(1, |it| if it.is_external() { 16 } else { 2 });
     let actions = u64::from(trace.len()) * 2 + looked_ahead;
-    let work = actions * weight * (4 + trace.setup.processes.len() as u64 / 4);
+    let work =
+        actions * weight * (4 + trace.setup.processes.len() as u64 / 4) + 2 * trace.design_work();
     (trace, work)
 }
 

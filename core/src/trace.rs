@@ -19,7 +19,7 @@ mod message_names;
 mod occurrences;
 
 pub use cuts::Cut;
-pub use design::{DesignRun, MessageKind, RuleStatus};
+pub use design::{DesignRun, RuleStatus};
 pub(crate) use design::{Judged, Moment};
 use digest::Fnv;
 pub(crate) use occurrences::{after, counts};

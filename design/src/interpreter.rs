@@ -114,15 +114,6 @@ impl Design {
     }
 
     /// Returns the instances of a job whose `for` and `when` hold, given its role's values and the handlers in progress.
-    pub fn instances(
-        &self,
-        job: usize,
-        values: &[Value],
-        running: &[usize],
-    ) -> Result<Vec<Message>, Halt> {
-        self.instances_in(job, &mut Scope { values: values.to_vec(), running, ..Scope::default() })
-    }
-
     pub(crate) fn instances_in<'a>(
         &'a self,
         job: usize,

@@ -8,6 +8,7 @@
 extern crate alloc;
 
 mod act;
+mod budget;
 mod code;
 mod compile;
 mod evaluate;
@@ -22,6 +23,7 @@ mod tell;
 mod value;
 
 pub use act::{Act, ActKind, Timeout};
+pub use budget::Budget;
 pub use code::{Assumption, Design, Handler, Role, Rule, RuleKind, Trigger, Variable};
 pub use compile::classes;
 pub use interpreter::{Advance, Frame, Message, Stop};

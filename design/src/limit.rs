@@ -37,6 +37,8 @@ pub enum Limit {
     Size(u32),
     /// The step at this line has too many outcomes or operations.
     Step(u32),
+    /// A single run has spent its [`Budget`](crate::Budget).
+    Run,
 }
 
 /// Formats the reason and the remedy as sentences.
@@ -49,6 +51,9 @@ impl fmt::Display for Limit {
                 write!(f, "There are over {},{:03} states. {SMALLER}", most / 1000, most % 1000)
             }
             Self::Work => write!(f, "There are too many different steps to try. {SMALLER}"),
+            Self::Run => f.write_str(
+                "The run takes too much work. Use smaller sets, or fewer nested filters.",
+            ),
             Self::Waiting(event) => write!(
                 f,
                 "Over {MAX_WAITING} events pile up, such as {event}. Stop the job that publishes them with `when`, \

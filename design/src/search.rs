@@ -16,10 +16,18 @@ use alloc::{vec, vec::Vec};
 
 use coordinator_lab::Diagnostic;
 
-use self::{graph::Graph, parts::Parts, state::State, table::Id};
+use self::{
+    graph::Graph,
+    parts::{OPERATION, Parts},
+    state::State,
+    table::Id,
+};
 use crate::{
-    Design, Doubt, Frame, Halt, Message, Note, Origin, Report, Role, RuleKind, Ruling, Value,
-    code::OpKind, limit::MAX_STATES, moves::Stack,
+    Budget, Design, Doubt, Frame, Halt, Message, Note, Origin, Report, Role, RuleKind, Ruling,
+    Value,
+    code::OpKind,
+    limit::{MAX_STATES, MAX_WORK},
+    moves::Stack,
 };
 
 /// The number of states that [`Design::outlook`] visits. A crash map asks for many outlooks.
@@ -103,11 +111,16 @@ impl Design {
     }
 
     /// Returns the outlook of each rule, as if it were an `eventually` rule.
-    pub fn outlook(&self, situation: &Situation) -> Result<Vec<Outlook>, Halt> {
+    ///
+    /// The search may take as much work as the whole `budget`, whatever has been spent, and is then charged to it.
+    pub fn outlook(&self, situation: &Situation, budget: &Budget) -> Result<Vec<Outlook>, Halt> {
         let mut graph = Graph::new(self, situation, MAX_OUTLOOK_STATES);
         graph.is_calm = true;
-        let level = graph.next_level()?;
-        let endings = graph.endings(&level);
+        let withheld = MAX_WORK.saturating_sub(budget.limit.saturating_mul(OPERATION));
+        graph.parts.spend(withheld);
+        let endings = graph.next_level().map(|level| graph.endings(&level));
+        budget.spend((graph.parts.work - withheld) / OPERATION + graph.parts.bytes / 8);
+        let endings = endings?;
         let outlook = |rule| {
             let bad = endings.iter().filter(|it| it.iter().any(|&node| graph.is_false(node, rule)));
             match bad.map(|ending| ending[0]).min() {

@@ -5,6 +5,7 @@
 
 mod ending;
 mod faults;
+mod flow;
 mod narrator;
 mod phrase;
 
@@ -91,7 +92,6 @@ pub struct Unsent {
 pub struct Caption {
     /// The indices of the acts.
     pub acts: Range<usize>,
-
     /// The name of the handler or of the fault.
     pub title: String,
     /// The text, with its full stop.
@@ -102,10 +102,10 @@ impl Design {
     /// Tells how a run of this design breaks the rule with this index.
     ///
     /// The story of an `always` rule stops where the rule is first false. For an `eventually` rule, `cycle` has the
-    /// acts that can then repeat without end. It is empty if nothing has to run, and `None` if that is unknown.
-    pub fn tell(&self, rule: usize, acts: &[Act], cycle: Option<&[Act]>) -> Story {
-        let rule = &self.rules[rule];
-        let mut narrator = Narrator::new(self, acts, Tense::Past);
+    /// acts that can then repeat without end. It is empty if nothing has to run.
+    pub fn tell(&self, rule: usize, acts: &[Act], cycle: &[Act]) -> Story {
+        let (index, rule, all) = (rule, &self.rules[rule], [acts, cycle].concat());
+        let mut narrator = Narrator::new(self, &all, Tense::Past);
         let mut phrases = Vec::new();
         for act in acts {
             if rule.kind == RuleKind::Always && !narrator.holds(rule) {
@@ -114,7 +114,7 @@ impl Design {
             phrases.push(narrator.follow(act));
         }
         narrator.story.steps = phrase::sentences(&phrases);
-        narrator.conclude(rule, cycle)
+        narrator.conclude(index, cycle)
     }
 
     /// Tells a run of this design without regard to its rules.
@@ -140,7 +140,6 @@ impl Design {
             };
             Caption {
                 acts: first.act..last.act + 1,
-
                 title: title.into(),
                 text: phrase::text(group),
             }
@@ -160,7 +159,7 @@ impl Design {
 impl Witness {
     /// Tells how this run breaks the rule with this index.
     pub fn tell(&self, design: &Design, rule: usize) -> Story {
-        design.tell(rule, &self.moves.concat(), Some(&self.cycle.concat()))
+        design.tell(rule, &self.moves.concat(), &self.cycle.concat())
     }
 }
 

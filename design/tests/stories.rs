@@ -86,3 +86,34 @@ fn stories_match_their_golden_text() {
     }
     assert_eq!(text.lines().count(), golden.lines().count());
 }
+
+#[test]
+fn a_story_omits_what_is_untrue_or_irrelevant() {
+    let bump = r#"once "bump" when a == 1 { n = 1 } on GET { return n } } always "R": A.b == 0"#;
+    let last = "transaction { b = n; n = 0 }";
+    let racing = |read: &str| {
+        format!(
+            "role A {{ saved n = 0, a = 0, b = 0 once \"go\" {{\n{read}\na = 1\n{last} }}\n{bump}"
+        )
+    };
+    let cases = [
+        (racing("let unused = n"), "But"),
+        (racing("let first = n\nlet unused = first"), "But"),
+        (racing("call GET to A"), "But"),
+        (PATTERNS[0].bugs[0].source.split_once('\n').expect("it has a title").1.into(), "“may” job"),
+        (
+            r#"role A { saved n = 0 once "go" { publish X to A; n = 1; publish X to A; n = 2 } on X { return } }
+            eventually "E": A.n != 1"#.into(),
+            "never sent",
+        ),
+        (
+            "role A { saved n = 0, m = 0 every \"go\" { let old = n; n = 1\npublish X to B\nif old == 0 { m = 1 } } }
+            role B { on X { return } } eventually \"E\": A.m == 1".into(),
+            "Line 2 never ran",
+        ),
+    ];
+    let told = cases.map(|(body, words)| (stories(&format!("design 1 \"T\" {body}")), words));
+    let wrong: Vec<_> =
+        told.iter().filter(|(it, words)| it.len() < 2 || it.concat().contains(words)).collect();
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}

@@ -1,5 +1,6 @@
 //! Compares the simulator's runs of service designs with their search. `DESIGN_MUTANTS` sets the number of mutants.
 
+mod claims;
 mod runs;
 mod stories;
 

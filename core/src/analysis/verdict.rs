@@ -6,7 +6,7 @@
 mod atomic_commit;
 mod blocking;
 mod decisions;
-mod design;
+pub(crate) mod design;
 mod disturbance;
 mod faults;
 mod monitor;

@@ -16,7 +16,7 @@ use crate::{
 pub struct Tally {
     /// The number of runs.
     pub runs: u32,
-    /// The runs, grouped by outcome. It is empty for a design, whose roles decide nothing.
+    /// The runs, grouped by outcome. A design has only [`Ending::Open`], for runs that leave a rule undecided.
     pub endings: BTreeMap<Ending, Group>,
     /// Runs in which a process is blocked at the end.
     pub blocked: Option<Group>,
@@ -82,6 +82,8 @@ impl Tally {
         let mut tally = Self { runs: 1, ..Self::default() };
         if run.trace.setup.design().is_none() {
             tally.endings.insert(Ending::of(run), one);
+        } else if run.undecided_rules().is_some() {
+            tally.endings.insert(Ending::Open, one);
         }
         let Verdict { blocked, .. } = &run.verdict;
         tally.blocked = (!blocked.is_empty()).then_some(one);

@@ -10,7 +10,7 @@ use alloc::{
 use crate::{
     analysis::{
         costs::{Counts, MeasuredCosts},
-        verdict::{Occurrence, Promise, Verdict, has_part},
+        verdict::{Occurrence, Promise, Ruling, Verdict, has_part},
     },
     protocol::{Convention, Decision, Ended, ProcessSet, ProtocolFamily},
     snapshot::{ProcessView, Snapshot},
@@ -189,12 +189,21 @@ impl<'a> Run<'a> {
         }
     }
 
+    /// Describes the rules that a design's run leaves pending, if there are any.
+    pub(crate) fn undecided_rules(&self) -> Option<&str> {
+        self.trace.design_run()?;
+        Some(&self.verdict.properties.iter().find(|it| it.ruling == Ruling::Pending)?.why)
+    }
+
     fn violated(&self) -> String {
         if let Some(it) = self.verdict.violated() {
             if self.trace.setup.design().is_some() {
                 return it.why.clone();
             }
             return format!("{}: {}", it.id, it.name);
+        }
+        if let Some(why) = self.undecided_rules() {
+            return format!("nothing so far. {why}");
         }
         match Occurrence::allowed(self.trace, self.trace.len()).first() {
             Some(it) => format!("nothing that it promises, but it has {}", it.anomaly.phrase()),

@@ -89,6 +89,8 @@ impl Shrinking {
         draft.interventions.extend_from_slice(these);
         let scenario = draft.build().ok()?;
         let trace = simulate(&scenario);
+        // A costly run of a design counts as several.
+        self.runs += bounded::<u32>(trace.design_work() / 50_000);
         let is_alike = self.symptom.shows(&trace) && broken_rules(&trace) == self.rules;
         (trace.refused.is_empty() && is_alike && is_recorded(&scenario)).then_some(scenario)
     }

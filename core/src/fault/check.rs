@@ -28,7 +28,11 @@ impl Fault {
                 Self::Fail { process, times } => {
                     *times > 0 && !design.roles()[process.index()].has_memory()
                 }
-                _ => self.kind().applies_to_designs(),
+                Self::Deliver(_) | Self::Drop(_) | Self::Duplicate(_) | Self::Delay { .. } => true,
+                _ => matches!(
+                    self,
+                    Self::Crash(_) | Self::Recover(_) | Self::Cut { .. } | Self::Heal
+                ),
             };
             if !applies {
                 return Err("a design allows only network faults and crashes, and a role with `memory` crashes as a whole".into());

@@ -196,12 +196,6 @@ impl FaultKind {
     pub const fn info(self) -> &'static FaultInfo {
         &FAULTS[self as usize]
     }
-
-    /// Returns whether the run of a service design accepts this kind. There, `Fail` crashes a single handler.
-    pub const fn applies_to_designs(self) -> bool {
-        use FaultKind::{Crash, Cut, Delay, Deliver, Drop, Duplicate, Fail, Heal, Recover};
-        matches!(self, Deliver | Drop | Duplicate | Delay | Crash | Recover | Cut | Heal | Fail)
-    }
 }
 
 /// The total number of faults and repairs that a search may inject, in any order and at any step.

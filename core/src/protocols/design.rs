@@ -1,11 +1,11 @@
 //! Runs each role of a service design as a process, which holds the role's values and logs the saved ones.
 //!
 //! A role has many handlers in progress, and any of them can move next. An input therefore runs no code: the simulator
-//! keeps the waiting frames, and gives one the turn with [`Node::run`].
+//! keeps the waiting frames, gives one the turn, and passes its effect to [`Node::apply`].
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
-use coordinator_design::{Advance, Design, Frame, Halt, Stop, Value};
+use coordinator_design::{Advance, Design, Stop, Value};
 
 use crate::{
     num::bounded,
@@ -46,19 +46,15 @@ pub(crate) struct Node {
 }
 
 impl Node {
-    /// Runs a handler up to its next effect, along `branches` if they exist, and else along the first ones.
-    pub(crate) fn run(
+    /// Saves and sends what one step of a handler produced.
+    pub(crate) fn apply(
         &mut self,
         design: &Design,
-        frame: &Frame,
-        branches: &[usize],
+        advance: &Advance,
         caller: Option<ProcessId>,
         out: &mut Out,
-    ) -> Result<Advance, Halt> {
-        let mut all = design.advance(frame, &self.values, true)?;
-        let chosen = all.iter().position(|it| it.choices.iter().map(|it| &it.1).eq(branches));
-        let advance = all.swap_remove(chosen.unwrap_or(0));
-        let handler = &design.handlers()[frame.message().handler];
+    ) {
+        let handler = &design.handlers()[advance.frame.message().handler];
         let role = &design.roles()[handler.role];
         let changes: Vec<_> = (role.variables.iter().zip(self.values.iter().zip(&advance.values)))
             .filter(|(variable, (old, new))| !variable.is_memory && old != new)
@@ -78,10 +74,9 @@ impl Node {
             (Stop::Return(Some(value)), Some(to)) => (to, format!("{value:#}")),
             (Stop::Return(None), Some(to)) => (to, format!("{} done", handler.name)),
             (Stop::Fail | Stop::Unanswered, Some(to)) => (to, format!("{} failed", handler.name)),
-            _ => return Ok(advance),
+            _ => return,
         };
         out.send(to, Envelope(label));
-        Ok(advance)
     }
 }
 

@@ -90,7 +90,7 @@ fn carried(scenario: &Scenario, mut draft: Draft) -> Edited {
         // Simulate again, because this fault changes later messages: a lost vote turns the decision into ABORT.
         let interventions = carried.iter().flatten().cloned().collect();
         let so_far = Draft { interventions, ..calm.draft() }.build();
-        if let (Ok(so_far), Some(fewer)) = (so_far, left.checked_sub(after.len().into())) {
+        if let (Ok(so_far), Some(fewer)) = (so_far, left.checked_sub(cost(&after))) {
             (after, left) = (played(&so_far), fewer);
         }
     }
@@ -145,6 +145,11 @@ fn carried_trigger(trigger: &Trigger, calm: &Draft, (before, after): (&Trace, &T
     }
 }
 
+/// Returns the cost of replaying a run, in steps of a built-in protocol.
+fn cost(trace: &Trace) -> u64 {
+    u64::from(trace.len()) + trace.design_work() / 4
+}
+
 /// Simulates a run without analysing blocking.
 pub(super) fn played(scenario: &Scenario) -> Trace {
     let mut simulation = Simulation::new(scenario);
@@ -183,7 +188,7 @@ impl Anchoring {
         let fault = labelled(&self.trace, &self.trace.scenario.interventions[place].fault);
         let candidates: Vec<Trigger> = candidates(&self.trace, step, &fault).collect();
         candidates.into_iter().find_map(|trigger| {
-            self.left = self.left.checked_sub(self.trace.len().into())?;
+            self.left = self.left.checked_sub(cost(&self.trace))?;
             let mut draft = self.trace.scenario.draft();
             draft.interventions[place] = Intervention { trigger, fault };
             let again = played(&draft.build().ok()?);

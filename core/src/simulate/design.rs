@@ -9,9 +9,9 @@ mod schedule;
 mod steps;
 mod witness;
 
-use alloc::vec::Vec;
+use alloc::{vec, vec::Vec};
 
-use coordinator_design::{Act, Assumption, Design, Frame, Halt, Message, Value};
+use coordinator_design::{Act, Assumption, Budget, Design, Frame, Halt, Message, Value};
 use schedule::{Next, Rounds};
 pub use witness::{design_scenario, witness_scenario};
 
@@ -23,6 +23,9 @@ use crate::{
     trace::{DesignRun, End, Judged, Tick},
     world::Action,
 };
+
+/// The work after which a run is cut off.
+const MAX_OPERATIONS: usize = 4_000_000;
 
 /// A run of a handler that has not ended.
 struct Run {
@@ -96,6 +99,9 @@ struct Driver<'s, 'a> {
     values: Vec<Vec<Value>>,
     /// The acts of the open step.
     acts: Vec<Act>,
+    budget: Budget,
+    /// The last cursor at which each rule was false.
+    false_at: Vec<Option<u32>>,
     record: DesignRun,
 }
 
@@ -106,7 +112,7 @@ pub(super) fn play<'a>(simulation: &mut Simulation<'a>, program: &'a Scheduled) 
         driver.record.halt = Some(halt);
         End::StepLimit
     });
-    driver.record.waiting = driver.parcels.iter().filter_map(Parcel::event).cloned().collect();
+    driver.record.work = driver.budget.spent() as u64;
     driver.record.narrate(driver.design);
     driver.simulation.trace.set_design_run(driver.record);
     end
@@ -143,6 +149,8 @@ impl<'s, 'a> Driver<'s, 'a> {
             last_id: 0,
             values: design.roles().iter().map(coordinator_design::Role::initial).collect(),
             acts: Vec::new(),
+            budget: Budget::new(MAX_OPERATIONS),
+            false_at: vec![None; design.rules().len()],
             record: DesignRun { rule, rules: rules.collect(), ..DesignRun::default() },
         };
         driver.observe(true);
@@ -160,6 +168,7 @@ impl<'s, 'a> Driver<'s, 'a> {
             {
                 return Ok(End::StepLimit);
             }
+            self.budget.check()?;
             let next = rounds.next(self)?;
             let at = match &next {
                 Next::Move(next, _) => Some(self.time_of(next)),

@@ -197,6 +197,8 @@ fn anchored_run(trace: &Trace) -> Option<Trace> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Crash {
     process: ProcessId,
+    /// The crash of the process, or of one handler of a design.
+    fault: Fault,
     /// The restart and the faults that precede it, each with the number of ticks since the crash.
     sequel: Vec<(u32, Fault)>,
 }
@@ -205,6 +207,7 @@ impl Crash {
     fn new(process: ProcessId, restart: bool) -> Self {
         Self {
             process,
+            fault: Fault::Crash(process),
             sequel: restart.then_some((0, Fault::Recover(process))).into_iter().collect(),
         }
     }
@@ -222,9 +225,18 @@ impl Crash {
             };
             Intervention { trigger, fault }
         });
-        let crash = Intervention { trigger: Trigger::Step(step), fault: Fault::Crash(process) };
-        // The first intervention wins a tie, so the crash is the next step even if one of the run's own is due.
+        let crash = Intervention { trigger: Trigger::Step(step), fault: self.fault };
         let mut draft = trace.scenario.draft();
+        // A design's restart stays with its own crash, which is now one crash later.
+        for own in draft.interventions.iter_mut().filter(|_| trace.design_run().is_some()) {
+            if let Trigger::AfterCrash { process: id, nth: own } = &mut own.trigger
+                && *id == process
+                && *own >= nth
+            {
+                *own = own.saturating_add(1);
+            }
+        }
+        // The first intervention wins a tie, so the crash is the next step even if one of the run's own is due.
         draft.interventions.splice(0..0, [crash].into_iter().chain(sequel));
         draft.build()
     }

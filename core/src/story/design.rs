@@ -8,7 +8,10 @@ use super::{
     BeatKind, Cause, Ending, Explanation, SourceMark, SourceMarkKind, cause::MAX_STATEMENTS,
 };
 use crate::{
-    analysis::narrate,
+    analysis::{
+        narrate,
+        verdict::design::{caveat, undecided_because},
+    },
     num::bounded,
     protocol::DESIGN_RULES,
     trace::{DesignRun, End, RuleStatus, Trace},
@@ -52,7 +55,7 @@ impl<'a> Told<'a> {
         let (acts, cycle) =
             self.acts.split_at(self.steps.partition_point(|it| *it < end.unwrap_or(u32::MAX)));
         let mut story = match self.broken {
-            Some(rule) => self.design.tell(rule, acts, Some(cycle)),
+            Some(rule) => self.design.tell(rule, acts, cycle),
             None => self.design.recount(&self.acts),
         };
         let places = (story.steps.iter_mut().map(|it| &mut it.act))
@@ -85,11 +88,7 @@ impl<'a> Told<'a> {
                 (Ending::Unknown, "The run was cut off before it broke any rule.".into())
             }
             (.., Some(rule)) => {
-                let last = trace.snapshot(trace.len());
-                let down = trace.setup.ids().find(|id| !last.processes[id.index()].up);
-                let why =
-                    down.map(|id| format!(", because {} is still down", trace.setup.name(id)));
-                let (name, why) = (&rules[rule].name, why.unwrap_or_default());
+                let (name, why) = (&rules[rule].name, undecided_because(trace));
                 (Ending::Unknown, format!("This run does not decide “{name}”{why}."))
             }
             _ => (Ending::Holds, "Every rule holds in this run.".into()),
@@ -98,9 +97,7 @@ impl<'a> Told<'a> {
 
     pub(super) fn outcome(&self) -> String {
         let outcome = if self.broken.is_some() { self.story().headline } else { self.ending().1 };
-        let Some((_, role, _)) = self.run.contradiction() else { return outcome };
-        let role = &self.design.roles()[role].name;
-        format!("{outcome} The run has a fault that the assumptions of {role} rule out.")
+        outcome + &caveat(self.trace, self.trace.len())
     }
 
     pub(super) fn explanation(&self) -> Explanation {

@@ -6,7 +6,6 @@ use core::any::Any;
 use coordinator_design::{Act, Assumption, Design, Halt, Message, RuleKind, Value};
 
 use super::Trace;
-use crate::event::MessageId;
 
 /// What the handlers of a design did in a run, and what became of its rules.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -15,8 +14,10 @@ pub struct DesignRun {
     pub(crate) moments: Vec<Moment>,
     pub(crate) rules: Vec<Judged>,
     pub(crate) rule: Option<usize>,
-    pub(crate) kinds: Vec<MessageKind>,
-    pub(crate) waiting: Vec<Message>,
+    /// Whether each message is the reply to a call.
+    pub(crate) is_reply: Vec<bool>,
+    /// The operations that the run took.
+    pub(crate) work: u64,
     pub(crate) repeats_from: Option<u32>,
     pub(crate) contradiction: Option<(u32, usize, Assumption)>,
     pub(crate) halt: Option<Halt>,
@@ -52,20 +53,6 @@ pub enum RuleStatus {
     Pending,
 }
 
-/// The purpose of a message in a design's run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
-pub enum MessageKind {
-    /// A published event.
-    Event,
-    /// The request of a call.
-    Request,
-    /// The reply of a handler that returned.
-    Reply,
-    /// The reply of a handler that failed.
-    Failure,
-}
-
 impl DesignRun {
     fn at(&self, cursor: u32) -> Option<&Moment> {
         self.moments.get(cursor as usize).or(self.moments.last())
@@ -93,7 +80,7 @@ impl DesignRun {
     }
 
     /// Returns whether a step only begins the run, or ends a handler that has no caller.
-    pub fn is_bookkeeping(&self, step: u32) -> bool {
+    pub(crate) fn is_bookkeeping(&self, step: u32) -> bool {
         self.after(step).is_some_and(|it| it.is_bookkeeping)
     }
 
@@ -124,22 +111,12 @@ impl DesignRun {
 
     /// Returns the index of the rule whose finding the scenario was made from. With other faults, that rule may hold.
     pub fn rule(&self) -> Option<usize> {
-        self.rule.filter(|it| *it < self.rules.len())
+        self.rule
     }
 
     /// Returns the first of the final steps that lead back to the same state, if the run ends for that reason.
-    pub fn repeats_from(&self) -> Option<u32> {
+    pub(crate) fn repeats_from(&self) -> Option<u32> {
         self.repeats_from
-    }
-
-    /// Returns the events that still wait at the end.
-    pub fn waiting(&self) -> &[Message] {
-        &self.waiting
-    }
-
-    /// Returns the purpose of a message.
-    pub fn message_kind(&self, message: MessageId) -> Option<MessageKind> {
-        self.kinds.get(message.index()).copied()
     }
 
     /// Returns the first step with a fault that the design rules out, the index of the role, and its assumption.
@@ -148,7 +125,7 @@ impl DesignRun {
     }
 
     /// Returns the error or limit in the design's code that ended the run.
-    pub fn halt(&self) -> Option<&Halt> {
+    pub(crate) fn halt(&self) -> Option<&Halt> {
         self.halt.as_ref()
     }
 }
@@ -170,6 +147,11 @@ impl Trace {
     /// Returns the run in the terms of its service design, if it has one.
     pub fn design_run(&self) -> Option<&DesignRun> {
         self.design.as_ref()?.0.downcast_ref()
+    }
+
+    /// Returns the operations that a design's code took, or 0 for another run.
+    pub(crate) fn design_work(&self) -> u64 {
+        self.design_run().map_or(0, |it| it.work)
     }
 
     pub(crate) fn set_design_run(&mut self, run: DesignRun) {

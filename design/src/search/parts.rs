@@ -52,7 +52,7 @@ pub(super) struct Parts<'a> {
     /// An estimate of the search's memory that is the same on every platform.
     pub(super) bytes: usize,
     /// An estimate of the search's time that is the same on every platform.
-    work: usize,
+    pub(super) work: usize,
 }
 
 pub(super) fn bytes<'a>(values: impl IntoIterator<Item = &'a Value>) -> usize {

@@ -163,7 +163,7 @@ fn an_outlook_distinguishes_a_risk_from_being_stuck() {
     for (n, outlook) in [(0, Outlook::AtRisk), (1, Outlook::Holds), (2, Outlook::Stuck)] {
         let situation =
             Situation::new(vec![vec![Value::Number(n)]], Vec::new(), Vec::new(), Vec::new());
-        assert_eq!(design.outlook(&situation), Ok(vec![outlook]));
+        assert_eq!(design.outlook(&situation, &crate::Budget::new(1000)), Ok(vec![outlook]));
     }
 }
 

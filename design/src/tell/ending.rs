@@ -4,18 +4,18 @@ use alloc::{format, string::String, vec, vec::Vec};
 use core::mem;
 
 use super::{
-    Mark, MarkKind, Sentence, Story, Unsent,
+    Mark, MarkKind, Sentence, Story,
     narrator::{Narrator, Origin},
     phrase::{self, Tense, join, show},
 };
-use crate::{Act, ActKind, Assumption, Message, Rule, RuleKind};
+use crate::{Act, ActKind, Assumption, Message, Outlook, Rule, RuleKind, Situation};
 
 /// The number of repeating steps that a story shows.
 const MAX_REPEATS: usize = 8;
 
 impl Narrator<'_> {
-    pub(super) fn conclude(mut self, rule: &Rule, cycle: Option<&[Act]>) -> Story {
-        let act = self.at.saturating_sub(1);
+    pub(super) fn conclude(mut self, index: usize, cycle: &[Act]) -> Story {
+        let (rule, act) = (&self.design.rules[index], self.at.saturating_sub(1));
         let value = |&(role, index): &(usize, usize)| {
             let (value, owner) = (show(&self.values[role][index]), &self.design.roles[role]);
             format!("{}.{} is {value}", owner.name, owner.variables[index].name)
@@ -26,15 +26,16 @@ impl Narrator<'_> {
             marks = self.last_writes(rule);
         }
         let verdict = match (rule.kind, cycle) {
-            (RuleKind::Always, _) if self.at == 0 => "is false from the start",
+            (RuleKind::Always, _) if self.at == 0 => {
+                self.add("The initial values break the rule before any handler runs.".into());
+                "is false from the start"
+            }
             (RuleKind::Always, _) => "is broken",
-            (RuleKind::Eventually, None) if self.holds(rule) => "need not stay true",
-            (RuleKind::Eventually, None) => "is false when the run ends",
-            (RuleKind::Eventually, Some([])) => {
-                self.add(self.standstill());
+            (RuleKind::Eventually, []) => {
+                self.add(self.standstill(index));
                 "stays false"
             }
-            (RuleKind::Eventually, Some(cycle)) => self.repeat(rule, cycle),
+            (RuleKind::Eventually, _) => self.repeat(rule, cycle),
         };
 
         let colon = if values.is_empty() { "" } else { ": " };
@@ -65,24 +66,39 @@ impl Narrator<'_> {
         writes.into_iter().map(mark).collect()
     }
 
-    fn standstill(&self) -> String {
-        let unsent = |it: &Unsent| format!(", so {} is never sent", self.design.label(&it.message));
-        let unsent = self.story.unsent.first().map(unsent).unwrap_or_default();
-        let jobs = self.design.handlers.iter().enumerate().filter(|it| it.1.trigger.is_optional());
-        let mut optional = jobs.flat_map(|(index, job)| {
-            let instances = self.design.instances(index, &self.values[job.role], &[]);
-            let is_spent = |it: &Message| {
-                job.trigger.is_once() && self.runs.values().any(|run| run.message == *it)
-            };
-            instances.into_iter().flatten().filter(move |it| !is_spent(it))
+    fn standstill(&self, rule: usize) -> String {
+        let was_sent = |message: &Message| {
+            self.acts.iter().any(|act| match &act.kind {
+                ActKind::Publish(it) | ActKind::Call { request: it, .. } => it == message,
+                _ => false,
+            })
+        };
+        let unsent = self.story.unsent.iter().map(|it| &it.message).find(|it| !was_sent(it));
+        let unsent = unsent.map(|it| format!(", so {} is never sent", self.design.label(it)));
+        let repair = self.repair(rule).map(|it| {
+            let name = &self.design.handler_of(&it).name;
+            format!(" “{name}” would repair this, but a “may” job need not start.")
         });
-        match optional.next() {
-            None => format!("Nothing is left to run{unsent}."),
-            Some(job) => format!(
-                "Nothing else must run{unsent}. “{}” could start, but it is a “may” job, so it need not.",
-                self.design.handler_of(&job).name
-            ),
-        }
+        format!(
+            "Nothing else must run{}.{}",
+            unsent.unwrap_or_default(),
+            repair.unwrap_or_default()
+        )
+    }
+
+    /// Returns a `may` job that would make a rule hold if it started at a standstill.
+    fn repair(&self, rule: usize) -> Option<Message> {
+        let Self { design, values, budget, .. } = self;
+        let started = self.runs.values().map(|it| it.message.clone());
+        let spent: Vec<_> = started.filter(|it| design.handler_of(it).trigger.is_once()).collect();
+        let jobs = design.handlers.iter().enumerate().filter(|it| it.1.trigger.is_optional());
+        let jobs =
+            jobs.flat_map(|(index, job)| budget.instances(design, index, &values[job.role], &[]));
+        jobs.flatten().filter(|it| budget.check().is_ok() && !spent.contains(it)).find(|job| {
+            let stacks = vec![(crate::Origin::Job, vec![design.frame(job.clone())])];
+            let situation = Situation::new(values.clone(), stacks, Vec::new(), spent.clone());
+            design.outlook(&situation, budget).is_ok_and(|it| it[rule] == Outlook::Holds)
+        })
     }
 
     /// Tells one round of a cycle, and returns what becomes of the rule.

@@ -147,8 +147,8 @@ impl Narrator<'_> {
     fn next_effect(&self, role: usize, frame: &Frame) -> Option<Advance> {
         let (mut frame, values) = (frame.clone(), &self.values[role]);
         loop {
-            let [next] =
-                <[Advance; 1]>::try_from(self.design.advance(&frame, values, true).ok()?).ok()?;
+            let all = self.budget.advance(self.design, &frame, values, true).ok()?;
+            let [next] = <[Advance; 1]>::try_from(all).ok()?;
             if !matches!(next.stop, Stop::Commit(_)) || next.values != *values {
                 return Some(next);
             }

@@ -7,7 +7,10 @@ use super::{
     Mark, MarkKind, Story,
     phrase::{Phrase, Tense, Weight, list, name, show},
 };
-use crate::{Act, ActKind, Design, Message, Role, Rule, Trigger, Value, code::OpKind};
+use crate::{Act, ActKind, Budget, Design, Message, Role, Rule, Trigger, Value, code::OpKind};
+
+/// The work that a story may spend on finding out what would have happened. A crash map tells many stories.
+const MAX_OPERATIONS: usize = 50_000;
 
 /// One run of a handler.
 #[derive(Clone)]
@@ -64,6 +67,9 @@ pub(super) struct Narrator<'a> {
     /// The last act that changed each variable of each role, and its description.
     pub(super) writes: BTreeMap<(usize, usize), (usize, String)>,
     pub(super) story: Story,
+    pub(super) budget: Budget,
+    /// The values for which the story's rule was last evaluated, and the result.
+    judged: (Vec<Vec<Value>>, bool),
     /// The words for the current act.
     pub(super) phrase: Phrase,
     /// The run that each role's name last stood for.
@@ -81,13 +87,18 @@ impl<'a> Narrator<'a> {
             runs: BTreeMap::new(),
             writes: BTreeMap::new(),
             story: Story::default(),
+            budget: Budget::new(MAX_OPERATIONS),
+            judged: (Vec::new(), true),
             phrase: Phrase::default(),
             topics: vec![None; design.roles.len()],
         }
     }
 
-    pub(super) fn holds(&self, rule: &Rule) -> bool {
-        rule.holds(&self.values) != Ok(false)
+    pub(super) fn holds(&mut self, rule: &Rule) -> bool {
+        if self.judged.0 != self.values {
+            self.judged = (self.values.clone(), rule.holds(&self.values) != Ok(false));
+        }
+        self.judged.1
     }
 
     pub(super) fn follow(&mut self, act: &Act) -> Phrase {
@@ -289,7 +300,9 @@ impl<'a> Narrator<'a> {
                 run: act.run,
             };
             self.forget(act.run, read.place);
-            self.update(act.run, |it| it.reads.push(read));
+            if self.design.handler_of(&self.runs[&act.run].message).uses(act.line, Some(index)) {
+                self.update(act.run, |it| it.reads.push(read));
+            }
         }
         self.values[act.role] = new.to_vec();
     }
@@ -337,7 +350,15 @@ impl<'a> Narrator<'a> {
         if let Origin::Call(caller) = run.origin {
             self.say("replies", "replied", &value.map(show).unwrap_or_default());
             if value.is_some() {
-                self.update(caller, |it| it.reads.clone_from(&run.reads));
+                let design = self.design;
+                self.update(caller, |it| {
+                    if it
+                        .call
+                        .is_some_and(|(_, line)| design.handler_of(&it.message).uses(line, None))
+                    {
+                        it.reads.clone_from(&run.reads);
+                    }
+                });
             } else if self.tense == Tense::Past && !run.is_unanswered {
                 self.phrase.weight = Weight::Implied;
             }

@@ -17,7 +17,7 @@ use coordinator_design::{Assumption, Design, pattern_source};
 
 use super::assert_round_trips;
 
-const PING: &str = r#"design 1 "Ping"
+pub(super) const PING: &str = r#"design 1 "Ping"
 role C {
   saved gave_up = false
   once "ask" { call ASK to s1 else { gave_up = true }; publish TELL to s1 }
@@ -39,11 +39,11 @@ fn with(scenario: &Scenario, lines: &str) -> Trace {
     trace
 }
 
-fn run(source: &str, lines: &str) -> Trace {
+pub(super) fn run(source: &str, lines: &str) -> Trace {
     with(&design_scenario(&Design::parse(source).unwrap()), lines)
 }
 
-fn finding(source: &str) -> Scenario {
+pub(super) fn finding(source: &str) -> Scenario {
     let design = Design::parse(source).unwrap();
     let mut rules = design.search().unwrap().rules.into_iter().enumerate();
     let found = rules.find_map(|(rule, ruling)| match ruling {

@@ -4,7 +4,7 @@ use alloc::{format, string::String, vec::Vec};
 
 use crate::{
     event::Event,
-    trace::{DesignRun, End, MessageKind, Trace},
+    trace::{DesignRun, End, Trace},
 };
 
 pub(super) fn sentences(trace: &Trace, step: u32) -> Option<Vec<String>> {
@@ -22,9 +22,8 @@ pub(super) fn sentences(trace: &Trace, step: u32) -> Option<Vec<String>> {
 
 fn sentence(trace: &Trace, run: &DesignRun, event: &Event) -> Option<String> {
     let name = |id| trace.setup.display_name(id);
-    let is_reply =
-        |it: &_| matches!(run.message_kind(*it), Some(MessageKind::Reply | MessageKind::Failure));
-    let reply = event.message().filter(is_reply).map(|it| &trace.messages[it.index()]);
+    let reply =
+        event.message().filter(|it| run.is_reply[it.index()]).map(|it| &trace.messages[it.index()]);
     Some(match (event, reply) {
         (Event::Began, _) => "The run begins.".into(),
         (Event::Recovered { process }, _) => {

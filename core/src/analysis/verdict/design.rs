@@ -7,7 +7,7 @@ use coordinator_design::{Design, Halt, RuleKind};
 use super::{Blocking, Property, PropertySet, RUNS, Ruling, Verdict, rule::Judgement};
 use crate::{
     protocol::{DESIGN_RULES, ProcessSet, PropertyInfo},
-    trace::{DesignRun, RuleStatus, Trace},
+    trace::{DesignRun, End, RuleStatus, Trace},
 };
 
 /// Judges the first `cursor` steps of a run, if it is that of a design.
@@ -19,10 +19,12 @@ pub(super) fn verdict(trace: &Trace, cursor: u32) -> Option<Verdict> {
         _ => (Ruling::Holds, "No role has had a runtime error.".into()),
     };
     let mut properties = vec![property(RUNS, ruling, why)];
+    let because = if cursor == trace.len() { undecided_because(trace) } else { String::new() };
+    let undecided = format!("is not decided{because}");
     for (info, kind) in DESIGN_RULES.into_iter().zip([RuleKind::Always, RuleKind::Eventually]) {
         let worst_first = [
             (RuleStatus::Broken, Ruling::Violated, "is broken"),
-            (RuleStatus::Pending, Ruling::Pending, "is not decided"),
+            (RuleStatus::Pending, Ruling::Pending, &*undecided),
             (RuleStatus::Holds, Ruling::Holds, "holds"),
         ];
         properties.extend(worst_first.into_iter().find_map(|(status, ruling, verb)| {
@@ -30,7 +32,8 @@ pub(super) fn verdict(trace: &Trace, cursor: u32) -> Option<Verdict> {
                 .filter(|it| design.rules()[*it].kind == kind && run.status(*it, cursor) == status)
                 .map(|rule| sentence(design, run, rule, cursor, verb))
                 .collect();
-            (!sentences.is_empty()).then(|| property(info, ruling, sentences.join(" ")))
+            (!sentences.is_empty())
+                .then(|| property(info, ruling, sentences.join(" ") + &caveat(trace, cursor)))
         }));
     }
     Some(Verdict {
@@ -42,6 +45,30 @@ pub(super) fn verdict(trace: &Trace, cursor: u32) -> Option<Verdict> {
             "Blocking does not apply to a design: its `eventually` rules say what must happen."
                 .into(),
     })
+}
+
+/// Returns a clause that says why a whole run leaves a rule pending.
+pub(crate) fn undecided_because(trace: &Trace) -> String {
+    let last = trace.snapshot(trace.len());
+    let down = trace.setup.ids().find(|id| !last.processes[id.index()].up);
+    let why = match (down, trace.end) {
+        (_, End::StepLimit) => "the run was cut off",
+        (Some(id), _) => &format!("{} is still down", trace.setup.name(id)),
+        _ if !last.cuts.is_empty() => "the network is still cut",
+        (_, End::Quiet) => "the run stopped when another rule broke",
+        (_, End::Patience) => {
+            "the last steps repeat, and another order or branch could end differently"
+        }
+    };
+    format!(", because {why}")
+}
+
+/// Returns a space and a sentence if a fault before the cursor contradicts an assumption, and else nothing.
+pub(crate) fn caveat(trace: &Trace, cursor: u32) -> String {
+    let found = trace.design_run().and_then(DesignRun::contradiction).filter(|it| it.0 < cursor);
+    let role = found.map(|it| &trace.setup.processes[it.1].name);
+    role.map(|it| format!(" The run has a fault that the assumptions of {it} rule out."))
+        .unwrap_or_default()
 }
 
 /// Returns which of `RUNS` and [`DESIGN_RULES`] are violated at a cursor, if the run is that of a design.

@@ -2,7 +2,7 @@
 
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 
-use coordinator_design::{Design, Halt, Outlook, Situation};
+use coordinator_design::Design;
 use coordinator_lab as lab;
 use serde::{Deserialize, Serialize};
 
@@ -35,6 +35,8 @@ pub(crate) const ANY_DESIGN: ProtocolInfo = ProtocolInfo {
 /// The number of steps after which a design's run is cut off, and the most turns that it can list.
 pub(crate) const MAX_DESIGN_STEPS: u32 = 2_000;
 const VERSION: u32 = 1;
+const MISFIT: &str =
+    "the `schedule` in `program` does not fit its `source`: remove it, or check the design again";
 
 /// A step that a run takes as soon as it is possible and no earlier turn is.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -65,13 +67,24 @@ pub(crate) struct Schedule {
     pub(crate) cycle: usize,
 }
 
+impl Schedule {
+    /// Returns whether the design has what the schedule names. Otherwise its `may` jobs would silently never start.
+    fn fits(&self, design: &Design) -> bool {
+        let is_named = |turn: &Turn| {
+            let rest = turn.label.strip_prefix(&design.handlers().get(turn.handler)?.name)?;
+            Some(rest.is_empty() || rest.starts_with('('))
+        };
+        self.rule.is_none_or(|it| it < design.rules().len())
+            && self.cycle <= self.turns.len()
+            && self.turns.iter().all(|it| is_named(it) == Some(true))
+    }
+}
+
 /// A design and the schedule of one run.
 pub(crate) struct Scheduled {
     pub(crate) design: Design,
     /// Without a schedule, each instance of a `may` job starts once.
     pub(crate) schedule: Option<Schedule>,
-    /// [`Design::outlook`]. A pointer, so that the simulator alone does not link the search.
-    pub(crate) outlook: fn(&Design, &Situation) -> Result<Vec<Outlook>, Halt>,
     pub(super) processes: Vec<Process>,
     pub(super) text: String,
 }
@@ -87,11 +100,6 @@ struct File {
 }
 
 impl Program {
-    /// Creates a program that runs a design, and starts each instance of its `may` jobs once.
-    pub fn from_design(design: Design) -> Self {
-        Self::with_schedule(design, None)
-    }
-
     pub(crate) fn with_schedule(design: Design, schedule: Option<Schedule>) -> Self {
         let file = File { design: VERSION, source: design.source().into(), schedule };
         let text = serde_json::to_string(&file).expect("it is plain data") + "\n";
@@ -101,8 +109,7 @@ impl Program {
         let roles = bounded(processes.len());
         let info = ProtocolInfo { participants: (roles, roles), ..ANY_DESIGN };
         let program = lab::Program::without_code(design.title());
-        let (schedule, outlook) = (file.schedule, Design::outlook);
-        let scheduled = Scheduled { design, schedule, outlook, processes, text };
+        let scheduled = Scheduled { design, schedule: file.schedule, processes, text };
         Self::with_info(info, program, Kind::Design(Box::new(scheduled)))
     }
 
@@ -112,12 +119,16 @@ impl Program {
         let Some(fields) = text.trim_start().strip_prefix('{') else {
             let mut words = text.lines().filter_map(|line| line.split_whitespace().next());
             let first = words.find(|word| !word.starts_with(['#', '/']))?;
-            return (first == DESIGN).then(|| parse(text).map(Self::from_design));
+            return (first == DESIGN).then(|| parse(text).map(|it| Self::with_schedule(it, None)));
         };
         fields.trim_start().starts_with("\"design\"").then(|| {
             let file = File::read(text)
                 .map_err(|why| format!("`program` is not a valid design: {why}"))?;
-            Ok(Self::with_schedule(parse(&file.source)?, file.schedule))
+            let design = parse(&file.source)?;
+            if file.schedule.as_ref().is_some_and(|it| !it.fits(&design)) {
+                return Err(MISFIT.into());
+            }
+            Ok(Self::with_schedule(design, file.schedule))
         })
     }
 

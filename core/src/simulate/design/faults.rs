@@ -45,7 +45,7 @@ impl Driver<'_, '_> {
                 }
             }
             Event::Duplicated { message, copy } => {
-                self.record.kinds.push(self.record.kinds[message.index()]);
+                self.record.is_reply.push(self.record.is_reply[message.index()]);
                 let at = self.carried_by(message)?;
                 let parcel = &mut self.parcels[at];
                 // The transport of a call discards duplicates.

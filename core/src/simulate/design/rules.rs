@@ -3,28 +3,40 @@
 use alloc::vec::Vec;
 use core::{iter, mem};
 
-use coordinator_design::{Origin, Outlook, Rule, RuleKind, Situation};
+use coordinator_design::{Origin, Outlook, RuleKind, Situation};
 
 use super::{Driver, Parcel, Run, Source};
 use crate::trace::{Moment, RuleStatus};
 
 impl Driver<'_, '_> {
-    /// Records the state after a step, and tests the `always` rules.
+    /// Records the state after a step, and tests the rules.
     pub(super) fn observe(&mut self, is_bookkeeping: bool) {
         self.discard_lost();
         let cursor = self.simulation.trace.len();
         let is_new = self.record.moments.last().is_none_or(|it| it.values != self.values);
-        for (rule, judged) in self.design.rules().iter().zip(&mut self.record.rules) {
-            if is_new && rule.kind == RuleKind::Always && judged.change.is_none() {
-                match rule.holds(&self.values) {
-                    Ok(true) => {}
-                    Ok(false) => judged.change = Some((cursor, RuleStatus::Broken)),
-                    Err(halt) => {
-                        judged.change = Some((cursor, RuleStatus::Pending));
-                        self.record.halt = Some(halt);
-                    }
+        for (index, rule) in self.design.rules().iter().enumerate() {
+            let (change, false_at) =
+                (&mut self.record.rules[index].change, &mut self.false_at[index]);
+            let holds = match change {
+                Some(_) => continue,
+                None if is_new => self.budget.holds(rule, &self.values),
+                None => Ok(*false_at != Some(cursor - 1)),
+            };
+            match holds {
+                Ok(true) => {}
+                Ok(false) if rule.kind == RuleKind::Always => {
+                    *change = Some((cursor, RuleStatus::Broken))
+                }
+                Ok(false) => *false_at = Some(cursor),
+                Err(halt) => {
+                    *change = Some((cursor, RuleStatus::Pending));
+                    self.record.halt = Some(halt);
                 }
             }
+        }
+        // The trace keeps these values, and shows them as text.
+        for values in self.runs.iter().map(|it| &it.frame.message().arguments).chain(&self.values) {
+            self.budget.spend_on(values);
         }
         let running = self.runs.iter().filter(|it| it.has_arrived);
         let running = running.map(|it| it.frame.message().clone()).collect();
@@ -34,28 +46,30 @@ impl Driver<'_, '_> {
 
     /// Judges the `eventually` rules of a run that has settled.
     pub(super) fn conclude(&mut self) {
-        for (status, judged) in self.prospects().into_iter().zip(&mut self.record.rules) {
+        let since = self.record.repeats_from.unwrap_or(self.simulation.trace.len());
+        for (status, judged) in self.prospects(since).into_iter().zip(&mut self.record.rules) {
             if judged.kind == RuleKind::Eventually {
                 judged.change = Some((self.simulation.trace.len(), status));
             }
         }
     }
 
-    /// Returns the status of each rule by what can follow without faults. It is empty while a failure lasts.
-    pub(super) fn prospects(&self) -> Vec<RuleStatus> {
+    /// Returns the status of each `eventually` rule by what can follow without faults. It is empty while a failure lasts.
+    ///
+    /// The run repeats from the cursor `since`. It must show what the search predicts, which covers other branches too.
+    pub(super) fn prospects(&self, since: u32) -> Vec<RuleStatus> {
         let (rules, setup) = (self.design.rules(), &self.simulation.setup);
         let is_whole = setup.ids().all(|from| setup.ids().all(|to| self.reaches(from, to)));
         if !is_whole || rules.iter().all(|it| it.kind == RuleKind::Always) {
             return Vec::new();
         }
-        let status = |(outlook, rule): (Outlook, &Rule)| match outlook {
-            _ if rule.kind == RuleKind::Always => RuleStatus::Pending,
-            Outlook::Stuck => RuleStatus::Broken,
-            Outlook::Holds if rule.holds(&self.values) == Ok(true) => RuleStatus::Holds,
+        let status = |(outlook, false_at): (Outlook, &Option<u32>)| match outlook {
+            Outlook::Stuck if *false_at >= Some(since) => RuleStatus::Broken,
+            Outlook::Holds if *false_at < Some(since) => RuleStatus::Holds,
             _ => RuleStatus::Pending,
         };
-        let outlooks = (self.program.outlook)(self.design, &self.situation()).unwrap_or_default();
-        outlooks.into_iter().zip(rules).map(status).collect()
+        let outlooks = self.design.outlook(&self.situation(), &self.budget).unwrap_or_default();
+        outlooks.into_iter().zip(&self.false_at).map(status).collect()
     }
 
     /// Returns the state as the search sees it. No awaited reply may be in flight.

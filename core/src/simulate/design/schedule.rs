@@ -20,7 +20,7 @@ const COPIES: usize = 2;
 const MAX_STARTS: usize = 100;
 /// The same once a rule is broken, if it is not the one that the run is about.
 const GRACE_STARTS: usize = 12;
-/// The number of parcels, or of possible moves, above which a run is cut off.
+/// The number of parcels, or of handlers in progress, above which a run is cut off.
 const MAX_PENDING: usize = 256;
 
 pub(super) enum Next {
@@ -86,12 +86,16 @@ impl<'a> Rounds<'a> {
             return Ok(Next::Move(next, None));
         }
         let mut moves = driver.moves()?;
-        if moves.len().max(driver.parcels.len()) > MAX_PENDING || self.seen.len() > MAX_STARTS {
+        if driver.runs.len().max(driver.parcels.len()) > MAX_PENDING || self.seen.len() > MAX_STARTS
+        {
             return Ok(Next::Stop(End::StepLimit));
         }
         moves.retain(|it| !matches!(it, Move::Arrive(at) if driver.is_held(&driver.parcels[*at])));
+        driver.budget.spend(moves.len() * (8 + driver.started.len() + driver.runs.len()) / 8);
         let offers: Vec<_> = moves.iter().map(|it| driver.turn_of(it)).collect();
         for (place, turn) in self.turns.iter().enumerate() {
+            driver.budget.spend(1 + offers.len() / 8);
+            driver.budget.check()?;
             let wanted = (turn.handler, turn.run, &turn.label);
             if let Some(at) = offers.iter().position(|it| (it.handler, it.run, &it.label) == wanted)
             {
@@ -104,7 +108,7 @@ impl<'a> Rounds<'a> {
         if let Some((step, start)) = self.cycle_start.take()
             && start == state
             && wait.is_none()
-            && driver.prospects().contains(&RuleStatus::Broken)
+            && driver.prospects(step).contains(&RuleStatus::Broken)
         {
             return Ok(Next::Settled(Some(step)));
         }
@@ -115,7 +119,7 @@ impl<'a> Rounds<'a> {
             (message, None) => Some(last_start(message)),
         };
         let mut moves: Vec<_> = moves.iter().collect();
-        moves.sort_by_key(|it| rank(it));
+        moves.sort_by_cached_key(|it| rank(it));
         let Some(&next) = moves.first() else { return Ok(wait.unwrap_or(Next::Settled(None))) };
         let record = &driver.record;
         let is_decided = record.rule().is_none_or(|it| record.broken_at(it).is_some());
@@ -184,7 +188,9 @@ impl Driver<'_, '_> {
             if job.trigger == Trigger::On || !self.reaches(role, role) || self.lacks_worker(role) {
                 continue;
             }
-            for message in self.design.instances(index, &self.values[job.role], &running)? {
+            for message in
+                self.budget.instances(self.design, index, &self.values[job.role], &running)?
+            {
                 let is_spent = job.trigger.is_once() && self.started.contains(&message);
                 if !is_spent && self.runs.iter().all(|it| *it.frame.message() != message) {
                     moves.push(Move::Start(message));

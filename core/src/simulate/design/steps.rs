@@ -11,7 +11,7 @@ use crate::{
     num::bounded,
     protocol::{AnyMessage, ProcessId},
     protocols::design::{Envelope, Services},
-    trace::{MessageKind, Tick},
+    trace::Tick,
     world::Action,
 };
 
@@ -99,15 +99,24 @@ impl Driver<'_, '_> {
         at
     }
 
-    /// Gives a run the turn.
+    /// Runs a handler up to its next effect, along `branches` if they exist, and else along the first ones.
     fn advance(&mut self, at: usize, branches: &[usize]) -> ProcessId {
         let Run { id, role, source, .. } = self.runs[at];
+        let all = self.budget.advance(
+            self.design,
+            &self.runs[at].frame,
+            &self.values[role.index()],
+            true,
+        );
+        let Ok(mut all) = all.map_err(|halt| self.record.halt = Some(halt)) else { return role };
+        let chosen = all.iter().position(|it| it.choices.iter().map(|it| &it.1).eq(branches));
+        let advance = all.swap_remove(chosen.unwrap_or(0));
         let caller = if let Source::Call(caller) = source { Some(caller) } else { None };
         let Simulation { trace, world, setup, clockwork, scenario, .. } = &mut *self.simulation;
         let records = world.node(role).log.stable();
-        let result = world.prompt::<Services, _>(setup, role, &mut trace.events, |node, out| {
+        world.prompt::<Services, _>(setup, role, &mut trace.events, |node, out| {
             node.is_busy = true;
-            node.run(self.design, &self.runs[at].frame, branches, caller, out)
+            node.apply(self.design, &advance, caller, out);
         });
         if let Some(step) =
             trace.steps.last_mut().filter(|_| world.node(role).log.stable() > records)
@@ -115,7 +124,6 @@ impl Driver<'_, '_> {
             step.at = Tick(step.at.0.saturating_add(scenario.environment.force_ticks.into()));
             clockwork.now = step.at;
         }
-        let Ok(advance) = result.map_err(|halt| self.record.halt = Some(halt)) else { return role };
         self.acts.extend(advance.acts(role.index(), id, self.last_id + 1));
         self.moved.push(id);
         (self.runs[at].frame, self.runs[at].line) = (advance.frame, advance.line);
@@ -126,6 +134,7 @@ impl Driver<'_, '_> {
                 self.post(Content::Request(self.last_id), role, self.role_of(&request));
             }
             (Stop::Publish(event), _) => {
+                self.budget.spend_on(&event.arguments);
                 let to = self.role_of(&event);
                 self.post(Content::Event(event), role, to);
                 self.park(at);
@@ -150,7 +159,8 @@ impl Driver<'_, '_> {
     fn park(&mut self, at: usize) {
         let frame = &mut self.runs[at].frame;
         // The run's next step reports any error.
-        let next = self.design.advance(frame, &[], false).ok().and_then(|mut all| all.pop());
+        let next =
+            self.budget.advance(self.design, frame, &[], false).ok().and_then(|mut all| all.pop());
         if let Some(paused) = next.filter(|it| it.stop == Stop::Pause) {
             *frame = paused.frame;
         }
@@ -180,13 +190,8 @@ impl Driver<'_, '_> {
 
     /// Records the content of the message that the open step has sent.
     fn post(&mut self, content: Content, from: ProcessId, to: ProcessId) {
-        let message = MessageId(bounded(self.record.kinds.len()));
-        self.record.kinds.push(match content {
-            Content::Event(_) => MessageKind::Event,
-            Content::Request(_) => MessageKind::Request,
-            Content::Reply(..) => MessageKind::Reply,
-            Content::Failure(_) => MessageKind::Failure,
-        });
+        let message = MessageId(bounded(self.record.is_reply.len()));
+        self.record.is_reply.push(matches!(content, Content::Reply(..) | Content::Failure(_)));
         self.enqueue(content, from, to, Some(message));
     }
 
@@ -221,7 +226,7 @@ impl Driver<'_, '_> {
         let Simulation { trace, world, setup, .. } = &mut *self.simulation;
         parcel.flights =
             vec![world.send(setup, (parcel.from, parcel.to), message, true, &mut trace.events)];
-        self.record.kinds.push(MessageKind::Event);
+        self.record.is_reply.push(false);
     }
 
     fn arrive(&mut self, at: usize) -> Option<ProcessId> {

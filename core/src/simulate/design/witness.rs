@@ -1,6 +1,6 @@
 //! Converts a finding of the search to a scenario: its order becomes a schedule, and its faults become interventions.
 
-use alloc::{format, vec::Vec};
+use alloc::{format, string::String, vec::Vec};
 use core::mem;
 
 use coordinator_design::{Act, ActKind, Design, Message, Timeout, Witness};
@@ -9,9 +9,10 @@ use super::{Driver, Move, Simulation};
 use crate::{
     event::MessageId,
     num::bounded,
-    protocol::{ProcessId, Program, Schedule, Turn},
+    protocol::{MAX_DESIGN_STEPS, ProcessId, Program, Schedule, Turn},
     scenario::{Draft, Fault, Intervention, Invalid, MessageRef, Scenario, Trigger},
     simulate::simulate,
+    trace::Trace,
 };
 
 /// Returns a run of a design without faults, in which each instance of a `may` job starts once if it can.
@@ -29,10 +30,10 @@ pub fn witness_scenario(
     rule: usize,
     witness: &Witness,
 ) -> Result<Scenario, Invalid> {
-    let failed =
-        |why| Invalid::Program(format!("the simulator cannot reproduce the finding: {why}"));
-    let draft = transcribe(design, rule, witness)
-        .ok_or_else(|| failed("one of its steps is impossible"))?;
+    let failed = |why: String| {
+        Invalid::Program(format!("the simulator cannot reproduce the finding: {why}"))
+    };
+    let draft = transcribe(design, rule, witness).map_err(failed)?;
     let scenario = draft.build()?;
     let trace = simulate(&scenario);
     let is_reproduced = trace.design_run().is_some_and(|run| {
@@ -40,7 +41,18 @@ pub fn witness_scenario(
             && run.contradiction().is_none()
             && trace.refused.is_empty()
     });
-    is_reproduced.then_some(scenario).ok_or_else(|| failed("the replay ends differently"))
+    is_reproduced.then_some(scenario).ok_or_else(|| {
+        failed(obstacle(&trace, trace.design_run().is_some_and(|it| it.halt().is_some())))
+    })
+}
+
+/// Explains why a run did not follow a witness.
+fn obstacle(trace: &Trace, has_halted: bool) -> String {
+    match trace.len() {
+        MAX_DESIGN_STEPS.. => format!("it has over {MAX_DESIGN_STEPS} steps"),
+        _ if has_halted => "it takes too much work".into(),
+        _ => "the replay ends differently".into(),
+    }
 }
 
 fn draft(design: &Design, schedule: Option<Schedule>) -> Draft {
@@ -50,21 +62,29 @@ fn draft(design: &Design, schedule: Option<Schedule>) -> Draft {
     )
 }
 
-fn transcribe(design: &Design, rule: usize, witness: &Witness) -> Option<Draft> {
+fn transcribe(design: &Design, rule: usize, witness: &Witness) -> Result<Draft, String> {
     let calm = design_scenario(design);
+    let program = calm.program.as_ref().and_then(Program::scheduled).expect("it runs a design");
     let mut simulation = Simulation::new(&calm);
     let mut scribe = Scribe {
-        driver: Driver::begin(&mut simulation, calm.program.as_ref()?.scheduled()?),
+        driver: Driver::begin(&mut simulation, program),
         ids: Vec::new(),
         turns: Vec::new(),
         interventions: Vec::new(),
     };
-    scribe.follow(&witness.moves.concat())?;
-    let before = scribe.turns.len();
-    scribe.follow(&witness.cycle.concat())?;
+    let mut before = 0;
+    for moves in [&witness.moves, &witness.cycle] {
+        before = scribe.turns.len();
+        if scribe.follow(&moves.concat()).is_none() {
+            return Err(obstacle(
+                &scribe.driver.simulation.trace,
+                scribe.driver.budget.check().is_err(),
+            ));
+        }
+    }
     let Scribe { turns, interventions, .. } = scribe;
     let schedule = Schedule { rule: Some(rule), cycle: turns.len() - before, turns };
-    Some(Draft { interventions, ..draft(design, Some(schedule)) })
+    Ok(Draft { interventions, ..draft(design, Some(schedule)) })
 }
 
 /// Steps a run through the acts of a witness, and records the turns and faults that this takes.
@@ -81,6 +101,11 @@ impl Scribe<'_, '_> {
         // A job starts in the step of its first effect.
         let (mut job, mut branches) = (None, Vec::new());
         for (place, act) in acts.iter().enumerate() {
+            if self.driver.simulation.trace.len() > MAX_DESIGN_STEPS
+                || self.driver.record.halt.is_some()
+            {
+                return None;
+            }
             let role = ProcessId(bounded(act.role));
             if !matches!(act.kind, ActKind::TimeOut(_)) {
                 while let Some(next) = self.driver.automatic() {

@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// The only crash of a run, taken out so that it can be tried at every moment. Its restart moves with it, and so does any damage
-/// to the log in between.
+/// to the log in between. In a design, the crash of a single handler counts too.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MovedCrash {
     /// The run without the crash.
@@ -27,9 +27,11 @@ impl MovedCrash {
     pub fn of(trace: &Trace) -> Option<Self> {
         let is_crash = |it: &Fault| {
             matches!(it, Fault::Crash(_) | Fault::FailWrite(_) | Fault::UncertainWrite(_))
+                || matches!(it, Fault::Fail { .. }) && trace.design_run().is_some()
         };
         let crashes: Vec<_> = taken(trace).filter(|(.., fault)| is_crash(fault)).collect();
-        let [(step, place, Fault::Crash(process))] = crashes[..] else { return None };
+        let [(step, place, fault)] = crashes[..] else { return None };
+        let (Fault::Crash(process) | Fault::Fail { process, .. }) = fault else { return None };
         if trace.scenario.program.as_ref().is_some_and(Program::is_external) {
             return None;
         }
@@ -55,7 +57,7 @@ impl MovedCrash {
             ..trace.scenario.draft()
         };
         let rest = simulate_to_end(&draft.build().ok()?).0.named_like(trace);
-        Some(Self { step: step.min(rest.len()), rest, crash: Crash { process, sequel } })
+        Some(Self { step: step.min(rest.len()), rest, crash: Crash { process, fault, sequel } })
     }
 
     /// Returns the run without the crash. The steps of the map are those of this run.
