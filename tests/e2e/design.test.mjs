@@ -30,7 +30,7 @@ suite('a design', (test) => {
     await open('lab.html');
     await page.getByRole('link', { name: 'Write a design' }).click();
     await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
-    assert.deepEqual(await markedLines(page, 'fault'), [9]);
+    assert.deepEqual(await markedLines(page, 'banner'), [9]);
     assert.deepEqual(await cardFlaws(page), []);
     await assertAccessible(page);
     for (const key of ['End', 'Enter']) await page.getByRole('slider', { name: 'Crash map' }).press(key);
@@ -39,9 +39,13 @@ suite('a design', (test) => {
 
     await setSource(page, FIX.replace('to Shipping', 'to Shiping'));
     await says(page, 'has an error');
-    assert.equal(await page.locator('.design-rules, .cm-line.fault').count(), 0);
+    assert.equal(await page.locator('.design-rules, .cm-line.banner').count(), 0);
     await press(page, 'Use Shipping');
     await says(page, 'Holds: Every order ships');
+    await page.locator('.node').first().press('Enter');
+    await page.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
+    await page.locator('main').press('End');
+    await page.locator('.node', { hasText: 'Restarted' }).waitFor();
     await setSource(page, FIX.replace('on PLACED', 'on LOST { shipped = {} }\n  on PLACED'));
     await says(page, 'Undecided: Every order ships');
     await setSource(page, FIX.replace('outbox -= id', 'let least = min({1} - {1})'));
@@ -88,7 +92,7 @@ suite('a design', (test) => {
     const code = (await share(page)).split('#/lab/')[1];
     const assertOwnWords = async () => {
       assert.equal(await page.locator('img').count(), 0);
-      assert.doesNotMatch(await page.locator('main').ariaSnapshot(), /\b(saga|participants?|votes?|customer|decision|cost)\b/i);
+      assert.doesNotMatch(await page.locator('main').ariaSnapshot(), /\b(saga|participants?|votes?|customer|decision|cost|involved|schedule)\b/i);
     };
     for (const route of ['lab.html#/lab/', 'embed.html#/embed/', '#/present/', '#/play/']) {
       await open(route + code);

@@ -44,9 +44,9 @@ export const theme = EditorView.theme({
   '.is-cause, .crashed, .never-ran': { background: 'var(--violation-soft)' },
   '.never-ran::after': { content: 'attr(data-never-ran)', marginLeft: '3ch', color: 'var(--violation)', font: '600 13px var(--font)' },
   '.cm-line.crashed::after': { content: '"✕ " attr(data-crashed)' },
-  '.cm-line.fault::before': { content: '"✕ " attr(data-fault)', contain: 'inline-size', whiteSpace: 'normal' },
-  '.number-fault': { display: 'flex', alignItems: 'end', justifyContent: 'end' },
-  '.cm-line.crashed::after, .cm-line.fault::before': {
+  '.cm-line.banner::before': { content: '"✕ " attr(data-banner)' },
+  '.number-banner': { display: 'flex', alignItems: 'end', justifyContent: 'end' },
+  '.cm-line.crashed::after, .cm-line.banner::before': {
     display: 'block',
     margin: '0 calc(-1 * var(--gap-4)) 0 -1ch',
     padding: '2px var(--gap-2)',

@@ -107,10 +107,13 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
         <>
             <header class="embed-head">
                 <h1>{ protocol }{ run.title() }</h1>
-                if run.is_design() { <DesignLink run={run.clone()} target="_blank" /> }
-                <a href={format!("./{}", state.address())} target="_blank" rel="noopener">
-                    { "Open in Coordinator" }
-                </a>
+                if run.is_design() {
+                    <DesignLink run={run.clone()} target="_blank" />
+                } else {
+                    <a href={format!("./{}", state.address())} target="_blank" rel="noopener">
+                        { "Open in Coordinator" }
+                    </a>
+                }
             </header>
             if show != Show::Diagram {
                 { scene(state, &at, &dispatch, Place::Page) }

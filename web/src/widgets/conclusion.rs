@@ -60,7 +60,7 @@ impl Look {
                 "–",
             ),
             Ending::Blocked => ("blocked", "blocked", "Would block", "!"),
-            Ending::Holds => ("commit", "rules hold in this run", "Rules hold", "✓"),
+            Ending::Holds => ("commit", "rules hold", "Rules hold", "✓"),
             Ending::Violated if run.is_design() => ("violation", "rule broken", "Rule broken", "✕"),
             Ending::Violated => ("violation", "went wrong", "Would go wrong", "✕"),
             Ending::Anomaly => ("violation", "anomaly", "Would go wrong", "✕"),

@@ -13,6 +13,7 @@ use coordinator_core::{
     simulate::simulate,
     story::{CrashMap, Moment},
 };
+use coordinator_design::{Assumption, Design};
 use yew::prelude::*;
 
 use super::{
@@ -337,12 +338,18 @@ fn when(run: &Run, moment: &Moment) -> String {
 
 /// Renders each range of moments with the same result.
 fn segments(run: &Run, map: &CrashMap, track: &Scale) -> Html {
+    let mut roles = run.scenario().design().into_iter().flat_map(Design::roles);
+    let is_ruled_out = roles.any(|it| it.name == map.process && it.assumes(Assumption::NoCrashes));
     let is_same = |a: &Moment, b: &Moment| (a.result, &a.harm) == (b.result, &b.harm);
     let ranges = map.moments.chunk_by(|a, b| is_same(a, b) && a.step + map.stride == b.step);
     let segment = |same: &[Moment]| {
         let (first, look) = (&same[0], Look::of(run, same[0].result));
         let end = first.step - 1 + map.stride * bounded::<u32>(same.len());
-        let word = first.harm.as_deref().unwrap_or(look.verb);
+        let word = if is_ruled_out {
+            "Assumed not to crash"
+        } else {
+            first.harm.as_deref().unwrap_or(look.verb)
+        };
         html! {
             <div class={look.class} style={track.span(first.step - 1, end)} aria-hidden="true"
                 data-word={word.to_owned()} data-short={word.trim_start_matches("Would ").to_owned()} data-sign={look.sign} />
@@ -350,10 +357,9 @@ fn segments(run: &Run, map: &CrashMap, track: &Scale) -> Html {
     };
     let starts = [0].into_iter().chain(map.moments.iter().map(|it| it.step - 1 + map.stride));
     let ends = map.moments.iter().map(|it| it.step - 1).chain([run.end()]);
-    let (word, short) =
-        if run.is_design() { ("Not tried", "–") } else { ("Already down", "down") };
+
     let gaps = starts.zip(ends).filter(|(from, to)| from < to).map(|(from, to)| {
-        html! { <div class="is-gap" style={track.span(from, to)} aria-hidden="true" data-word={word} data-short={short} /> }
+        html! { <div class="is-gap" style={track.span(from, to)} aria-hidden="true" data-word="Already down" data-short="down" /> }
     });
     ranges.map(segment).chain(gaps).collect()
 }

@@ -67,8 +67,10 @@ pub(super) fn Designs(props: &DesignsProps) -> Html {
             </div>
             { parts(state.front, &dispatching(&state, Action::Front)) }
             { editor(&state) }
-            { verdict::view(&state, &on_line) }
-            { frame::run_pane(class, player.map(|it| run(&state, it, on_line)), "A run of the design appears here.") }
+            <div class="design-results">
+                { verdict::view(&state, &on_line) }
+                { frame::run_pane(class, player.map(|it| run(&state, it, on_line)), "A run of the design appears here.") }
+            </div>
         </Frame>
     }
 }
@@ -111,7 +113,7 @@ fn editor(state: &Store) -> Html {
         <section class="lab-editor" aria-label="Editor">
             <CodeEditor language={Language::Design} label="Design" text={state.text.clone()} {read_only} keeps_history=true
                 problems={problems.clone()} {error} {marks} lines={shown.map(marked_lines).unwrap_or_default()}
-                cause={cause.filter(|_| !state.is_edited)} acting={acting.map(u32::from)} run={run.map_or(0, |it| it.run.digest)}
+                cause={cause.filter(|_| !state.is_edited)} {acting} run={run.map_or(0, |it| it.run.digest)}
                 remarks={remarks.filter_map(|it| it.line).collect::<Vec<_>>()} on_change={dispatching(state, Action::Type)} />
             if !problems.is_empty() {
                 <div class="problems">
@@ -130,7 +132,7 @@ fn marked_lines(found: &Counterexample) -> Vec<(u32, &'static str, Option<String
         let here = found.marks.iter().filter(|it| it.line == mark.line && it.kind != "rule");
         let words = here.map(|it| &*it.text).collect::<Vec<_>>().join(" ");
         lines.extend((mark.line..=mark.last_line).map(|line| (line, "is-cause", None)));
-        lines.extend((!words.is_empty()).then_some((mark.line, "fault", Some(words))));
+        lines.extend((!words.is_empty()).then_some((mark.line, "banner", Some(words))));
     }
     lines
 }

@@ -58,7 +58,7 @@ pub fn outcome_status(
     outcome_status: OutcomeStatus,
     family: ProtocolFamily,
 ) -> Option<&'static str> {
-    if family.info().has_steps && !setup.leaders().contains(id) {
+    if setup.design().is_some() || family.info().has_steps && !setup.leaders().contains(id) {
         return None;
     }
     Some(match outcome_status {

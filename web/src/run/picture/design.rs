@@ -43,7 +43,8 @@ pub(super) fn arrange(run: &Run, Room { size, .. }: Room) -> Option<Box<dyn Pict
     let width = |text: &str| text_width(text, 10);
     let rows = design.roles().iter().enumerate().map(|(role, it)| {
         let row = |(nth, it): (usize, &Variable)| {
-            let values = (0..=run.end()).map(|at| width(&states.values(at)[role][nth].to_string()));
+            let values =
+                (0..=run.end()).map(|at| width(&format!("{:#}", states.values(at)[role][nth])));
             (
                 width(&it.name) + if it.is_memory { 48 } else { 0 },
                 values.max().unwrap_or(0) * 11 / 10,
@@ -86,6 +87,10 @@ impl Needs {
         let width = ((room.width - 16 + gap) / columns - gap).min(em(170));
         let inner = ((width - 4) * 10 / font - 14).max(1);
         let widest = self.rows.iter().flatten().fold(self.name, |most, it| most.max(it.0));
+        // In one column, messages would have to pass the cards between their ends.
+        if columns == 1 && count > 2 && font > 11 {
+            return None;
+        }
         if columns > 1 && inner < widest.clamp(if is_spaced { 96 } else { 78 }, 130) {
             return None;
         }
@@ -187,11 +192,8 @@ fn card(at: &AtCursor, design: &Design, states: &DesignRun, id: ProcessId) -> Ca
             .then(|| Part::text("design-memory", "memory").hint("A crash resets this value."));
         let name =
             Part { children: memory.into_iter().collect(), ..Part::text("design-name", &it.name) };
-        let value = Part::text("design-value", values[nth].to_string()).with(if is_wrong(nth) {
-            "is-wrong"
-        } else {
-            ""
-        });
+        let value = Part::text("design-value", format!("{:#}", values[nth]))
+            .with(if is_wrong(nth) { "is-wrong" } else { "" });
         Part::group("design-row", [name, value]).hint(format!("{} = {}", it.name, values[nth]))
     };
     let running = states.running(cursor).iter().map(|it| &design.handlers()[it.handler]);

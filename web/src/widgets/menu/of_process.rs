@@ -55,7 +55,7 @@ fn of_role(around: &Around<'_>, design: &Design, id: ProcessId, view: &ProcessVi
     let note =
         role.assumes(Assumption::NoCrashes).then(|| "The design assumes that it never does".into());
     let mut faults = vec![if view.up {
-        Entry::now("crash", "Crash here", Fault::Crash(id)).with_note(note)
+        Entry::now("crash", "Crash here, and restart", Fault::Crash(id)).with_note(note)
     } else {
         Entry::now("recover", "Restart", Fault::Recover(id))
     }];

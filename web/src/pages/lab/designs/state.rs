@@ -187,7 +187,8 @@ impl State {
         let speed = self.run.as_ref().map(|it| it.speed).unwrap_or_default();
         self.run = self.expected.clone().map(|scenario| {
             let state = RunState { speed, ..RunState::new(&Link::new(scenario)) };
-            let end = RunAction::Seek(state.run.conclusion());
+            let broken = rule.and_then(|rule| state.run.trace.design_run()?.broken_at(rule));
+            let end = RunAction::Seek(broken.unwrap_or_else(|| state.run.end()));
             Rc::new(state).reduce(if play && self.may_play { RunAction::Play } else { end })
         });
     }

@@ -54,10 +54,12 @@ pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> H
                         { "Minimise" }
                     </button>
                 }
-                <button type="button" onclick={check(dispatch)}
-                    title="Opens this protocol and its options in the model checker">
-                    { "Check every schedule" }
-                </button>
+                if !run.is_design() {
+                    <button type="button" onclick={check(dispatch)}
+                        title="Opens this protocol and its options in the model checker">
+                        { "Check every schedule" }
+                    </button>
+                }
             </div>
         </section>
     }
