@@ -78,6 +78,9 @@ impl CausalPast {
         let clauses: Vec<String> =
             self.unknown(trace).into_iter().map(|(fact, who)| clause(trace, fact, who)).collect();
         match clauses.split_last() {
+            None if trace.setup.design().is_some() => {
+                format!("{name} could already know about all crashes so far.")
+            }
             None => format!("{name} could already know about all decisions and crashes so far."),
             Some((only, [])) => format!("{name} cannot yet know {only}."),
             Some((last, rest)) => {
