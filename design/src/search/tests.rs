@@ -181,7 +181,7 @@ fn the_scope_names_the_runs_that_a_pass_leaves_out() {
         "role B { assume no crashes  saved n = 0  on E { n = 1 } } eventually \"r\": B.n == 1";
     for (caller, clause) in [
         (r#"assume no timeouts  once "a" { call E to B }"#, "first step or call of a `once` job"),
-        (r#"every "a" { call E to B }"#, "identical calls that overlap"),
+        (r#"every "a" { call E to B }"#, "identical overlapping calls"),
         (
             r#"assume no late calls  memory m = 0  every "a" { call E to B }"#,
             "A never crashes while",
