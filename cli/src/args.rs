@@ -178,16 +178,16 @@ pub(crate) enum Command {
     /// Checks every reachable state of a published specification.
     Spec(Spec),
     /// Checks, runs and formats your own protocols, written in the Lab language.
-    #[command(subcommand)]
+    #[command(subcommand, arg_required_else_help = false)]
     Lab(lab::Lab),
     /// Checks and runs your own protocols, written in Python, JavaScript or any other language.
-    #[command(subcommand)]
+    #[command(subcommand, arg_required_else_help = false)]
     Program(program::Program),
     /// Checks and runs your own sagas: saga files, AWS Step Functions, Seata, Temporal, Python and JavaScript.
-    #[command(subcommand)]
+    #[command(subcommand, arg_required_else_help = false)]
     Saga(saga::Saga),
     /// Checks your own service designs, such as an outbox, an idempotency key or a webhook.
-    #[command(subcommand)]
+    #[command(subcommand, arg_required_else_help = false)]
     Design(design::Design),
     /// Prints a completion script for a shell.
     #[command(

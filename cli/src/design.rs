@@ -74,8 +74,15 @@ pub(crate) fn verdict(played: &Played) -> Option<Vec<String>> {
 
 /// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name for errors.
 fn read(file: &str) -> Result<(&str, String), Problem> {
-    let scenario = if file.contains("#/") && !Path::new(file).exists() {
-        input::read(file)?.scenario
+    let is_missing = !Path::new(file).exists();
+    if is_missing && pattern_source(file).is_some() {
+        return Err(Problem::new(format_args!(
+            "`{file}` is a pattern, not a file: save it with `coordinator design new {file} --output mine.design`"
+        )));
+    }
+    let scenario = if is_missing && file.contains("#/") {
+        // The Lab's links hold the same code.
+        input::read(&file.replace("#/lab/", input::ROUTE))?.scenario
     } else {
         let text = input::text(file)?;
         match Scenario::from_json(&text).or_else(|_| Scenario::from_text(&text)) {

@@ -254,24 +254,3 @@ impl DesignLink {
         }
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use coordinator_design::pattern_source;
-
-    use super::*;
-
-    #[test]
-    fn a_finding_that_does_not_replay_is_neither_reported_nor_a_pass() {
-        let design = Design::parse(pattern_source("outbox-dual-write").unwrap()).unwrap();
-        let mut search = design.search().unwrap();
-        assert_eq!(DesignReport::of(&design, &search).result, DesignResult::Broken);
-        let Ruling::Broken(witness) = &mut search.rules[1] else { panic!("no order is lost") };
-        witness.moves.clear();
-        let report = DesignReport::of(&design, &search);
-        assert_eq!(report.result, DesignResult::Undecided);
-        assert_eq!(report.rules[1].counterexample, None);
-        assert_eq!(report.doubts[0].line, Some(report.rules[1].line));
-        assert_eq!(report.run.scenario(), Some(design_scenario(&design)));
-    }
-}

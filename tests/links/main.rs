@@ -1,5 +1,6 @@
 //! Links and files: every one ever published still opens, and what is no link says why.
 
+mod designs;
 mod error_messages;
 /// What the export of a run as a Rust test writes is one.
 #[path = "../scenarios/exports/2pc-log-lost.rs"]

@@ -60,6 +60,9 @@ fn usage() {
         assert_eq!(heard.err.lines().count(), 1, "{args:?}: {}", heard.err);
     }
     say(&[]).is_refused_with(&["missing command", "list, run, compare, batch, cost, export"]);
+    for group in ["lab", "program", "saga", "design"] {
+        say(&[group]).is_refused_with(&["subcommand", "check", "new"]);
+    }
     assert_eq!(say(&["--help"]).status, 0);
 }
 

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::heard::{Heard, command, say, say_with};
 
 fn bug() -> &'static str {
-    pattern_source("outbox-dual-write").unwrap()
+    pattern_source("outbox-dual-write").expect("it is a pattern")
 }
 
 fn check(source: &str) -> Heard {
@@ -20,7 +20,7 @@ fn report(source: &str) -> Value {
 }
 
 fn link(source: &str) -> String {
-    report(source)["run"]["link"].as_str().unwrap().into()
+    report(source)["run"]["link"].as_str().expect("it has a link").into()
 }
 
 #[test]
@@ -28,6 +28,7 @@ fn new_lists_prints_and_suggests_patterns() {
     let list = command("design new").exits(0).out;
     assert!(PATTERNS.iter().flat_map(|it| it.bugs).all(|bug| list.contains(bug.id)));
     assert_eq!(command("design new Outbox-Dual-Write").exits(0).out, bug());
+    command("design check outbox").is_refused_with(&["design new outbox"]);
     command("design new outbx").is_refused_with(&["`outbox`"]);
     command("design new dual-write").is_refused_with(&["`outbox-dual-write`"]);
     command("design new --output mine.design").is_refused_with(&["PATTERN"]);
@@ -104,6 +105,7 @@ fn other_commands_point_to_design_check() {
     let expected = check(bug()).out;
     assert_eq!(say(&["design", "check", &link]).out, expected);
     assert_eq!(check(&say(&["export", &link, "--format=json"]).out).out, expected);
+    assert_eq!(say(&["design", "check", &link.replace("/play/", "/lab/")]).out, expected);
     command("design check #/play/2pc-commit").is_refused_with(&["`coordinator check`"]);
 }
 
