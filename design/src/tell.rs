@@ -10,7 +10,7 @@ mod narrator;
 mod phrase;
 
 use alloc::{string::String, vec::Vec};
-use core::{fmt, ops::Range};
+use core::ops::Range;
 
 use crate::{Act, ActKind, Design, Message, RuleKind, Witness};
 use narrator::Narrator;
@@ -160,21 +160,5 @@ impl Witness {
     /// Tells how this run breaks the rule with this index.
     pub fn tell(&self, design: &Design, rule: usize) -> Story {
         design.tell(rule, &self.moves.concat(), &self.cycle.concat())
-    }
-}
-
-/// Formats the headline and the numbered steps as lines.
-impl fmt::Display for Story {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}", self.headline)?;
-        for (index, step) in self.steps.iter().enumerate() {
-            let flag = if step.is_fault { "Fault: " } else { "" };
-            write!(f, "{:>3}. {flag}{}", index + 1, step.text)?;
-            match step.line {
-                Some(line) => writeln!(f, " (line {line})")?,
-                None => writeln!(f)?,
-            }
-        }
-        Ok(())
     }
 }

@@ -53,7 +53,12 @@ fn stories(source: &str) -> Vec<String> {
     for (rule, ruling) in design.search().expect("it runs").rules.iter().enumerate() {
         let Ruling::Broken(witness) = ruling else { continue };
         let story = witness.tell(&design, rule);
-        lines.push(story.to_string().trim_end().into());
+        lines.push(story.headline.clone());
+        for (number, step) in (1..).zip(&story.steps) {
+            let flag = if step.is_fault { "Fault: " } else { "" };
+            let line = step.line.map(|it| format!(" (line {it})")).unwrap_or_default();
+            lines.push(format!("{number:>3}. {flag}{}{line}", step.text));
+        }
         lines.extend(
             story.marks.iter().map(|it| format!("  {:?} at {}: {}", it.kind, it.lines.0, it.text)),
         );
@@ -67,7 +72,7 @@ fn stories(source: &str) -> Vec<String> {
         );
         assert!(design.narrate(&acts).iter().all(|it| it.ends_with('.')));
         let faults = acts.iter().filter(|it| it.kind.is_fault()).count();
-        assert_eq!(story.steps.iter().filter(|it| it.is_fault).count(), faults, "{story}");
+        assert_eq!(story.steps.iter().filter(|it| it.is_fault).count(), faults, "{story:?}");
     }
     lines
 }

@@ -33,7 +33,7 @@ fn search(source: &str) {
     let design = Design::parse(source).expect("a pattern is valid");
     for (rule, ruling) in design.search().expect("it has no error").rules.iter().enumerate() {
         if let Ruling::Broken(witness) = ruling {
-            black_box(witness.tell(&design, rule).to_string());
+            black_box(witness.tell(&design, rule));
         }
     }
 }

@@ -10,6 +10,7 @@ use coordinator_core::{
     protocol::{ProcessId, ProcessSet},
     scenario::{Draft, Fault, Link, Scenario, Trigger},
     simulate::{design_scenario, simulate, witness_scenario},
+    story::MovedCrash,
     trace::{End, RuleStatus, Trace},
 };
 use coordinator_design::{Act, ActKind, Design, Report, Ruling};
@@ -71,7 +72,12 @@ fn every_finding_replays_act_for_act() {
             let scenario = witness_scenario(design, rule, witness)
                 .unwrap_or_else(|why| panic!("{name}, rule {rule}: {why}"));
             let expected = [witness.moves.concat(), witness.cycle.concat()].concat();
-            assert_eq!(essence(acts(&simulate(&scenario))), essence(expected), "{name}");
+            let trace = simulate(&scenario);
+            if let Some(moved) = MovedCrash::of(&trace) {
+                let unmoved = simulate(&moved.scenario(moved.step()).unwrap());
+                assert_eq!(unmoved.events, trace.events, "{name}");
+            }
+            assert_eq!(essence(acts(&trace)), essence(expected), "{name}");
             assert_round_trips(&scenario);
             findings += 1;
             cycles += usize::from(!witness.cycle.is_empty());

@@ -73,8 +73,7 @@ struct Shrinking {
 
 /// Returns the broken rules of a design, which a symptom does not tell apart.
 fn broken_rules(trace: &Trace) -> Vec<usize> {
-    let Some(run) = trace.design_run() else { return Vec::new() };
-    (0..run.rules.len()).filter(|it| run.broken_at(*it).is_some()).collect()
+    trace.design_run().map(|run| run.broken().collect()).unwrap_or_default()
 }
 
 impl Shrinking {

@@ -25,10 +25,8 @@ pub(super) fn mark(trace: &Trace, step: u32) -> Option<(ProcessId, MarkKind, Str
 /// Lists a role's values that the explained rule reads, as they were when it broke.
 pub(super) fn harm(trace: &Trace, id: ProcessId) -> Option<String> {
     let (run, rules) = (trace.design_run()?, trace.setup.design()?.rules());
-    let broken =
-        (0..rules.len()).filter_map(|it| Some((run.rule() != Some(it), run.broken_at(it)?, it)));
-    let (_, cursor, rule) = broken.min()?;
-    values(trace, id, cursor, &|it| rules[rule].reads.contains(&(id.index(), it)))
+    let rule = run.explained(|_| false)?;
+    values(trace, id, run.broken_at(rule)?, &|it| rules[rule].reads.contains(&(id.index(), it)))
 }
 
 fn values(

@@ -146,7 +146,7 @@ fn carried_trigger(trigger: &Trigger, calm: &Draft, (before, after): (&Trace, &T
 }
 
 /// Returns the cost of replaying a run, in steps of a built-in protocol.
-fn cost(trace: &Trace) -> u64 {
+pub(super) fn cost(trace: &Trace) -> u64 {
     u64::from(trace.len()) + trace.design_work() / 4
 }
 

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::anchor::{own_event, played, step_of};
+use super::anchor::{cost, own_event, played, step_of};
 use crate::{
     event::Event,
     num::bounded,
@@ -91,7 +91,7 @@ fn same_write(
     let (here, nth) = write(&before.scenario.interventions[place].trigger)?;
     let (process, _) = write(there)?;
     // The intervention may prevent the write, so the run is simulated without it.
-    *left = left.checked_sub(before.len().into())?;
+    *left = left.checked_sub(cost(before))?;
     let mut without = before.scenario.draft();
     without.interventions.remove(place);
     let writes = purposes(&played(&without.build().ok()?), here);

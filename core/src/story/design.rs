@@ -36,18 +36,18 @@ pub(super) struct Told<'a> {
 }
 
 impl<'a> Told<'a> {
-    /// Selects a broken rule: one that `asked` names by its label or property, the one that the run was made for, or the first.
+    /// Prefers a broken rule that `asked` names by its label or property.
     pub(super) fn of(trace: &'a Trace, asked: &[&str]) -> Option<Self> {
         let (design, run) = (trace.setup.design()?, trace.design_run()?);
         let acts = (0..trace.len())
             .flat_map(|step| run.acts(step).iter().map(move |it| (step, it.clone())));
         let (steps, acts) = acts.unzip();
-        let ranks = design.rules().iter().enumerate().filter_map(|(index, rule)| {
+        let broken = run.explained(|index| {
+            let rule = &design.rules()[index];
             let property = DESIGN_RULES[usize::from(rule.kind != RuleKind::Always)].id;
-            let is_asked = asked.contains(&&*rule.name) || asked.contains(&property);
-            Some(((!is_asked, run.rule() != Some(index)), run.broken_at(index)?, index))
+            asked.contains(&&*rule.name) || asked.contains(&property)
         });
-        Some(Self { trace, design, run, acts, steps, broken: ranks.min().map(|it| it.2) })
+        Some(Self { trace, design, run, acts, steps, broken })
     }
 
     fn story(&self) -> Story {

@@ -114,6 +114,15 @@ impl DesignRun {
         self.rule
     }
 
+    /// Returns the broken rule to explain: one that is asked for, the one that the run was made for, or the first.
+    pub(crate) fn explained(&self, is_asked: impl Fn(usize) -> bool) -> Option<usize> {
+        self.broken().min_by_key(|&it| (!is_asked(it), self.rule != Some(it), self.broken_at(it)))
+    }
+
+    pub(crate) fn broken(&self) -> impl Iterator<Item = usize> {
+        (0..self.rules.len()).filter(|it| self.broken_at(*it).is_some())
+    }
+
     /// Returns the first of the final steps that lead back to the same state, if the run ends for that reason.
     pub(crate) fn repeats_from(&self) -> Option<u32> {
         self.repeats_from
