@@ -34,7 +34,7 @@ impl Budget {
 
     /// Counts the work of formatting or comparing values.
     pub fn spend_on(&self, values: &[Value]) {
-        self.spend(values.iter().map(Value::weight).sum());
+        self.spend(4 * values.iter().map(Value::weight).sum::<usize>());
     }
 
     /// Fails if the budget is spent.

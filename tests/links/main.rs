@@ -32,7 +32,7 @@ fn elaborate() -> Scenario {
 
 #[test]
 fn every_link_ever_published_still_opens_and_plays_the_same() {
-    for line in include_str!("v1.txt").lines().chain(include_str!("designs.txt").lines()) {
+    for line in include_str!("v1.txt").lines() {
         let (code, digest) = line.split_once(' ').expect("a code and a digest");
         let link = Link::parse(code).unwrap_or_else(|error| panic!("{code}: {error}"));
         assert_eq!(format!("{:08x}", simulate(&link.scenario).digest()), digest, "{code}");

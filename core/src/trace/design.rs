@@ -55,7 +55,7 @@ pub enum RuleStatus {
 
 impl DesignRun {
     fn at(&self, cursor: u32) -> Option<&Moment> {
-        self.moments.get(cursor as usize).or(self.moments.last())
+        self.moments.get(cursor as usize).or_else(|| self.moments.last())
     }
 
     fn after(&self, step: u32) -> Option<&Moment> {

@@ -25,7 +25,7 @@ impl Handler {
                     return true;
                 }
                 OpKind::Call { result, .. } if is_here && variable.is_none() => {
-                    locals.extend(*result)
+                    locals.extend(*result);
                 }
                 _ => {}
             }

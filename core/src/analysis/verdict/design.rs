@@ -90,8 +90,8 @@ fn sentence(design: &Design, run: &DesignRun, rule: usize, cursor: u32, verb: &s
     let values = run.values(run.broken_at(rule).map_or(cursor, |it| it.min(cursor)));
     let rule = &design.rules()[rule];
     let read = |&(role, index): &(usize, usize)| {
-        let (value, role) = (&values[role][index], &design.roles()[role]);
-        format!("{}.{} is {value:#}", role.name, role.variables[index].name)
+        let (value, owner) = (&values[role][index], &design.roles()[role]);
+        format!("{}.{} is {value:#}", owner.name, owner.variables[index].name)
     };
     let reads: Vec<_> = rule.reads.iter().map(read).collect();
     let colon = if reads.is_empty() { "" } else { ": " };

@@ -33,7 +33,7 @@ impl Driver<'_, '_> {
         match self.simulation.trace.events[first] {
             Event::Crashed { process, .. } => self.crash(process),
             Event::Delayed { message } => {
-                self.delays.extend(fault.number().map(|it| (message, it)))
+                self.delays.extend(fault.number().map(|it| (message, it)));
             }
             Event::Lost { message, .. } => {
                 let at = self.carried_by(message)?;
@@ -149,6 +149,6 @@ impl Driver<'_, '_> {
 
     pub(super) fn contradict(&mut self, role: ProcessId, assumption: Assumption) {
         let step = self.simulation.trace.len() - 1;
-        self.record.contradiction.get_or_insert((step, role.index(), assumption));
+        self.record.contradiction.get_or_insert_with(|| (step, role.index(), assumption));
     }
 }

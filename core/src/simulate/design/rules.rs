@@ -25,7 +25,7 @@ impl Driver<'_, '_> {
             match holds {
                 Ok(true) => {}
                 Ok(false) if rule.kind == RuleKind::Always => {
-                    *change = Some((cursor, RuleStatus::Broken))
+                    *change = Some((cursor, RuleStatus::Broken));
                 }
                 Ok(false) => *false_at = Some(cursor),
                 Err(halt) => {

@@ -176,8 +176,8 @@ impl Driver<'_, '_> {
     }
 
     /// Gives the result of a run to its caller, if that still waits.
-    fn resume(&mut self, callee: u32, result: Result<Option<Value>, ()>) {
-        let Some(at) = self.caller_of(callee) else { return };
+    fn resume(&mut self, id: u32, result: Result<Option<Value>, ()>) {
+        let Some(at) = self.caller_of(id) else { return };
         let caller = &mut self.runs[at];
         match result {
             Ok(value) => self.design.answer(&mut caller.frame, value),
@@ -265,13 +265,13 @@ impl Driver<'_, '_> {
 
     fn time_out(&mut self, at: usize) -> Option<ProcessId> {
         let parcel = &self.parcels[at];
-        let callee = parcel.callee()?;
+        let id = parcel.callee()?;
         let timeout = match parcel.content {
             Content::Request(_) if parcel.flights.is_empty() => Timeout::RequestLost,
             Content::Request(_) => Timeout::Late,
             _ => Timeout::ReplyLost,
         };
-        let caller = self.caller_of(callee)?;
+        let caller = self.caller_of(id)?;
         let role = self.runs[caller].role;
         if !self.design.may_time_out(&self.runs[caller].frame) {
             self.contradict(role, Assumption::NoTimeouts);
@@ -279,7 +279,7 @@ impl Driver<'_, '_> {
             self.check(role, Assumption::NoLateCalls);
         }
         self.note(caller, ActKind::TimeOut(timeout));
-        self.resume(callee, Err(()));
+        self.resume(id, Err(()));
         Some(role)
     }
 
