@@ -88,7 +88,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
     let setup = &run.trace.setup;
     let named = added.as_ref().and_then(|(name, restart)| Some((setup.named(name)?, *restart)));
     let target = crash_target(setup).unwrap_or(ProcessId(0));
-    let (process, restart) = named.unwrap_or((target, run.is_design()));
+    let (process, restart) = named.unwrap_or_else(|| (target, run.is_design()));
     let moves = (*moving).as_ref().filter(|_| adding_to.as_ref() != Some(run));
     // While a moment plays, the map stays that of the original run, so that the user can try its other moments.
     let playing =

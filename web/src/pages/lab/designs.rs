@@ -85,7 +85,7 @@ fn use_check(state: &Store) {
             let (job, request) = (job.clone(), Request::Design { source: text.to_string() });
             let heard = dispatching(&state, move |it| Action::Heard(text.clone(), Box::new(it)));
             Timeout::new(if state.is_edited { REST_MS } else { 0 }, move || {
-                job.start(&request, heard)
+                job.start(&request, heard);
             })
         });
         move || drop((timer, job))

@@ -279,6 +279,8 @@ impl Run {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_core::scenario::first_run;
+
     use super::*;
 
     #[test]
