@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
 import { markedLines, setSource, source } from './harness/editor.mjs';
-import { DEVICES, cardFlaws } from './harness/layout.mjs';
+import { DEVICES, cardFlaws, clipped } from './harness/layout.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -107,4 +107,77 @@ suite('a design', (test) => {
     await page.getByRole('link', { name: 'Edit in the Lab' }).click();
     await says(page, `Broken: ${markup}`);
   }, STILL);
+
+  test('marks the crash of a changed run above the line that it prevents', async ({ page, open }) => {
+    await open('lab.html#/design');
+    await setSource(page, BUG.replace('saved placed', 'assume no crashes\n  saved placed'));
+    await says(page, 'Both rules hold');
+    for (const key of ['Home', 'Shift+ArrowRight', 'Shift+ArrowRight']) await page.locator('main').press(key);
+    await page.locator('.node').first().click();
+    await page.getByRole('menuitem', { name: 'Crash here' }).click();
+    await page.locator('main').press('End');
+    await page.locator('.cm-line:is(.banner, .crashed)').waitFor();
+    assert.deepEqual(await markedLines(page, 'banner'), [10]);
+  }, STILL);
+
+  test('does not export the run of an earlier text', async ({ page, open }) => {
+    await open('lab.html#/design/outbox');
+    await says(page, 'Both rules hold');
+    await setSource(page, `${BUG}oops`);
+    await press(page, 'Share');
+    assert.doesNotMatch(await page.getByRole('dialog').innerText(), /JSON/);
+    assert.equal(await page.getByTitle('Open this run in Play').count(), 0);
+  }, STILL);
+
+  test('is not replaced while it is too large to back up', async ({ page, open }) => {
+    const large = FIX + '// Mine\n'.repeat(9000);
+    /** @type {(text: string, notice: RegExp) => Promise<void>} */
+    const refuses = async (text, notice) => {
+      await page.locator('input[type=file]').setInputFiles({ name: 'a.design', mimeType: 'text/plain', buffer: Buffer.from(text) });
+      assert.match(await page.locator('.lab-notice').innerText(), notice);
+      await press(page, 'Close');
+    };
+    await open('lab.html#/design');
+    await setSource(page, FIX);
+    await refuses(large, /not opened/);
+    await setSource(page, large);
+    await refuses(BUG, /not replaced/);
+    await open('lab.html#/design/inbox');
+    await page.getByRole('link', { name: 'See the bug' }).waitFor();
+    await press(page, 'Files');
+    await press(page, /^Copy to my design/);
+    await page.getByText('not replaced').waitFor();
+    await page.goBack();
+    await says(page, 'has an error');
+    assert.equal(await source(page), large);
+  }, STILL);
+
+  test('has its own guide in Help', async ({ page, open }) => {
+    await open('lab.html#/design');
+    for (const next of ['Play', 'Edit in the Lab']) {
+      await page.locator('.design-value').first().waitFor();
+      assert.doesNotMatch(await page.locator('dialog.help', { hasText: 'Reading the picture' }).textContent(), / commit|in doubt|log write/);
+      await page.getByRole('link', { name: next, exact: true }).click();
+    }
+  }, STILL);
+
+  test('scrolls to the cause only if it is out of view', async ({ page, open }) => {
+    await open('lab.html#/design/outbox-dual-write');
+    await page.getByRole('slider', { name: 'Crash map' }).waitFor();
+    assert.equal(await page.locator('.cm-scroller').evaluate((it) => it.scrollTop), 0);
+    await page.locator('main').press('Shift+ArrowLeft');
+    await page.locator('.cm-scroller').evaluate((it) => it.scrollTo(0, 1000));
+    await page.locator('main').press('End');
+    await page.waitForFunction(() => document.querySelector('.cm-scroller').scrollTop < 50);
+  }, { ...STILL, viewport: { width: 1280, height: 660 } });
+
+  test('shows its result beside the run on a phone, and offers the next bug', async ({ page, open }) => {
+    await open('lab.html#/design/idempotency-key-not-passed-on');
+    await says(page, 'Broken');
+    assert.deepEqual(await clipped(page.locator('.design-head .text-bar h2')), []);
+    await setSource(page, FIX);
+    await press(page, /^Both rules hold/);
+    await page.getByRole('link', { name: 'Next bug' }).tap();
+    await says(page, 'Broken');
+  }, { ...STILL, ...DEVICES.phone });
 });

@@ -133,12 +133,17 @@ class CodeEditor {
   }
 
   /**
-   * Centres a line, unless the user is editing.
+   * Centres a line, unless the user is editing or the line is well in view.
    * @param {number} line
    */
   centre(line) {
     if (this.#view.dom.contains(document.activeElement)) return;
-    this.#view.dispatch({ effects: EditorView.scrollIntoView(lineAt(this.#view.state.doc, line).from, { y: 'center' }) });
+    const { from } = lineAt(this.#view.state.doc, line);
+    const [place, pane] = [this.#view.coordsAtPos(from), this.#view.scrollDOM.getBoundingClientRect()];
+    // The margin leaves room for banners, which may not be drawn yet.
+    const margin = Math.max(80, pane.height / 4);
+    if (place && place.top > pane.top + margin && place.bottom < pane.bottom - margin) return;
+    this.#view.dispatch({ effects: EditorView.scrollIntoView(from, { y: 'center' }) });
   }
 
   /**

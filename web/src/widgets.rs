@@ -10,6 +10,7 @@ pub(crate) mod copy_sql;
 pub mod counters;
 pub(crate) mod crash_map;
 pub mod dashboard;
+pub(crate) mod design_guide;
 pub(crate) mod design_link;
 pub(crate) mod lazy;
 pub mod menu;

@@ -20,11 +20,12 @@ use crate::{
     widgets::{
         conclusion::Conclusion,
         controls::{
-            branches::Branches, files_menu::FilesMenu, levels::Levels, library::Library,
-            notices::problem_panel, run_next::RunNext, share::run::ShareRun,
+            branches::Branches, files_menu::FilesMenu, help::protocol_guide, levels::Levels,
+            library::Library, notices::problem_panel, run_next::RunNext, share::run::ShareRun,
         },
         counters::paxos_commit::PaxosCosts,
         crash_map::CrashMapBar,
+        design_guide::DesignGuide,
         design_link::DesignLink,
         lazy::Lazy,
         menu::{ActionMenu, MessageMenu},
@@ -61,7 +62,9 @@ fn widget(widget: Lazy) -> Html {
     match widget {
         Lazy::Panel(state, at, dispatch, worker) => inspector(&state, &at, &dispatch, &worker),
         Lazy::Diagram(state, dispatch) => diagram(&state, &dispatch),
-        Lazy::Legend => html! { <><h3>{ "The sequence diagram" }</h3>{ legend() }</> },
+        Lazy::Legend => legend(None),
+        Lazy::Guide(run) if run.is_design() => html! { <DesignGuide run={Some(run)} /> },
+        Lazy::Guide(_) => html! { <>{ protocol_guide() }{ legend(None) }</> },
         Lazy::DesignLink(run) => html! { <DesignLink {run} /> },
         Lazy::Levels(run, dispatch) => html! { <Levels {run} {dispatch} explains=true /> },
         Lazy::RunNext(run, cursor, dispatch) => html! { <RunNext {run} {cursor} {dispatch} /> },

@@ -35,7 +35,7 @@ use crate::{
     widgets::{
         controls::{
             footer::footer,
-            help::Help,
+            help::{Help, RunHelp},
             notices::{notice, problem_panel},
             top_bar::{screen_link, top_bar},
         },
@@ -80,6 +80,7 @@ pub(crate) fn view(props: CheckProps) -> Html {
             <main class="panel" tabindex="-1">
                 <p>{ "Every run of a design is checked beside its source. " }<DesignLink run={state.run.clone()} /></p>
             </main>
+            <RunHelp run={state.run.clone()} />
         </div>
     }
 }

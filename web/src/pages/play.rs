@@ -22,7 +22,7 @@ use crate::{
         conclusion::{ConclusionProps, Offer},
         controls::{
             footer::footer,
-            help::Help,
+            help::RunHelp,
             live_line::live_line,
             picker::Picker,
             top_bar::{screen_link, top_bar},
@@ -131,7 +131,7 @@ pub fn Play(props: &PlayProps) -> Html {
             if let Some(request) = state.menu {
                 { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor, request, may: None, button: state.fault_button, past_of: state.past_of, dispatch })) }
             }
-            <Help />
+            <RunHelp run={state.run.clone()} />
         </div>
     }
 }

@@ -30,6 +30,7 @@ pub(crate) enum Lazy {
     Panel(Rc<State>, Rc<AtCursor>, Dispatch, WorkerHandle),
     Diagram(Rc<State>, Dispatch),
     Legend,
+    Guide(Rc<Run>),
     DesignLink(Rc<Run>),
     Levels(Rc<Run>, Dispatch),
     RunNext(Rc<Run>, u32, Dispatch),

@@ -153,14 +153,19 @@ pub(crate) fn drawing(class: &str, markup: &str) -> Html {
     Html::from_html_unchecked(svg.into())
 }
 
-/// Renders the meanings of the diagram's symbols.
-pub(crate) fn legend() -> Html {
+/// Renders the meanings of the diagram's symbols: those that a run uses, or else all.
+pub(crate) fn legend(run: Option<&Run>) -> Html {
     const WIDTH: i32 = 310;
-    let ((markup, height), style) = (Diagram::legend(WIDTH), Diagram::STYLE);
+    let own = run.map(|it| Picture::new(&it.trace, UNMEASURED, ZOOMS[NORMAL_ZOOM]).diagram);
+    let (markup, height) = own.map_or_else(|| Diagram::legend(WIDTH), |it| it.own_legend(WIDTH));
+    if markup.is_empty() {
+        return html! {};
+    }
+    let style = Diagram::STYLE;
     let svg = format!(
         r#"<svg class="st" width="{WIDTH}" height="{height}"><style>{style}</style>{markup}</svg>"#
     );
-    Html::from_html_unchecked(svg.into())
+    html! { <><h3>{ "The sequence diagram" }</h3>{ Html::from_html_unchecked(svg.into()) }</> }
 }
 
 #[component]

@@ -4,7 +4,10 @@ mod state;
 mod toolbar;
 mod verdict;
 
-use coordinator_core::design::Counterexample;
+use coordinator_core::{
+    design::Counterexample,
+    story::{SourceMark, SourceMarkKind},
+};
 use coordinator_worker::messages::Request;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
@@ -25,6 +28,7 @@ use crate::{
     },
     platform::media::reduced_motion,
     routes::design::Content,
+    widgets::design_guide::DesignGuide,
 };
 use state::{Action, Check, State};
 
@@ -56,10 +60,12 @@ pub(super) fn Designs(props: &DesignsProps) -> Html {
         Timeout::new(0, move || code_editor::show_line(line)).forget();
     });
     let shared = state.clone();
-    let class = classes!("lab-run", state.current_run().is_none().then_some("is-stale"));
+    let is_stale = state.current_run().is_none();
+    let class = classes!("lab-run", is_stale.then_some("is-stale"));
+    let guide = html! { <DesignGuide run={state.run.as_ref().map(|it| it.run.clone())} /> };
     html! {
         <Frame view={VIEW} style={STYLE} title={state.title()} layout="lab-parts" front={state.front.name()}
-            player={player.clone()} link={move |()| shared.share()} send={send.clone()}>
+            player={player.clone()} link={move |()| shared.share()} send={send.clone()} {is_stale} guide={Some(guide)}>
             { frame::notice(state.notice.as_deref(), None, &send) }
             <div class="design-head">
                 { toolbar::view(&state, &send) }
@@ -69,6 +75,7 @@ pub(super) fn Designs(props: &DesignsProps) -> Html {
             { editor(&state) }
             <div class="design-results">
                 { verdict::view(&state, &on_line) }
+                { verdict::brief(&state) }
                 { frame::run_pane(class, player.map(|it| run(&state, it, on_line)), "A run of the design appears here.") }
             </div>
         </Frame>
@@ -95,9 +102,15 @@ fn use_check(state: &Store) {
 fn editor(state: &Store) -> Html {
     let (run, read_only) = (state.current_run(), state.linked.is_some());
     let shown = state.counterexample().filter(|_| !state.has_other_run());
-    let (marks, cause) = match (shown, run) {
-        (Some(it), _) => (vec![], it.marks.first().map(|it| it.line)),
-        (None, run) => run.map(run_view::source_marks).unwrap_or_default(),
+    let (lines, cause) = match (shown, run) {
+        // Playback scrolls the editor, which returns to the cause afterwards.
+        (Some(it), _) => {
+            (marked_lines(it), it.marks.first().map(|it| it.line).filter(|_| !state.is_midway()))
+        }
+        (None, run) => {
+            let (marks, cause) = run.map(run_view::source_marks).unwrap_or_default();
+            (marks.into_iter().flat_map(marked_line).collect(), cause)
+        }
     };
     let acting = run.filter(|it| it.cursor < it.run.end() && run_view::follows_lines(it));
     let acting = acting.and_then(|it| it.run.trace.steps[it.cursor.checked_sub(1)? as usize].line);
@@ -112,7 +125,7 @@ fn editor(state: &Store) -> Html {
     html! {
         <section class="lab-editor" aria-label="Editor">
             <CodeEditor language={Language::Design} label="Design" text={state.text.clone()} {read_only} keeps_history=true
-                problems={problems.clone()} {error} {marks} lines={shown.map(marked_lines).unwrap_or_default()}
+                problems={problems.clone()} {error} {lines}
                 cause={cause.filter(|_| !state.is_edited)} {acting} run={run.map_or(0, |it| it.run.digest)}
                 remarks={remarks.filter_map(|it| it.line).collect::<Vec<_>>()} on_change={dispatching(state, Action::Type)} />
             if !problems.is_empty() {
@@ -135,6 +148,13 @@ fn marked_lines(found: &Counterexample) -> Vec<(u32, &'static str, Option<String
         lines.extend((!words.is_empty()).then_some((mark.line, "banner", Some(words))));
     }
     lines
+}
+
+/// Returns the annotations for a mark of a changed run. A design crashes before the marked line, not after it.
+fn marked_line(mark: SourceMark) -> impl Iterator<Item = (u32, &'static str, Option<String>)> {
+    let banner =
+        (mark.kind == SourceMarkKind::Crash).then_some((mark.line, "banner", Some(mark.text)));
+    banner.into_iter().chain([(mark.line, "is-cause", None)])
 }
 
 fn run(state: &Store, player: Player, on_line: Callback<u32>) -> Html {

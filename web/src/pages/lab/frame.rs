@@ -16,7 +16,12 @@ use crate::{
         store::{Action as RunAction, Dispatch, State as RunState},
     },
     widgets::{
-        controls::{footer::footer, help::Help, live_line::live_line, transport::transport},
+        controls::{
+            footer::footer,
+            help::{self, Help},
+            live_line::live_line,
+            transport::transport,
+        },
         menu::ActionMenu,
     },
 };
@@ -73,6 +78,12 @@ pub(super) struct FrameProps {
     /// The run to export, if it is not the player's.
     #[prop_or_default]
     pub(super) exported: Option<Rc<Run>>,
+    /// Whether the run belongs to an earlier text, and so must not be exported.
+    #[prop_or_default]
+    pub(super) is_stale: bool,
+    /// The Help dialog's guide to the picture, if the view does not show a protocol.
+    #[prop_or_default]
+    pub(super) guide: Option<Html>,
     /// Returns the URL to share and a sentence about its content, or the reason that there is none.
     pub(super) link: Callback<(), Result<(String, &'static str), &'static str>>,
     pub(super) send: Callback<Command>,
@@ -105,7 +116,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
                 <Playback ..player />
             }
             { footer() }
-            <Help />
+            if let Some(guide) = props.guide.clone() { { help::dialog(guide) } } else { <Help /> }
         </div>
     }
 }

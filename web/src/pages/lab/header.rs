@@ -37,6 +37,7 @@ pub(super) fn top_bar(
     worker: &WorkerHandle,
 ) -> Html {
     let run = view.exported.clone().or_else(|| Some(view.player.as_ref()?.state.run.clone()));
+    let run = run.filter(|_| !view.is_stale);
     let play = match run.clone().filter(|run| lab::is_workflow(run.scenario()) || run.is_design()) {
         Some(run) => html! { <RunLink {run} /> },
         None if [choice::VIEW, designs::VIEW, sagas::VIEW].contains(&view.view) => {

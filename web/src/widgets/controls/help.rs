@@ -1,9 +1,12 @@
 //! The Help dialog.
 
+use std::rc::Rc;
+
 use yew::prelude::*;
 
 use crate::{
     hooks::use_keys::HELP_DIALOG,
+    run::model::run::Run,
     widgets::{
         controls::footer::manual_link,
         lazy::{Lazy, lazy},
@@ -34,6 +37,47 @@ const KEYS: [(&str, &str); 15] = [
 /// Renders the Help dialog.
 #[component]
 pub fn Help() -> Html {
+    dialog(html! { <>{ protocol_guide() }{ lazy(Lazy::Legend) }</> })
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct RunHelpProps {
+    pub(crate) run: Rc<Run>,
+}
+
+/// Renders the Help dialog of Play, whose guide depends on the run and is not in the first load.
+#[component]
+pub(crate) fn RunHelp(props: &RunHelpProps) -> Html {
+    dialog(lazy(Lazy::Guide(props.run.clone())))
+}
+
+/// Explains the picture of a protocol's run.
+pub(crate) fn protocol_guide() -> Html {
+    html! {
+        <>
+            <h3>{ "Reading the picture" }</h3>
+            <p>
+                { "Each card is a process, with its state, the data at stake and its latest log records. Green means \
+                 committed, grey aborted or down, amber in doubt or blocked, and red wrong. A padlock means that the \
+                 process holds locks, and a dashed record is not on disk yet. The small name, such as p1, is the one \
+                 to use in goals and files." }
+            </p>
+            <p>
+                { "A beat is a group of steps with one caption. Its messages appear together: filled if delivered, \
+                 outlined if still in flight, and red if lost. Drag along the beats to move by single steps." }
+            </p>
+            <h3>{ "The crash map" }</h3>
+            <p>
+                { "The coloured bar shows the result of replaying this run with a crash after each step. It covers \
+                 one order of events, not all of them, and the width of a result is not its probability. To \
+                 search every order, choose Check every schedule in Play." }
+            </p>
+        </>
+    }
+}
+
+/// Renders the Help dialog around a guide to the picture.
+pub(crate) fn dialog(guide: Html) -> Html {
     html! {
         <dialog id={HELP_DIALOG} class="help" aria-labelledby="help-title">
             <form method="dialog">
@@ -54,24 +98,7 @@ pub fn Help() -> Html {
                     <div key={key}><dt><kbd>{ key }</kbd></dt><dd>{ does }</dd></div>
                 }
             </dl>
-            <h3>{ "Reading the picture" }</h3>
-            <p>
-                { "Each card is a process, with its state, the data at stake and its latest log records. Green means \
-                 committed, grey aborted or down, amber in doubt or blocked, and red wrong. A padlock means that the \
-                 process holds locks, and a dashed record is not on disk yet. The small name, such as p1, is the one \
-                 to use in goals and files." }
-            </p>
-            <p>
-                { "A beat is a group of steps with one caption. Its messages appear together: filled if delivered, \
-                 outlined if still in flight, and red if lost. Drag along the beats to move by single steps." }
-            </p>
-            <h3>{ "The crash map" }</h3>
-            <p>
-                { "The coloured bar shows the result of replaying this run with a crash after each step. It covers \
-                 one order of events, not all of them, and the width of a result is not its probability. To \
-                 search every order, choose Check every schedule in Play." }
-            </p>
-            { lazy(Lazy::Legend) }
+            { guide }
             <p class="about">
                 { "In Play, the URL always points to the current run and step. Copy the URL to share what you see." }
             </p>

@@ -81,7 +81,8 @@ fn look(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     let past = Action::ShowPast((!is_shown).then_some(id));
     let label =
         if is_shown { "Show all events" } else { "Show only the events it could know about" };
-    vec![Entry::act("select", "Show its state and log", select), Entry::act("past", label, past)]
+    let state = if around.run.is_design() { "Show its values" } else { "Show its state and log" };
+    vec![Entry::act("select", state, select), Entry::act("past", label, past)]
 }
 
 fn crash(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {

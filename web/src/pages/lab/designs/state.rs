@@ -26,6 +26,10 @@ use crate::{
     run::store::{Action as RunAction, State as RunState},
 };
 
+/// The reason that a text was not replaced.
+pub(super) const TOO_LARGE: &str =
+    "Your design is too large to back up, so it was not replaced. Shorten it first.";
+
 /// What is known about the text in the editor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Check {
@@ -137,18 +141,35 @@ impl State {
 
     /// Returns whether the run is not the one that the verdict describes.
     pub(super) fn has_other_run(&self) -> bool {
-        self.current_run()
-            .zip(self.expected.as_ref())
-            .is_some_and(|(it, own)| it.run.scenario() != own)
+        self.report().is_some()
+            && self
+                .current_run()
+                .is_some_and(|it| Some(it.run.scenario()) != self.expected.as_ref())
+    }
+
+    /// Returns whether the run is neither at one of its ends nor stopped where the selected rule breaks.
+    pub(super) fn is_midway(&self) -> bool {
+        self.current_run().is_some_and(|it| {
+            let broken = self.rule.and_then(|rule| it.run.trace.design_run()?.broken_at(rule));
+            (1..it.run.end()).contains(&it.cursor) && (it.playing || broken != Some(it.cursor))
+        })
     }
 
     pub(super) fn share(&self) -> Result<(String, &'static str), &'static str> {
-        let run = self
-            .current_run()
-            .ok_or("A link needs a checked design. Fix any errors, or save a file under Files.")?;
+        let run = self.current_run().ok_or(match self.check {
+            Check::Pending => {
+                "The design is still being checked. Share it when the verdict appears."
+            }
+            Check::Invalid(_) | Check::Halted(..) => {
+                "A design with an error has no link. Fix it, or save a file under Files."
+            }
+            Check::Failed(_) | Check::Done(_) => {
+                "There is no run to link to. Save a file under Files."
+            }
+        })?;
         let url = routes::lab::of(&run.link())
             .ok_or("The design is too long for a link. Save a file under Files.")?;
-        Ok((url, "The link opens this design and its run."))
+        Ok((url, "The link opens this design and its run. To embed the run, share it from Play."))
     }
 
     fn hear(&mut self, answer: Answer) {
@@ -214,6 +235,7 @@ impl Reducible for State {
                 next.saved.edit(&text, next.saved.now());
                 next.is_edited = true;
             }
+            Action::Replace(_) if next.saved.is_too_large() => next.notice = Some(TOO_LARGE.into()),
             Action::Replace(text) => {
                 let has_backup = next.saved.replace(&unix(&text), next.saved.now());
                 next.notice = has_backup

@@ -1,11 +1,13 @@
 //! The title of a design, its menus, and the task that a pattern sets.
 
+use coordinator_core::design::DesignResult;
 use coordinator_design::{Bug, PATTERNS, Pattern};
+use coordinator_learn::solution::MAX_SOURCE;
 use yew::prelude::*;
 
 use super::{
     Store,
-    state::{Action, State},
+    state::{Action, State, TOO_LARGE},
     verdict,
 };
 use crate::{
@@ -32,6 +34,7 @@ use crate::{
 const MENU: &str = "patterns";
 
 pub(super) fn view(state: &Store, send: &Callback<Command>) -> Html {
+    let has_own = state.saved.has_text();
     html! {
         <>
             <div class="text-bar">
@@ -42,10 +45,10 @@ pub(super) fn view(state: &Store, send: &Callback<Command>) -> Html {
             <Patterns />
             { files(state, send) }
             if state.linked.is_some() {
-                <p>{ "A design from a link. If you edit a copy, your own is kept under Files." }</p>
+                <p>{ "A design from a link." }{ has_own.then_some(" If you edit a copy, your own is kept under Files.") }</p>
                 <div class="design-task">
                     <button type="button" class="primary" onclick={adopt(state)}>{ "Edit a copy" }</button>
-                    <a href={home()}>{ "Back to my design" }</a>
+                    if has_own { <a href={home()}>{ "Back to my design" }</a> }
                 </div>
             } else if let Some((pattern, bug)) = state.pattern() {
                 { task(state, pattern, bug) }
@@ -83,11 +86,31 @@ fn task(state: &Store, pattern: &Pattern, bug: Option<&Bug>) -> Html {
     }
 }
 
+/// Links to the next exercise, once every rule of a bug's design holds.
+pub(super) fn next_step(state: &State) -> Option<Html> {
+    state.report().filter(|it| it.result == DesignResult::Holds)?;
+    let (pattern, Some(bug)) = state.pattern()? else { return None };
+    let next = PATTERNS.iter().flat_map(|it| it.bugs).skip_while(|it| it.id != bug.id).nth(1);
+    Some(html! {
+        <p class="design-task">
+            <a href={of_pattern(pattern.id)}>{ "Compare with the usual fix" }</a>
+            if let Some(next) = next {
+                <a href={of_pattern(next.id)}>{ "Next bug: " }{ next.symptom }</a>
+            } else {
+                <a href={home()}>{ "Write your own design" }</a>
+            }
+        </p>
+    })
+}
+
 /// Returns the callback that backs up the user's own design, and replaces it with the open one.
-fn adopt(state: &State) -> Callback<MouseEvent> {
-    let text = state.text.clone();
+fn adopt(state: &Store) -> Callback<MouseEvent> {
+    let (text, state) = (state.text.clone(), state.dispatcher());
     Callback::from(move |_| {
         let mut own = SavedDocument::open(&Browser, Location::Design(None));
+        if own.is_too_large() {
+            return state.dispatch(Command::Say(TOO_LARGE.into()).into());
+        }
         own.replace(&text, own.now());
         page::navigate(&home());
     })
@@ -120,6 +143,10 @@ fn files(state: &Store, send: &Callback<Command>) -> Html {
     let on_read = dispatching(state, |read: Result<String, String>| match read {
         Ok(text) if text.contains('\0') => {
             Command::Say("That is not a text file. Open a .design file.".into()).into()
+        }
+        Ok(text) if text.len() > MAX_SOURCE => {
+            Command::Say("That file is too large to be a design, so it was not opened.".into())
+                .into()
         }
         Ok(text) => Action::Replace(text.into()),
         Err(why) => Command::Say(why.into()).into(),

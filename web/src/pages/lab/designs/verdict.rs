@@ -6,9 +6,10 @@ use yew::prelude::*;
 use super::{
     Store,
     state::{Action, Check, State},
+    toolbar,
 };
 use crate::{
-    pages::lab::on,
+    pages::lab::{on, state::Part},
     run::model::labels,
     widgets::controls::{
         icon::{Icon, icon},
@@ -56,8 +57,19 @@ pub(super) fn view(state: &Store, on_line: &Callback<u32>) -> Html {
                 }
                 <h3>{ state.counterexample().map_or(words, |it| &it.why) }</h3>
                 { details }
+                { toolbar::next_step(state) }
             </section>
         </>
+    }
+}
+
+/// Repeats the result above the run on narrow screens, where one good run could be taken for a pass.
+pub(super) fn brief(state: &Store) -> Html {
+    let (tone, words) = summary(state);
+    html! {
+        <button type="button" class="design-brief plain" onclick={on(state, Action::Front(Part::Check))}>
+            <span class={classes!("tag", tone)}>{ words }</span>{ "Details" }
+        </button>
     }
 }
 
