@@ -44,7 +44,8 @@ pub enum Limit {
 /// Formats the reason and the remedy as sentences.
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const SMALLER: &str = "Use fewer ids, or rule out a fault with `assume`.";
+        const SMALLER: &str =
+            "Use fewer ids, or rule out a fault with a line such as `assume no timeouts`.";
         match self {
             Self::States(most @ ..1000) => write!(f, "There are over {most} states. {SMALLER}"),
             Self::States(most) => {

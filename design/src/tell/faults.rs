@@ -128,6 +128,7 @@ impl Narrator<'_> {
                 format!("{who} crashed here. Line {line} never ran.")
             };
             self.mark(MarkKind::Crash, line, text);
+            self.phrase.line = line;
             if let Stop::Publish(message) | Stop::Call(message) = stop {
                 self.story.unsent.retain(|it| it.message != message);
                 self.story.unsent.push(Unsent { act: self.at, role, message });

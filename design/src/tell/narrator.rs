@@ -102,6 +102,7 @@ impl<'a> Narrator<'a> {
     }
 
     pub(super) fn follow(&mut self, act: &Act) -> Phrase {
+        self.phrase.line = act.line;
         match &act.kind {
             ActKind::Start(message) | ActKind::Receive(message) => self.arrive(act, message),
             ActKind::Restart(frames) => self.restart(act, frames),
@@ -110,13 +111,7 @@ impl<'a> Narrator<'a> {
         let mut phrase = mem::take(&mut self.phrase);
         phrase.subject += &self.design.roles[act.role].name;
         self.at += 1;
-        Phrase {
-            act: self.at - 1,
-            run: act.run,
-            line: act.line,
-            is_fault: act.kind.is_fault(),
-            ..phrase
-        }
+        Phrase { act: self.at - 1, run: act.run, is_fault: act.kind.is_fault(), ..phrase }
     }
 
     pub(super) fn say(&mut self, present: &'static str, past: &'static str, rest: &str) {
