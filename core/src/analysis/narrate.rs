@@ -36,16 +36,16 @@ pub fn step(trace: &Trace, step: u32) -> String {
 
 /// Returns a sentence for each notable event of a step.
 pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
-    if let Some(sentences) = design::sentences(trace, step) {
-        return sentences;
-    }
-    // The shop's names are too long to list once for each direction.
+    // The names in a shop or a design are too long to list once for each direction.
     if let [Event::Cut { from, to }, Event::Cut { from: back, to: forth }] = trace.events_of(step)
         && (from, to) == (forth, back)
-        && trace.setup.is_shop()
+        && (trace.setup.is_shop() || trace.design_run().is_some())
     {
         let [from, to] = [from, to].map(|side| trace.setup.display_names(*side));
         return Vec::from([format!("A partition separates {from} from {to}.")]);
+    }
+    if let Some(sentences) = design::sentences(trace, step) {
+        return sentences;
     }
     let mut sentences: Vec<String> = Vec::new();
     let mut crashed = ProcessSet::EMPTY;

@@ -157,3 +157,12 @@ fn costly_code_ends_a_run_and_its_crash_map_early() {
     let map = CrashMap::of(&traces[0], "A", true).unwrap();
     assert!(map.stride > 1, "{map}");
 }
+
+#[test]
+fn a_partition_is_told_once() {
+    let beats = Explanation::of(&run(PING, "cut the network between C and s1")).beats;
+    assert!(
+        beats.iter().any(|it| it.description() == "A partition separates C from s1."),
+        "{beats:?}"
+    );
+}
