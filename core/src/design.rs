@@ -90,7 +90,7 @@ pub struct RuleReport {
 pub struct Counterexample {
     /// A sentence with the rule and the values that make it false.
     pub why: String,
-    /// What happened and, for an `eventually` rule, why nothing repairs it.
+    /// The steps of the run and, for an `eventually` rule, the reason why it stays broken.
     pub story: Vec<DesignStep>,
     /// The lines to highlight in the source.
     pub marks: Vec<DesignMark>,

@@ -14,7 +14,7 @@ pub struct Act {
     pub run: u32,
     /// The source line. It is 0 for [`ActKind::Restart`].
     pub line: u32,
-    /// What happens.
+    /// The effect or fault.
     pub kind: ActKind,
 }
 

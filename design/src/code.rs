@@ -167,7 +167,7 @@ pub struct Handler {
     pub role: usize,
     /// The name of the message, or the job's label without quotes.
     pub name: String,
-    /// What starts it.
+    /// The keywords that determine when it starts.
     pub trigger: Trigger,
     /// The line of its first keyword.
     pub line: u32,
@@ -182,7 +182,7 @@ pub struct Handler {
     pub(crate) code: Vec<Op>,
 }
 
-/// When a rule must hold.
+/// The kind of a rule, which determines when it must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum RuleKind {
@@ -196,7 +196,7 @@ pub enum RuleKind {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Rule {
-    /// When it must hold.
+    /// Whether it is an `always` or an `eventually` rule.
     pub kind: RuleKind,
     /// The label, without quotes.
     pub name: String,

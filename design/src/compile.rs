@@ -84,7 +84,7 @@ struct Outline<'a> {
     signatures: &'a [Signature<'a>],
 }
 
-/// What is needed to refer to a handler.
+/// The information needed to refer to a handler.
 struct Signature<'a> {
     role: usize,
     name: Token<'a>,

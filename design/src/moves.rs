@@ -11,7 +11,7 @@ use crate::{
     limit::{MAX_BRANCHES, MAX_OPERATIONS},
 };
 
-/// What started the first handler of a call stack.
+/// The origin of the first handler in a call stack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Origin {

@@ -8,7 +8,7 @@ pub struct Pattern {
     pub id: &'static str,
     /// The name that is shown.
     pub name: &'static str,
-    /// What the pattern prevents: the symptom of its first bug.
+    /// The symptom of the pattern's first bug.
     pub symptom: &'static str,
     /// The source of the correct design.
     pub fix: &'static str,
@@ -22,7 +22,7 @@ pub struct Pattern {
 pub struct Bug {
     /// The name in links and commands, such as `outbox-dual-write`.
     pub id: &'static str,
-    /// What a user would report, without a full stop.
+    /// The problem as a user would report it, without a full stop.
     pub symptom: &'static str,
     /// One sentence of plain text that points towards the fix.
     pub hint: &'static str,

@@ -1,4 +1,4 @@
-//! What a pass covers and takes for granted, as far as the source shows it.
+//! The assumptions, bounds and reminders of a pass, derived from the source.
 
 use alloc::{format, string::String, vec::Vec};
 

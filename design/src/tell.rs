@@ -22,7 +22,7 @@ use phrase::Tense;
 pub struct Story {
     /// The broken rule and the values that it reads. It is empty if the story is about no rule.
     pub headline: String,
-    /// What happened and, for an `eventually` rule, why nothing repairs it.
+    /// The steps of the run and, for an `eventually` rule, the reason why it stays broken.
     pub steps: Vec<Sentence>,
     /// The annotations for the source.
     pub marks: Vec<Mark>,

@@ -1,4 +1,4 @@
-//! What `Design::parse` accepts, and what it says about everything else.
+//! Tests the sources that `Design::parse` accepts, and its errors for the others.
 
 use coordinator_design::{Design, PATTERNS, Ruling, classes};
 use coordinator_lab::{Class, Diagnostic, Span};

@@ -1,4 +1,4 @@
-//! What diagrams show of a service design's run, beyond its events.
+//! The annotations that diagrams add to the events of a service design's run.
 
 use alloc::{format, string::String, vec::Vec};
 

@@ -41,7 +41,7 @@ struct Run {
     line: u32,
 }
 
-/// What started a run, with the sender.
+/// The job, event or call that started a run, with its sender.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Source {
     Job,

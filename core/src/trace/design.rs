@@ -7,7 +7,7 @@ use coordinator_design::{Act, Assumption, Design, Halt, Message, RuleKind, Value
 
 use super::Trace;
 
-/// What the handlers of a design did in a run, and what became of its rules.
+/// The acts of a design's handlers in one run, and the status of its rules.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct DesignRun {
     /// One entry for each cursor.

@@ -12,7 +12,7 @@ use crate::{
     code::{Expr, ExprKind, Operator},
 };
 
-/// How tightly an operator binds, loosest first.
+/// The precedence of an operator, loosest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Level {
     Any,

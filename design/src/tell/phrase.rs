@@ -92,7 +92,7 @@ pub(super) fn name(design: &Design, message: &Message) -> String {
     }
 }
 
-/// How much an act adds to a story.
+/// The importance of an act in a story.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Weight {
     /// A reader assumes it, so only captions mention it.

@@ -27,7 +27,7 @@ struct Roles {
     unsent: Vec<Unsent>,
 }
 
-/// What the cards and labels need in a whole run. Widths are in tenths of the font size.
+/// The space that the cards and labels need in a whole run. Widths are in tenths of the font size.
 struct Needs {
     /// The width of each variable's name and of its longest value, by role.
     rows: Vec<Vec<(i32, i32)>>,

@@ -30,7 +30,7 @@ use crate::{
 pub(super) const TOO_LARGE: &str =
     "Your design is too large to back up, so it was not replaced. Shorten it first.";
 
-/// What is known about the text in the editor.
+/// The status of the check of the editor's text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Check {
     Invalid(Rc<[Diagnostic]>),
