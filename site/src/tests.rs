@@ -20,7 +20,7 @@ fn the_texts_say_what_is_so() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_checker_bears_out_every_claim() {
     let Site { complaints, .. } = Site::read(&project(), &Runs::default(), |_| true);
     assert!(complaints.is_empty(), "{}", listed(&complaints));

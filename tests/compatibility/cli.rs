@@ -71,7 +71,7 @@ fn released_commands_keep_their_exit_status_and_json() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn released_program_commands_keep_their_exit_status_and_json() {
     replay("programs", Recorded::needs_interpreter);
 }

@@ -50,20 +50,20 @@ fn check_program(folder: &Path, command: &[String]) {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_released_python_program_runs() {
     // `-B` keeps the released kit out of the bytecode cache.
     check_example("python", "py", |_| ["python3", "-B", "main.py"].map(From::from).into());
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_released_javascript_program_runs() {
     check_example("javascript", "mjs", |_| vec!["node".into(), "main.mjs".into()]);
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_released_go_program_runs() {
     check_example("go", "go", |folder| {
         let arguments = ["build", "-o", "protocol.exe", "main.go", "coordinator.go"];
@@ -73,7 +73,7 @@ fn the_released_go_program_runs() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_released_rust_program_runs() {
     check_example("rust", "rs", |folder| {
         // The tests of the current kit compile the same dependencies in this folder, so the executable needs its own name.

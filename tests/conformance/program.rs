@@ -37,7 +37,7 @@ fn answer(query: &Query) -> (bool, Option<&'static str>) {
 
 /// The verdicts are the same under every budget of the fault matrix.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn programs_are_judged_like_the_protocols_of_the_registry_under_every_class_of_faults() {
     for id in ["2pc", "2pc-pa"] {
         let own = program(source(id));

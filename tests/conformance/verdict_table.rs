@@ -47,7 +47,7 @@ fn faults_of(scenario: &Scenario) -> Budget {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn no_library_run_that_violates_a_property_passes_with_its_own_faults() {
     let (mut found, mut inconclusive) = (0, 0);
     for entry in LIBRARY {

@@ -47,7 +47,7 @@ struct Confirmed {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_reference_takes_no_pruned_branch_and_lacks_each_lost_input() {
     let (seeds, mut confirmed) = (seeds().collect::<Vec<_>>(), Confirmed::default());
     for seeds in seeds.chunks(BATCH) {

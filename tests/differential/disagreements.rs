@@ -39,7 +39,7 @@ fn one_task(name: &str) -> Value {
 
 /// The specification terminates all iterations when one fails.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_failed_map_starts_no_further_iteration() {
     let (body, catch) = (one_task("Book"), catch("States.ALL"));
     let main = map(json!({ "ItemProcessor": body, "MaxConcurrency": 1, "Catch": catch }));
@@ -50,7 +50,7 @@ fn a_failed_map_starts_no_further_iteration() {
 
 /// The specification terminates all branches when one fails. The package raises an error in them, which they may retry.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_terminated_branch_is_not_retried() {
     let retry = json!([{ "ErrorEquals": ["States.ALL"], "MaxAttempts": 1 }]);
     let inner =
@@ -64,7 +64,7 @@ fn a_terminated_branch_is_not_retried() {
 
 /// The guide makes `States.TaskFailed` a wildcard in any retrier or catcher. The package does so only in Task states.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn task_failed_is_a_wildcard_in_a_parallel_state() {
     let catch = catch("States.TaskFailed");
     let main = json!({ "Type": "Parallel", "Branches": [one_task("Book")], "Catch": catch });
@@ -75,7 +75,7 @@ fn task_failed_is_a_wildcard_in_a_parallel_state() {
 
 /// The package takes the specification's default of 60 seconds. The guide's default is longer than any execution.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn only_a_task_with_timeout_seconds_raises_a_timeout() {
     let raises_timeout = |fields: Value| {
         let states = json!({ "Main": task(fields), "Caught": { "Type": "Fail" } });

@@ -72,7 +72,7 @@ fn generate(seed: u64) -> (Case, Trace) {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn both_interpreters_visit_the_same_states_and_end_alike() {
     let seeds: Vec<u64> = seeds().collect();
     let mut seen = BTreeSet::new();

@@ -167,7 +167,7 @@ fn task_counterexample(task: &Task, wrong: &WrongAnswer, source: &str) -> Option
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_cause_points_to_the_mistake_in_a_wrong_python_answer() {
     let mut score = Score::default();
     for task in Task::all() {
@@ -203,7 +203,7 @@ fn lab_counterexample(correct: &str, wrong: &Program) -> Option<Scenario> {
 
 /// A deleted handler or a changed declaration leaves no handler to point to, so such mutants are skipped.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_cause_points_to_the_change_in_a_lab_mutant() {
     let (originals, mut score) = (mutants::originals(), Score::default());
     for mutant in mutants::mutants(&originals, setting("CAUSE_SEED", 1)) {

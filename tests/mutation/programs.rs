@@ -80,7 +80,7 @@ fn mutant(source: &str, random: &mut Random) -> (String, usize) {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_search_finds_every_violation_that_a_run_of_a_program_shows() {
     let answers = TASKS.map(|number| Task::numbered(number).unwrap().answer(Language::Python));
     let originals = [&answers[..], &[Language::Python.example()]].concat();

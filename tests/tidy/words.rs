@@ -22,7 +22,7 @@ const LEFTOVERS: [(&str, &str); 5] = [
 
 /// The marks of the only tests that `cargo test` may leave out. CI also leaves out sweeps.
 const SWEEP: &str = "#[ignore = \"sweep: `cargo test -- --ignored large_sweep` runs it\"]";
-const LONG: &str = "#[ignore = \"long: `cargo xtask test` runs it\"]";
+const LONG: &str = "#[ignore = \"long: `cargo xtask test --all` runs it\"]";
 
 /// Places and addresses that other people's machines do not have, in two halves so as not to name them.
 const OF_ONE_MACHINE: [(&str, &str); 8] = [

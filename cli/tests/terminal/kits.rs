@@ -202,35 +202,35 @@ fn check_example(language: &'static str, anchor: &str, bug: &str) {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn python_example_matches_the_template() {
     let bug = r#"print("printed text"); raise ValueError("planted")"#;
     check_example("python", r#"self.append("end")"#, bug);
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn javascript_example_matches_the_template() {
     let bug = "console.info('printed text'); throw new Error('planted')";
     check_example("javascript", "this.append('end')", bug);
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn go_example_matches_the_template() {
     let bug = r#"fmt.Println("printed text"); panic("planted")"#;
     check_example("go", r#"c.Append(Body{"type": "end"})"#, bug);
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn rust_example_matches_the_template() {
     let bug = r#"println!("printed text"); assert!(cx.me.is_empty(), "planted")"#;
     check_example("rust", r#"cx.append("end")"#, bug);
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn schema_accepts_saga_and_store_traces() {
     for number in [11, 12, 5] {
         let task = Task::numbered(number).unwrap();
@@ -243,7 +243,7 @@ fn schema_accepts_saga_and_store_traces() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn schema_rejects_wrong_lines() {
     let greeting = r#"< {"wire":1,"name":"N","judge":"commit","roles":{"participant":{"A":"in doubt, locks"}},"messages":{"M":"voting"},"records":{"r":"end"},"timers":{"t":1}}"#;
     let request = r#"> {"id":1,"node":"C","role":"coordinator","nodes":{"coordinator":["C"]},"state":null,"input":{"start":true}}"#;

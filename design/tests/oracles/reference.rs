@@ -120,7 +120,7 @@ fn compare_all(mutants: &str, mutant_states: &str) {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_reference_agrees() {
     match env::var("DESIGN_MUTANTS") {
         Ok(mutants) => compare_all(&mutants, "3000"),

@@ -124,7 +124,7 @@ proptest! {
 
 /// Short ones, so that there can be many: half of them get as far as the declarations.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn many_texts_are_read() {
     let tokens = tokens();
     let mut seed = 1_u64;

@@ -114,7 +114,7 @@ fn commits_cost_what_the_conventions_say_for_every_number_of_participants() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn aborts_cost_what_the_conventions_say_for_every_number_of_no_votes() {
     for n in 1..=64 {
         for k in 1..=n {

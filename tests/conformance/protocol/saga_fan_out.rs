@@ -109,7 +109,7 @@ fn without_an_outbox_a_failure_that_is_fanned_out_reaches_some() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn no_schedule_breaks_a_saga_whose_failure_is_fanned_out() {
     let refused = |steps| refused_at(draft("saga-choreographed-fan-out", steps), steps);
     let crash = Budget { crashes: 1, recoveries: 1, ..Budget::default() };

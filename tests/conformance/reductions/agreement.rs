@@ -82,14 +82,14 @@ fn the_methods_agree_on_small_queries() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_methods_agree_on_every_variant() {
     let [found, none] = compare(&variants(), &BUDGETS, 15_000);
     assert!(found > 150 && none > 150, "{found} found, {none} not found");
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_methods_agree_on_every_mistake() {
     let [found, none] = compare(&mistakes(), &BUDGETS, 15_000);
     assert!(found > 200 && none > 200, "{found} found, {none} not found");
@@ -97,7 +97,7 @@ fn the_methods_agree_on_every_mistake() {
 
 /// The tables give a process combinations of messages that no run does, and the protocol must tolerate them.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn an_unbounded_search_passes_no_mistake_that_violates_safety() {
     let mut found = 0;
     for mistake in ProtocolId::all().flat_map(|protocol| protocol.info().mistakes) {

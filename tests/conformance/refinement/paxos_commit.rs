@@ -326,7 +326,7 @@ fn three_acceptors_with_a_false_suspicion() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn with_one_acceptor_crashes_and_timeouts_come_together() {
     let once = faults(1, 1, 0, 1);
     refines(run_by_the_module(NORMAL, 0, &[YES, YES]), once, &ALL);
@@ -338,7 +338,7 @@ fn with_one_acceptor_crashes_and_timeouts_come_together() {
 /// The run that the paper counts: a participant begins, and the leader shares a machine with an acceptor,
 /// which crashes with it.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_leader_that_is_an_acceptor_and_a_participant_that_begins() {
     for variant in [NORMAL, FASTER] {
         let draft = draft(variant, &[YES, YES]).with_option("faults", 0).with_option("rounds", 1);
@@ -348,14 +348,14 @@ fn a_leader_that_is_an_acceptor_and_a_participant_that_begins() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn lost_messages_are_messages_that_nobody_receives() {
     refines(run(NORMAL, 0, &[YES]), faults(1, 1, 1, 1), &with_short_cut());
     refines(run(NORMAL, 1, &[YES]), faults(0, 0, 1, 1), &with_short_cut());
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_faster_variant_does_what_the_specification_allows() {
     refines(run(FASTER, 0, &[YES, YES]), faults(0, 0, 0, 2), &with_short_cut());
     refines(run(FASTER, 0, &[YES, YES]), faults(1, 1, 0, 0), &with_short_cut());

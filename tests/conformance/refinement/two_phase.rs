@@ -151,7 +151,7 @@ const ALL: [&str; 7] = [
 ];
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn presumed_nothing_does_what_the_specification_allows() {
     refines("2pc", &[YES, YES], crash(), &ALL);
 }
@@ -176,7 +176,7 @@ fn a_no_vote_rules_out_commit() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn three_participants_do_no_more() {
     let patient = Budget { timeouts: Some(0), ..crash() };
     let impatient = Budget { timeouts: Some(2), ..Budget::default() };

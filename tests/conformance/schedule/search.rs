@@ -219,7 +219,7 @@ fn symmetry_where_there_is_none_is_refused() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_smaller_case_of_paxos_commit_tells_that_one_crash_blocks_no_process() {
     let asked = query("paxos-commit", 3, Goal::Blocked, ONE_CRASH);
     let case = asked.smaller_case().expect("it has one");

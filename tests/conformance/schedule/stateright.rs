@@ -58,7 +58,7 @@ fn compared(query: &Query) -> Option<bool> {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn agrees_on_every_row_of_the_truth_table() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let asked = ROWS.iter().flat_map(|row| {
@@ -122,7 +122,7 @@ fn on_expressions() {
 /// A search that does not use a kind of fault finds fewer states than the reference model, whose rules the compiler
 /// keeps complete.
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn with_each_kind_of_fault_that_is_budgeted() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let (mut all, mut found) = (0, 0);

@@ -56,7 +56,7 @@ fn cells() -> impl Iterator<Item = (&'static Row, FaultClass)> {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_stored_results_are_current_and_as_published() {
     let reports = confirmed(Limits::default());
     assert_eq!(reports.len(), cells().count(), "every cell is conclusive");

@@ -87,7 +87,7 @@ fn paxos_commit_has_the_states_of_the_published_specification() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn paxos_commit_with_more_processes_too() {
     paxos_commit_is_as_published("paxos-2-0", 2, 0);
     paxos_commit_is_as_published("paxos-1-1", 1, 1);

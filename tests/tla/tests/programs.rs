@@ -186,7 +186,7 @@ fn templates_have_the_states_of_the_reference_model() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn restarts_and_slow_processes_too() {
     let restart = Budget { recoveries: 1, ..CRASH };
     for (id, votes) in [("2pc-pa", &[Done][..]), ("2pc-pc", &[Done]), ("2pc-linear", &[Done, Done])]

@@ -26,7 +26,7 @@ const BOOT: &str = "        self.missing: set[str] = set()";
 const ON_VOTE: &str = "        if kind == \"YES\" and self.state == \"WAIT\":\n";
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn one_set_under_two_names_commits_after_a_no() {
     let count = r#"        if kind in ("YES", "NO") and self.state == "WAIT":
             self.voted.add(src)
@@ -45,7 +45,7 @@ fn one_set_under_two_names_commits_after_a_no() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_set_that_is_shared_with_a_dict_entry_passes() {
     let edits = [
         (BOOT, &*format!("        self.rounds = {{}}\n{BOOT}")),
@@ -59,7 +59,7 @@ fn a_set_that_is_shared_with_a_dict_entry_passes() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn an_array_with_named_properties_passes() {
     let edits = [
         ("missing = new Set();", "missing = new Set();\n  votes = [];"),
@@ -70,7 +70,7 @@ fn an_array_with_named_properties_passes() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_huge_integer_is_named() {
     let boot = format!("        self.v = 10**400\n{BOOT}");
     let heard = check("huge", Language::Python, &[(BOOT, &boot)]).exits(1);
@@ -78,7 +78,7 @@ fn a_huge_integer_is_named() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn messages_and_records_may_be_omitted() {
     let project = Project::new("python", "omitted");
     let source = r#"from coordinator import Process, serve
@@ -93,7 +93,7 @@ serve(Participant, name="No log", judge="commit")
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_global_that_changes_is_named() {
     let vote = "SEEN.add(src); self.missing -= SEEN";
     let edits = [
@@ -105,7 +105,7 @@ fn a_global_that_changes_is_named() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_map_keeps_its_order_if_a_key_depends_on_it() {
     // A sorted map would always have p1 first, and the program would never throw.
     let vote = "this.votes.set(src, src); if (this.votes.get([...this.votes.keys()][0]) > src) throw new Error();";
@@ -117,7 +117,7 @@ fn a_map_keeps_its_order_if_a_key_depends_on_it() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn constants_and_statistics_of_a_class_pass() {
     let edits = [
         ("missing = new Set();", "missing = new Set();\n  static #YES = ['YES'];"),

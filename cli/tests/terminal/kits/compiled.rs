@@ -57,7 +57,7 @@ func main() {
 "#;
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn go_preserves_what_json_loses() {
     let project = Project::new("go", "preserved");
     fs::write(project.main(), GO).unwrap();
@@ -81,7 +81,7 @@ fn run_edited(project: &Project, edits: &[(&str, &str)], status: i32) -> (usize,
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn go_reports_handlers_that_would_have_no_effect() {
     for (method, message) in [
         ("(p *Participant) OnMesage(", "Participant.OnMesage is never called"),
@@ -98,7 +98,7 @@ fn go_reports_handlers_that_would_have_no_effect() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn go_reports_fields_that_cannot_be_saved() {
     let field = "Yes, No Set";
     let stored = ("c.State = \"WAIT\"", "c.State, c.Last = \"WAIT\", c.Yes");
@@ -113,7 +113,7 @@ fn go_reports_fields_that_cannot_be_saved() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn rust_reports_lost_fields_and_misplaced_handlers() {
     let project = || Project::new("rust", "fields");
     let field = "    yes: BTreeSet";

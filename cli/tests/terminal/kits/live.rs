@@ -276,13 +276,13 @@ fn message(random: &mut Random) -> Value {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn python_handlers_behave_as_on_a_live_object() {
     PYTHON.compare();
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn javascript_handlers_behave_as_on_a_live_object() {
     JAVASCRIPT.compare();
 }

@@ -60,7 +60,7 @@ fn boot_and_start(project: &Project, boot: &str, start: &str) -> Value {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn values_survive_between_handlers() {
     let python = r#"[None, True, -3, "é\n", (1, [2]), {(1, "a")}, {2: {10}, 10: ()}, {frozenset([1]): 0}, {"$set": [1]}]"#;
     let javascript = "[null, true, -3, 'é\\n', new Set([[1]]), new Map([[2, new Set([10])], ['2', {}]]), { $set: [1] }]";
@@ -79,7 +79,7 @@ fn values_survive_between_handlers() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn sending_sorts_a_set_and_copies_the_body() {
     let cases = [
         ("python", "self.x = [1]", "self.send({'p3', 'p1', 'p2'}, 'M', x=self.x); self.x.clear()"),
@@ -100,7 +100,7 @@ fn sending_sorts_a_set_and_copies_the_body() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn mistakes_in_a_handler_are_named_with_their_line() {
     let cases = [
         ("python", "self.x = {'a': 0.5}", "self.x holds a value of type float", 6),
@@ -142,7 +142,7 @@ fn mistakes_in_a_handler_are_named_with_their_line() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn mistakes_in_a_class_stop_the_program() {
     let cases = [
         ("python", "timers = {'t': 1}", "Participant has timers but no awaits"),
@@ -176,7 +176,7 @@ fn converse(language: &'static str, test: &str, edits: &[(&str, &str)]) -> Value
 const MEMBERS: &str = "timers = {}";
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn code_that_would_have_no_effect_is_named_with_its_line() {
     let sends = "timers = {'t': 1}\n    def awaits(self, timer): self.send('p1', 'M'); return []";
     let cases = [
@@ -200,7 +200,7 @@ fn code_that_would_have_no_effect_is_named_with_its_line() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn javascript_rejects_inherited_private_fields_and_shared_globals() {
     let base = "class Base extends Process { #n = 0; count() { this.#n += 1; } }
 class Participant extends Base";
@@ -219,7 +219,7 @@ class Participant extends Base";
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn harmless_code_adds_no_error_and_no_state() {
     let cases = [
         ("python", "def on_vote(self): pass", "0"),
@@ -243,7 +243,7 @@ fn harmless_code_adds_no_error_and_no_state() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn order_is_saved_only_if_the_program_can_observe_it() {
     let cases = [
         ("python", "self.x = dict.fromkeys('KEYS')", "'a' in self.x and self.x['a']", false),
@@ -269,7 +269,7 @@ fn order_is_saved_only_if_the_program_can_observe_it() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_program_asks_for_full_logs_by_default() {
     for language in ["python", "javascript"] {
         let command = write(&Project::new(language, "log"), &[]);

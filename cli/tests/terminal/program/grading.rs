@@ -83,7 +83,7 @@ fn every_task_has_harder_checks() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_pass_offers_harder_checks() {
     let task = Task::numbered(1).unwrap();
     let project = Project::new("thorough", Language::Python, task.answer(Language::Python));

@@ -106,7 +106,7 @@ fn a_message_with_fields_of_its_own_is_still_judged() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_growing_variable_only_narrows_the_bounds() {
     let edits = [
         ("self.step = 0", "self.replies = []; self.step = 0"),
@@ -120,7 +120,7 @@ fn a_growing_variable_only_narrows_the_bounds() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn other_readings_of_a_specification_pass() {
     let readings = [
         (
@@ -139,7 +139,7 @@ fn other_readings_of_a_specification_pass() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn an_effect_that_a_sentence_excludes_fails() {
     let mistakes = [
         (

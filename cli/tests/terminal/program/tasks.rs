@@ -19,25 +19,25 @@ macro_rules! task_tests {
             use super::*;
 
             #[test]
-            #[ignore = "long: `cargo xtask test` runs it"]
+            #[ignore = "long: `cargo xtask test --all` runs it"]
             fn only_the_answer_passes_in_python() {
                 assert_task(Task::numbered($number).unwrap(), Language::Python);
             }
 
             #[test]
-            #[ignore = "long: `cargo xtask test` runs it"]
+            #[ignore = "long: `cargo xtask test --all` runs it"]
             fn only_the_answer_passes_in_javascript() {
                 assert_task(Task::numbered($number).unwrap(), Language::JavaScript);
             }
 
             #[test]
-            #[ignore = "long: `cargo xtask test` runs it"]
+            #[ignore = "long: `cargo xtask test --all` runs it"]
             fn each_rule_catches_its_wrong_answer() {
                 rules::assert_wrong_answers_are_caught($number);
             }
 
             #[test]
-            #[ignore = "long: `cargo xtask test` runs it"]
+            #[ignore = "long: `cargo xtask test --all` runs it"]
             fn shortcuts_fail() {
                 assert_shortcuts_fail(Task::numbered($number).unwrap());
             }
@@ -263,7 +263,7 @@ fn a_store_is_judged_by_the_values_that_it_returns() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_comparison_uses_the_learners_own_two_phase_commit() {
     let answer = |number| Task::numbered(number).unwrap().answer(Language::Python);
     let three = Project::new("own-3pc", Language::Python, answer(9));
@@ -277,7 +277,7 @@ fn a_comparison_uses_the_learners_own_two_phase_commit() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_sweep_reports_a_mutant_that_only_a_thorough_check_catches() {
     let folder = super::folder("sweep");
     let check = |settings: &str| {

@@ -74,7 +74,7 @@ fn sweep(seeds: impl Iterator<Item = u64>, stride: usize) {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn no_edit_of_a_sample_adds_a_half_done_or_endless_run() {
     sweep(4..5, 3);
 }
@@ -86,7 +86,7 @@ fn large_sweep_finds_no_edit_that_adds_a_half_done_or_endless_run() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn harmful_edits_are_detected() {
     let sound = Machine { is_jsonata: false, ..generator::machine(&mut Random(4), Style::of(4)) };
     let catch = |next| json!([{ "ErrorEquals": ["States.ALL"], "Next": sound.name(next) }]);

@@ -53,7 +53,7 @@ fn make_inconclusive(checked: &mut Checked) {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test` runs it"]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
     let variants = ProtocolId::all().flat_map(|protocol| protocol.info().variants);
     for id in variants.map(|it| it.id) {
