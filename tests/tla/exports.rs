@@ -10,7 +10,8 @@ use coordinator_core::{
     scenario::Draft,
     tla_models::{Instance, Specification, check},
 };
-use coordinator_tla::{StateSpace, state_space};
+
+use crate::{StateSpace, state_space};
 
 fn draft(protocol: &str, participants: u8) -> Draft {
     let protocol = ProtocolId::named(protocol).expect("it is in the registry");

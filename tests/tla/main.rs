@@ -1,7 +1,9 @@
 //! The exported TLA+ modules under a checker of TLA+ that is not ours and needs no Java.
 //!
-//! A package of its own and no default member of the workspace: `tla-checker` brings some seventy crates, which
-//! `cargo test` need not compile. `cargo xtask test` runs it.
+//! `tla-checker` brings some sixty crates, so only `cargo xtask test tla` and the gate compile these tests.
+
+mod exports;
+mod programs;
 
 use std::{fs, path::Path, thread};
 
@@ -13,11 +15,11 @@ use tla_checker::{
 
 /// How many states a module has, and how deep the deepest is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct StateSpace {
+struct StateSpace {
     /// Distinct states.
-    pub states: usize,
+    states: usize,
     /// The number of states on the longest of the shortest ways to a state, as TLC counts it.
-    pub depth: usize,
+    depth: usize,
 }
 
 /// The stack of a check, in bytes.
@@ -30,7 +32,7 @@ const STACK: usize = 256 << 20;
 ///
 /// # Errors
 /// What the checker says: that it cannot read the module, or which invariant does not hold.
-pub fn state_space(folder: &Path, tla: &Tla) -> Result<StateSpace, String> {
+fn state_space(folder: &Path, tla: &Tla) -> Result<StateSpace, String> {
     fs::create_dir_all(folder).map_err(|error| error.to_string())?;
     let module = folder.join(format!("{}.tla", tla.name));
     fs::write(&module, &tla.module).map_err(|error| error.to_string())?;

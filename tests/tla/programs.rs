@@ -22,7 +22,8 @@ use coordinator_core::{
     protocols::scripted::{Message, Scripted},
     scenario::{Draft, Scenario},
 };
-use coordinator_tla::state_space;
+
+use crate::state_space;
 
 fn scenario(text: &str, votes: &[WorkOutcome]) -> Scenario {
     let program = Program::parse(text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"));
