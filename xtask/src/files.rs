@@ -10,9 +10,15 @@ use tinyjson::JsonValue;
 
 use crate::process::output_of;
 
-/// Returns the workspace root.
+/// Returns the workspace root: the one that Cargo runs xtask in, or else the one that it was compiled in.
 pub(crate) fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("xtask lies in the workspace")
+    static PACKAGE: LazyLock<PathBuf> = LazyLock::new(|| {
+        let named = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
+        named
+            .filter(|it| it.ends_with("xtask"))
+            .unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into())
+    });
+    PACKAGE.parent().expect("xtask lies in the workspace")
 }
 
 /// Returns Cargo's target folder.
