@@ -20,6 +20,18 @@ pub(crate) fn assume_yes() {
     ASSUME_YES.store(true, Ordering::Relaxed);
 }
 
+/// Returns whether this system has `apt-get`.
+pub(crate) fn is_available() -> bool {
+    which("apt-get").is_some()
+}
+
+/// Returns the instruction for installing `packages` by hand, if this system has `apt-get`.
+pub(crate) fn advice(packages: &[&str]) -> Option<String> {
+    let (sudo, user) = if which("sudo").is_some() { ("sudo ", "") } else { ("", " as root") };
+    let install = format!("{sudo}apt-get install {}", packages.join(" "));
+    is_available().then(|| format!("run `{sudo}apt-get update && {install}`{user}"))
+}
+
 /// Returns the version of `package` that apt would install, if its package lists have one.
 pub(crate) fn candidate(package: &str) -> Option<String> {
     let record = output_of(Command::new("apt-cache").args(["show", "--no-all-versions", package]))?;
@@ -30,29 +42,38 @@ pub(crate) fn candidate(package: &str) -> Option<String> {
 ///
 /// Each group has its own command, so a package that the distribution lacks does not block the
 /// other groups. Such a failure is only printed: the caller must check that it has its programs.
-/// Nothing is installed unless `can_proceed` returns true after the package lists are updated.
-pub(crate) fn install(groups: &[Vec<&str>], can_proceed: impl Fn() -> bool) -> Result<()> {
-    if which("apt-get").is_none() {
-        bail!("system packages can only be installed automatically with apt-get");
-    }
+/// A group is left out unless `is_suitable` accepts it after the package lists are updated.
+pub(crate) fn install(groups: &[Vec<&str>], is_suitable: impl Fn(&[&str]) -> bool) -> Result<()> {
     let is_root = output_of(Command::new("id").arg("-u")).as_deref() == Some("0");
     let prefix = if is_root || which("sudo").is_none() { "" } else { "sudo " };
-    let mut commands = vec![format!("{prefix}{UPDATE}")];
-    commands.extend(groups.iter().map(|group| format!("{prefix}{INSTALL} {}", group.join(" "))));
-    println!("set-up: these commands install them:\n\n    {}\n", commands.join("\n    "));
+    let update = format!("{prefix}{UPDATE}");
+    let installs: Vec<_> =
+        groups.iter().map(|group| format!("{prefix}{INSTALL} {}", group.join(" "))).collect();
+
+    println!(
+        "set-up: these commands install them:\n\n    {update}\n    {}\n",
+        installs.join("\n    ")
+    );
     if !is_root {
         authorise()?;
     }
-    for line in &commands {
-        let words: Vec<&str> = line.split(' ').collect();
-        if let Err(error) = run(Command::new(words[0]).args(&words[1..])) {
-            eprintln!("set-up: {error:#}");
-        }
-        if line.ends_with(UPDATE) && !can_proceed() {
-            bail!("a required package is too old in this distribution; nothing was installed");
+
+    run_line(&update);
+    for (group, line) in groups.iter().zip(&installs) {
+        if is_suitable(group) {
+            run_line(line);
+        } else {
+            eprintln!("set-up: this distribution has no suitable version of {}", group[0]);
         }
     }
     Ok(())
+}
+
+fn run_line(line: &str) {
+    let words: Vec<&str> = line.split(' ').collect();
+    if let Err(error) = run(Command::new(words[0]).args(&words[1..])) {
+        eprintln!("set-up: {error:#}");
+    }
 }
 
 fn authorise() -> Result<()> {

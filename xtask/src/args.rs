@@ -2,7 +2,7 @@
 use anyhow::{Context, Result, bail};
 
 use crate::environment::Syntax;
-use crate::setup::Purpose;
+use crate::setup::{GROUPS, Purpose};
 
 /// Removes a flag, under any of its `names`, and returns whether it was present.
 pub(crate) fn take_flag(words: &mut Vec<&str>, names: &[&str]) -> bool {
@@ -23,14 +23,11 @@ pub(crate) fn serve(words: &[&str]) -> Result<(u16, bool)> {
 
 /// Returns the purposes that `setup --for` selects.
 pub(crate) fn purposes(words: &[&str]) -> Result<&'static [Purpose]> {
-    use Purpose::{Build, Isolation, Licences, Lint, OtherEngines, Serve, Test, Trunk, Wheel};
-    Ok(match only_option(words, "--for")? {
-        Some("serve") => &[Serve],
-        Some("build") => &[Build],
-        Some("test") => &[Test, OtherEngines, Licences, Lint, Isolation],
-        None => &[Test, OtherEngines, Licences, Lint, Isolation, Trunk, Wheel],
-        Some(other) => bail!("--for must be serve, build or test, not `{other}`"),
-    })
+    let name = only_option(words, "--for")?.unwrap_or("all");
+    let group = GROUPS.into_iter().find(|(group, _)| *group == name);
+    let (_, purposes) =
+        group.with_context(|| format!("--for must be serve, test, build or all, not `{name}`"))?;
+    Ok(purposes)
 }
 
 /// Returns the syntax that `env --shell` selects.

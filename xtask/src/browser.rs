@@ -1,5 +1,6 @@
 //! Finds the browsers that the tests use.
-use std::path::PathBuf;
+use std::env::consts::{ARCH, OS};
+use std::path::{Path, PathBuf};
 
 use crate::files::{root, which};
 
@@ -43,9 +44,30 @@ fn chosen(
     named.or_else(|| CHROMES.iter().find_map(|name| which(name))).or(application)
 }
 
-/// Returns the driver that `CHROMEDRIVER` names, or else the one on the PATH.
+/// Returns the driver that `CHROMEDRIVER` names, or else the one on the PATH. Without one, wasm-pack downloads its own.
 pub(crate) fn chromedriver() -> Option<PathBuf> {
     std::env::var_os("CHROMEDRIVER").map(PathBuf::from).or_else(|| which("chromedriver"))
+}
+
+/// Returns whether the component tests have a driver, or wasm-pack can download one.
+pub(crate) fn has_driver() -> bool {
+    match chromedriver() {
+        Some(driver) => driver.is_file(),
+        None => chrome().is_some_and(|it| it.is_file() && has_downloadable_driver(&it, OS, ARCH)),
+    }
+}
+
+/// wasm-pack downloads the driver of the current stable Chrome, which a distribution's Chromium may not match.
+fn has_downloadable_driver(browser: &Path, os: &str, arch: &str) -> bool {
+    let name = browser.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+    !name.contains("chromium")
+        && matches!((os, arch), ("linux", "x86_64") | ("macos" | "windows", _))
+}
+
+/// Returns `CHROME` or `CHROMEDRIVER`, if it is set but names no file.
+pub(crate) fn wrong_variable() -> Option<&'static str> {
+    let is_wrong = |name: &&str| std::env::var_os(name).is_some_and(|it| !Path::new(&it).is_file());
+    ["CHROME", "CHROMEDRIVER"].into_iter().find(is_wrong)
 }
 
 /// Returns the browser that `FIREFOX` names, or else the one on the PATH.
@@ -83,5 +105,13 @@ mod tests {
         assert_eq!(chosen(None, has_two, path("mac")), path("google-chrome"));
         assert_eq!(chosen(None, has_none, path("mac")), path("mac"));
         assert_eq!(chosen(None, has_none, None), None);
+    }
+
+    #[test]
+    fn wasm_pack_has_a_driver_only_for_chrome_on_common_platforms() {
+        let has = |browser, os, arch| has_downloadable_driver(Path::new(browser), os, arch);
+        assert!(has("google-chrome", "linux", "x86_64") && has("chrome.exe", "windows", "x86_64"));
+        assert!(has(ON_MACOS[0], "macos", "aarch64") && !has(ON_MACOS[1], "macos", "aarch64"));
+        assert!(!has("chromium", "linux", "x86_64") && !has("google-chrome", "linux", "aarch64"));
     }
 }

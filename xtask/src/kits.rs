@@ -24,25 +24,29 @@ pub(crate) fn has_go() -> bool {
     output_of(Command::new("go").args(tags)).is_some_and(|tags| tags.contains("go1.19"))
 }
 
-/// Returns the user's PATH with the cached Node.js, if any. It does not change the Rust toolchain.
+/// Returns the user's PATH with the cached Node.js and `python3`, if any. It does not change the Rust toolchain.
 pub(crate) fn path() -> Result<OsString> {
     let users = std::env::var_os("PATH").unwrap_or_default();
-    let node = tools::NODE.programs_folder()?;
-    Ok(std::env::join_paths(node.into_iter().chain(std::env::split_paths(&users)))?)
+    let cached = tools::NODE.programs_folder()?.into_iter().chain(python::alias_folder());
+    Ok(std::env::join_paths(cached.chain(std::env::split_paths(&users)))?)
 }
 
-/// Lints and type-checks the Python, Go and Rust files, and the generated starters and answers in both
+/// Lints and type-checks the Python and Rust files, and the generated starters and answers in both
 /// languages. `npm test` in `tests/lint` covers the other JavaScript files.
 pub(crate) fn lint(environment: &Environment) -> Result<()> {
     lint_generated(environment)?;
     lint_python(environment)?;
+    lint_rust(environment)
+}
 
+/// Lints the Go kit.
+pub(crate) fn lint_go(environment: &Environment) -> Result<()> {
     // gofmt succeeds even if it lists unformatted files.
     let unformatted = output_of(Command::new("gofmt").current_dir(root()).arg("-l").args(GO_FILES));
     let is_formatted = unformatted.is_some_and(|files| files.trim().is_empty());
     ensure!(is_formatted, "the Go kit is not formatted: run `gofmt -w program/kits/go`");
-    run(environment.own("go")?.arg("vet").args(GO_FILES))?;
-    lint_rust(environment)
+
+    run(environment.own("go")?.arg("vet").args(GO_FILES))
 }
 
 fn lint_python(environment: &Environment) -> Result<()> {

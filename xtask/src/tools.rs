@@ -1,5 +1,6 @@
 //! The external programs that build and test the site, and their pinned versions.
 mod install;
+mod node;
 
 use std::fs;
 
@@ -30,8 +31,8 @@ pub(crate) enum Source {
         features: &'static str,
     },
     Npm,
-    /// The system's package manager.
-    System,
+    /// The official archive of Node.js.
+    NodeArchive,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -57,12 +58,13 @@ pub(crate) const WASM_SPLIT: Tool = Tool {
     minimum: None,
     prebuilt: None,
 };
+/// Only one version is accepted, because the size budget depends on the optimiser's output.
 pub(crate) const WASM_OPT: Tool = Tool {
     package: "binaryen",
     programs: &["wasm-opt"],
     source: Source::Npm,
-    version: Version::Pinned("132.0.0"),
-    minimum: Some("121"),
+    version: Version::Pinned("121.0.0"),
+    minimum: None,
     prebuilt: Some("121"),
 };
 pub(crate) const WASM_PACK: Tool = Tool {
@@ -92,10 +94,10 @@ pub(crate) const TRUNK: Tool = Tool {
 pub(crate) const NODE: Tool = Tool {
     package: "nodejs",
     programs: &["node", "npm"],
-    source: Source::System,
-    version: Version::Pinned("22.22.3"),
+    source: Source::NodeArchive,
+    version: Version::Pinned(node::VERSION),
     minimum: Some("20.19"),
-    prebuilt: Some("22.22.3"),
+    prebuilt: Some(node::VERSION),
 };
 
 /// Every tool, in the order of their folders on the PATH.
@@ -125,11 +127,15 @@ impl Tool {
     }
 }
 
-/// Returns the components of the first version number in `text`.
+/// Returns the components of the first version number in `text`, without trailing zeros.
 fn version_in(text: &str) -> Option<Vec<u32>> {
-    text.split([' ', '\n', '\r', '+', '-']).find_map(|word| {
+    let mut numbers: Vec<u32> = text.split([' ', '\n', '\r', '+', '-']).find_map(|word| {
         word.trim_start_matches('v').split('.').map(|number| number.parse().ok()).collect()
-    })
+    })?;
+
+    // Binaryen 121 is 121.0.0 in npm.
+    while numbers.pop_if(|last| *last == 0).is_some() {}
+    Some(numbers)
 }
 
 /// Returns the version of `package` in a lock file.
@@ -175,7 +181,8 @@ source = \"registry\"
     fn installed_versions_are_compared_numerically() {
         assert!(TRUNK.accepts("trunk 0.21.14") && TRUNK.accepts("trunk 0.22.0"));
         assert!(!TRUNK.accepts("trunk 0.21.9") && !TRUNK.accepts("trunk"));
-        assert!(WASM_OPT.accepts("wasm-opt version 132 (version_132)"));
+        assert!(WASM_OPT.accepts("wasm-opt version 121 (version_121)"));
+        assert!(!WASM_OPT.accepts("wasm-opt version 132 (version_132)"));
         assert!(!WASM_OPT.accepts("wasm-opt version 108"));
         assert!(NODE.accepts("v20.19.0") && NODE.accepts("20.19.2+dfsg-1"));
         assert!(!NODE.accepts("v20.9.0") && !NODE.accepts("18.20.4+dfsg-1~deb12u2"));

@@ -1,94 +1,18 @@
 //! Runs the set-up with an empty cache and a PATH that contains only mock programs.
 #![cfg(test)]
 #![cfg(unix)]
+#[path = "setup/system.rs"]
+mod system;
+
 use std::fs;
-use std::os::unix::fs::symlink;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
-/// A mock system with an ordinary user, both Rust targets and Node.js, but no tools or browsers.
-struct System {
-    folder: PathBuf,
-}
+use system::{MIRROR, PYTHON, System};
 
-struct Run {
-    succeeded: bool,
-    output: String,
-    /// The calls of mock programs, one per line.
-    calls: String,
-}
-
-impl System {
-    fn new(name: &str) -> Self {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("setup").join(name);
-        let _ = fs::remove_dir_all(&folder);
-        for target in ["wasm32-unknown-unknown", "thumbv7em-none-eabi"] {
-            fs::create_dir_all(folder.join("lib/rustlib").join(target).join("lib")).unwrap();
-        }
-        Self { folder }
-            .with("id", "echo 1000")
-            .with("rustc", r#"echo "$HOME""#)
-            .with("node", "echo v22.13.0")
-            .with("npm", "exit 1")
-            .with("cargo", "exit 1")
-            .with("sudo", r#""$@""#)
-            .with("env", r#"shift; "$@""#)
-            .with("apt-get", "")
-    }
-
-    /// Adds or replaces a mock program.
-    fn with(self, name: &str, script: &str) -> Self {
-        fs::write(self.folder.join(format!("{name}.sh")), script).unwrap();
-        let program = self.folder.join(name);
-        if !program.exists() {
-            symlink(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/mock.sh"), program).unwrap();
-        }
-        self
-    }
-
-    /// Adds a micromamba that installs a cargo-deny with this behaviour.
-    fn with_prebuilt_deny(self, script: &str) -> Self {
-        fs::write(self.folder.join("cargo-deny.sh"), script).unwrap();
-        self.with(
-            "micromamba",
-            r#"command -p mkdir -p "$7/bin"; command -p ln -s "$0" "$7/bin/cargo-deny""#,
-        )
-    }
-
-    /// Makes Cargo report a target folder, as it does when `build.target-dir` is configured.
-    fn with_own_target_folder(self) -> Self {
-        let script =
-            r#"[ "$1" = metadata ] && printf '{"target_directory":"%s/configured"}' "$HOME""#;
-        self.with("cargo", script)
-    }
-
-    fn run(&self, words: &str) -> Run {
-        self.run_with(words, &[])
-    }
-
-    fn run_with(&self, words: &str, variables: &[(&str, &str)]) -> Run {
-        let calls = self.folder.join("calls");
-        fs::write(&calls, "").unwrap();
-        let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
-        command.args(words.split(' ')).env_clear().envs(variables.iter().copied());
-        let output = command.env("PATH", &self.folder).env("HOME", &self.folder).output().unwrap();
-        Run {
-            succeeded: output.status.success(),
-            output: String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
-            calls: fs::read_to_string(calls).unwrap(),
-        }
-    }
-}
-
-impl Run {
-    fn called(&self, command: &str) -> bool {
-        self.calls.lines().any(|line| line.starts_with(command))
-    }
-
-    #[track_caller]
-    fn assert_printed(&self, text: &str) {
-        assert!(self.output.contains(text), "`{text}` is not in:\n{}", self.output);
-    }
+/// Returns the contents of the log that a line of advice refers to.
+fn log_in(advice: &str) -> String {
+    let (_, rest) = advice.split_once("(see ").expect(advice);
+    fs::read_to_string(rest.split_once("): ").expect(advice).0).unwrap()
 }
 
 #[test]
@@ -110,6 +34,15 @@ fn yes_runs_the_commands_that_were_shown() {
 }
 
 #[test]
+fn sudo_runs_before_the_slow_installations() {
+    let calls = System::new("order").run("setup --yes").calls;
+    let last_question = calls.rfind("sudo").unwrap();
+    for installer in ["cargo install", "npm ci", "-m pip"] {
+        assert!(calls.find(installer).unwrap() > last_question, "{calls}");
+    }
+}
+
+#[test]
 fn root_is_not_asked_and_does_not_use_sudo() {
     let run = System::new("root").with("id", "echo 0").run("setup");
     assert!(run.called("apt-get install") && !run.called("sudo"), "{}", run.calls);
@@ -122,45 +55,205 @@ fn a_wrong_password_fails_once() {
 }
 
 #[test]
+fn missing_system_packages_prevent_no_other_installation() {
+    let with_sudo = "run `sudo apt-get update && sudo apt-get install golang-go`, or ";
+    let as_root = "run `apt-get update && apt-get install golang-go` as root, or ";
+    let cases = [
+        (System::new("unasked"), "setup", with_sudo),
+        (System::new("refused").with("sudo", "exit 1"), "setup -y", with_sudo),
+        (System::new("apt-fails").with("apt-get", "exit 100"), "setup -y", with_sudo),
+        (System::new("no-sudo").without("sudo"), "setup -y", as_root),
+        (System::new("no-apt").without("apt-get"), "setup -y", ""),
+    ];
+
+    for (system, words, with_apt) in cases {
+        let run = system.run(words);
+        let go =
+            format!("missing Go 1.19 or newer: {with_apt}install Go (https://go.dev/doc/install)");
+        assert!(run.advice().contains(&go.as_str()), "{}", run.output);
+
+        run.assert_printed("installed wasm-bindgen-cli");
+        run.assert_printed("installed maturin");
+        assert!(system.has_packages("web/editor") && system.has_packages("tests/sql"));
+    }
+}
+
+#[test]
+fn a_failed_installation_names_its_log_and_does_not_stop_the_next() {
+    let npm = "case $PWD in */editor) echo offline; exit 1;; esac; command -p mkdir node_modules";
+    let system = System::new("npm-fails").with("npm", npm);
+    let run = system.run("setup --for serve");
+
+    assert!(log_in(run.only_advice()).contains("offline"));
+    assert!(run.only_advice().ends_with("run `cargo xtask setup --for serve`"), "{}", run.output);
+    assert!(system.has_packages("web/runner") && !system.has_packages("web/editor"));
+}
+
+#[test]
 fn a_rustup_failure_does_not_install_a_compiler_unasked() {
     let system = System::new("rustup").with("rustc", "").with("rustup", "echo offline; exit 1");
     // With Debian's compiler installed, the set-up would really build its library.
     if !Path::new("/usr/lib/rustlib/src/rust").exists() {
         let run = system.run("setup --for serve");
-        run.assert_printed("offline");
         run.assert_printed("rustc-web");
-        assert!(!run.succeeded && !run.called("sudo"), "{}", run.calls);
+        assert!(log_in(run.only_advice()).contains("offline"));
+        assert!(!run.called("sudo") && system.has_packages("web/editor"), "{}", run.calls);
     }
 }
 
 #[test]
-fn an_old_node_is_reported_before_anything_is_compiled() {
+fn the_quick_tests_need_only_node_20_python_and_a_browser() {
+    // Without `ensurepip`, as on Debian without python3-venv.
+    let python = r#"case "$2" in *ensurepip*) exit 1;; esac"#;
+    let system = System::new("quick").with_browser().with("python3", python).with("curl", "exit 1");
+    let run = system.run("setup --for test --yes");
+
+    assert!(run.succeeded, "{}", run.output);
+    assert!(!run.called("curl") && !run.called("sudo"), "{}", run.calls);
+    assert!(run.calls.contains("--engine-strict=false"), "{}", run.calls);
+    system.run("setup --for test").assert_printed("everything is installed");
+}
+
+#[test]
+fn node_comes_from_conda_forge_before_the_official_archive() {
+    let system = System::new("conda-node").without("node").with("curl", "exit 1");
+    let run = system.with_prebuilt("node", "echo v22.22.3").run("setup --for serve");
+    assert!(run.succeeded && run.called("npm ci") && !run.called("curl"), "{}", run.output);
+}
+
+#[test]
+fn a_node_archive_with_another_sum_is_not_unpacked() {
+    let curl = r#"while [ "$1" != --output ]; do shift; done; echo login page > "$2""#;
+    let system = System::new("node-sum").with("node", "echo v18.20.4").with("curl", curl);
+    let run = system.with("tar", "").with("micromamba", "exit 1").run("setup --for serve");
+
+    assert!(run.calls.contains(&format!("--url {MIRROR}/v22.")), "{}", run.calls);
+    assert!(log_in(run.only_advice()).contains("SHA-256"));
+    assert!(!run.called("tar") && !run.called("npm"), "{}", run.calls);
+}
+
+#[test]
+fn without_node_the_other_tools_are_still_compiled() {
     let run = System::new("node").with("node", "echo v18.20.4").run("setup --for build --yes");
-    run.assert_printed("install Node.js 20.19 or newer");
-    assert!(!run.succeeded && !run.called("cargo") && !run.called("sudo"), "{}", run.calls);
+
+    assert!(run.only_advice().contains("install Node.js 20.19 or newer"), "{}", run.output);
+    assert!(log_in(run.only_advice()).contains("`curl` is needed"));
+    assert!(run.called("cargo install") && !run.called("sudo"), "{}", run.calls);
+}
+
+#[test]
+fn an_old_node_package_is_left_out_of_the_system_packages() {
+    // As on a fresh system, apt knows no version until its lists are updated.
+    let system = System::new("old-package")
+        .without("node")
+        .with("apt-get", r#"echo 'echo Version: 18.20.4+dfsg-1' > "$HOME/apt-cache.sh""#)
+        .with("apt-cache", "exit 100");
+
+    let run = system.run("setup --yes");
+    assert!(
+        run.calls.contains(" golang-go\n") && !run.calls.contains("nodejs npm"),
+        "{}",
+        run.calls
+    );
+    assert!(!system.run("setup --for serve --yes").called("apt-get"));
+}
+
+#[test]
+fn a_recent_node_package_is_installed_if_the_download_fails() {
+    let system = System::new("new-package")
+        .without("node")
+        .with("curl", "exit 6")
+        .with("apt-cache", "echo Version: 20.19.2+dfsg-1")
+        .with("apt-get", r#"if [ "$1" = install ]; then provide "$HOME" node; fi"#);
+
+    let run = system.run("setup --for serve --yes");
+    assert!(
+        run.succeeded && run.called("curl") && system.has_packages("web/editor"),
+        "{}",
+        run.output
+    );
+}
+
+#[test]
+fn python_is_found_under_its_other_names() {
+    for name in ["python", "py"] {
+        let system = System::new(name).with_browser().without("python3").with(name, PYTHON);
+        let run = system.run("setup --for test");
+        assert!(run.succeeded && run.called(&format!("{name} -m venv")), "{}", run.output);
+    }
+}
+
+#[test]
+fn chromium_needs_the_driver_of_its_distribution() {
+    let run = System::new("chromium").with("chromium", "").run("setup --for test");
+    assert!(run.only_advice().starts_with("missing chromedriver"), "{}", run.output);
+    assert!(run.only_advice().contains("chromium-driver"), "{}", run.output);
+}
+
+#[cfg(any(target_arch = "x86_64", target_os = "macos"))]
+#[test]
+fn chrome_needs_no_installed_driver() {
+    let run = System::new("chrome").with("google-chrome", "").run("setup --for test --yes");
+    assert!(run.succeeded && !run.called("apt-get"), "{}", run.output);
+}
+
+#[test]
+fn a_variable_that_names_no_browser_is_reported() {
+    let system = System::new("variable").with_browser();
+    let run = system.run_with("setup --for test --yes", &[("CHROME", "absent")]);
+    assert!(run.only_advice().contains("CHROME names no file"), "{}", run.output);
+    assert!(!run.called("apt-get"), "{}", run.calls);
+}
+
+#[test]
+fn another_binaryen_on_the_path_is_not_used() {
+    let system = System::new("binaryen").with("wasm-opt", "echo wasm-opt version 132");
+    let run = system.run("setup --for build");
+    assert!(run.succeeded && run.calls.contains(" binaryen@121.0.0\n"), "{}", run.calls);
+}
+
+#[test]
+fn only_the_programs_that_are_used_are_compiled() {
+    let calls = System::new("programs").run("setup --for build").calls;
+    let flags = "--bin=wasm-bindgen --bin=wasm-bindgen-test-runner wasm-bindgen-cli@";
+    assert!(calls.contains(flags), "{calls}");
 }
 
 #[test]
 fn a_suitable_installed_tool_is_preferred() {
-    let system = System::new("installed").with("micromamba", "");
-    let run = system.with("cargo-deny", "echo cargo-deny 0.20.1").run("test deny");
+    let system = System::new("installed").with_browser().with("micromamba", "");
+    let run = system.with("wasm-pack", "echo wasm-pack 0.14.1").run("setup --for test");
     assert!(run.succeeded && !run.called("micromamba"), "{}", run.output);
 }
 
 #[test]
 fn a_prebuilt_tool_is_downloaded_once_from_conda_forge() {
-    let system = System::new("prebuilt").with_prebuilt_deny("echo cargo-deny 0.19.0");
-    let run = system.run("test deny");
-    assert!(run.succeeded && run.called("cargo-deny --workspace check"), "{}", run.output);
+    let system = System::new("prebuilt").with_browser().with_prebuilt("wasm-pack", "echo 0.14.0");
+    let run = system.run("setup --for test");
+
+    assert!(run.succeeded && !run.calls.contains("wasm-pack@"), "{}", run.output);
     assert!(run.called("micromamba create --yes --override-channels --channel conda-forge"));
-    assert!(!system.run("test deny").called("micromamba"));
+    assert!(!system.run("setup --for test").called("micromamba"));
 }
 
 #[test]
 fn a_prebuilt_tool_that_does_not_run_is_compiled() {
-    let run = System::new("broken").with_prebuilt_deny("exit 127").run("test deny");
+    let system = System::new("broken").with_browser().with_prebuilt("wasm-pack", "exit 127");
+    let run = system.run("setup --for test");
     run.assert_printed("does not run on this system");
-    assert!(run.called("cargo install"), "{}", run.calls);
+    assert!(run.succeeded && run.calls.contains("wasm-pack@"), "{}", run.calls);
+}
+
+#[test]
+fn postgres_is_installed_once() {
+    let system = System::new("postgres");
+    let folder = system.folder.to_str().unwrap().to_owned();
+    let variables = [("POSTGRES_BIN", folder.as_str())];
+    system.run_with("setup", &variables).assert_printed("missing PostgreSQL: set POSTGRES_BIN");
+
+    let system = system.with("apt-get", r#"cd "$HOME"; command -p touch initdb pg_ctl psql"#);
+    assert!(system.run_with("setup --yes", &variables).calls.contains(" postgresql\n"));
+    assert!(!system.run_with("setup --yes", &variables).calls.contains(" postgresql\n"));
 }
 
 #[test]
@@ -171,44 +264,8 @@ fn a_skipped_step_fails_in_ci() {
 }
 
 #[test]
-fn an_old_node_package_is_not_installed() {
-    // As on a fresh system, apt knows no version until its lists are updated.
-    let system = System::new("old-package")
-        .with("apt-get", r#"echo 'echo Version: 18.20.4+dfsg-1' > "$HOME/apt-cache.sh""#)
-        .with("apt-cache", "exit 100");
-    fs::remove_file(system.folder.join("node")).unwrap();
-    for needs_update in [true, false] {
-        let run = system.run("setup --yes");
-        assert!(!run.succeeded && !run.called("apt-get install"), "{}", run.calls);
-        assert_eq!(run.called("apt-get update"), needs_update);
-        run.assert_printed("install Node.js 20.19 or newer");
-    }
-}
-
-#[test]
-fn a_failed_installation_blocks_only_the_steps_that_need_it() {
-    let system = System::new("partial").with_prebuilt_deny("echo cargo-deny 0.19.0");
-    let run = system.with_own_target_folder().run("test deny e2e");
-    run.assert_printed("1 passed, 0 skipped, 1 failed");
-    run.assert_printed("NOT RUN, since the set-up failed");
-}
-
-#[test]
 fn the_target_folder_comes_from_cargo() {
     let system = System::new("target").with_own_target_folder();
     system.run("test fmt deny");
     assert!(system.folder.join("configured/xtask/fmt.txt").exists());
-}
-
-#[test]
-fn the_sql_step_installs_postgres_and_is_skipped_without_it() {
-    let system = System::new("postgres");
-    let folder = system.folder.to_str().unwrap().to_owned();
-    let variables = [("POSTGRES_BIN", folder.as_str())];
-    system.run_with("test sql", &variables).assert_printed("skipped: PostgreSQL was not found");
-
-    let system = system.with("apt-get", r#"cd "$HOME"; command -p touch initdb pg_ctl psql"#);
-    let run = system.run_with("test sql --yes", &variables);
-    assert!(run.calls.contains(" postgresql\n") && run.called("node --test"), "{}", run.calls);
-    assert!(!system.run_with("test sql --yes", &variables).called("apt-get"));
 }

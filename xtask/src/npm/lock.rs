@@ -15,8 +15,6 @@ pub(crate) struct Package {
     pub(crate) path: String,
     pub(crate) name: String,
     pub(crate) version: String,
-    /// The hash of the tarball, as `sha512-` followed by Base64.
-    pub(super) integrity: String,
 }
 
 /// Returns npm's names for this machine's operating system and processor.
@@ -70,8 +68,7 @@ fn package(path: &str, entry: &Object) -> Result<Package> {
         "`{path}` is outside node_modules"
     );
     let name = path.rsplit("node_modules/").next().unwrap_or(path).to_owned();
-    let (version, integrity) = (field("version")?, field("integrity")?);
-    Ok(Package { path: path.to_owned(), name, version, integrity })
+    Ok(Package { path: path.to_owned(), name, version: field("version")? })
 }
 
 /// Returns whether an entry's list of platforms is absent or includes `ours`.

@@ -3,9 +3,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 
-use super::{Source, Tool};
+use super::{Source, Tool, node};
 use crate::environment::Environment;
 use crate::files::{self, cache, program_in, which};
 use crate::npm;
@@ -34,39 +34,63 @@ impl Tool {
         Ok(folders.find_map(|folder| Some(self.program_below(&folder)?.parent()?.to_owned())))
     }
 
-    /// Downloads the tool from conda-forge. Does nothing without micromamba or a prebuilt version.
-    pub(crate) fn download(&self) -> Result<()> {
-        let (Some(version), Some(micromamba)) = (self.prebuilt, which("micromamba")) else {
-            return Ok(());
-        };
+    /// Returns whether [`install`](Self::install) has to compile the tool.
+    pub(crate) fn is_compiled(&self) -> bool {
+        matches!(self.source, Source::Cargo { .. }) && self.in_conda_forge().is_none()
+    }
+
+    /// Installs the tool from conda-forge if possible, and otherwise from its own source.
+    pub(crate) fn install(&self) -> Result<()> {
+        if let Some((micromamba, version)) = self.in_conda_forge() {
+            let Err(error) = self.download(&micromamba, version) else { return Ok(()) };
+            eprintln!("set-up: {error:#}\nset-up: trying another way to install {}", self.package);
+        }
+
+        let folder = self.folder()?;
+        let draft = files::draft_of(&folder)?;
+        let package = format!("{}@{}", self.package, self.version()?);
+        match self.source {
+            Source::Cargo { features } => {
+                let mut command = cargo_install(self.programs, features, &draft)?;
+                run_logged(command.arg(package), self.package)?;
+            }
+            Source::Npm => run_logged(npm_install(&draft)?.arg(package), self.package)?,
+            Source::NodeArchive => {
+                node::download(&draft)?;
+                self.require_running(&draft)?;
+            }
+        }
+        files::publish(&draft, &folder)
+    }
+
+    /// Returns micromamba and the version to download with it, if both exist.
+    fn in_conda_forge(&self) -> Option<(PathBuf, &'static str)> {
+        which("micromamba").zip(self.prebuilt)
+    }
+
+    fn download(&self, micromamba: &Path, version: &str) -> Result<()> {
         println!("set-up: downloading {} {version} from conda-forge", self.package);
         let folder = self.conda_folder(version)?;
         files::remove(&folder)?;
+
         let mut command = Command::new(micromamba);
         command.args(["create", "--yes", "--override-channels", "--channel", "conda-forge"]);
         command.arg("--prefix").arg(&folder).arg(format!("{}=={version}", self.package));
-        // micromamba checks the package's checksum; running the program checks that it works here.
         run_logged(&mut command, &format!("conda-{}", self.package))?;
-        ensure!(
-            self.program_below(&folder).is_some_and(|program| self.runs(&program)),
-            "the prebuilt {} does not run on this system",
-            self.package
-        );
+
+        self.require_running(&folder)?;
         fs::write(folder.join(VERIFIED), "")
             .with_context(|| format!("cannot write to {}", folder.display()))
     }
 
-    /// Installs the pinned version with Cargo or npm.
-    pub(crate) fn install(&self) -> Result<()> {
-        let folder = self.folder()?;
-        let draft = files::draft_of(&folder)?;
-        let mut command = match self.source {
-            Source::Cargo { features } => cargo_install(features, &draft)?,
-            Source::Npm => npm_install(&draft)?,
-            Source::System => bail!("install {} with your package manager", self.package),
-        };
-        run_logged(command.arg(format!("{}@{}", self.package, self.version()?)), self.package)?;
-        files::publish(&draft, &folder)
+    /// An intact download may still need another C library than this system has.
+    fn require_running(&self, folder: &Path) -> Result<()> {
+        ensure!(
+            self.program_below(folder).is_some_and(|program| self.runs(&program)),
+            "the prebuilt {} does not run on this system",
+            self.package
+        );
+        Ok(())
     }
 
     fn folder(&self) -> Result<PathBuf> {
@@ -86,12 +110,13 @@ impl Tool {
     }
 }
 
-/// Compiles without optimisation, which would take longer than the tools ever run.
-fn cargo_install(features: &str, folder: &Path) -> Result<Command> {
+/// Compiles only `programs`, and without optimisation, which would take longer than they ever run.
+fn cargo_install(programs: &[&str], features: &str, folder: &Path) -> Result<Command> {
     let mut command = Command::new("cargo");
     command
         .args(["install", "--locked", "--no-default-features", "--features", features, "--root"])
         .arg(folder)
+        .args(programs.iter().map(|name| format!("--bin={name}")))
         .current_dir(cache()?)
         .env("CARGO_TARGET_DIR", cache()?.join("build/tools"))
         .env("CARGO_PROFILE_RELEASE_LTO", "off")
