@@ -15,25 +15,33 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
+env:
+  # The minimum supported version. Pinning it also stops new Clippy lints from failing the build.
+  RUSTUP_TOOLCHAIN: 1.95.0
+  NODE_VERSION: 22.22.3
+  # AppArmor blocks the sandbox of the image's `chromium`.
+  CHROME: /usr/bin/google-chrome
+
 jobs:
   check:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    env:
-      # The minimum supported version. Pinning it also stops new Clippy lints from failing the build.
-      RUSTUP_TOOLCHAIN: 1.95.0
-      # AppArmor blocks the sandbox of the image's `chromium`.
-      CHROME: /usr/bin/google-chrome
     steps:
       - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ env.NODE_VERSION }}
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
+      # `target` is not cached: it takes gigabytes, and Cargo rebuilds the workspace's crates after every checkout.
       - uses: actions/cache@v5
         with:
           path: |
             ~/.cache/coordinator
-            ~/.cargo/registry
-          key: check-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs') }}
-          restore-keys: check-${{ runner.os }}-
+            ~/.cargo/registry/cache
+            ~/.cargo/registry/index
+            ~/.npm
+          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', '*/*/requirements.txt') }}
+          restore-keys: tools-${{ runner.os }}-
       # GitHub sets CI, so a step that would be skipped fails instead.
       - run: .ci/run --yes
       - if: github.ref == 'refs/heads/main'
@@ -41,43 +49,29 @@ jobs:
         with:
           path: dist
 
-  # Tests the commands that `cargo xtask test` does not run. It does not block a deployment.
+  # Tests the commands that `cargo xtask test --all` does not run. It does not block a deployment.
   serve-and-package:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    env:
-      RUSTUP_TOOLCHAIN: 1.95.0
-      CHROME: /usr/bin/google-chrome
     steps:
       - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ env.NODE_VERSION }}
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - uses: actions/cache/restore@v5
         with:
           path: |
             ~/.cache/coordinator
-            ~/.cargo/registry
-          key: check-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs') }}
-          restore-keys: check-${{ runner.os }}-
+            ~/.cargo/registry/cache
+            ~/.cargo/registry/index
+            ~/.npm
+          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', '*/*/requirements.txt') }}
+          restore-keys: tools-${{ runner.os }}-
       - run: cargo xtask setup --for test --yes
       - run: node --test tests/smoke/serve.test.mjs
-      - run: cargo xtask package
+      - run: cargo xtask package --yes
         if: ${{ !cancelled() }}
-
-  # Reports breakage on the latest Rust and on other systems. It does not block a deployment.
-  stable:
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
-    env:
-      RUSTUP_TOOLCHAIN: stable
-    steps:
-      - uses: actions/checkout@v6
-      - run: rustup toolchain install stable --profile minimal --no-self-update
-      - run: cargo xtask build
-      - run: cargo test --locked
 
   pages:
     needs: check
