@@ -1,17 +1,26 @@
 // The harness itself: a page that misbehaves must not pass.
 import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
+import { test as nodeTest } from 'node:test';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
+import { settled } from './harness/patience.mjs';
 import { suite } from './harness/suite.mjs';
 
+const hasReducedMotion = (page) => page.evaluate(() => matchMedia('(prefers-reduced-motion: reduce)').matches);
+
+nodeTest('no test starts a browser of its own, in which runs would play in real time', () => {
+  const starts = (name) => /from '(playwright-core|\.\/harness\/browser\.mjs)'/.test(readFileSync(new URL(name, import.meta.url), 'utf8'));
+  assert.deepEqual(readdirSync(new URL('.', import.meta.url)).filter((name) => name.endsWith('.test.mjs')).filter(starts), []);
+});
+
 suite('the harness', (test) => {
-  test('notices a warning', async ({ page, open, expectProblem }) => {
-    await open();
+  test('notices a warning', async ({ page, expectProblem }) => {
     expectProblem(/console warning: careful/);
     await page.evaluate(() => console.warn('careful'));
   });
 
-  test('notices an exception', async ({ page, open, expectProblem }) => {
-    await open();
+  test('notices an exception', async ({ page, expectProblem }) => {
     expectProblem(/uncaught: .*broken/);
     const thrown = page.waitForEvent('pageerror');
     await page.evaluate(() => void setTimeout(() => { throw new Error('broken'); }));
@@ -49,4 +58,32 @@ suite('the harness', (test) => {
     expectProblem(/console error: /);
     await page.evaluate(() => fetch('http://localhost:9/').catch(() => undefined));
   });
+
+  test('gives every visitor reduced motion', async ({ page, browserContext }) => {
+    for (const one of [page, await (await browserContext()).newPage()]) assert.ok(await hasReducedMotion(one));
+    await assert.rejects(page.emulateMedia({ reducedMotion: 'no-preference' }), /pass MOTION/);
+  });
+
+  test('allows motion only while the clock is stopped', async ({ page, url }) => {
+    await page.goto(`${url}learn/figures/2pc-commit.svg`);
+    assert.ok(!(await hasReducedMotion(page)));
+    await page.evaluate(() => void setTimeout(() => { window.hasFired = true; }, 1));
+    await settled(page);
+    assert.equal(await page.evaluate(() => window.hasFired), undefined);
+
+    await page.clock.runFor(1);
+    assert.equal(await page.evaluate(() => window.hasFired), true);
+    for (const name of ['install', 'resume']) await assert.rejects(page.clock[name](), /stays stopped/);
+  }, MOTION);
+
+  for (const [nth, change] of [['first', () => {}], ['second', (page) => page.clock.setFixedTime(0)], ['third', () => {}]]) {
+    test(`leaves nothing of earlier tests to the ${nth} of three`, async ({ page, url }) => {
+      await page.goto(`${url}learn/figures/2pc-commit.svg`);
+      assert.deepEqual(await page.evaluate(() => [localStorage.length, Date.now() > 0, innerWidth]), [0, true, 1280]);
+
+      await page.evaluate(() => localStorage.setItem('left', 'behind'));
+      await page.setViewportSize({ width: 400, height: 400 });
+      await change(page);
+    });
+  }
 });

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test as nodeTest } from 'node:test';
-import { launch } from './harness/browser.mjs';
+import { describe, test as nodeTest } from 'node:test';
 import { deploy, retire, versionsIn } from './harness/mock-site.mjs';
-import { PATIENCE_MS, eventually } from './harness/patience.mjs';
+import { eventually } from './harness/patience.mjs';
 import { button } from './harness/play.mjs';
 import { serve } from './harness/server.mjs';
+import { sharedBrowser } from './harness/shared-browser.mjs';
 
 const assertVersion = async (tab, version) => assert.deepEqual(await versionsIn(tab), [version], tab.url());
 const textOf = (tab, file) => tab.evaluate(async (url) => (await fetch(url)).text(), file);
@@ -44,11 +44,9 @@ const assertCleanedUp = (tab, versions) =>
     assert.deepEqual(await cachedVersions(tab), versions);
   });
 
-describe('hosting', () => {
-  let browser;
-  before(async () => { browser = await launch(); });
-  after(() => browser?.close());
+const browser = sharedBrowser();
 
+describe('hosting', () => {
   /** Declares a test with its own empty host and browser profile. `host` holds options for `serve`. */
   const test = (name, run, host = {}) => nodeTest(name, async () => {
     const folder = await mkdtemp(join(tmpdir(), 'coordinator-'));
@@ -66,7 +64,6 @@ describe('hosting', () => {
     };
     const server = await serve(folder, '/a/', { onRequest, ...host });
     const context = await browser.newContext();
-    context.setDefaultTimeout(PATIENCE_MS);
     const open = async (path = '') => {
       const tab = await context.newPage();
       await tab.goto(server.url + path);

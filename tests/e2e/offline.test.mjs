@@ -4,25 +4,25 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { assertAccessible } from './harness/axe.mjs';
-import { launch } from './harness/browser.mjs';
 import { startSearch } from './harness/check.mjs';
 import { live } from './harness/learn.mjs';
 import { PATIENCE_MS } from './harness/patience.mjs';
 import { link, process } from './harness/play.mjs';
 import { EXAMPLES, RUN, downloadInPage, executeInPage } from './harness/runner.mjs';
 import { serve } from './harness/server.mjs';
+import { sharedBrowser } from './harness/shared-browser.mjs';
 import { DIST } from './harness/suite.mjs';
 
 const BASE = '/some/sub/folder/';
+const browser = sharedBrowser();
 
 test('the site is downloaded on request, has the stated size, and then works offline', async (t) => {
   const requests = [];
   const server = await serve(DIST, BASE, { cleanUrls: true, onRequest: (path) => requests.push(path) });
   t.after(() => server.close());
-  const browser = await launch();
-  t.after(() => browser.close());
-  const page = await browser.newPage({ reducedMotion: 'reduce' });
-  page.setDefaultTimeout(PATIENCE_MS);
+  const context = await browser.newContext();
+  t.after(() => context.close());
+  const page = await context.newPage();
   await page.goto(server.url);
   const offer = page.locator('.site-footer').getByRole('button', { name: /^Make available offline/ });
   await offer.waitFor();

@@ -1,21 +1,19 @@
 // The isolation of programs in Chromium. `engines/runner.test.mjs` covers Firefox and WebKit.
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
-import { launch } from './harness/browser.mjs';
+import { describe, test } from 'node:test';
 import { assertIsolated } from './harness/isolation.mjs';
 import { EXAMPLES, RUN, executeInPage } from './harness/runner.mjs';
 import { serve } from './harness/server.mjs';
+import { sharedBrowser } from './harness/shared-browser.mjs';
 import { DIST } from './harness/suite.mjs';
 
-describe('the isolation of programs', () => {
-  let browser;
-  before(async () => (browser = await launch()));
-  after(() => browser?.close());
+const browser = sharedBrowser();
 
+describe('the isolation of programs', () => {
   async function newPage(context) {
-    const page = await browser.newPage({ serviceWorkers: 'block' });
-    context.after(() => page.close());
-    return page;
+    const visitor = await browser.newContext({ serviceWorkers: 'block' });
+    context.after(() => visitor.close());
+    return visitor.newPage();
   }
 
   for (const language of ['javascript', 'python']) {

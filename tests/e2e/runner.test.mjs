@@ -1,11 +1,11 @@
 // The runner of Python and JavaScript programs, through `runner/client.js`. `offline.test.mjs` runs both offline.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { launch } from './harness/browser.mjs';
 import { setTimeLimits } from './harness/patience.mjs';
 import { watch } from './harness/problems.mjs';
 import { CHECK, EXAMPLES, LOOP, RUN, downloadInPage, executeInPage, insert } from './harness/runner.mjs';
 import { serve } from './harness/server.mjs';
+import { sharedBrowser } from './harness/shared-browser.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
 /** The places at which the tests insert code, and the code in each language. */
@@ -42,24 +42,24 @@ const SYNTAX = {
   },
 };
 
+const browser = sharedBrowser();
+
 // Python takes seconds to start, so the tests of a language share one page. That also tests the reuse of engines.
 for (const [language, syntax] of Object.entries(SYNTAX)) {
   describe(`a ${language} program`, () => {
     let server;
-    let browser;
     let page;
     let problems;
     before(async () => {
       server = await serve(DIST, '/some/sub/folder/');
-      browser = await launch();
-      page = await browser.newPage({ serviceWorkers: 'block' });
+      page = await (await browser.newContext({ serviceWorkers: 'block' })).newPage();
       problems = watch(page.context(), new URL(server.url).origin);
       await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
       await page.goto(`${server.url}lab.html`);
       if (language === 'python') await page.evaluate(downloadInPage);
     });
     after(async () => {
-      await browser?.close();
+      await page?.context().close();
       await server?.close();
     });
     const example = EXAMPLES[language];

@@ -1,12 +1,12 @@
 // Firefox and WebKitGTK as Debian has them, which Playwright cannot drive: by WebDriver, with the few commands that a
 // short visit needs. Firefox speaks WebDriver BiDi by itself, WebKitGTK the classic protocol through its driver.
 import { spawn } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import WebSocket from 'ws';
 import { PATIENCE_MS, eventually, setTimeLimits } from '../harness/patience.mjs';
+import { scratchFolder } from '../harness/scratch.mjs';
 
 const SIZE = { width: 1280, height: 800 };
 
@@ -78,9 +78,18 @@ function start(program, words, options) {
   return running;
 }
 
-async function startFirefox() {
-  const profile = await mkdtemp(join(tmpdir(), 'firefox-'));
+/** Creates a folder for a browser's settings, which `stop` removes. */
+async function newProfile(name) {
+  const profile = await mkdtemp(join(scratchFolder(), `${name}-`));
   undone.push(() => rm(profile, { recursive: true, force: true, maxRetries: 5 }));
+  return profile;
+}
+
+async function startFirefox() {
+  const profile = await newProfile('firefox');
+  // With reduced motion, no run plays by itself.
+  await writeFile(join(profile, 'user.js'), 'user_pref("ui.prefersReducedMotion", 1);\n');
+
   const size = [`--width=${SIZE.width}`, `--height=${SIZE.height}`];
   const words = ['--headless', '--no-remote', '--profile', profile, ...size, '--remote-debugging-port=0'];
   // Firefox refuses a home that belongs to somebody else.
@@ -122,7 +131,16 @@ async function startWebKit() {
   const screen = start('Xvfb', words, { stdio: ['ignore', 'pipe', 'ignore'] });
   const display = await said(screen.stdout, /(\d+)\n/);
   const port = await freePort();
-  start('WebKitWebDriver', [`--port=${port}`], { env: { ...process.env, DISPLAY: `:${display}` }, stdio: 'ignore' });
+
+  // WebKitGTK takes reduced motion from the settings of GTK.
+  const profile = await newProfile('webkit');
+  for (const version of ['gtk-3.0', 'gtk-4.0']) {
+    await mkdir(join(profile, version));
+    await writeFile(join(profile, version, 'settings.ini'), '[Settings]\ngtk-enable-animations=0\n');
+  }
+
+  const env = { ...process.env, DISPLAY: `:${display}`, XDG_CONFIG_HOME: profile };
+  start('WebKitWebDriver', [`--port=${port}`], { env, stdio: 'ignore' });
   const ask = async (method, path, body) => {
     const answer = await fetch(`http://127.0.0.1:${port}/session${path}`, { method, body: body && JSON.stringify(body) });
     const { value } = await answer.json();

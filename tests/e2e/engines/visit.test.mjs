@@ -51,6 +51,7 @@ for (const { name, start } of ENGINES) {
 
     screen('a link opens its run', '#/play/2pc-coordinator-crash', async () => {
       await visit.sees('The coordinator crashes before it decides');
+      assert.ok(await visit.run(() => matchMedia('(prefers-reduced-motion: reduce)').matches), 'runs would play by themselves');
       await visit.press(END);
       await visit.sees('Restart Checkout');
     });

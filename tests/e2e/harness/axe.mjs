@@ -9,6 +9,9 @@ const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 /** What axe looks at again in the other theme: nothing else changes with the colours. */
 const OF_COLOURS = { runOnly: ['color-contrast', 'link-in-text-block'] };
 
+/** axe yields to timers, which a stopped clock would never fire. */
+const withRealTimers = (script) => `(({ setTimeout }) => {\n${script}\n})(globalThis.realTimers ?? globalThis)`;
+
 /**
  * Fails with a list of what axe finds wrong on the page, in light and in dark, once it rests: half faded in, a
  * text has no contrast.
@@ -16,7 +19,7 @@ const OF_COLOURS = { runOnly: ['color-contrast', 'link-in-text-block'] };
 export async function assertAccessible(page) {
   await settled(page);
   // Through the debugger, not by a script element: the page's content policy may forbid that one.
-  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(await readFile(AXE, 'utf8'));
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(withRealTimers(await readFile(AXE, 'utf8')));
   const found = await violations(page, {});
   const isDark = await page.evaluate(() => matchMedia('(prefers-color-scheme: dark)').matches);
   const [theme, other] = isDark ? ['dark', 'light'] : ['light', 'dark'];

@@ -3,6 +3,7 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { chromium } from 'playwright-core';
 import { setTimeLimits } from './patience.mjs';
+import { withScratchAsTemporary } from './scratch.mjs';
 
 // The same search as in xtask/src/browser.rs, for tests that are run directly.
 const NAMES = ['google-chrome-stable', 'google-chrome', 'chromium', 'chromium-browser', 'chrome'];
@@ -14,9 +15,15 @@ const APPLICATIONS = [
     .map((folder) => join(folder, 'Google/Chrome/Application/chrome.exe')),
 ];
 
-/** Starts the browser that `CHROME` names, else the first one on the PATH. Its pages give programs ample time. */
-export async function launch() {
-  const browser = await chromium.launch({
+/**
+ * Starts the browser that `CHROME` names, else the first one on the PATH. Its pages give programs ample time.
+ * They have real time and real motion, as benchmarks need. Tests use `sharedBrowser` instead.
+ */
+export async function launch({ args = [] } = {}) {
+  // The browser keeps the usual temporary folder for its socket, whose path is limited to about 100 bytes.
+  const env = { ...process.env };
+  const browser = await withScratchAsTemporary(() => chromium.launch({
+    env,
     executablePath: process.env.CHROME ?? find(),
     // Chromium refuses its sandbox to root, and only to root.
     chromiumSandbox: process.getuid?.() !== 0,
@@ -28,8 +35,9 @@ export async function launch() {
       '--disable-quic',
       '--disable-sync',
       '--no-first-run',
+      ...args,
     ],
-  });
+  }));
   // `browser.newPage` calls this too, so no test can miss the limits.
   const newContext = browser.newContext.bind(browser);
   browser.newContext = async (options) => {

@@ -1,17 +1,21 @@
 // How tests wait: for a state of the page, never for a time.
 
+/** How many times the processor of every page is slowed. */
+export const SLOWDOWN = Number(process.env.SLOWDOWN || 1);
+if (!(SLOWDOWN >= 1)) throw new Error(`SLOWDOWN must be a number of at least 1, not ${process.env.SLOWDOWN}`);
+
 /**
  * For how long. A wait ends as soon as what it waits for is there, so this is only spent on a failure; it is
  * long enough for a machine whose cores have other things to do.
  */
-export const PATIENCE_MS = 60_000;
+export const PATIENCE_MS = 60_000 * SLOWDOWN;
 
 /**
  * Runs in the page. Raises the time limits of `web/runner/limits.js` so far that a busy machine never reaches one,
  * except for those in `seconds`.
  */
 export function setTimeLimits(seconds) {
-  globalThis.coordinatorTimeLimits = { start: 600, load: 600, reply: 600, search: 600, release: 600, grace: 600, ...seconds };
+  globalThis.coordinatorTimeLimits = { start: 600, load: 600, reply: 600, record: 600, search: 600, release: 600, grace: 600, ...seconds };
 }
 
 /** Waits until an assertion holds. */
@@ -36,25 +40,27 @@ export const finishAnimations = (page) =>
   });
 
 /**
- * Waits until the page rests: nothing that moves has still to come to its end, and two frames have passed in
- * which nothing changed. Only then may be measured how it looks. A run that plays does not rest before its end.
+ * Finishes the page's animations, and waits until two frames have passed in which nothing changed and no conclusion
+ * awaited its safeguard. Only then may be measured how it looks. It does not move a stopped clock.
  */
 export const settled = (page) =>
-  page.evaluate(async () => {
+  page.evaluate(async (patience) => {
+    const { requestAnimationFrame, setTimeout } = globalThis.realTimers ?? globalThis;
     const frame = () => new Promise((resolve) => requestAnimationFrame(resolve));
     const ends = (it) => it.playState === 'running' && Number.isFinite(it.effect?.getComputedTiming().endTime);
     let changes = 0;
     const observer = new MutationObserver(() => { changes += 1; });
     observer.observe(document, { attributes: true, characterData: true, childList: true, subtree: true });
+    const until = document.timeline.currentTime + patience;
     for (let quiet = 0; quiet < 2; ) {
+      if (document.timeline.currentTime > until) throw new Error('the page does not come to rest');
       const moving = document.getAnimations().filter(ends);
       changes = 0;
-      // One that is cancelled has come to its end, too.
-      await Promise.allSettled(moving.map((it) => it.finished));
+      for (const animation of moving) animation.finish();
       await frame();
       // Frames overtake timers, and Yew may have postponed work by one: this timer comes after it.
       await new Promise((resolve) => setTimeout(resolve, 1));
-      quiet = moving.length + changes === 0 ? quiet + 1 : 0;
+      quiet = moving.length + changes === 0 && !document.querySelector('.conclusion.is-pending') ? quiet + 1 : 0;
     }
     observer.disconnect();
-  });
+  }, PATIENCE_MS);

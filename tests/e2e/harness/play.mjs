@@ -60,15 +60,14 @@ export async function showPanel(page, name) {
 /** Longer than any run of the library plays. */
 const WHOLE_RUN_MS = 300_000;
 
-/** Opens the page as on a first visit, and lets the run that it begins with play to its end. */
+/** Opens the page as on a first visit, and goes to the end of the run that it begins with. */
 export async function firstRunPlayed(page, open) {
-  await page.clock.install();
   await open();
-  await playToEnd(page);
+  await page.keyboard.press('End');
   await outcome(page).waitFor();
 }
 
-/** Lets a run that plays come to its end, by the page's own clock, which was installed before it was opened. */
+/** Lets a run that plays come to its end, by the stopped clock of a test with `MOTION`. */
 export const playToEnd = (page) => page.clock.runFor(WHOLE_RUN_MS);
 
 /** After how many steps we stand. */
