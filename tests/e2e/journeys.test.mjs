@@ -1,0 +1,209 @@
+// One journey through each page. The quick test command runs only this file, against the unoptimised build, so it may use
+// neither the service worker, the prerendered page, Python, the CLI nor the JavaScript package.
+import assert from 'node:assert/strict';
+import { startSearch } from './harness/check.mjs';
+import { setSource, source } from './harness/editor.mjs';
+import { sharedLink } from './harness/header.mjs';
+import { block } from './harness/learn.mjs';
+import { PASTED } from './harness/pasted.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, card, cardsShow, choose, endsAs, lastStep, library, link, onStage, seek, stage, step } from './harness/play.mjs';
+import { check, download, file } from './harness/programs.mjs';
+import { DEFECTS, SAGA, calls, cards, pick, template, verdict } from './harness/saga.mjs';
+import { suite } from './harness/suite.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+/** @type {(actual: () => Promise<unknown>, expected: unknown) => Promise<void>} */
+const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
+
+/**
+ * Waits until the counters show these values, from left to right.
+ * @param {Page} page
+ * @param {Record<string, string>} expected
+ */
+function countersShow(page, expected) {
+  const read = (all) => all.map((it) => [it.querySelector('dt').firstChild.data.trim(), it.querySelector('dd').textContent]);
+  return becomes(() => page.locator('.live-counters > div').evaluateAll(read), Object.entries(expected));
+}
+
+/**
+ * Skips to the end of the run, and waits for its outcome.
+ * @param {Page} page
+ * @param {string} tag
+ */
+async function runsTo(page, tag) {
+  await page.keyboard.press('End');
+  await endsAs(page, tag);
+}
+
+/**
+ * Chooses an entry of a fault button, and waits until the run has changed.
+ * @param {Page} page
+ * @param {string} name
+ * @param {string} entry
+ */
+async function inject(page, name, entry) {
+  const before = await library(page).textContent();
+  await choose(page, button(page, name), entry);
+  await eventually(async () => assert.notEqual(await library(page).textContent(), before));
+}
+
+/**
+ * Undoes the only fault, and goes to a step of the fault-free run.
+ * @param {Page} page
+ * @param {number} cursor
+ */
+async function startOverAt(page, cursor) {
+  await button(page, 'Undo').click();
+  await becomes(() => lastStep(page), 39);
+  await seek(page, cursor);
+}
+
+suite('a journey', (test) => {
+  test('through Play counts the messages, breaks the run with each fault button, and shares it', async ({ page, open }) => {
+    await open();
+    await countersShow(page, { Messages: '0 of 12', 'Message delays': '– of 4', 'Forced writes': '0 of 7' });
+    await seek(page, 22);
+    await countersShow(page, { Messages: '6 of 12', 'Message delays': '– of 4', 'Forced writes': '3 of 7' });
+    await runsTo(page, 'Committed');
+    await cardsShow(page, 'Committed');
+    await countersShow(page, { Messages: '12', 'Message delays': '4', 'Forced writes': '7' });
+
+    await seek(page, 22);
+    await inject(page, 'Drop', 'YES from Payment to Checkout');
+    await stage(page).getByRole('button', { name: 'Message YES from Payment to Checkout, lost: dropped' }).waitFor();
+    await runsTo(page, 'Aborted');
+    await cardsShow(page, 'Aborted');
+
+    await startOverAt(page, 22);
+    await inject(page, 'Delay', 'YES from Payment to Checkout');
+    await page.getByText('2PC · 3 databases, 1 delay').waitFor();
+
+    await startOverAt(page, 22);
+    await inject(page, 'Partition', 'Isolate Checkout');
+    await stage(page).getByRole('button', { name: 'Link between Checkout and Inventory, cut' }).waitFor();
+    await runsTo(page, 'Blocked');
+
+    await startOverAt(page, 22);
+    await inject(page, 'Crash', 'Crash Checkout');
+    await runsTo(page, 'Blocked');
+    await cardsShow(page, 'Crashed', ['C']);
+    await cardsShow(page, 'Blocked');
+    await countersShow(page, { Messages: '9', Retries: '6', 'Message delays': '–', 'Forced writes': '3' });
+
+    const shown = async () => [await step(page), await lastStep(page), await onStage(page)];
+    const [before, shared] = [await shown(), await sharedLink(page)];
+    // Without the stored visit, only the link can restore the run.
+    await page.addInitScript(() => location.protocol === 'about:' || [localStorage, sessionStorage].forEach((it) => it.clear()));
+    await page.goto('about:blank');
+    await page.goto(shared);
+    await becomes(shown, before);
+    await endsAs(page, 'Blocked');
+
+    // Only a run with faults has this button.
+    await seek(page, 22);
+    await choose(page, button(page, 'Duplicate'), 'YES from Payment to Checkout');
+    await stage(page).getByRole('button', { name: /^Message YES from Payment/ }).nth(1).waitFor();
+  });
+
+  test('through a store loses an update, which a higher isolation level prevents', async ({ page, open }) => {
+    await open('#/play/kv-lost-update@999');
+    await card(stage(page), 's1', 'Lost an update, balance \\$110 Should be \\$120 .*').waitFor();
+
+    await button(page.getByRole('group', { name: 'Isolation level' }), 'Snapshot').click();
+    await page.waitForURL(/kv-first-updater-wins/);
+    await seek(page, await lastStep(page));
+    await card(stage(page), 'T2', 'Aborted.*').waitFor();
+    assert.equal(await stage(page).getByText('Lost an update').count(), 0);
+  });
+
+  test('through Check finds a crash that blocks, and opens its run', async ({ page, open }) => {
+    await open('#/check/2pc-commit');
+    await startSearch(page);
+    await page.getByRole('heading', { name: 'A process can be blocked.' }).waitFor();
+
+    await button(page, 'Open in Play').click();
+    await stage(page).waitFor();
+    await runsTo(page, 'Blocked');
+  });
+
+  test('through Compare shows the crash maps, and one crash in three protocols', async ({ page, open }) => {
+    await open('compare.html');
+    for (const text of ['24 of 39', 'none of 54', 'none of 43']) await page.getByText(`Blocks at ${text} moments`).waitFor();
+
+    await link(page, 'Run them side by side').click();
+    await page.getByRole('row', { name: /^Outcome / }).filter({ hasText: /undecided.*aborted.*committed/ }).waitFor();
+  });
+
+  test('through the Lab passes a protocol, and finds the bug in an edit', async ({ page, open }) => {
+    await open('lab.html#/lab/');
+    await button(check(page), 'Check').click();
+    await check(page).getByText(/^No property can be violated/).waitFor();
+
+    await setSource(page, (await source(page)).replace('force commit', 'append commit'));
+    await check(page).getByText('The program or settings have changed').waitFor();
+    await button(check(page), 'Check').click();
+    await check(page).getByText(/^A property can be violated/).waitFor();
+    await endsAs(page, 'Went wrong');
+  });
+
+  test('through a design finds a broken rule, which the pattern repairs', async ({ page, open }) => {
+    const says = (text) => page.locator('.design-verdict', { hasText: text }).waitFor({ state: 'attached' });
+    await open('lab.html#/design/outbox-dual-write');
+    await says('Broken: Every order ships');
+    await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
+
+    await open('lab.html#/design/outbox');
+    await says('Both rules hold');
+  });
+
+  test('through Check my saga imports a definition of each format, and fixes a defect', async ({ page, open }) => {
+    await open(SAGA);
+    await pick(page, file('trip.asl.json', template('step-functions.asl.json')));
+    await verdict(page, DEFECTS);
+    const uncaught = cards(page).getByText(/stays? applied: the timeout of BookHotel is not caught/);
+    await uncaught.waitFor();
+    await button(page, 'Apply fix').click();
+    await verdict(page, /^No defect, but someone must be alerted/);
+    assert.equal(await uncaught.count(), 0);
+
+    await pick(page, file('order.saga.yaml', template('order.saga.yaml')));
+    await verdict(page, 'No run within the bounds ends half done');
+
+    await pick(page, file('seata.json', template('seata.json')));
+    await cards(page).getByText(/Withdraw stays applied: the refusal of Deposit is ignored/).waitFor();
+  });
+
+  test('through a pasted TypeScript function finds a call that stays applied', async ({ page, open }) => {
+    await open(SAGA);
+    await page.getByLabel(/^Paste a Python/).fill(PASTED['checkout.ts']);
+    await button(page, 'Check').click();
+
+    await verdict(page, DEFECTS);
+    await page.getByText(', TypeScript. Its calls are replaced').waitFor();
+    await cards(page).getByRole('definition').getByText('stays applied').first().waitFor();
+    await calls(page).getByLabel(/^payments\.refund/).first().waitFor();
+  });
+
+  test('through Learn grades a prediction, and the manual offers the sources', async ({ page, open }) => {
+    await open('learn/tasks/two-phase-commit.html#predict-1');
+    const exercise = block(page, 'predict-1');
+    await exercise.getByRole('textbox').fill('12');
+    await button(exercise, 'Check my answer').click();
+    await exercise.getByText('Correct: 12.').waitFor();
+
+    await open('learn/manual/install.html');
+    const { name, text } = await download(page, link(page, 'coordinator-source.tar.gz'));
+    assert.deepEqual([name, text[0]], ['coordinator-source.tar.gz', '\x1f'], 'a gzip file');
+  });
+
+  test('through an embedded run steps to its end', async ({ page, open }) => {
+    await open('embed.html#/embed/2pc-abort');
+    await button(page, 'Next step').click();
+    await becomes(() => step(page), 1);
+
+    await page.keyboard.press('End');
+    await cardsShow(page, 'Aborted');
+  });
+});
