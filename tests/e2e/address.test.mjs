@@ -1,17 +1,11 @@
 // The address bar holds the run, the step and the view; a link that cannot be opened says why.
 import assert from 'node:assert/strict';
+import { MOTION } from './harness/clock.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  addressAfter, button, cardsShow, choose, fragment, lastStep, menu, playToEnd, problem, process, said, seek, showPanel, stage, step,
-  tab, told,
+  addressAfter, button, choose, fragment, lastStep, menu, playToEnd, problem, process, said, seek, showPanel, stage, step, tab, told,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
-
-/** An invalid link without a suggested run, and one with. `tests/links/error_messages.rs` covers the other errors. */
-const BAD = [
-  ['half decoded', '#/play/1%E0%A4%A', /character.* %/i],
-  ['unknown', '#/play/2pc-comit', /no run in the library is called 2pc-comit; the nearest name is 2pc-commit/i],
-];
 
 suite('the address', (test) => {
   test('holds the run, the step and the view', async ({ page, open, browserContext }) => {
@@ -83,7 +77,6 @@ suite('the address', (test) => {
         return replace.apply(this, args);
       };
     });
-    await page.clock.install();
     await open('#/play/2pc-abort');
     await button(page, 'Play').click();
     await button(page, 'Pause').waitFor();
@@ -92,7 +85,7 @@ suite('the address', (test) => {
     await eventually(async () => assert.equal(await fragment(page), `#/play/2pc-abort@${end}`));
     const steps = await page.evaluate(() => window.written.map((url) => Number(url.split('@')[1])));
     assert.ok(new Set(steps).size > 3, `written were the steps ${steps}`);
-  });
+  }, MOTION);
 
   test('holds another run at once, and the way back leads to the one before', async ({ page, open }) => {
     await open('#/play/2pc-commit');
@@ -142,37 +135,29 @@ suite('the address', (test) => {
     await eventually(async () => assert.deepEqual(await told(page), redone));
   });
 
-  test('opens a good link in an open page', async ({ page, open, url }) => {
-    await open('#/play/2pc-commit');
-    await page.goto(`${url}#/play/2pc-coordinator-crash@30`);
-    await cardsShow(page, 'Blocked');
-    await eventually(async () => assert.equal(await step(page), 30));
+  // `tests/links/error_messages.rs` covers the other errors.
+  test('explains a link that is half decoded, and the page stays usable', async ({ page, open }) => {
+    await open('#/play/1%E0%A4%A');
+    await problem(page).getByText(/character.* %/i).waitFor();
+    await problem(page).getByRole('button', { name: 'Keep the current run' }).click();
+    await problem(page).waitFor({ state: 'detached' });
+    await page.keyboard.press('Shift+ArrowRight');
+    await eventually(async () => assert.equal(await step(page), 1));
+    await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-commit@1'));
   });
 
-  for (const [kind, link, why] of BAD) {
-    test(`explains a link that is ${kind}, and the page stays usable`, async ({ page, open }) => {
-      await open(link);
-      await problem(page).getByText(why).waitFor();
-      await problem(page).getByRole('button', { name: 'Keep the current run' }).click();
-      await problem(page).waitFor({ state: 'detached' });
-      await page.keyboard.press('Shift+ArrowRight');
-      await eventually(async () => assert.equal(await step(page), 1));
-      await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-commit@1'));
-    });
-
-    test(`explains a link that is ${kind} in an open page, whose run stays`, async ({ page, open, url }) => {
-      await open('#/play/2pc-partition@12');
-      const before = await told(page);
-      await page.goto(url + link);
-      await problem(page).getByText(why).waitFor();
-      assert.deepEqual(await told(page), before);
-      await page.keyboard.press('Escape');
-      await problem(page).waitFor({ state: 'detached' });
-      await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-partition@12'));
-      await process(page, 'p1').click();
-      await menu(page).waitFor();
-    });
-  }
+  test('explains a link that is unknown in an open page, whose run stays', async ({ page, open, url }) => {
+    await open('#/play/2pc-partition@12');
+    const before = await told(page);
+    await page.goto(`${url}#/play/2pc-comit`);
+    await problem(page).getByText(/no run in the library is called 2pc-comit; the nearest name is 2pc-commit/i).waitFor();
+    assert.deepEqual(await told(page), before);
+    await page.keyboard.press('Escape');
+    await problem(page).waitFor({ state: 'detached' });
+    await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-partition@12'));
+    await process(page, 'p1').click();
+    await menu(page).waitFor();
+  });
 
   test('offers the run that a mistyped name may have meant, and has the focus', async ({ page, open }) => {
     await open('#/play/2pc-partitio');
@@ -189,6 +174,8 @@ suite('the address', (test) => {
     await page.getByRole('searchbox', { name: 'Find a run' }).fill('x5');
     await settled(page);
     await page.keyboard.press('Enter');
+    await button(page, 'Pause').waitFor();
+    await page.clock.runFor(5_000);
     await eventually(async () => assert.match(await fragment(page), /3pc-split-brain@\d/));
     // A step is taken between the change of the address and the news of it.
     await page.evaluate(() => {
@@ -198,7 +185,7 @@ suite('the address', (test) => {
     });
     await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-abort@6'));
     await eventually(async () => assert.equal(await step(page), 6));
-  });
+  }, MOTION);
 
   test('says so if a link names a step that the run does not have', async ({ page, open }) => {
     await open('#/play/2pc-commit@4000');

@@ -1,7 +1,8 @@
 // Everybody can use the page: light or dark, on a desktop or a phone, with or without motion.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { startButton, startSearch } from './harness/check.mjs';
+import { startSearch } from './harness/check.mjs';
+import { MOTION, stopClock } from './harness/clock.mjs';
 import { DEVICES, SIZES, cardFlaws, clipped, overlapping } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
@@ -11,6 +12,9 @@ import {
 import { suite } from './harness/suite.mjs';
 
 const PANELS = ['Events', 'Processes', 'Verdict', 'Cost', 'Cost by N', 'Setup'];
+
+/** Longer than a message takes to reach its receiver. */
+const ARRIVAL_MS = 2_000;
 
 const hasScrollHint = (element) =>
   element.evaluate((it) => {
@@ -30,23 +34,13 @@ async function brightness(page, element) {
 
 suite('the page in every appearance', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
-    const context = { ...options, reducedMotion: 'reduce' };
-
     test(`on a ${device} a run with faults has no violation that axe sees`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@30');
-      for (const panel of PANELS) {
+      for (const panel of device === 'phone' ? ['Events'] : PANELS) {
         await showPanel(page, panel);
         await assertAccessible(page);
       }
-    }, context);
-
-    test(`on a ${device} a saga has none`, async ({ page, open }) => {
-      await open('#/play/checkout-last-item@30');
-      for (const panel of ['Saga', 'Cost', 'Cost by N']) {
-        await showPanel(page, panel);
-        await assertAccessible(page);
-      }
-    }, context);
+    }, options);
 
     test(`on a ${device} a menu, the help and the library have none`, async ({ page, open }) => {
       await open('#/play/2pc-commit@6');
@@ -62,12 +56,10 @@ suite('the page in every appearance', (test) => {
       await page.getByRole('button', { name: /^Run:/ }).click();
       await page.getByRole('heading', { level: 2 }).first().waitFor();
       await assertAccessible(page);
-    }, context);
+    }, options);
 
     test(`on a ${device} a query, its result and the fault matrix have none, and nothing is cut off`, async ({ page, open }) => {
       await open('#/check/2pc-commit');
-      await startButton(page);
-      await assertAccessible(page);
       await startSearch(page);
       await button(page, 'Open in Play').waitFor();
       await assertAccessible(page);
@@ -78,20 +70,28 @@ suite('the page in every appearance', (test) => {
       await settled(page);
       const width = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
       assert.ok(width[0] <= width[1], `${width[0]} of ${width[1]}`);
-    }, context);
-
-    test(`on a ${device} an explained link has none`, async ({ page, open }) => {
-      await open('#/play/2pc-comit');
-      await problem(page).waitFor();
-      await assertAccessible(page);
-    }, context);
+    }, options);
   }
+
+  test('the panels of a saga have none', async ({ page, open }) => {
+    await open('#/play/checkout-last-item@30');
+    for (const panel of ['Saga', 'Cost', 'Cost by N']) {
+      await showPanel(page, panel);
+      await assertAccessible(page);
+    }
+  }, DEVICES.desktop);
+
+  test('an explained link has none', async ({ page, open }) => {
+    await open('#/play/2pc-comit');
+    await problem(page).waitFor();
+    await assertAccessible(page);
+  }, DEVICES.phone);
 
   for (const [device, options] of Object.entries(DEVICES)) {
     test(`a ${device} shows the words of every state whole`, async ({ page, open }) => {
       for (const run of ['2pc-commit', '2pc-abort', '2pc-coordinator-crash', 'saga-refused', 'paxos-commit-two-leaders']) {
+        await page.goto('about:blank');
         await open(`#/play/${run}`);
-        await page.reload();
         await page.getByRole('button', { name: /^Process / }).first().waitFor();
         for (let beats = 0; beats < 8; beats += 1) {
           await settled(page);
@@ -116,17 +116,12 @@ suite('the page in every appearance', (test) => {
     await eventually(async () => assert.equal(await ground(), light));
   });
 
-  test('fits a phone: nothing is wider than the screen', async ({ page, open }) => {
-    await open('#/play/2pc-coordinator-crash@30');
-    await settled(page);
-    const room = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
-    assert.ok(room[0] <= room[1], `${room[0]} pixels on ${room[1]}`);
-  }, DEVICES.phone);
-
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`shows every process whole, on a ${device}`, async ({ page, open }) => {
+    test(`shows every process whole, and nothing is wider than a ${device}`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@30');
       await settled(page);
+      const room = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
+      assert.ok(room[0] <= room[1], `${room[0]} pixels on ${room[1]}`);
       for (const name of ['C', 'p1', 'p2', 'p3']) {
         const seen = await process(page, name).evaluate(
           (it) =>
@@ -142,26 +137,30 @@ suite('the page in every appearance', (test) => {
   test('with less motion has the same content, and nothing that moves', async ({ page, open, browserContext }) => {
     await open('#/play/2pc-coordinator-crash');
     const still = await (await browserContext({ reducedMotion: 'reduce' })).newPage();
+    await stopClock(still.context());
     await still.goto(page.url());
     await process(still, 'C').waitFor();
     for (const cursor of [0, 4, 9, 18, 23, 30, 50]) {
       await seek(page, cursor);
+      await page.clock.runFor(ARRIVAL_MS);
       await seek(still, cursor);
       assert.deepEqual(await told(still), await told(page), `after ${cursor} steps`);
     }
     await seek(still, 0);
-    await still.keyboard.press(']');
     await button(still, 'Play').click();
     const moving = () =>
       still.evaluate(() => document.getAnimations().filter((it) => it.playState === 'running').length);
     for (const cursor of [7, 22, 23]) {
-      await eventually(async () => assert.ok((await step(still)) >= cursor));
+      await eventually(async () => {
+        await still.clock.runFor(1_000);
+        assert.ok((await step(still)) >= cursor);
+      });
       assert.equal(await moving(), 0, 'nothing moves');
     }
-  });
+  }, MOTION);
 
   test('with less motion shows the outcome of the first run as well', async ({ page, open }) => {
-    await page.clock.install();
+    await stopClock(page.context());
     await open();
     await button(page, 'Play').click();
     await button(page, 'Pause').waitFor();
@@ -224,7 +223,7 @@ suite('labels', (test) => {
     await page.locator('.flight').nth(2).waitFor();
     await settled(page);
     assert.deepEqual(await overlapping(page.locator('.flight .pill, .node')), []);
-  }, DEVICES.phone);
+  }, { ...DEVICES.phone, ...MOTION });
 
   test('a wide figure says that it scrolls, and scrolls with the keyboard', async ({ page, open }) => {
     await open('learn/concepts/network-partition.html');

@@ -1,8 +1,8 @@
-// A run is broken where it is seen: by mouse, by keyboard, by touch.
+// A run is broken where it is seen: by mouse, by keyboard, by touch. `tests/browser/faults.rs` has every fault.
 import assert from 'node:assert/strict';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, cardsShow, choose, endsAs, menu, menuTakesKeys, message, onStage, pill, process, said, seek, slider, stage, step,
+  button, choose, endsAs, menu, menuTakesKeys, message, onStage, pill, process, said, seek, slider, step,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -11,33 +11,6 @@ const LOST_VOTE = /YES from Inventory to Checkout is (lost|dropped)/;
 const focused = (page) => page.evaluate(() => document.activeElement?.getAttribute('aria-label') ?? '');
 
 suite('breaking a run', (test) => {
-  test('by mouse: the coordinator crashes where the run stands', async ({ page, open }) => {
-    await open('#/play/2pc-commit@20');
-    await choose(page, process(page, 'C'), 'Crash here');
-    await eventually(async () => assert.match(await said(page), /Checkout crashes/));
-    await cardsShow(page, 'Crashed', ['C']);
-    await page.keyboard.press('End');
-    await cardsShow(page, 'Blocked');
-  });
-
-  test('by mouse: a right click opens the same menu as a click', async ({ page, open }) => {
-    await open('#/play/2pc-commit@6');
-    await process(page, 'p1').click();
-    const offered = await menu(page).innerText();
-    await page.keyboard.press('Escape');
-    await menu(page).waitFor({ state: 'detached' });
-    await process(page, 'p1').click({ button: 'right' });
-    await eventually(async () => assert.equal(await menu(page).innerText(), offered));
-  });
-
-  test('by mouse: a lost message is an abort', async ({ page, open }) => {
-    await open('#/play/2pc-commit@17');
-    await choose(page, pill(page, 'YES', 'p1', 'C'), 'Drop');
-    await eventually(async () => assert.match(await said(page), LOST_VOTE));
-    await page.keyboard.press('End');
-    await endsAs(page, 'Aborted');
-  });
-
   test('by mouse: dropping a delivered message rewinds to where it is sent', async ({ page, open }) => {
     await open('#/play/2pc-commit@22');
     assert.match(await message(page, 'YES', 'p1', 'C').getAttribute('aria-label'), /, delivered$/);
@@ -54,27 +27,6 @@ suite('breaking a run', (test) => {
     await choose(page, process(page, 'p1'), /^Prepare, locks/, 'Make every prepare fail');
     await page.keyboard.press('End');
     await endsAs(page, 'Aborted');
-  });
-
-  test('by mouse: a link is cut and healed', async ({ page, open }) => {
-    await open('#/play/2pc-commit@1');
-    const link = stage(page).getByRole('button', { name: /^Link between Checkout and Shipping/ });
-    await link.dispatchEvent('click', { detail: 1, clientX: 400, clientY: 300 });
-    await menu(page).getByRole('menuitem', { name: 'Cut both ways' }).click();
-    await stage(page).getByRole('button', { name: 'Link between Checkout and Shipping, cut' }).waitFor();
-    await choose(page, process(page, 'p1'), 'Heal the network');
-    await stage(page).getByRole('button', { name: 'Link between Checkout and Shipping', exact: true }).waitFor();
-  });
-
-  test('by mouse: the network is cut in two, with those whom a process keeps', async ({ page, open }) => {
-    await open('#/play/2pc-commit@1');
-    await process(page, 'C').click();
-    await menu(page).getByRole('menuitem', { name: 'Partition the network…' }).click();
-    const side = menu(page).getByRole('group', { name: 'On the same side as Checkout' });
-    await side.getByRole('menuitemcheckbox', { name: 'Shipping' }).click();
-    await side.getByRole('menuitem', { name: /^Create the partition/ }).filter({ hasText: 'Checkout, Shipping | Inventory, Payment' }).click();
-    await stage(page).getByRole('button', { name: 'Link between Checkout and Inventory, cut' }).waitFor();
-    await stage(page).getByRole('button', { name: 'Link between Checkout and Shipping', exact: true }).waitFor();
   });
 
   test('by keyboard alone, and the focus comes back', async ({ page, open }) => {
@@ -95,21 +47,6 @@ suite('breaking a run', (test) => {
     await menu(page).waitFor({ state: 'detached' });
     await eventually(async () => assert.match(await said(page), /Checkout crashes/));
     await eventually(async () => assert.match(await focused(page), /^Process C.*crashed/i));
-  });
-
-  test('by keyboard: Escape leaves everything as it was', async ({ page, open }) => {
-    await open('#/play/2pc-commit@6');
-    await settled(page);
-    const before = await onStage(page);
-    await process(page, 'p2').focus();
-    await page.keyboard.press('Enter');
-    await menuTakesKeys(page);
-    await page.keyboard.press('ArrowDown');
-    await page.keyboard.press('Escape');
-    await menu(page).waitFor({ state: 'detached' });
-    await eventually(async () => assert.match(await focused(page), /^Process p2/));
-    await settled(page);
-    assert.deepEqual(await onStage(page), before);
   });
 
   test('by touch: a long press opens a sheet at the bottom, and a message is dropped', async ({ page, open }) => {

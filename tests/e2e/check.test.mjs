@@ -162,7 +162,8 @@ suite('every schedule', (test) => {
   test('a search that runs out of memory is inconclusive', async ({ page, open }) => {
     await open(`${LONG}&memory=16`);
     await startSearch(page);
-    await answer(page).getByRole('heading', { name: 'Inconclusive: out of memory.' }).waitFor();
+    const headline = answer(page).getByRole('heading', { name: 'Inconclusive: out of memory.' });
+    assert.equal(await headline.getAttribute('class'), 'answer limit');
     await answer(page).getByText(/participants reduced from 3 to 2\.$/).waitFor();
     await button(page, 'Search a smaller case').click();
     await answer(page).getByText(/^Search(ing|ed) a smaller case, with .*participants reduced from 3 to 2\.$/).waitFor();

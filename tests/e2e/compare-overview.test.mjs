@@ -1,6 +1,7 @@
 // The first view of Compare: crash maps, a table of answers, and the ways to the other comparisons.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, fragment, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -69,7 +70,7 @@ suite('the overview of Compare', (test) => {
     await link(page, 'Watch it happen').click();
     await button(page, 'Pause').waitFor();
     await eventually(async () => assert.match(await fragment(page), /^#\/play\/3pc-split-brain(@\d+)?$/));
-  });
+  }, MOTION);
 
   test('fits a phone, and leads to the side-by-side view and back', async ({ page, open }) => {
     await open('compare.html');

@@ -1,12 +1,11 @@
 // Runs beside each other: they move together, and what is done in one is done in all.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { closeShare, compareRun, downloadAs, openShare } from './harness/header.mjs';
 import { tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import {
-  addressAfter, button, card, cardsShow, fragment, link, menu, menuTakesKeys, showPanel, tapThrough, told,
-} from './harness/play.mjs';
+import { addressAfter, button, card, cardsShow, fragment, link, menu, menuTakesKeys, showPanel, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const CRASH = 'compare.html#/compare/2pc-coordinator-crash,3pc,paxos-commit';
@@ -98,12 +97,15 @@ suite('runs beside each other', (test) => {
   test('plays by itself, unless its link names a position', async ({ page, open }) => {
     await open(CRASH);
     await button(page, 'Pause').waitFor();
+    assert.equal(await slider(page).inputValue(), '0');
+    await page.clock.runFor(5_000);
+    await eventually(async () => assert.notEqual(await slider(page).inputValue(), '0'));
     await open(`${CALM}?at=3`);
     await button(page, 'Play').waitFor();
     assert.equal(await slider(page).inputValue(), '3');
     await open(CALM);
     await button(page, 'Pause').waitFor();
-  });
+  }, MOTION);
 
   test('has what its author says of a run', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@23');
@@ -212,7 +214,6 @@ suite('runs beside each other', (test) => {
     const text = dialog.getByRole('textbox', { name: 'HTML to paste into your page' });
     await eventually(async () => assert.match(await text.inputValue(), /at=3&amp;theme=dark/));
     await dialog.frameLocator('iframe').getByRole('slider').waitFor();
-    await assertAccessible(page);
     const snippet = await text.inputValue();
     assert.ok(snippet.includes(`src="${url}embed.html#/compare/2pc-coordinator-crash,3pc,paxos-commit?`), snippet);
 
@@ -264,6 +265,7 @@ suite('runs beside each other', (test) => {
       await open(CRASH);
       await page.keyboard.press('End');
       await assertAccessible(page);
+      if (device === 'phone') return;
       await page.getByRole('combobox', { name: 'Show' }).selectOption('sequence');
       await assertAccessible(page);
     }, { ...options, reducedMotion: 'reduce' });

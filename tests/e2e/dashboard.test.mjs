@@ -1,6 +1,7 @@
 // Play's counters, fault buttons and tabs, and navigation between Play and the other pages.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { eventually } from './harness/patience.mjs';
 import {
   button, card, cardsShow, choose, lastStep, library, link, menu, menuTakesKeys, message, outcome, seek, showPanel, step, told,
@@ -35,7 +36,7 @@ suite('the Play screen', (test) => {
     await page.keyboard.press('Enter');
     await button(page, 'Pause').waitFor();
     await button(page, 'Drop').and(page.locator(':focus')).waitFor();
-  });
+  }, MOTION);
 
   for (const [device, options] of Object.entries({ laptop: STILL, phone: PHONE })) {
     test(`on a ${device}, a fault button applies to the message that is chosen in the picture`, async ({ page, open }) => {
@@ -69,10 +70,8 @@ suite('the Play screen', (test) => {
   }, STILL);
 
   test('changes a card only once its message has arrived', async ({ page, open }) => {
-    await page.clock.install();
     await open('#/play/2pc-commit@0');
     await button(page, 'Next beat').waitFor();
-    await page.clock.pauseAt(Date.now() + 600_000);
     await button(page, 'Next beat').click();
     await eventually(async () => {
       await page.clock.runFor(1);
@@ -81,7 +80,7 @@ suite('the Play screen', (test) => {
     assert.equal(await card(page, 'p1', 'Preparing').count(), 0);
     await page.clock.runFor(1_000);
     await cardsShow(page, 'Preparing');
-  });
+  }, MOTION);
 
   test('keeps the next actions on the first screen of a phone at the end of a run', async ({ page, open }) => {
     for (const run of ['2pc-commit', 'paxos-commit-leader-crash', 'm21-no-outbox']) {

@@ -2,8 +2,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { markedLines, setSource, source } from './harness/editor.mjs';
 import { DEVICES, cardFlaws, clipped } from './harness/layout.mjs';
+import { eventually } from './harness/patience.mjs';
+import { playToEnd } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -55,7 +58,7 @@ suite('a design', (test) => {
   test('keeps its stored format, and survives patterns, links and files', async ({ page, context, open, url }) => {
     const mine = `${FIX}// Mine\n`;
     await open('lab.html#/design/outbox-dual-write');
-    await page.getByRole('button', { name: 'Pause' }).waitFor();
+    await says(page, 'Broken: Every order ships');
     const link = await share(page);
     await page.evaluate((text) => Object.assign(localStorage, {
       'coordinator-design': text,
@@ -83,6 +86,18 @@ suite('a design', (test) => {
     await page.locator('input[type=file]').setInputFiles({ name: 'a.design', mimeType: 'text/plain', buffer });
     await page.getByText('The run that breaks the rule').waitFor();
   }, DEVICES.desktop);
+
+  test('plays the run that breaks its rule', async ({ page, open }) => {
+    await open('lab.html#/design/outbox-dual-write');
+    // The check starts on a timer without a delay.
+    await eventually(async () => {
+      await page.clock.runFor(1);
+      assert.equal(await page.getByRole('button', { name: 'Pause' }).count(), 1);
+    });
+
+    await playToEnd(page);
+    await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
+  }, MOTION);
 
   test('plays on every page in its own words, which stay text', async ({ page, open }) => {
     const markup = '<img src=x onerror=alert(1)>';

@@ -44,7 +44,8 @@ suite('the editor', (test) => {
       await setSource(page, '');
       await page.keyboard.type(lines.join('\n'));
       await hasSource(page, expected);
-      await assertAccessible(page);
+      // The other languages have the same colours, and their pages have a pass of their own.
+      if (language === 'Python') await assertAccessible(page);
     }, STILL);
   }
 

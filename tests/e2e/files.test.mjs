@@ -1,6 +1,5 @@
 // A run leaves the page as a file, and comes back.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { downloadAs, importRun, openShare } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, onStage, problem, process, said, told } from './harness/play.mjs';
@@ -75,7 +74,7 @@ suite('files', (test) => {
     await eventually(async () => assert.match(await page.getByRole('button', { name: /^Run:/ }).textContent(), /1 fault/));
   });
 
-  test('a picture of a run is a well-formed SVG with every process in it', async ({ page, open }) => {
+  test('a picture of a run is a well-formed SVG with every process in it, or a Mermaid diagram', async ({ page, open }) => {
     await broken(page, open);
     const { name, text } = await downloadAs(page, 'SVG picture');
     assert.match(name, /\.svg$/);
@@ -86,6 +85,7 @@ suite('files', (test) => {
     }, text);
     assert.deepEqual([read.wrong, read.root], [undefined, 'svg']);
     for (const name of [/C/, /p1|Inventory/, /p2|Payment/, /p3|Shipping/]) assert.match(read.words, name);
+    assert.match((await downloadAs(page, 'Mermaid sequence diagram')).text, /^sequenceDiagram/m);
   });
 
   test('an animation draws the run again and again, unless no motion is wanted', async ({ page, open, browserContext }) => {
@@ -135,18 +135,9 @@ suite('files', (test) => {
     await process(page, 'p5').waitFor();
   });
 
-  test('a run is saved as a Mermaid diagram', async ({ page, open }) => {
-    await broken(page, open);
-    assert.match((await downloadAs(page, 'Mermaid sequence diagram')).text, /^sequenceDiagram/m);
-  });
-
-  const messages = readFileSync(new URL('../../worker/src/messages.rs', import.meta.url), 'utf8');
-  const VERSION = Number(messages.match(/const VERSION: \w+ = (\d+);/)[1]);
-  // A browser may keep the worker of an older page, whose address is the same.
+  // A browser may keep the worker of an older page, whose address is the same. `tests/browser/messages.rs` has more invalid replies.
   const WORKERS = [
     ['of another version', 'postMessage({ version: 99, ticket: 0, body: "Ready" })', /different versions \(99 and \d+\); reload the page/],
-    ['of before messages were objects', 'postMessage(Uint8Array.of(1, 0, 0, 0, 0, 0))', /sent an invalid reply; reload the page/],
-    ['that answers what nobody says', `postMessage({ version: ${VERSION}, body: Uint8Array.of(0, 99) })`, /sent an invalid reply; reload the page/],
     ['that speaks another language', 'postMessage({ ready: true })', /sent an invalid reply; reload the page/],
     ['that does not start', 'throw new Error("too old")', /could not start the background worker/],
   ];

@@ -1,11 +1,13 @@
 // Somebody opens the page for the first time.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { eventually, finishAnimations } from './harness/patience.mjs';
 import { button, cardsShow, endsAs, firstRunPlayed, outcome, playToEnd, process, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const SEEN_WITHIN_MS = 10_000;
+const FIRST_BEAT_MS = 2_000;
 // The sum of layout shifts up to which the web's vital signs call a page good. What stays is compared to the pixel.
 const GOOD_SHIFT = 0.1;
 // Where less motion is asked for the run does not play by itself, and stays as it was drawn.
@@ -40,32 +42,32 @@ const places = (page) => page.evaluate(() => {
 suite('a first visit', (test) => {
   test('sees the decision to commit within ten seconds, and is invited to break it', async ({ page, open }) => {
     // Seconds of the page's own clock, which stands still while the page loads: a busy machine has the same.
-    await page.clock.install({ time: 0 });
-    await page.clock.pauseAt(1_000);
     await open();
     assert.equal(await step(page), 0);
     await page.clock.runFor(SEEN_WITHIN_MS);
     await cardsShow(page, 'Committed', ['C']);
     await playToEnd(page);
-    await page.clock.resume();
     await cardsShow(page, 'Committed');
     await endsAs(page, 'Committed');
     await button(outcome(page), 'Now crash Checkout').waitFor();
-  });
+  }, MOTION);
 
   test('has messages that travel while it plays', async ({ page, open }) => {
     await open();
-    const running = () => page.evaluate(() => document.getAnimations().filter((it) => it.playState === 'running').length);
-    await eventually(async () => assert.ok((await running()) > 0, 'something moves'));
-  });
+    // A slow test could miss an animation, which runs in real time, but not its event.
+    await page.evaluate(() => addEventListener('animationstart', ({ target }) => { window.hasTravelled ||= target.matches('.flight'); }));
+    await page.clock.runFor(FIRST_BEAT_MS);
+    await eventually(async () => assert.ok(await page.evaluate(() => window.hasTravelled), 'a message moves'));
+  }, MOTION);
 
   test('breaks it with one click, and sees who is blocked', async ({ page, open }) => {
     await firstRunPlayed(page, open);
     await button(page, 'Now crash Checkout').click();
+    await button(page, 'Pause').waitFor();
     await playToEnd(page);
     await cardsShow(page, 'Blocked');
     await cardsShow(page, 'Crashed', ['C']);
-  });
+  }, MOTION);
 
   test('may ignore the outcome and go on', async ({ page, open }) => {
     await firstRunPlayed(page, open);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
+import { stopClock } from './harness/clock.mjs';
 import { editor, setSource, source } from './harness/editor.mjs';
 import { downloadAs } from './harness/header.mjs';
 import { eventually } from './harness/patience.mjs';
@@ -102,6 +103,7 @@ suite('work in the Lab', (test) => {
   }, { ...STILL, viewport: { width: 1280, height: 720 } });
 
   test('downloads and the link to Play use the program in the editor', async ({ page, open }) => {
+    await stopClock(page.context());
     await open('lab.html#/lab/3pc');
     await button(page, 'Play').waitFor();
     for (const [format, content] of [['Mermaid sequence diagram', /PRE-?COMMIT/], ['PNG image', /^.PNG/]]) {

@@ -1,6 +1,7 @@
 // The path through the course, and the work that survives a reload.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { source } from './harness/editor.mjs';
 import { block, exercises, live, prove, record } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
@@ -106,21 +107,20 @@ suite('the course', (test) => {
   }, STILL);
 
   test('opens with a live figure, which pauses when another player starts', async ({ page, open }) => {
-    await page.clock.install();
     await open('learn/tasks/three-phase-commit.html');
     const [first, second] = [block(page, 'run-1'), block(page, 'break-1')];
     assert.ok((await first.locator('.player').boundingBox()).y < 500);
+    await button(first, 'Pause').waitFor();
+    await page.clock.runFor(3_000);
     await eventually(async () => assert.ok((await first.getByRole('slider').inputValue()) > 1));
     assert.equal(await page.evaluate(() => window.scrollY), 0, 'playback does not scroll the page');
     await live(page);
-    // With the clock stopped, a player cannot pause by reaching its end.
-    await page.clock.pauseAt(Date.now() + 60_000);
     if (await button(first, 'Play').count()) await button(first, 'Play').click();
     await button(first, 'Pause').waitFor();
     await button(second, 'Play').click();
     await button(first, 'Play').waitFor();
     await button(second, 'Pause').waitFor();
-  }, PHONE);
+  }, { ...PHONE, ...MOTION });
 
   test('opens the starter of a programming task in the Lab, and marks the task once it has passed', async ({ page, url }) => {
     await page.goto(url + TASK);

@@ -1,4 +1,5 @@
 // The lesson "Where this runs in production", and the planted bugs that it opens in the Lab.
+// `tests/conformance/production.rs` searches for each bug.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { setSource, source } from './harness/editor.mjs';
@@ -17,7 +18,7 @@ suite('the lesson on production systems', (test) => {
     await assertAccessible(page);
   }, STILL);
 
-  test('opens a planted bug that the checker finds, and its fix passes', async ({ page, url }) => {
+  test('opens a planted bug that the checker finds, and replays its run after a fix', async ({ page, url }) => {
     await page.goto(`${url}${PAGE}`);
     await page.getByRole('link', { name: 'Percolator, with a bug' }).click();
     await button(page, 'Edit a copy').click();
@@ -32,15 +33,5 @@ suite('the lesson on production systems', (test) => {
     const lines = (await source(page)).split('\n');
     await setSource(page, lines.filter((line) => !line.includes('cleanup')).join('\n'));
     await page.getByText(/Inventory times out waiting for cleanup \(the program no longer has that timer\)/).waitFor();
-    await button(check(page), 'Check').click();
-    await check(page).getByText(/^No property can be violated/).waitFor();
-  }, STILL);
-
-  test('finds the bug in parallel commits with the preset faults', async ({ page, url }) => {
-    await page.goto(`${url}${PAGE}`);
-    await page.getByRole('link', { name: 'Parallel commits, with a bug' }).click();
-    await button(check(page), 'Check').click();
-    await check(page).getByText(/^Inventory decided commit in step \d+, but Checkout decided abort/).waitFor();
-    await page.getByText(/^The network lost WRITTEN/).first().waitFor();
   }, STILL);
 });

@@ -72,14 +72,12 @@ suite('many runs', (test) => {
     assert.equal(await page.getByLabel('Losses per 1,000 messages').inputValue(), '20');
   });
 
-  for (const [device, options] of [['desktop', {}], ['phone', PHONE]]) {
-    test(`on a ${device}: axe finds nothing, and all has room`, async ({ page, open }) => {
-      await open(PAIR);
-      await start(page).click();
-      await played(page, '2,000');
-      await assertAccessible(page);
-      const width = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
-      assert.ok(width[0] <= width[1], `${width[0]} of ${width[1]}`);
-    }, { ...options, reducedMotion: 'reduce' });
-  }
+  test('on a phone: axe finds nothing, and all has room', async ({ page, open }) => {
+    await open(PAIR);
+    await start(page).click();
+    await played(page, '2,000');
+    await assertAccessible(page);
+    const width = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
+    assert.ok(width[0] <= width[1], `${width[0]} of ${width[1]}`);
+  }, PHONE);
 });

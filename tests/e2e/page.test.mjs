@@ -6,11 +6,6 @@ import { firstRunPlayed } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 suite('the page', (test) => {
-  test('opens from a sub-folder of a plain static host', async ({ page, open }) => {
-    await open();
-    assert.equal(await page.getByRole('heading', { level: 1 }).innerText(), 'Coordinator');
-  });
-
   test('opens from a host that sends WebAssembly with the wrong media type', async ({ page, url }) => {
     await page.route('**/*.wasm', async (route) => route.fulfill({ response: await route.fetch(), contentType: 'text/plain' }));
     await page.goto(`${url}compare.html#/compare/2pc-commit,3pc`);
@@ -81,8 +76,9 @@ suite('the page', (test) => {
     await page.getByText(/requires JavaScript/).waitFor();
   }, { javaScriptEnabled: false });
 
-  test('has no accessibility violation that axe can see once the first run has been played', async ({ page, open }) => {
+  test('opens from a sub-folder of a plain static host, and axe sees no violation at the end of the first run', async ({ page, open }) => {
     await firstRunPlayed(page, open);
+    assert.equal(await page.getByRole('heading', { level: 1 }).innerText(), 'Coordinator');
     await assertAccessible(page);
   });
 });

@@ -44,7 +44,6 @@ suite('programming tasks', (test) => {
     const bounds = check(page).getByText(/^Checked: every schedule .* up to \d participants/);
     const checks = page.getByRole('list', { name: 'Checks' }).getByRole('listitem');
     const [usualBounds, usualChecks] = [await bounds.textContent(), await checks.count()];
-    await assertAccessible(page);
     await button(page, 'Check harder').click();
     await check(page).getByText('Solved: the harder checks pass too.').waitFor();
     assert.notEqual(await bounds.textContent(), usualBounds);

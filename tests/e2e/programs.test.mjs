@@ -61,8 +61,7 @@ suite('programs in the Lab', (test) => {
     await setSource(page, FORGETFUL);
     await button(page, 'Check').click();
     await check(page).getByText(/^A property can be violated/).waitFor();
-    // Playback may already have paused at the violation. Seeking pauses it in either case.
-    await seek(page, await lastStep(page));
+    await stage(page).waitFor();
     const lines = [];
     for (let cursor = 1; cursor <= (await lastStep(page)) && !lines.includes("this.append('commit');"); cursor += 1) {
       await seek(page, cursor);

@@ -18,7 +18,6 @@ const solved = (text) => text.replace(/^(.*charge\(order\);?\n)(.*undo\.\w+\(ref
 
 /** Opens the exercise from its lesson, and returns its source. */
 async function openExercise(page, url, language) {
-  await page.addInitScript(setTimeLimits, { record: 600 });
   await page.goto(`${url}learn/tasks/saga-with-compensation.html`);
   await page.getByRole('link', { name: `in ${language}`, exact: true }).click();
   await editor(page).waitFor();
@@ -70,7 +69,6 @@ suite('a saga that is written as code', (test) => {
   }, STILL);
 
   test('gets instructions or an error instead of an earlier verdict', async ({ page, open }) => {
-    await page.addInitScript(setTimeLimits, { record: 600 });
     await open(`${SAGA}/javascript`);
     await verdict(page, DEFECTS);
     await open(`${SAGA}/lost-money-javascript`);

@@ -10,7 +10,6 @@ async function follow(page) {
 suite('the saga checker', (test) => {
   test('is linked from the home page', async ({ page, open }) => {
     await firstRunPlayed(page, open);
-    await page.clock.resume();
     await follow(page);
     await open('');
     await library(page).click();

@@ -10,7 +10,7 @@ import { markedLines, setSource } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { PASTED } from './harness/pasted.mjs';
-import { eventually, setTimeLimits } from './harness/patience.mjs';
+import { eventually } from './harness/patience.mjs';
 import { button, stage } from './harness/play.mjs';
 import { STILL, showsSource } from './harness/programs.mjs';
 import { DEFECTS, SAGA, calls, cards, findings, paste, verdict } from './harness/saga.mjs';
@@ -42,7 +42,6 @@ const caveat = (page) => findings(page).getByText('This result rests on proposed
 const unsettled = (page) => page.locator('h1.limit').waitFor();
 
 async function start(page, open, text) {
-  await page.addInitScript(setTimeLimits, { record: 600 });
   await open(SAGA);
   await page.getByLabel(/^Paste a Python/).fill(text);
   await button(page, /^Check$/).click();

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { pathToFileURL } from 'node:url';
 import { assertAccessible } from './harness/axe.mjs';
+import { stopClock } from './harness/clock.mjs';
 import { closeShare, downloadAs, openShare } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { addressAfter, button, fragment, seek, showPanel, slider, step, tapThrough } from './harness/play.mjs';
@@ -41,12 +42,13 @@ suite('a run that is shown to others', (test) => {
   });
 
   test('stops at a note when it plays', async ({ page, open }) => {
-    await page.clock.install();
+    await stopClock(page.context());
     await open('#/play/2pc-commit@0');
     await showPanel(page, 'Notes');
     await write(page, 6, 'Look.');
     await seek(page, 2);
     await button(page, 'Play').click();
+    await button(page, 'Pause').waitFor();
     await page.clock.runFor(30_000);
     await eventually(async () => assert.equal(await step(page), 6));
     await button(page, 'Play').waitFor();

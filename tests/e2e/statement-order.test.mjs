@@ -1,8 +1,9 @@
 // The two controls of a store's run: its isolation level, and whose statement runs next.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button, lastStep, step } from './harness/play.mjs';
+import { button, lastStep, playToEnd, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const levels = (page) => page.getByRole('group', { name: 'Isolation level' });
@@ -32,12 +33,15 @@ suite('a run of the store', (test) => {
     await open('#/play/kv-for-update@1');
     await runNext(page, 'Client 2').click();
     await button(page, 'Pause').waitFor();
+    await playToEnd(page);
     await button(page, 'Play').waitFor();
     assert.ok((await step(page)) < (await lastStep(page)));
     await runNext(page, 'Client 1').click();
+    await button(page, 'Pause').waitFor();
+    await playToEnd(page);
     await eventually(async () => assert.ok(await runNext(page, 'Client 1').isDisabled(), 'it waits for the lock'));
     assert.ok(await runNext(page, 'Client 2').isEnabled());
-  });
+  }, MOTION);
 
   test('fits five levels and their descriptions on a phone', async ({ page, open }) => {
     await open('#/play/kv-write-skew-across-shards');

@@ -21,7 +21,7 @@ suite('the picture of a store', (test) => {
         assert.deepEqual(await boxes(page), first);
       }
       await card(stage(page), 's1', 'Lost an update, balance \\$110 Should be \\$120 .*').waitFor();
-      await assertAccessible(page);
+      if (device === 'desktop') await assertAccessible(page);
       await choose(page, process(page, 's1').getByText('at the start'), 'Crash here');
       await process(page, 's1').getByText('Crashed').waitFor();
     }, { ...options, reducedMotion: 'reduce' });

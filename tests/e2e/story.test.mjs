@@ -1,6 +1,7 @@
 // The story view: beats and captions, the outcome, the crash map, and the details that open on request.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { DEVICES, SIZES, cardFlaws, overlapping } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
@@ -38,8 +39,6 @@ async function centre(element) {
 suite('beats', (test) => {
   test('play one at a time, and each caption stays long enough to be read', async ({ page, open }) => {
     const TICK_MS = 250;
-    await page.clock.install({ time: 0 });
-    await page.clock.pauseAt(1_000);
     await open();
     const frames = new Map();
     for (let cursor = 0; cursor < BEATS.at(-1); ) {
@@ -56,7 +55,7 @@ suite('beats', (test) => {
       assert.equal(spoken, text);
       assert.ok(ms >= WORD_MS * text.split(' ').length, `${ms} ms for “${text}”`);
     }
-  });
+  }, MOTION);
 
   test('a press on the bar goes to the end of a beat, and a drag moves by step', async ({ page, open }) => {
     await open('#/play/2pc-commit');
@@ -82,7 +81,6 @@ suite('beats', (test) => {
 
 suite('the outcome', (test) => {
   test('appears at the end, leads to its cause, and offers a restart', async ({ page, open }) => {
-    await page.clock.install();
     await open('#/play/2pc-coordinator-crash@22');
     await crashMap(page).waitFor();
     assert.equal(await outcome(page).count(), 0);
@@ -95,7 +93,7 @@ suite('the outcome', (test) => {
     await playToEnd(page);
     await endsAs(page, 'Aborted');
     await cardsShow(page, 'Aborted');
-  });
+  }, MOTION);
 
   test('draws the bus of a choreography below its services, where it can be crashed', async ({ page, open }) => {
     await open('#/play/m21-no-outbox@3');
@@ -368,9 +366,10 @@ suite('the picture', (test) => {
     }, { ...STILL, ...options });
   }
 
+  const RUNS = { desktop: ['3pc-split-brain@999', '2pc-commit@22'], phone: ['2pc-coordinator-crash@999', 'paxos-commit-majority-down@30'] };
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`on a ${device} has no violation that axe sees, with any outcome or a preview`, async ({ page, open }) => {
-      for (const run of ['2pc-coordinator-crash@999', '3pc-split-brain@999', 'paxos-commit-majority-down@30', '2pc-commit@22']) {
+    test(`on a ${device} has no violation that axe sees, with an outcome or a preview`, async ({ page, open }) => {
+      for (const run of RUNS[device]) {
         await page.goto('about:blank');
         await open(`#/play/${run}`);
         await crashMap(page).focus();

@@ -1,4 +1,5 @@
 // The notes on the timing that a verdict depends on, on Check and in the Lab.
+// `cli/tests/terminal/timing.rs` covers which searches get a note.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
@@ -27,8 +28,9 @@ async function playsTheNote(page, before, after) {
 }
 
 suite('notes on timing', (test) => {
-  test('a pass on Check links to a run with an early timeout', async ({ page, open }) => {
-    await open('#/check/3pc-commit?crashes=0&goal=safety');
+  test('a pass on Check links to a run with an early timeout, and a setting with two values gets a warning', async ({ page, open }) => {
+    await open('#/check/3pc-commit?crashes=2&crashes=0&goal=safety');
+    await page.getByText(/sets “crashes” twice/).first().waitFor();
     await startSearch(page);
     await page.getByRole('heading', { name: /^No safety property can be violated/ }).waitFor();
     await note(page, EARLY).waitFor();
@@ -38,33 +40,9 @@ suite('notes on timing', (test) => {
     await endsAs(page, 'Went wrong');
   }, STILL);
 
-  test('a counterexample says that it suspects a live process', async ({ page, open }) => {
-    await open('#/check/3pc-leader-crash?crashes=2&goal=safety');
-    await startSearch(page);
-    await note(page, /relies on suspecting a live process/).waitFor();
-  }, STILL);
-
-  test('a protocol that needs no timing gets no note', async ({ page, open }) => {
-    await open('#/check/2pc-commit?crashes=0&goal=safety');
-    await startSearch(page);
-    await page.getByRole('group', { name: 'Bounds' }).getByText(/timer lengths are ignored/).waitFor();
-    assert.equal(await page.locator('.check-note').count(), 0);
-  });
-
-  test('a Lab source gets the note', async ({ page, open }) => {
-    await open('lab.html#/lab/2pc');
-    await button(page, 'Edit a copy').click();
-    await playsTheNote(page, 'in READY { inquire() }', 'in READY { abort() }');
-  }, STILL);
-
   test('a JavaScript program gets the note', async ({ page, open }) => {
     await open('lab.html#/program/javascript');
     await showsSource(page, EXAMPLES.javascript);
     await playsTheNote(page, 'this.inquire(again)', 'this.abort()');
   }, STILL);
-
-  test('a URL that gives a setting two values opens with a warning', async ({ page, open }) => {
-    await open('#/check/2pc-commit?crashes=2&crashes=0');
-    await page.getByText(/sets “crashes” twice/).first().waitFor();
-  });
 });

@@ -1,60 +1,46 @@
 // Ways through a run: by button, by key, by slider; and what a screen reader is told.
+// `tests/browser/transport.rs` covers the other keys.
 import assert from 'node:assert/strict';
+import { MOTION } from './harness/clock.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, lastStep, onStage, said, seek, slider, step } from './harness/play.mjs';
+import { button, lastStep, onStage, playToEnd, said, seek, slider, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const speed = (page) => page.getByRole('combobox', { name: 'Speed' });
 const at = (page, wanted) => eventually(async () => assert.equal(await step(page), wanted));
 
 suite('the transport', (test) => {
-  test('plays and pauses', async ({ page, open }) => {
-    await open('#/play/2pc-commit');
-    await button(page, 'Play').click();
-    await eventually(async () => assert.ok((await step(page)) > 2));
-    await button(page, 'Pause').click();
-    await button(page, 'Play').waitFor();
-    await settled(page);
+  test('plays, pauses, plays to the end at a chosen speed, and from the beginning again', async ({ page, open }) => {
+    const toggle = async (from, to) => {
+      await button(page, from).click();
+      await button(page, to).waitFor();
+    };
+    await open('#/play/2pc-commit@0/9');
+    await toggle('Play', 'Pause');
+    await page.clock.runFor(2_000);
+    await toggle('Pause', 'Play');
     const stopped = await step(page);
-    await page.keyboard.press('.');
-    await eventually(async () => assert.ok((await step(page)) > stopped));
-    await page.keyboard.press('.');
-    await button(page, 'Play').waitFor();
-  });
+    assert.ok(stopped > 0 && stopped < 39, `it has paused at step ${stopped}`);
+    await playToEnd(page);
+    assert.equal(await step(page), stopped);
 
-  test('plays to the end, and from the beginning again', async ({ page, open }) => {
-    await open('#/play/2pc-commit@36');
-    await button(page, 'Play').click();
+    await speed(page).selectOption('16×');
+    await toggle('Play', 'Pause');
+    await page.clock.runFor(3_000);
     await at(page, 39);
-    await button(page, 'Play').click();
-    await button(page, 'Pause').waitFor();
-    await eventually(async () => assert.ok((await step(page)) < 36));
-  });
+    assert.ok(await button(page, 'Next beat').isDisabled());
 
-  for (const [unit, modifier, stops] of [['beat', '', [22, 29, 22, 7]], ['step', 'Shift+', [11, 12, 11, 10]]]) {
-    test(`goes one ${unit} on and back, by button and by key`, async ({ page, open }) => {
-      await open('#/play/2pc-commit@10/9');
-      const moves = [
-        () => button(page, `Next ${unit}`).click(),
-        () => page.keyboard.press(`${modifier}ArrowRight`),
-        () => button(page, `Previous ${unit}`).click(),
-        () => page.keyboard.press(`${modifier}ArrowLeft`),
-      ];
-      for (const [nth, move] of moves.entries()) {
-        await move();
-        await at(page, stops[nth]);
-      }
-    });
-  }
-
-  test('goes to the ends', async ({ page, open }) => {
-    await open('#/play/2pc-commit@10');
-    await page.keyboard.press('End');
-    await at(page, 39);
-    await eventually(async () => assert.ok(await button(page, 'Next beat').isDisabled()));
-    await page.keyboard.press('Home');
+    await toggle('Play', 'Pause');
     await at(page, 0);
-    await eventually(async () => assert.ok(await button(page, 'Previous beat').isDisabled()));
+    assert.ok(await button(page, 'Previous beat').isDisabled());
+  }, MOTION);
+
+  test('goes one beat or one step on and back by button', async ({ page, open }) => {
+    await open('#/play/2pc-commit@10/9');
+    for (const [name, stop] of [['Next step', 11], ['Previous step', 10], ['Next beat', 22], ['Previous beat', 7]]) {
+      await button(page, name).click();
+      await at(page, stop);
+    }
   });
 
   test('keeps the row of the step in view, and stays where it is scrolled to', async ({ page, open }) => {
@@ -79,41 +65,6 @@ suite('the transport', (test) => {
       await settled(page);
       assert.equal(await list.evaluate((it) => it.scrollTop), top);
     }
-  });
-
-  test('goes from one key event to the next', async ({ page, open }) => {
-    await open('#/play/2pc-coordinator-crash');
-    await page.keyboard.press('m');
-    await eventually(async () => assert.match(await said(page), /Checkout crashes/));
-    const crash = await step(page);
-    await page.keyboard.press('m');
-    await eventually(async () => assert.ok((await step(page)) > crash));
-    await page.keyboard.press('Shift+M');
-    await at(page, crash);
-    await seek(page, 30);
-    await page.keyboard.press('Shift+M');
-    await eventually(async () => assert.ok((await step(page)) < 30));
-  });
-
-  test('plays faster and slower', async ({ page, open }) => {
-    await open('#/play/2pc-commit@0/9');
-    const chosen = () => speed(page).evaluate((it) => it.selectedOptions[0].textContent);
-    await page.keyboard.press(']');
-    await eventually(async () => assert.equal(await chosen(), '2×'));
-    await page.keyboard.press('[');
-    await page.keyboard.press('[');
-    await eventually(async () => assert.equal(await chosen(), '½×'));
-    await speed(page).selectOption('16×');
-    await button(page, 'Play').click();
-    await at(page, 39);
-  });
-
-  test('restarts, and takes that back', async ({ page, open }) => {
-    await open('#/play/2pc-commit@20');
-    await page.keyboard.press('r');
-    await at(page, 0);
-    await button(page, 'Undo').click();
-    await at(page, 20);
   });
 
   test('has a slider that keys move by a step and that never takes the keys of the page', async ({ page, open }) => {

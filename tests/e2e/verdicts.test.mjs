@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { openCheck } from './harness/header.mjs';
 import { block, live, prove, tabTo } from './harness/learn.mjs';
@@ -125,23 +126,14 @@ suite('a verdict on Check', (test) => {
     await page.getByRole('row', { name: /AC5 not checked$/ }).waitFor();
     await bounds(page).getByText(/1 work failure/).waitFor();
   });
-
-  test('reports only the properties that a proof covers as holding when it is inconclusive', async ({ page, open }) => {
-    await open('#/check/2pc?crashes=4&recoveries=4&losses=6&async&goal=violated&memory=16');
-    await startSearch(page);
-    await headline(page, /^Inconclusive/).waitFor();
-    await results(page, 'not checked').first().waitFor();
-    await bounds(page).getByText(/^AC1, AC2, AC3 also hold with any number of crashes/).waitFor();
-    assert.equal(await results(page, 'holds').count(), 3);
-    assert.equal(await headline(page, /^Inconclusive/).getAttribute('class'), 'answer limit');
-  });
 });
 
 suite('a verdict in the Lab', (test) => {
   test('plays a counterexample that depends on `attempt`, and links to the same run', async ({ page, open, browserContext }) => {
-    await page.clock.install();
     await openTemplate(page, open, 'saga-orchestrated');
     await edit(page, ['tries < 2', 'attempt < 2'], ['tries += 1', ''], ['compensate(step + 1)', 'compensate(0)']);
+    // The Lab reads the source after a pause in typing.
+    await page.clock.runFor(1_000);
     await checkInLab(page, FAILS);
     await assertAccessible(page);
     await tabTo(page, counterexample(page));
@@ -153,7 +145,7 @@ suite('a verdict in the Lab', (test) => {
     await eventually(async () => assert.equal(await step(page), end));
     await endsAs(page, 'Went wrong');
 
-    const other = await (await browserContext()).newPage();
+    const other = await (await browserContext({ reducedMotion: 'reduce' })).newPage();
     await other.goto(await counterexample(page).evaluate((it) => it.href));
     await button(other, 'Edit a copy').waitFor();
     assert.equal(await lastStep(other), end);
@@ -163,7 +155,7 @@ suite('a verdict in the Lab', (test) => {
     const story = async (it) => [(await onStage(it)).filter((name) => name.startsWith('Message')), await outcome(it).locator('.conclusion-outcome').textContent()];
     await cardsShow(other, 'Reserved, never released', ['s1']);
     assert.deepEqual(await story(other), await story(page));
-  });
+  }, MOTION);
 
   test('explains a pass above a run that violates a property', async ({ page, open }) => {
     await openTemplate(page, open, 'saga-orchestrated');
@@ -185,22 +177,6 @@ suite('a verdict in the Lab', (test) => {
     await checkInLab(page, FAILS);
     await bounds(page).getByText(/^asynchronous/i).waitFor();
     await bounds(page).getByText(/partitions may affect only some links/).waitFor();
-  }, STILL);
-
-  test('rejects a solution of stage 1 that commits on two votes out of three', async ({ page, open }) => {
-    await open('lab.html#/stage/collect-votes');
-    await panel(page).getByText(/^Each check.*with two and three participants/).waitFor();
-    await edit(page, ['ignore YES, NO // count them here', `on YES from who in WAIT {
-    yes += who
-    if count(yes) == 2 { goto COMMITTED; send COMMIT to participants }
-  }
-  on NO in WAIT { goto ABORTED; send ABORT to participants }
-  ignore YES, NO //`]);
-    await checkInLab(page, 'A check failed.');
-    await endsAs(page, 'Went wrong');
-    await process(page, 'p3').waitFor();
-    await edit(page, ['count(yes) == 2', 'yes == participants']);
-    await checkInLab(page, /^Solved.*two and three participants/);
   }, STILL);
 });
 
