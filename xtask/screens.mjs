@@ -4,14 +4,13 @@
 // docs/screenshot.png` takes the README's.
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { launch } from '../tests/e2e/harness/browser.mjs';
 import { startSearch } from '../tests/e2e/harness/check.mjs';
 import { finishAnimations } from '../tests/e2e/harness/patience.mjs';
 import { button, crashMap, showPanel } from '../tests/e2e/harness/play.mjs';
 import { serve } from '../tests/e2e/harness/server.mjs';
+import { DIST } from '../tests/e2e/harness/suite.mjs';
 
-const DIST = fileURLToPath(new URL('../dist', import.meta.url));
 const DEVICES = {
   desktop: { viewport: { width: 1440, height: 900 } },
   laptop: { viewport: { width: 1280, height: 720 } },
@@ -113,9 +112,9 @@ const SCENES = [
     await page.getByRole('button', { name: 'Is each log write needed?' }).dispatchEvent('click');
     await page.getByText(/could be removed/).waitFor();
   }],
-  ['lab-stage', 'lab.html#/stage/collect-votes', (page) => page.getByRole('heading', { name: /^1\. / }).waitFor()],
+  ['lab-stage', 'lab.html#/stage/collect-votes', (page) => button(page, 'Leave this stage').waitFor()],
   ['lab-stage-fails', 'lab.html#/stage/survive-a-participant', async (page) => {
-    await page.getByRole('heading', { name: /^2\. / }).waitFor();
+    await button(page, 'Leave this stage').waitFor();
     await page.getByRole('button', { name: 'Check', exact: true }).last().click();
     await page.getByRole('button', { name: 'Show a hint' }).click();
   }],

@@ -1,25 +1,30 @@
-// The size of every file of the built page: as it is, and as a web host sends it. What is fetched once the page can
+// The size of the built page: as it is, and as a web host sends it. What is fetched once the page can
 // be used, or when somebody asks for it, does not count for the first visit.
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 
 export const GOAL_GZIP = 350_000;
+/** The number of files outside the first load that are listed. */
+const LARGEST = 10;
 
-export function measureBytes(folder) {
+export function* measureBytes(folder) {
+  const names = firstNames(folder);
+  const first = [...names].map((name) => ({ name, ...sizes(readFileSync(join(folder, name))) }));
+  const total = sum('first load', first);
+  yield* first.map(row);
+  yield { ...row(total), goal: `under ${shown(GOAL_GZIP)} gzip`, ok: total.gzip < GOAL_GZIP };
+
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
-    .map((file) => ({ name: relative(folder, file), ...sizes(readFileSync(file)) }))
+    .map((file) => ({ name: relative(folder, file), raw: statSync(file).size }))
     .sort((one, other) => other.raw - one.raw);
-  const names = firstNames(folder);
-  const later = files.filter((file) => !names.has(file.name) && !file.name.startsWith('learn/'));
-  const first = files.filter((file) => names.has(file.name));
-  return [
-    ...first.map((file) => row(file)),
-    { ...row(sum('first load', first)), goal: `under ${shown(GOAL_GZIP)} gzip`, ok: sum('', first).gzip < GOAL_GZIP },
-    ...later.map((file) => row(file)),
-  ];
+  // Brotli's best level would take minutes for these.
+  for (const file of files.filter(({ name }) => !names.has(name)).slice(0, LARGEST)) {
+    yield row({ ...file, gzip: gzipped(readFileSync(join(folder, file.name))) });
+  }
+  yield row({ name: `all ${files.length} files`, raw: files.reduce((bytes, { raw }) => bytes + raw, 0) });
 }
 
 // The files of a first visit and their sizes, the greatest first.
@@ -36,8 +41,8 @@ function firstNames(folder) {
 }
 
 const row = (file) => ({
-  what: `bytes: ${file.name.replace(/-[0-9a-f]{15,16}/, '')}`,
-  measured: `${shown(file.raw)} raw, ${shown(file.gzip)} gzip, ${shown(file.brotli)} brotli`,
+  what: file.name.replace(/-[0-9a-f]{15,16}/, ''),
+  measured: ['raw', 'gzip', 'brotli'].filter((form) => form in file).map((form) => `${shown(file[form])} ${form}`).join(', '),
 });
 
 const sum = (name, files) => files.reduce(

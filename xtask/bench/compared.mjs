@@ -1,6 +1,8 @@
 // Several runs on one page: how smoothly they play beside each other, and how many a second are counted.
+import { compareWith, openRun, play, simulateMany } from '../../tests/e2e/harness/measure.mjs';
+import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
 import { framesShown, recordFrames, workShown } from './frames.mjs';
-import { commit, openRun } from './runs.mjs';
+import { commit } from './runs.mjs';
 
 const VIEWPORT = { width: 1440, height: 900 };
 const RECORDED_MS = 5_000;
@@ -10,37 +12,30 @@ const OTHERS = ['3pc', 'paxos-commit', '2pc-pa'];
 const BATCH = 10_000;
 
 /** Frames and main-thread work while two and four runs play beside each other. */
-export async function measureCompared(browser, url) {
-  const rows = [];
+export async function* measureCompared(browser, url) {
   for (const panes of [2, 4]) {
     const page = await browser.newPage({ viewport: VIEWPORT });
     await openRun(page, url, commit(PARTICIPANTS));
-    await page.getByRole('button', { name: 'Menu', exact: true }).click();
-    const compare = await page.getByRole('link', { name: /^Compare this run/ }).getAttribute('href');
-    const [first] = compare.split('/').slice(-1);
-    await page.goto(`${url}compare.html#/compare/${[first, ...OTHERS.slice(0, panes - 1)].join(',')}?at=0`);
-    await page.getByRole('button', { name: 'Play', exact: true }).click();
+    await compareWith(page, url, OTHERS.slice(0, panes - 1));
+    await play(page);
     const playing = await recordFrames(page, () => page.waitForTimeout(RECORDED_MS));
     await page.close();
     const name = `${panes} runs of ${PARTICIPANTS} participants play beside each other`;
-    rows.push({
+    yield {
       what: `${name}, p50 / p95 / p99 / max`,
       goal: 'no frame over 20 ms',
       measured: framesShown(playing),
       ok: playing.over20 === 0,
-    }, { what: `${name}: main thread`, measured: workShown(playing) });
+    };
+    yield { what: `${name}: main thread`, measured: workShown(playing) };
   }
-  return rows;
 }
 
 /** The rate that the page itself tells. */
-export async function measureBatch(browser, url) {
+export async function* measureBatch(browser, url) {
   const page = await browser.newPage({ viewport: VIEWPORT });
-  await page.goto(`${url}compare.html#/compare/2pc?runs=${BATCH}&latency=5-to-15&crash=50&loss=10`);
-  await page.getByRole('button', { name: /^Simulate .* runs/ }).click();
-  const told = page.getByText(new RegExp(`^${BATCH.toLocaleString('en')} of .* per second`));
-  await told.waitFor({ timeout: 120_000 });
-  const measured = await told.innerText();
+  page.setDefaultTimeout(PATIENCE_MS);
+  const measured = await simulateMany(page, url, BATCH);
   await page.close();
-  return [{ what: 'many runs, counted by the workers of the page', measured }];
+  yield { what: 'many runs, counted by the workers of the page', measured };
 }

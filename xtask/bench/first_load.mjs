@@ -1,6 +1,8 @@
 // The first load on a slow line: when a run is seen, and when it can be used. A phone's window, a processor slowed
 // down, and a host that sends what it sends gzipped.
+import { timeLoad } from '../../tests/e2e/harness/measure.mjs';
 import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
+import { median } from './parts.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, hasTouch: true, isMobile: true };
 const SLOWER = 4;
@@ -11,20 +13,16 @@ const LINES = [
   { kilobits: 400, latency: 400, seen: 2.0, usable: 7.5 },
 ];
 
-export async function measureFirstLoad(launch, url) {
-  const rows = [];
+export async function* measureFirstLoad(launch, url) {
   for (const line of LINES) {
     const loads = [];
     for (let round = 0; round < ROUNDS; round += 1) loads.push(await load(launch, url, line));
     const what = `first load, ${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times`;
-    rows.push(
-      timed(`${what}: a run is seen`, loads.map(({ seen }) => seen), line.seen),
-      timed(`${what}: it can be used`, loads.map(({ usable }) => usable), line.usable),
-    );
-    const shifted = Math.max(...loads.map(({ shifts }) => shifts));
-    rows.push({ what: `${what}: layout shift`, goal: 'none', measured: shifted.toFixed(3), ok: shifted === 0 });
+    yield timed(`${what}: a run is seen`, loads.map(({ seen }) => seen), line.seen);
+    yield timed(`${what}: it can be used`, loads.map(({ usable }) => usable), line.usable);
+    const shifted = Math.max(...loads.map(({ shift }) => shift));
+    yield { what: `${what}: layout shift`, goal: 'none', measured: shifted.toFixed(3), ok: shifted === 0 };
   }
-  return rows;
 }
 
 async function load(launch, url, { kilobits, latency }) {
@@ -40,40 +38,13 @@ async function load(launch, url, { kilobits, latency }) {
       offline: false, latency, downloadThroughput: bytes, uploadThroughput: bytes,
     });
     await debug.send('Emulation.setCPUThrottlingRate', { rate: SLOWER });
-    const run = '[role=button][aria-label^="Process "]';
-    await page.addInitScript(watch, [run, `body > .app ${run}`]);
-    await page.goto(url, { waitUntil: 'commit' });
-    return await page.evaluate(async () => ({
-      seen: await window.seen,
-      usable: await window.usable,
-      shifts: window.shifts.reduce((sum, one) => sum + one, 0),
-    }));
+    return await timeLoad(page, url, 'play');
   } finally {
     await browser.close();
   }
-}
-
-/** Runs in the page before anything else: notes when the frame was painted that has what a selector finds first. */
-function watch([seen, usable]) {
-  window.shifts = [];
-  const note = (list) => window.shifts.push(...list.getEntries().map((entry) => entry.value));
-  new PerformanceObserver(note).observe({ type: 'layout-shift', buffered: true });
-  const painted = (selector) => new Promise((resolve) => {
-    const look = () => {
-      const found = [...document.querySelectorAll(selector)].some((one) => one.checkVisibility());
-      if (!found) return requestAnimationFrame(look);
-      const { port1, port2 } = new MessageChannel();
-      port1.onmessage = () => resolve(performance.now());
-      requestAnimationFrame(() => port2.postMessage(undefined));
-    };
-    look();
-  });
-  window.seen = painted(seen);
-  window.usable = painted(usable);
 }
 
 const timed = (what, times, goal) => {
   const measured = median(times) / 1_000;
   return { what, goal: `${goal.toFixed(1)} s`, measured: `${measured.toFixed(2)} s`, ok: measured <= goal };
 };
-const median = (times) => [...times].sort((one, other) => one - other)[Math.floor(times.length / 2)];

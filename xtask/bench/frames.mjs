@@ -1,4 +1,4 @@
-// How smoothly the page moves: the times between frames, and how busy its main thread is.
+// How smoothly the page moves: the times between frames, how busy its main thread is, and how much memory it holds.
 
 /** Records frames and the main thread's work while something happens. */
 export async function recordFrames(page, happen) {
@@ -31,6 +31,24 @@ export async function recordFrames(page, happen) {
     layout: share('LayoutDuration'),
     style: share('RecalcStyleDuration'),
   };
+}
+
+/** Returns the size of the page's JavaScript heap and WebAssembly memories, after a garbage collection. */
+export async function heldBytes(page) {
+  const debug = await page.context().newCDPSession(page);
+  await debug.send('HeapProfiler.collectGarbage');
+  const { usedSize } = await debug.send('Runtime.getHeapUsage');
+
+  const { result: prototype } = await debug.send('Runtime.evaluate', { expression: 'WebAssembly.Memory.prototype' });
+  const { objects } = await debug.send('Runtime.queryObjects', { prototypeObjectId: prototype.objectId });
+  const { result: memories } = await debug.send('Runtime.callFunctionOn', {
+    objectId: objects.objectId,
+    functionDeclaration: 'function () { return this.reduce((sum, { buffer }) => sum + buffer.byteLength, 0); }',
+  });
+  await debug.detach();
+
+  if (!memories.value) throw new Error('the page has no WebAssembly memory');
+  return usedSize + memories.value;
 }
 
 function distribution(times) {

@@ -1,68 +1,62 @@
-// Measures the built page: `node xtask/bench/main.mjs [file with the output of the test 'speed']`.
+// Measures the site in `dist`, or in the folder that `SITE` names: `node xtask/bench/main.mjs [PART...]`.
 // Figures hold for one machine and one moment; carry over the ratios to the control page.
-import { readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { launch } from '../../tests/e2e/harness/browser.mjs';
 import { serve } from '../../tests/e2e/harness/server.mjs';
+import { DIST } from '../../tests/e2e/harness/suite.mjs';
 import { measureBytes } from './bytes.mjs';
 import { measureBatch, measureCompared } from './compared.mjs';
+import { measureDesigns } from './designs.mjs';
 import { measureFirstLoad } from './first_load.mjs';
 import { measureIsolation } from './isolation.mjs';
 import { measureLab } from './lab.mjs';
 import { measureMemory } from './memory.mjs';
 import { measureCrashMap, measurePaint, measurePlaying, measureScrubbing, measureTask } from './page.mjs';
+import { runParts } from './parts.mjs';
 import { measurePrograms } from './programs.mjs';
 import { measureProofs } from './proofs.mjs';
 import { measureSagas } from './sagas.mjs';
-import { measuredSteps } from './steps.mjs';
 
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
-const dist = here('../../dist');
-const rows = [];
-const speed = process.argv[2];
-if (speed) rows.push(...measuredSteps(readFileSync(speed, 'utf8')));
-rows.push(...measureBytes(dist));
+if (!existsSync(join(DIST, 'index.html'))) {
+  process.stderr.write(`error: there is no site in ${DIST}; run \`cargo xtask build\` first\n`);
+  process.exit(1);
+}
 
-const server = await serve(dist, '/coordinator/');
-const control = await serve(here('.'), '/bench/');
-const controlUrl = `${control.url}control.html`;
-try {
-  rows.push(...(await measurePaint(launch, server.url, controlUrl)));
-  const gzipped = await serve(dist, '/coordinator/', { gzip: true });
-  rows.push(...(await measureFirstLoad(launch, gzipped.url)));
-  await gzipped.close();
-  rows.push(...(await measureTask(launch, server.url)));
-  rows.push(...(await measurePrograms(launch, server.url)));
-  rows.push(...(await measureSagas(launch, server.url)));
+const site = await serve(DIST, '/coordinator/');
+const gzipped = await serve(DIST, '/coordinator/', { gzip: true });
+const control = await serve(fileURLToPath(new URL('.', import.meta.url)), '/bench/');
+
+/** Gives a part its own browser, so that a crash or a page that is left playing cannot affect the next part. */
+const inBrowser = (measure) => async function* () {
   const browser = await launch();
   try {
-    rows.push(...(await measurePlaying(browser, server.url, controlUrl)));
-    rows.push(...(await measureCompared(browser, server.url)));
-    rows.push(...(await measureCrashMap(browser, server.url)));
-    rows.push(...(await measureScrubbing(browser, server.url)));
-    rows.push(...(await measureMemory(browser, server.url)));
-    rows.push(...(await measureBatch(browser, server.url)));
-    rows.push(...(await measureProofs(browser, server.url)));
-    rows.push(...(await measureIsolation(browser, server.url)));
-    rows.push(...(await measureLab(browser, server.url)));
+    yield* measure(browser, site.url, control.url);
   } finally {
     await browser.close();
   }
-} finally {
-  await server.close();
-  await control.close();
-}
-print(rows);
+};
 
-function print(all) {
-  const width = (key) => Math.max(key.length, ...all.map((row) => (row[key] ?? '').length));
-  const widths = { what: width('what'), goal: width('goal'), measured: width('measured') };
-  const line = ({ what, goal = '', measured, ok }) => {
-    const verdict = ok === undefined ? '' : ok ? 'ok' : 'MISSED';
-    return `${what.padEnd(widths.what)}  ${goal.padEnd(widths.goal)}  ${measured.padEnd(widths.measured)}  ${verdict}`.trimEnd();
-  };
-  const head = line({ what: 'what', goal: 'goal', measured: 'measured' });
-  const missed = all.filter((row) => row.ok === false).length;
-  process.stdout.write(`\n${[head, ...all.map(line)].join('\n')}\n\n`);
-  process.stdout.write(missed === 0 ? 'every goal is met\n' : `${missed} goals are missed\n`);
-}
+const parts = {
+  bytes: () => measureBytes(DIST),
+  paint: () => measurePaint(launch, site.url, control.url),
+  'first-load': () => measureFirstLoad(launch, gzipped.url),
+  lesson: () => measureTask(launch, site.url),
+  playback: inBrowser(measurePlaying),
+  compare: inBrowser(measureCompared),
+  'crash-map': inBrowser(measureCrashMap),
+  dragging: inBrowser(measureScrubbing),
+  memory: inBrowser(measureMemory),
+  'many-runs': inBrowser(measureBatch),
+  proofs: inBrowser(measureProofs),
+  isolation: inBrowser(measureIsolation),
+  lab: inBrowser(measureLab),
+  designs: inBrowser(measureDesigns),
+  programs: () => measurePrograms(launch, site.url),
+  sagas: () => measureSagas(launch, site.url),
+};
+
+const completed = await runParts(parts, process.argv.slice(2), (line) => process.stdout.write(`${line}\n`));
+for (const server of [site, gzipped, control]) await server.close();
+process.exitCode = completed ? 0 : 1;

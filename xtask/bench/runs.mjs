@@ -18,24 +18,3 @@ export const LONG = {
   },
   interventions: [{ when: { 'before-write': { process: 'C', nth: 1 } }, what: { crash: 'C' } }],
 };
-
-/** Opens a run on the page; how many steps it has. */
-export async function openRun(page, url, run) {
-  await page.goto(`${url}#/play/2pc-commit`);
-  await page.getByRole('button', { name: /^Process C,/ }).first().waitFor();
-  const slider = page.getByRole('slider', { name: 'Position in the run' });
-  const before = await slider.getAttribute('max');
-  await page.getByRole('button', { name: 'Menu', exact: true }).click();
-  await page.getByLabel('JSON file', { exact: true }).setInputFiles({
-    name: 'run.json',
-    mimeType: 'application/json',
-    buffer: Buffer.from(JSON.stringify(run)),
-  });
-  const until = Date.now() + 120_000;
-  while ((await slider.getAttribute('max')) === before) {
-    if (Date.now() > until) throw new Error('the run did not open');
-    await page.waitForTimeout(5);
-  }
-  await page.keyboard.press('Escape');
-  return Number(await slider.getAttribute('max'));
-}

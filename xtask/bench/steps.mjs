@@ -1,8 +1,12 @@
-// Simulated steps and counted runs a second, from the lines that the test `speed` prints, natively and in the browser.
+// Simulated steps and counted runs a second, from the lines that the test `speed` prints, natively and in the browser:
+// `node xtask/bench/steps.mjs FILE`.
+import { readFileSync } from 'node:fs';
+import { line } from './parts.mjs';
+
 const LINE = /(steps|runs) a second, (native|wasm): (.+?) \(\d+ steps\): (\d+)/g;
 const GOAL_NATIVE = 1_000_000;
 
-export function measuredSteps(output) {
+function measuredSteps(output) {
   const rates = new Map();
   for (const [, unit, platform, workload, rate] of output.matchAll(LINE)) {
     const what = `${unit} a second: ${workload}`;
@@ -10,7 +14,7 @@ export function measuredSteps(output) {
   }
   return [...rates].map(([what, { native, wasm }]) => ({
     what,
-    ...(what.startsWith('steps') && { goal: `${shown(GOAL_NATIVE)} native`, ok: native >= GOAL_NATIVE }),
+    ...(what.startsWith('steps') && native && { goal: `${shown(GOAL_NATIVE)} native`, ok: native >= GOAL_NATIVE }),
     measured: [
       native && `${shown(native)} native`,
       wasm && `${shown(wasm)} wasm`,
@@ -20,3 +24,5 @@ export function measuredSteps(output) {
 }
 
 const shown = (count) => count.toLocaleString('en');
+
+for (const row of measuredSteps(readFileSync(process.argv[2], 'utf8'))) process.stdout.write(`${line(row)}\n`);

@@ -7,53 +7,76 @@ pub(crate) mod sagas;
 use std::fs;
 use std::process::{Command, Stdio};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 
 use crate::browser;
 use crate::environment::Environment;
-use crate::files::root;
+use crate::files::{built, root};
 use crate::page;
 use crate::process::run;
 use crate::setup::{self, Purpose};
 
-/// The benchmarks to run.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Scope {
-    /// The core and a fresh build of the site.
-    All,
-    /// The existing site in `dist`.
-    Page,
+/// The tools that build the site and drive it in a browser.
+const SITE_TOOLS: [Purpose; 2] = [Purpose::Build, Purpose::Pages];
+/// The same, and wasm-pack.
+const BROWSER_TOOLS: [Purpose; 3] = [Purpose::Build, Purpose::Pages, Purpose::Components];
+/// The words that show that the `speed` benchmark has printed results.
+const SPEED: &str = "steps a second";
+
+/// Measures the simulator and a fresh build of the site. A failed part does not stop the later ones.
+pub(crate) fn all() -> Result<()> {
+    let environment = setup::set_up_all(&BROWSER_TOOLS)?;
+    let mut failures = Vec::new();
+    let mut carry_on = |part: &str, rerun: &str, result: Result<()>| {
+        if let Err(error) = result {
+            eprintln!("FAILED: {error:#}");
+            failures.push(format!("{part} failed; to run it alone: {rerun}"));
+        }
+    };
+
+    // The browser's results are printed beside the native ones, so the outputs accumulate.
+    let mut speeds = String::new();
+    let mut print_speeds = |output: Result<String>| -> Result<()> {
+        speeds.push_str(&output?);
+        let file = built().join("speed.txt");
+        fs::write(&file, &speeds)?;
+        run(environment.command("node")?.arg("xtask/bench/steps.mjs").arg(file))
+    };
+
+    println!("simulated steps, natively; keep the machine quiet");
+    let result = print_speeds(native("speed", SPEED));
+    let rerun = format!("cargo {}", native_arguments("speed"));
+    carry_on("the native simulation", &rerun, result);
+
+    println!("simulated steps, in the browser");
+    let result = print_speeds(in_browser(&environment, "speed", SPEED));
+    let rerun = format!("wasm-pack {}", browser_arguments("speed"));
+    carry_on("the simulation in the browser", &rerun, result);
+
+    let result = page::build(&environment).and_then(|()| measure_site(&environment, &[]));
+    carry_on("the site", "cargo xtask build && cargo xtask bench page [PART...]", result);
+
+    ensure!(failures.is_empty(), "{}", failures.join("\n"));
+    Ok(())
 }
 
-pub(crate) fn bench(scope: Scope) -> Result<()> {
-    let environment = setup::set_up(Purpose::Test)?;
-    let mut words = vec![root().join("xtask/bench/main.mjs")];
-    if scope == Scope::All {
-        page::build(&environment)?;
-        let speed = root().join("target/speed.txt");
-        println!("simulated steps, natively and in the browser");
-        fs::write(&speed, native_speed()? + &browser_speed(&environment)?)?;
-        words.push(speed);
-    } else if !page::is_built() {
-        bail!("the page is not built: `cargo xtask bench` builds it");
-    }
-    println!("the page in the browser; keep the machine quiet");
-    let mut command = environment.command("node")?;
-    run(command.args(words).env("CHROME", browser::chrome().context("there is no Chromium")?))
+/// Measures the site that is already built. Runs the named parts of `xtask/bench/main.mjs`, or all if there are none.
+pub(crate) fn page(parts: &[&str]) -> Result<()> {
+    measure_site(&setup::set_up_all(&SITE_TOOLS)?, parts)
 }
 
 /// Times each design pattern natively beside the Python reference, and then in a fresh build of the site.
 pub(crate) fn designs() -> Result<()> {
-    let environment = setup::set_up(Purpose::Test)?;
-    page::build(&environment)?;
+    let environment = setup::set_up_all(&[Purpose::Build, Purpose::Pages, Purpose::Programs])?;
     print!("{}", native("design-speed", "all patterns")?);
-    let chrome = browser::chrome().context("there is no Chromium")?;
-    run(environment.command("node")?.arg("xtask/bench/designs.mjs").env("CHROME", chrome))
+
+    page::build(&environment)?;
+    measure_site(&environment, &["designs"])
 }
 
 /// Takes screenshots of the site in `dist`, for review and for the README.
 pub(crate) fn screens() -> Result<()> {
-    let environment = setup::set_up(Purpose::Test)?;
+    let environment = setup::set_up_all(&SITE_TOOLS)?;
     let chrome = browser::chrome().context("there is no Chromium")?;
     for words in [["readme", "docs/screenshot.png"], ["all", "target/screens"]] {
         let mut command = environment.command("node")?;
@@ -62,26 +85,30 @@ pub(crate) fn screens() -> Result<()> {
     Ok(())
 }
 
-fn native_speed() -> Result<String> {
-    native("speed", "steps a second")
-}
-
-fn browser_speed(environment: &Environment) -> Result<String> {
-    in_browser(environment, "speed", "steps a second")
+fn measure_site(environment: &Environment, parts: &[&str]) -> Result<()> {
+    let chrome = browser::chrome().context("there is no Chromium")?;
+    println!("the site in the browser; keep the machine quiet");
+    run(environment.command("node")?.arg("xtask/bench/main.mjs").args(parts).env("CHROME", chrome))
 }
 
 /// Runs a benchmark natively in release mode and returns its output.
 fn native(target: &str, expected: &str) -> Result<String> {
     let mut command = Command::new("cargo");
-    command.current_dir(root()).args(["test", "--release", "--package", "coordinator-tests"]);
-    output(command.args(["--bench", target, "--", "--nocapture"]), expected)
+    output(command.current_dir(root()).args(native_arguments(target).split(' ')), expected)
+}
+
+fn native_arguments(target: &str) -> String {
+    format!("test --release --package coordinator-tests --bench {target} -- --nocapture")
 }
 
 /// Runs a benchmark in the browser and returns its output.
 fn in_browser(environment: &Environment, target: &str, expected: &str) -> Result<String> {
     let mut command = environment.command("wasm-pack")?;
-    command.args(["test", "--release", "--headless", "--chrome", "tests/browser"]);
-    output(command.args(["--bench", target, "--", "--nocapture"]), expected)
+    output(command.args(browser_arguments(target).split(' ')), expected)
+}
+
+fn browser_arguments(target: &str) -> String {
+    format!("test --release --headless --chrome tests/browser --bench {target} -- --nocapture")
 }
 
 fn output(command: &mut Command, expected: &str) -> Result<String> {

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, Result};
 
-use super::{in_browser, native};
-use crate::setup::{self, Purpose};
+use super::{BROWSER_TOOLS, in_browser, native};
+use crate::setup;
 
 /// Durations in milliseconds, keyed by engine and search.
 type Measured = BTreeMap<(String, String), f64>;
@@ -26,7 +26,7 @@ const PROGRAM: (&str, &str, f64) = ("World of 2pc N=3", "World of 2pc N=3, as a 
 const TIMES_FASTER: [(&str, f64); 2] = [("stateright DFS", 3.0), ("stateright BFS", 8.0)];
 
 pub(crate) fn bench() -> Result<()> {
-    let environment = setup::set_up(Purpose::Test)?;
+    let environment = setup::set_up_all(&BROWSER_TOOLS)?;
     println!("searches natively and in the browser; keep the machine quiet for some minutes");
     // The native results are printed first, so that a failure in the browser does not lose them.
     let native_output = native("checker-speed", PREFIX)?;

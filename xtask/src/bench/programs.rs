@@ -27,7 +27,7 @@ const CHECKS: [(&str, &str, &str); 3] = [
 ];
 
 pub(crate) fn bench() -> Result<()> {
-    let environment = setup::set_up(Purpose::Test)?;
+    let environment = setup::set_up_all(&[Purpose::Programs])?;
     let folder = prepare("bench-programs")?;
     let time = |words: &str| seconds(&environment, &folder, words.split(' '));
     time("lab new 2pc --output 2pc.lab")?;

@@ -1,0 +1,145 @@
+// The benchmarks in `xtask/bench`: their runner, and each of their interactions with a page, once and with a small input.
+import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { heldBytes, recordFrames } from '../../xtask/bench/frames.mjs';
+import { runParts } from '../../xtask/bench/parts.mjs';
+import { modelAnswer } from '../../xtask/bench/programs.mjs';
+import { LONG } from '../../xtask/bench/runs.mjs';
+import { FUNCTIONS, source } from '../../xtask/bench/sagas.mjs';
+import * as measure from './harness/measure.mjs';
+import { eventually } from './harness/patience.mjs';
+import { card, step } from './harness/play.mjs';
+import { RUN } from './harness/runner.mjs';
+import { suite } from './harness/suite.mjs';
+
+const BENCH = new URL('../../xtask/bench/', import.meta.url);
+
+/** Asserts that each value is a duration, without judging its length. */
+const assertTimes = (...values) => assert.ok(values.length > 0 && values.every((ms) => ms >= 0), `not durations: ${values}`);
+
+function assertAnswer({ ms, text }, expected) {
+  assertTimes(ms);
+  assert.match(text, expected);
+}
+
+describe('the runner of the benchmarks', () => {
+  async function run(...names) {
+    const lines = [];
+    const parts = {
+      first: () => [{ what: 'size', measured: '2', goal: '1', ok: false }],
+      async *broken() {
+        yield { what: 'early', measured: '3' };
+        throw new Error(`thrown after "${lines.at(-1).trim()}"`);
+      },
+      last: () => [{ what: 'time', measured: '4', goal: '5', ok: true }],
+    };
+    return { completed: await runParts(parts, names, (line) => lines.push(line)), output: lines.join('\n') };
+  }
+
+  test('prints each result as it arrives, carries on after a failure, and says how to repeat it', async () => {
+    const { completed, output } = await run();
+    assert.equal(completed, false);
+    assert.match(output, /size: 2 .*FAILED: Error: thrown after "early: 3".*time: 4 .*cargo xtask bench page broken$/s);
+  });
+
+  test('runs only the named parts, and does not fail on a missed goal', async () => {
+    const output = 'last\n  time: 4  [ok, goal: 5]\nfirst\n  size: 2  [MISSED, goal: 1]\n\nmissed goals: 1';
+    assert.deepEqual(await run('last', 'first'), { completed: true, output });
+  });
+
+  test('lists the parts, and runs none, if a name is unknown', async () => {
+    const output = 'error: there is no part `toString`; the parts are first, broken, last';
+    assert.deepEqual(await run('first', 'toString'), { completed: false, output });
+  });
+
+  test('reaches the pages only through functions that this file calls', () => {
+    const direct = /\.(goto|locator|getBy\w+|querySelector\w*|waitForSelector|keyboard|mouse)\b|harness\/(play|header|learn|editor|check)\./;
+    for (const name of readdirSync(BENCH).filter((name) => name.endsWith('.mjs'))) {
+      const [found] = direct.exec(readFileSync(new URL(name, BENCH), 'utf8')) ?? [];
+      assert.equal(found, undefined, `xtask/bench/${name} uses "${found}": move that interaction to harness/measure.mjs`);
+    }
+
+    const tests = readFileSync(new URL(import.meta.url), 'utf8');
+    for (const name of Object.keys(measure)) assert.ok(tests.includes(`measure.${name}(`), `add a test that calls ${name}`);
+  });
+});
+
+// Loading a page costs more than most interactions, so each test does several on one page.
+suite('the benchmarks', (test) => {
+  test('measure Play and Compare', async ({ page, url }) => {
+    const { seen, usable, shift } = await measure.timeLoad(page, url, 'play');
+    assertTimes(seen, usable, shift);
+    assertTimes(...(await measure.timeCrashMaps(page, url, 1)));
+
+    const scenario = { ...LONG, participants: 1, environment: { ...LONG.environment, 'patience-ticks': 100 } };
+    const steps = await measure.openRun(page, url, scenario);
+    await eventually(async () => assert.equal(await step(page), 0));
+    assert.equal(await measure.hasEnded(page), false);
+
+    const drag = await measure.timelineDragger(page);
+    const { task } = await recordFrames(page, () => drag([0, 0.5]));
+    assert.ok(task > 0);
+    await eventually(async () => assert.notEqual(await step(page), 0));
+
+    await measure.playFast(page);
+    await eventually(async () => assert.ok(await measure.hasEnded(page)));
+    assert.equal(await step(page), steps);
+    assert.ok((await heldBytes(page)) > 0);
+
+    await measure.compareWith(page, url, ['3pc']);
+    await eventually(async () => assert.equal(await card(page, 'p1', '.*').count(), 2));
+    assert.equal(await card(page, 'p2', '.*').count(), 0);
+    await measure.play(page);
+    await eventually(async () => assert.notEqual(await page.getByRole('slider', { name: 'Position in all runs' }).inputValue(), '0'));
+
+    assert.match(await measure.simulateMany(page, url, 1_000), /^1,000 of 1,000 runs, [\d,]+ per second$/);
+  });
+
+  test('measure the table of isolation levels', async ({ page, url }) => {
+    const { cells, total } = await measure.timeIsolationTable(page, url, 1);
+    assert.equal(cells.length, 20);
+    assertTimes(total);
+    for (const cell of cells) assertAnswer(cell, /: (Occurs|Prevented)$/);
+  });
+
+  test('measure a lesson', async ({ page, url }) => {
+    const { first, last } = await measure.timeLoad(page, url, 'task');
+    assertTimes(first, last);
+
+    const lessons = await measure.taskLessons(page, url);
+    assert.equal(new Set(lessons).size, lessons.length);
+    const [id] = await measure.openClaims(page, lessons.find((it) => it.endsWith('/two-phase-commit.html')));
+    assertAnswer(await measure.timeProof(page, id), /states explored/);
+  });
+
+  test('measure the Lab', async ({ page, url }) => {
+    const time = await measure.programTimer(page, url, 'javascript');
+    assertTimes(await time(await modelAnswer(url, 1, 'javascript'), RUN));
+
+    const misspell = await measure.labErrorTimer(page, url);
+    const [misspelt, corrected] = await misspell();
+    assertAnswer(misspelt, /\bWAI\b/);
+    assert.doesNotMatch(corrected.text, /\bWAI\b/);
+
+    const editStage = await measure.stageTimer(page, url);
+    assertAnswer(await editStage(), /^A check failed\./);
+
+    const editDesign = await measure.designTimer(page, url, 'outbox');
+    assertAnswer(await editDesign(), /holds?/);
+  });
+
+  test('measure Check my saga', async ({ page, context, url }) => {
+    await measure.openSagaCode(page, url, 'javascript');
+    const paste = await measure.pasteTimer(page);
+    assertAnswer(await paste(FUNCTIONS.TypeScript(['flights']), 'flights'), /reserve/);
+
+    const open = await measure.sagaFileTimer(page, url);
+    assertAnswer(await open('Small', source('Small', { steps: 3, parallel: [2, 3] })), /^No defect/);
+
+    // Starting Python takes seconds, and what follows its download is the same as for JavaScript.
+    const isPython = (response) => /pyodide.*\.wasm$/.test(response.url());
+    const [response] = await Promise.all([context.waitForEvent('response', isPython), measure.openSagaCode(page, url, 'python')]);
+    assert.ok(response.ok());
+  });
+});
