@@ -1,46 +1,84 @@
-// Installs the CLI in the ways that docs/install.md describes.
+// Installs the CLI by running the recipes of docs/install.md.
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { test } from 'node:test';
-import { ROOT, VERSION, run, scratch, unpack } from './harness.mjs';
+import { pathToFileURL } from 'node:url';
+import { PACKAGES, ROOT, VERSION, run, scratch } from './harness.mjs';
 
-const LIBRARIES = ['checker', 'core', 'design', 'lab', 'program', 'saga', 'workflow'].map((name) => `coordinator-${name}`);
+const WITH_GIT = { skip: !existsSync(join(ROOT, '.git')) && 'not a Git checkout' };
 
 // Both installations are unoptimised and share their compiled dependencies.
 process.env.CARGO_PROFILE_RELEASE_OPT_LEVEL = '0';
+process.env.CARGO_PROFILE_RELEASE_LTO = 'off';
 process.env.CARGO_TARGET_DIR ??= join(ROOT, 'target/package-tests');
 
-function installAndUse(folder, ...source) {
+/** Returns the manual's one shell block that contains `words`. */
+function recipe(words) {
+  const manual = readFileSync(join(ROOT, 'docs/install.md'), 'utf8');
+  const blocks = [...manual.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block).filter((block) => block.includes(words));
+  assert.equal(blocks.length, 1, `docs/install.md must have exactly one sh block that contains "${words}"`);
+  return blocks[0];
+}
+
+function installAndUse(folder, script) {
   const home = scratch();
-  run(folder, 'cargo', 'install', '--locked', '--root', home, ...source);
+  process.env.CARGO_INSTALL_ROOT = home;
+  run(folder, 'sh', '-ec', script);
+
   const coordinator = (line) => run(home, join(home, 'bin/coordinator'), ...line.split(' '));
   assert.equal(coordinator('--version').trim(), `coordinator ${VERSION}`);
   assert.deepEqual(JSON.parse(coordinator('run 2pc-coordinator-crash --json')).blocked, ['p1', 'p2', 'p3']);
+  assert.match(coordinator('completions bash'), /--base-url/);
+
   coordinator('lab new 2pc --output mine.lab');
   assert.equal(JSON.parse(coordinator('lab check mine.lab --participants 2 --json')).result, 'none');
   assert.match(coordinator('export mine.lab --format tla'), /MODULE/);
+
   const [template] = coordinator('saga new').split(' ');
   coordinator(`saga new ${template} --output mine.yaml`);
   assert.equal(JSON.parse(coordinator('saga run mine.yaml --json')).ending, 'succeeded');
-  assert.match(coordinator('completions bash'), /--base-url/);
+
+  coordinator('design new outbox --output mine.design');
+  assert.equal(JSON.parse(coordinator('design check mine.design --json')).result, 'holds');
 }
 
 test('the CLI installs from the crates', () => {
   const folder = scratch();
-  for (const name of ['coordinator', ...LIBRARIES]) {
-    unpack(`${name}-${VERSION}.crate`, folder);
+  const crates = readdirSync(PACKAGES).filter((name) => name.endsWith('.crate'));
+  for (const crate of crates) {
+    cpSync(join(PACKAGES, crate), join(folder, crate));
     for (const licence of ['LICENSE-APACHE', 'LICENSE-MIT']) {
-      const text = readFileSync(join(folder, `${name}-${VERSION}`, licence), 'utf8');
-      assert.equal(text, readFileSync(join(ROOT, licence), 'utf8'), `${licence} of ${name}: is Git's core.symlinks off?`);
+      const text = run(folder, 'tar', '-xzOf', crate, `${basename(crate, '.crate')}/${licence}`);
+      assert.equal(text, readFileSync(join(ROOT, licence), 'utf8'), `${licence} of ${crate}: is Git's core.symlinks off?`);
     }
   }
-  const patches = LIBRARIES.flatMap((name) => ['--config', `patch.crates-io.${name}.path='${name}-${VERSION}'`]);
-  installAndUse(folder, '--path', `coordinator-${VERSION}`, ...patches);
+
+  installAndUse(folder, recipe('*.crate'));
 });
 
-test('the CLI installs from the archive on the site', { skip: !existsSync(join(ROOT, '.git')) && 'not a Git checkout' }, () => {
+test('the CLI installs from a Git URL', WITH_GIT, () => {
+  // Cargo keeps a copy of the repository for each URL, so the URL must not change between runs.
+  const clone = resolve(process.env.CARGO_TARGET_DIR, 'coordinator.git');
+  rmSync(clone, { recursive: true, force: true });
+  run(ROOT, 'git', 'clone', '--bare', '.', clone);
+
+  process.env.REPOSITORY = pathToFileURL(clone).href;
+  installAndUse(scratch(), recipe('--git URL').replace('URL', '"$REPOSITORY"'));
+});
+
+// The installation from Git compiles the same files, so this test stops before compiling.
+test('the archive on the site has every file of its commit, and its recipe finds the CLI', WITH_GIT, () => {
   const folder = scratch();
-  unpack(join(ROOT, 'dist/coordinator-source.tar.gz'), folder);
-  installAndUse(join(folder, 'coordinator'), '--path', 'cli');
+  const archive = 'coordinator-source.tar.gz';
+  cpSync(join(ROOT, 'dist', archive), join(folder, archive));
+
+  const resolveOnly = 'cargo() { shift; command cargo tree --depth 0 "$1" --manifest-path "$3/Cargo.toml"; }';
+  const script = recipe(`tar -xzf ${archive}`);
+  assert.match(script, /^cargo install --locked --path \S+$/m);
+  assert.ok(run(folder, 'sh', '-ec', `${resolveOnly}\n${script}`).startsWith(`coordinator v${VERSION} `));
+
+  const commit = run(folder, 'sh', '-c', `gzip -dc ${archive} | git get-tar-commit-id`).trim();
+  const files = run(ROOT, 'git', 'ls-tree', '-rz', '--name-only', commit).split('\0');
+  assert.deepEqual(files.filter((file) => !existsSync(join(folder, 'coordinator', file))), []);
 });

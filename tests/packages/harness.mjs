@@ -23,7 +23,7 @@ export function run(cwd, program, ...args) {
   return execFileSync(program, args, { cwd, shell, encoding: 'utf8', stdio: 'pipe' });
 }
 
-/** Extracts a package with fresh timestamps, so that Cargo does not reuse an earlier build. */
+/** Extracts a package into a folder. */
 export function unpack(name, folder) {
-  run(PACKAGES, 'tar', '-xzmf', name, '-C', folder);
+  run(PACKAGES, 'tar', '-xzf', name, '-C', folder);
 }

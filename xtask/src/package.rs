@@ -15,7 +15,7 @@ use crate::setup::Purpose;
 use crate::{browser, js, page};
 
 /// The tools that all packages together need.
-pub(crate) const PURPOSES: [Purpose; 2] = [Purpose::Test, Purpose::Wheel];
+pub(crate) const PURPOSES: [Purpose; 3] = [Purpose::Build, Purpose::Pages, Purpose::Wheel];
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The CLI and the libraries that it depends on.
 const CRATES: [&str; 8] = [
@@ -98,7 +98,7 @@ pub(crate) fn copy_licences(folder: &Path) -> Result<()> {
 }
 
 fn test(environment: &Environment, folder: &Path) -> Result<()> {
-    environment.say("testing the packages; this compiles the CLI twice and takes a few minutes")?;
+    environment.say("testing the packages; this compiles the CLI twice without optimisation, which takes a few minutes")?;
     let mut node = node_tests(environment, folder)?;
     node.env("CARGO_TARGET_DIR", files::built().join("package-tests"));
     run(node.env("CHROME", browser::headless().context("Chromium is not installed")?))
