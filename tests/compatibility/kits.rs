@@ -1,6 +1,6 @@
 //! Checks the released example of each kit, both with the released kit and with the current one.
 //!
-//! These tests need Python, Node.js and Go, which `cargo xtask test` installs. `tests/saga_code/released` covers the saga kits.
+//! These tests need Python, Node.js and Go, which `cargo xtask test --all` installs. `tests/saga_code/released` covers the saga kits.
 
 use std::{collections::BTreeSet, fs, path::Path, process::Command};
 
@@ -64,12 +64,35 @@ fn the_released_javascript_program_runs() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_released_go_program_runs() {
-    check_example("go", "go", |folder| {
-        let arguments = ["build", "-o", "protocol.exe", "main.go", "coordinator.go"];
-        succeed(Command::new("go").args(arguments).current_dir(folder));
-        vec![folder.join("protocol.exe").display().to_string()]
-    });
+fn the_released_javascript_test_of_a_saga_passes() {
+    let test = "test_check.mjs";
+    for release in releases_with(&format!("kits/saga-javascript/{test}")) {
+        let released = release.scratch_copy("kits/saga-javascript", "saga-test");
+        let current = released.join("current");
+        succeed(coordinator(&released).args(["saga", "new", "javascript", "--output", "current"]));
+        fs::copy(released.join(test), current.join(test)).expect("the folder is writable");
+
+        for folder in [released, current] {
+            let mut node = Command::new("node");
+            node.env("COORDINATOR", env!("CARGO_BIN_EXE_coordinator"));
+            succeed(node.args(["--test", test]).current_dir(folder));
+        }
+    }
+}
+
+/// The step `go` runs the modules with this name.
+mod go {
+    use super::*;
+
+    #[test]
+    #[ignore = "long: `cargo xtask test --all` runs it"]
+    fn the_released_go_program_runs() {
+        check_example("go", "go", |folder| {
+            let arguments = ["build", "-o", "protocol.exe", "main.go", "coordinator.go"];
+            succeed(Command::new("go").args(arguments).current_dir(folder));
+            vec![folder.join("protocol.exe").display().to_string()]
+        });
+    }
 }
 
 #[test]

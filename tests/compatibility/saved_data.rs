@@ -1,11 +1,12 @@
 //! Opens the recorded links, files and progress. `tests/e2e/compatibility.test.mjs` covers what needs the site.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fs};
 
 use coordinator_core::{
     scenario::{Link, Scenario},
     simulate::{is_recorded, simulate},
 };
+use coordinator_design::{Design, pattern_source};
 use coordinator_learn::{
     progress::{Change, Record},
     task_link::TaskLink,
@@ -15,7 +16,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::{
-    fixtures::{Release, V0_1_2, V0_1_3, V0_1_4, parse, releases_with},
+    fixtures::{Release, V0_1_2, V0_1_3, V0_1_4, V0_1_5, parse, releases_with},
     subset::missing,
 };
 
@@ -93,13 +94,41 @@ fn shared_links_keep_their_run_position_and_notes() {
 
 #[test]
 fn shared_links_keep_their_recording_or_workflow_model() {
-    for links in [V0_1_3, V0_1_4].map(|release| site(&release).links) {
+    for links in [V0_1_3, V0_1_4, V0_1_5].map(|release| site(&release).links) {
         let [recording, saga] = ["recording", "saga"].map(|name| run_in(&links[name]));
         for link in [&recording, &saga] {
             assert_eq!(Some(simulate(&link.scenario).digest()), link.check);
         }
         assert!(is_recorded(&recording.scenario));
         assert!(saga.scenario.program.as_ref().is_some_and(|it| it.workflow().is_some()));
+    }
+}
+
+#[test]
+fn shared_links_keep_their_design_or_script() {
+    let links = site(&V0_1_5).links;
+    let [design, script] = ["design", "script"].map(|name| run_in(&links[name]));
+    for link in [&design, &script] {
+        assert_eq!(Some(simulate(&link.scenario).digest()), link.check);
+    }
+    assert!(design.scenario.design().is_some());
+
+    let file: Value = parse(&script.scenario.to_json());
+    let text = "cash = $100; T1: r(cash for update) w(cash = cash - 80 if cash >= 80); T2: r(cash); order: T2 T1";
+    assert_eq!((file["script"].as_str(), script.cursor), (Some(text), Some(5)));
+}
+
+#[test]
+fn patterns_keep_their_ids_and_their_released_sources_compile() {
+    for release in releases_with("designs") {
+        for entry in fs::read_dir(release.path("designs")).expect("the folder exists") {
+            let path = entry.expect("the folder is readable").path();
+            let id = path.file_stem().and_then(|it| it.to_str()).expect("the name is an id");
+            assert!(pattern_source(id).is_some(), "{id}");
+
+            let source = fs::read_to_string(&path).expect(id);
+            assert_eq!(Design::parse(&source).err(), None, "{id}");
+        }
     }
 }
 

@@ -8,9 +8,9 @@ import { releasesWith } from '../compatibility/releases.mjs';
 import { source } from './harness/editor.mjs';
 import { block, live } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button, card, fragment, library, stage } from './harness/play.mjs';
+import { button, card, fragment, library, showPanel, stage } from './harness/play.mjs';
 import { file, restoreBackup, run, showsSource } from './harness/programs.mjs';
-import { DEFECTS, SAGA, cards, findings, verdict } from './harness/saga.mjs';
+import { DEFECTS, SAGA, calls, cards, findings, verdict } from './harness/saga.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
 const read = (path) => readFileSync(new URL(path, import.meta.url));
@@ -255,5 +255,60 @@ suite('data saved by 0.1.4', (test) => {
       if (path.startsWith('learn')) await live(page);
       await page.getByRole('button', { name: 'Sequence diagram', pressed: true }).first().waitFor();
     }
+  }, STILL);
+});
+
+suite('data saved by 0.1.5', (test) => {
+  const text = (name) => read(`../compatibility/00fc7335/${name}`).toString();
+  const { links, sources, local, session } = JSON.parse(text('site.json'));
+  const ACCEPTED = 'This saga has 1 accepted defect';
+  const DESIGN = 'lab.html#/design';
+
+  const accepted = (page) => page.getByRole('list', { name: 'Accepted defects' });
+
+  test('links open with their design, script, cell or accepted defect', async ({ page, url }) => {
+    await page.goto(url + links.design);
+    await showsSource(page, sources[DESIGN]);
+    await shows(page, 'The run that breaks the rule');
+
+    for (const [name, task] of [['accepted', 'CreateInvoice'], ['pasted', 'stock.hold']]) {
+      await page.goto(url + links[name]);
+      await accepted(page).getByText(task).first().waitFor();
+      await verdict(page, ACCEPTED);
+    }
+
+    await page.goto(url + links.script);
+    await becomes(() => slider(page).inputValue(), '5');
+    await showPanel(page, 'Setup');
+    const script = 'cash = $100\nT1: r(cash for update) w(cash = cash - 80 if cash >= 80)\nT2: r(cash)\norder: T2 T1';
+    await becomes(() => page.locator('#script').inputValue(), script);
+
+    await page.goto(url + links.isolation);
+    await page.getByRole('button', { name: '2 shards', pressed: true }).waitFor();
+    await page.getByRole('heading', { name: /read skew.*snapshot per shard/ }).waitFor();
+  }, STILL);
+
+  test('designs, roles and acceptances open whole', async ({ page, url }) => {
+    await restoreStorage(page, { local, session });
+    for (const path of [DESIGN, `${DESIGN}/inbox`]) {
+      await page.goto(url + path);
+      await showsSource(page, sources[path]);
+      await button(page, 'Files').click();
+      await page.getByRole('button', { name: /^Earlier/ }).click();
+      await eventually(async () => assert.match(await source(page), /^design 1 "Earlier"/));
+    }
+
+    // Only a function whose every row is confirmed gets this verdict.
+    await page.goto(url + SAGA);
+    await verdict(page, ACCEPTED);
+    await showsSource(page, sources[SAGA]);
+    await accepted(page).getByText('A hold expires').waitFor();
+    const role = (call) => calls(page).getByLabel(call).last().inputValue();
+    await becomes(() => Promise.all(['loyalty.reward', 'payments.refund'].map(role)), ['Has an optional effect', 'May have another amount']);
+
+    await button(page, 'Files').click();
+    await page.getByRole('button', { name: /^invoice\.asl\.json/ }).click();
+    await showsSource(page, text('sagas/invoice.asl.json'));
+    await accepted(page).getByText('Finance voids invoices by hand').waitFor();
   }, STILL);
 });

@@ -17,12 +17,12 @@ const env = { ...process.env, COORDINATOR_BASE_URL: '', PYTHONDONTWRITEBYTECODE:
 const IDENTIFIERS = new RegExp(`^(${[
   'id|aliases|protocol|result|ruling|property|blocked|convention|ending|need|class|goal|limit|specification|[A-Z]|[ps]\\d',
   'format|verdict|kind|machine|task|role|undoes|refusals|visited|applied|missing|repeated|kit|file|process|claim|interrupt',
-  'ruleId|level|uri|\\$schema',
+  'ruleId|level|uri|\\$schema|tasks|mistake|rule',
 ].join('|')})$`);
 /** Fields whose numbers depend on the machine or on how a search is implemented. */
 const STATISTICS = /^(states|transitions|depth|complete_depth|bytes|bytes_per_state|seconds|searches|calls)$/;
 /** Fields that tell a run to a person. A later release may choose other steps and lines. */
-const NARRATIVES = /^(cause|beats|marks)$/;
+const NARRATIVES = /^(cause|beats|marks|counterexample|broken_rule)$/;
 /** Model answers that use the parts of a kit that two-phase commit does not. */
 const ANSWERS = [['13', 'python', 'saga.py'], ['13', 'javascript', 'saga.mjs'], ['5', 'python', 'store.py'], ['5', 'javascript', 'store.mjs']];
 /** Starts a line of `commands.txt` whose flag the command always refuses. It is not run, so a later release may accept it. */
@@ -143,6 +143,7 @@ if (unused.length > 0) throw new Error(`No release has a command with these flag
 
 const sources = saveTemplates('lab', (id) => `lab/${id}.lab`);
 saveTemplates('saga', (id, text) => `sagas/${id}.${text.startsWith('{') ? 'json' : 'saga.yaml'}`);
+saveTemplates('design', (id) => `designs/${id}.design`);
 saveKits();
 saveRecordings();
 cpSync(fixtures, scratch, { recursive: true });
@@ -154,7 +155,7 @@ saveLines('commands.jsonl', commands);
 const library = JSON.parse(run(['list', '--json']).stdout).scenarios;
 const golden = readdirSync(join(checkout, 'tests/scenarios')).filter((name) => name.endsWith('.txt'));
 const examples = [...read(checkout, 'docs/scenario-file.md').matchAll(/```json\n(.*?)```/gs)];
-// The scenario files that the commands wrote hold recordings and workflow models.
+// The scenario files that the commands wrote hold recordings, workflow models, designs and scripts.
 const files = commands.flatMap(({ args }) => args.filter((name, index) => args[index - 1] === '--output' && name.endsWith('.run.json')));
 // Saga code has no `saga run`, so its models come from the first link of each report.
 const links = results.filter(({ row }) => row.args.includes('--exec') && row.args.includes('--json'))

@@ -1,6 +1,6 @@
 // Records the links, files and storage that a released site writes. Usage: node site.mjs DIST FIXTURES
 // The steps use the controls of the newest release, so extend them for each kind of data that it adds. Run cli.mjs first.
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { Buffer } from 'node:buffer';
 import process from 'node:process';
@@ -10,11 +10,15 @@ import { setSource, source } from '../../e2e/harness/editor.mjs';
 import { sharedLink } from '../../e2e/harness/header.mjs';
 import { block, live, predict } from '../../e2e/harness/learn.mjs';
 import { PATIENCE_MS, setTimeLimits } from '../../e2e/harness/patience.mjs';
-import { button, link, seek } from '../../e2e/harness/play.mjs';
+import { addressAfter, button, fragment, link, seek, showPanel } from '../../e2e/harness/play.mjs';
 import { STILL, check, download, file, run, showsSource } from '../../e2e/harness/programs.mjs';
 import { DEFECTS, SAGA, pick, verdict } from '../../e2e/harness/saga.mjs';
 import { serve } from '../../e2e/harness/server.mjs';
 import { exercises } from '../exercises.mjs';
+import { releasesWith } from '../releases.mjs';
+import { PASTED, accept, declare } from './pasted.mjs';
+
+const SCRIPT = 'cash = $100\nT1: r(cash for update) w(cash = cash - 80 if cash >= 80)\nT2: r(cash)\norder: T2 T1';
 
 const [dist, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const server = await serve(dist, '/');
@@ -32,8 +36,12 @@ const links = {};
  */
 const sources = {};
 
-const read = (/** @type {string} */ name) => readFileSync(join(fixtures, name), 'utf8');
+/** Returns a fixture of this release, or else of an earlier one. */
+const read = (/** @type {string} */ name) =>
+  (existsSync(join(fixtures, name)) ? readFileSync(join(fixtures, name), 'utf8') : releasesWith(name)[0].read(name));
+const fixture = (/** @type {string} */ path) => file(basename(path), read(path));
 const relative = (/** @type {string} */ url) => url.replace(server.url, '');
+const share = async (/** @type {string} */ name) => (links[name] = relative(await sharedLink(page)));
 
 /** @param {string} path */
 async function open(path) {
@@ -90,7 +98,7 @@ async function programs() {
   await write(own, `${sources[own]}// My program\n`);
   await run(page);
   await seek(page, 12);
-  links.recording = relative(await sharedLink(page));
+  await share('recording');
   await button(page, 'Messages').click();
 }
 
@@ -134,17 +142,14 @@ async function details() {
   await page.waitForFunction(() => localStorage.getItem('coordinator-learn-details'));
 }
 
-/** Shares a finding in code and an open question. Leaves a definition with answers and settings, and the code as an earlier version. */
+/** Shares a finding in code and an open question. Leaves the code and a definition with answers as earlier versions. */
 async function saga() {
-  const fixture = (/** @type {string} */ path) => file(basename(path), read(path));
-  const share = async (/** @type {string} */ name) => (links[name] = relative(await sharedLink(page)));
   await open(SAGA);
   await pick(page, fixture('kits/saga-javascript/defect.mjs'));
   await verdict(page, DEFECTS);
   await share('code');
 
   await pick(page, fixture('sagas/open.asl.json'));
-  sources[SAGA] = read('sagas/open.asl.json');
   await verdict(page, 'The verdict depends on 2 questions');
   await share('questions');
   const answer = (/** @type {string} */ name) => button(page.getByRole('group', { name: 'Question' }).first(), name).click();
@@ -161,6 +166,61 @@ async function saga() {
   await share('saga');
 }
 
+/** Shares an accepted defect of a definition and of a pasted function. Leaves the function open, with its roles. */
+async function acceptances() {
+  await open(SAGA);
+  await button(page, 'What was checked').click();
+  // The settings that `saga` leaves would find further defects.
+  await page.getByLabel('Failing compensations').selectOption('1');
+  await page.getByLabel(/^Strict/).uncheck();
+  await page.getByLabel(/^Outage/).check();
+  await page.waitForFunction(() => !/"(strict|outage)"/.test(localStorage.getItem('coordinator-saga') ?? ''));
+
+  await open(SAGA);
+  await pick(page, fixture('sagas/invoice.asl.json'));
+  await showsSource(page, read('sagas/invoice.asl.json'));
+  await page.locator('.is-stale').first().waitFor({ state: 'detached' });
+  await accept(page, 'Finance voids invoices by hand');
+  await share('accepted');
+
+  await declare(page, PASTED);
+  sources[SAGA] = PASTED;
+  await share('pasted');
+}
+
+/** Leaves the user's design and their version of a pattern, each with a backup, and shares a broken rule. */
+async function designs() {
+  for (const [path, id] of [['lab.html#/design/inbox', 'inbox-marks-first'], ['lab.html#/design', 'outbox-dual-write']]) {
+    await open(path);
+    await write(path, `${read(`designs/${id}.design`).replace(/".*"/, '"Earlier"')}// Earlier: ${id}\n`);
+    // Deleting a whole source saves it as a backup.
+    await setSource(page, '');
+    await write(path, `${read(`designs/${id}.design`)}// Mine: ${id}\n`);
+  }
+
+  await page.getByText('The run that breaks the rule').waitFor();
+  await page.locator('.design-verdict', { hasText: 'Broken: Every order ships' }).waitFor({ state: 'attached' });
+  await share('design');
+}
+
+/** Shares a script with values and an order, and a cell of the table of isolation levels. */
+async function stores() {
+  await open('#/play/kv-lost-update@0');
+  await showPanel(page, 'Setup');
+  const before = await fragment(page);
+  await page.locator('#script').fill(SCRIPT);
+  await page.locator('#script').blur();
+  await addressAfter(page, before);
+  await seek(page, 5);
+  await share('script');
+
+  await open('compare.html#/compare?table=isolation');
+  await button(page, '2 shards').click();
+  await page.getByRole('button', { name: /^Snapshot per shard, read skew/ }).click();
+  await page.waitForURL(/cell=kv-shard-snapshot/);
+  links.isolation = relative(page.url());
+}
+
 /** Returns the JSON in the attachment of each link that has one. */
 function attachments() {
   const codes = Object.entries(links).map(([name, url]) => [name, url.split('?review=1')[1]]).filter(([, code]) => code);
@@ -168,7 +228,7 @@ function attachments() {
 }
 
 try {
-  for (const step of [stages, programs, customTask, progress, details, saga]) await step();
+  for (const step of [stages, programs, customTask, progress, stores, details, saga, acceptances, designs]) await step();
   const storage = await page.evaluate(() => ({ local: { ...localStorage }, session: { ...sessionStorage } }));
   const pages = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.html')).sort();
   const site = { links, attachments: attachments(), sources, ...storage, pages, exercises: exercises(dist) };

@@ -1,0 +1,3 @@
+StartAt: GetReport
+States:
+  GetReport: { Type: Task, Resource: report, End: true }
