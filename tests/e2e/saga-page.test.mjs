@@ -1,12 +1,13 @@
 // Check my saga: its first screen, fixes, questions, exports and layout.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { editor, markedLines, setSource, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
 import { SIZES, clipped } from './harness/layout.mjs';
 import { tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, stage } from './harness/play.mjs';
+import { button, stage, step } from './harness/play.mjs';
 import { STILL, download, file, showsSource } from './harness/programs.mjs';
 import { DEFECTS, PASSED, SAGA, cards, findings, pick, template, verdict } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
@@ -64,6 +65,21 @@ suite('the page Check my saga', (test) => {
     await showsSource(page, TRIP);
     await uncaught.waitFor();
   }, STILL);
+
+  test('plays the run of a defect', async ({ page, open }) => {
+    await open(`${SAGA}/step-functions`);
+    // The check starts on a timer.
+    await eventually(async () => {
+      await page.clock.runFor(250);
+      assert.equal(await button(page, 'Apply fix').count(), 1);
+    });
+
+    await button(page, 'Watch this run').click();
+    await button(page, 'Pause').waitFor();
+    const first = await step(page);
+    await page.clock.runFor(5_000);
+    await eventually(async () => assert.ok((await step(page)) > first));
+  }, MOTION);
 
   test('shows the repaired run before the next finding', async ({ page, open }) => {
     const repaired = page.getByRole('group', { name: 'Repaired run' });

@@ -45,8 +45,11 @@ async function newContext(options) {
  */
 function slowDown(context) {
   const newPage = context.newPage.bind(context);
-  context.newPage = async () => {
+  context.newPage = async ({ isIdle = false } = {}) => {
     const page = await newPage();
+    // A slowed page occupies a core even while it does nothing.
+    if (isIdle) return page;
+
     const devtools = await context.newCDPSession(page);
     await devtools.send('Emulation.setCPUThrottlingRate', { rate: SLOWDOWN });
     return page;

@@ -38,7 +38,7 @@ class WarmContext {
   async start(context, folder, base) {
     this.context = context;
     this.server = await serve(folder, base);
-    this.keeper = await context.newPage();
+    this.keeper = await context.newPage({ isIdle: true });
     await this.keeper.goto(`${this.server.url}missing`);
 
     const newPage = context.newPage.bind(context);
