@@ -11,6 +11,5 @@ WebAssembly.instantiateStreaming = async (source, imports) => {
     : WebAssembly.instantiate(await response.arrayBuffer(), imports);
 };
 
-/** The application's memory, which the benchmarks measure. */
-export const { memory } = await init();
+await init();
 start(new URL('..', import.meta.url));

@@ -12,6 +12,8 @@ pub mod routes;
 pub mod run;
 pub mod widgets;
 
+#[cfg(feature = "course")]
 mod compat;
+#[cfg(feature = "course")]
 #[doc(hidden)]
 pub use compat::*;

@@ -3,7 +3,9 @@
 pub mod check;
 pub mod compare;
 pub mod embed;
+#[cfg(feature = "course")]
 pub mod lab;
+#[cfg(feature = "course")]
 pub mod learn;
 pub mod play;
 pub mod present;

@@ -20,13 +20,14 @@ use coordinator_core::{
     simulate::simulate,
 };
 
+#[cfg(feature = "saga")]
+use crate::saga::SagaCheck;
 use crate::{
     crash_map, design,
     messages::{
         CONVENTION, Figures, Reply, Request, SmallerCase, Ticket, split_options, with_options,
     },
     safeguard,
-    saga::SagaCheck,
 };
 use check::Checking;
 use programs::{Judging, Weighing};
@@ -61,6 +62,7 @@ enum Work {
     Cell(CellWork),
     Judge(Box<Judging>),
     Writes(Box<Weighing>),
+    #[cfg(feature = "saga")]
     Saga(Box<SagaCheck>),
     /// The runs left to simulate, and the results not yet reported.
     Batch {
@@ -116,6 +118,7 @@ impl JobQueue {
                 Weighing::new(&link, settings).map(|it| Work::Writes(Box::new(it)))
             }
             Request::Batch { link, rates, seeds } => batch(&link, rates, seeds.0..seeds.1),
+            #[cfg(feature = "saga")]
             Request::Saga { input, settings } => match SagaCheck::new(input, settings) {
                 Ok(check) => Ok(Work::Saga(Box::new(check))),
                 Err(error) => return Some((ticket, error.reply(true))),
@@ -163,6 +166,7 @@ impl JobQueue {
         let reply = match job.work {
             Work::Check(checking) => checking.stopped(job.figures),
             Work::Writes(weighing) => weighing.answer(),
+            #[cfg(feature = "saga")]
             Work::Saga(check) => check.stopped(),
             Work::Cell(_) | Work::Judge(_) => Reply::Failed("the search was stopped".into()),
             Work::Batch { tally, .. } => Reply::Tallied { tally, ended: true },
@@ -178,6 +182,7 @@ impl Job {
             Work::Batch { tally, .. } => {
                 Reply::Tallied { tally: core::mem::take(tally), ended: false }
             }
+            #[cfg(feature = "saga")]
             Work::Saga(check) => check.news().unwrap_or(Reply::Progress(self.figures)),
             _ => Reply::Progress(self.figures),
         }
@@ -200,6 +205,7 @@ impl Job {
                 self.figures = Figures::of_states(weighing.states());
                 reply
             }
+            #[cfg(feature = "saga")]
             Work::Saga(check) => {
                 let reply = check.advance();
                 self.figures = Figures::of_states(check.states().into());

@@ -4,6 +4,7 @@
 //! page's [`messages`] and handles new ones between slices.
 
 pub mod messages;
+#[cfg(feature = "saga")]
 pub mod saga;
 
 pub mod crash_map;

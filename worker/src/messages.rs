@@ -24,10 +24,12 @@ use coordinator_learn::{
 pub use envelope::{Unread, decode, encode};
 use serde::{Deserialize, Serialize};
 
-use crate::{safeguard::Safeguard, saga};
+use crate::safeguard::Safeguard;
+#[cfg(feature = "saga")]
+use crate::saga;
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 28;
+pub const VERSION: u32 = 29;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -116,13 +118,6 @@ pub enum Request {
         /// The request that began the search.
         ticket: Ticket,
     },
-    /// Imports a saga and searches its failures.
-    Saga {
-        /// The saga.
-        input: saga::Input,
-        /// The failures to inject, and how to judge them.
-        settings: coordinator_saga::Settings,
-    },
     /// Crashes a process at every moment of a run.
     CrashMap {
         /// The run.
@@ -146,6 +141,15 @@ pub enum Request {
     Design {
         /// The source.
         source: String,
+    },
+    // Variants are encoded by position, so this one stays last: a page without the feature may use a worker with it.
+    /// Imports a saga and searches its failures.
+    #[cfg(feature = "saga")]
+    Saga {
+        /// The saga.
+        input: saga::Input,
+        /// The failures to inject, and how to judge them.
+        settings: coordinator_saga::Settings,
     },
 }
 

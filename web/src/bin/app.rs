@@ -7,7 +7,7 @@ use coordinator_web::{
         later::{Arrival, Later, Source},
     },
     hooks::{use_address, use_theme},
-    pages::{compare::Compare, lab::Lab, learn},
+    pages::compare::Compare,
     platform::{media::reduced_motion, page, panic_banner, pending_effects},
     routes::Screen,
     run::{
@@ -25,7 +25,9 @@ fn main() {
         // If a chunk fails to load, the static page remains. It is either readable on its own, or a loading message
         // that says what to do.
         Some("compare") => spawn_local(async { drop(parts::compare().await) }),
+        #[cfg(feature = "course")]
         Some("lab") => spawn_local(async { drop(parts::lab().await) }),
+        #[cfg(feature = "course")]
         Some("learn") => spawn_local(async { drop(parts::learn().await) }),
         _ => playground(),
     }
@@ -66,7 +68,9 @@ const SOURCE: Source = Source(|| Box::pin(async { parts::later().await.ok() }));
 /// Code that a first visit does not need. In a release build, each entry becomes a chunk that is fetched on demand and
 /// contains the code reachable only from that entry.
 mod parts {
-    use super::{Compare, Lab, Later, Opening, learn, open};
+    use super::{Compare, Later, Opening, open};
+    #[cfg(feature = "course")]
+    use coordinator_web::pages::{lab::Lab, learn};
     use wasm_split_helpers::SplitLoaderError;
 
     macro_rules! parts {
@@ -97,9 +101,11 @@ mod parts {
         compare: () = drop(yew::Renderer::<Compare>::new().render());
 
         /// The Lab page.
+        #[cfg(feature = "course")]
         lab: () = drop(yew::Renderer::<Lab>::new().render());
 
         /// Learn's interactive widgets.
+        #[cfg(feature = "course")]
         learn: () = learn::mount();
     }
 }

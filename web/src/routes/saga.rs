@@ -3,9 +3,11 @@
 use std::rc::Rc;
 
 use coordinator_core::scenario::Link;
-use coordinator_saga::Attachment;
 
 use super::{LAB_PAGE, SAGA_ROUTE};
+
+/// The text between a run and its attachment. It is repeated here so that Play can be built without the saga crate.
+const ATTACHMENT: &str = "?review=";
 
 /// The content of a saga URL.
 #[derive(Clone, Debug, PartialEq)]
@@ -14,7 +16,7 @@ pub enum Content {
     Saved,
     /// The template with this id, which may not exist.
     Template(String),
-    /// A run, which includes the model but not its source, and the encoded [`Attachment`] if the URL has one.
+    /// A run, which includes the model but not its source, and the encoded attachment if the URL has one.
     Run(Rc<Link>, Option<Rc<str>>),
 }
 
@@ -30,13 +32,13 @@ pub fn of_template(id: &str) -> String {
 
 /// Returns the root-relative URL of a run and its encoded attachment, or `None` if the run is too long.
 pub(crate) fn of_run(link: &Link, attachment: Option<&str>) -> Option<String> {
-    let query = attachment.map(|it| format!("{}{it}", Attachment::QUERY));
+    let query = attachment.map(|it| format!("{ATTACHMENT}{it}"));
     Some(super::lab::of(link)? + &query.unwrap_or_default())
 }
 
 /// Splits a fragment into its run and its encoded attachment.
 pub(super) fn split_attachment(fragment: &str) -> (&str, Option<Rc<str>>) {
-    let parts = fragment.split_once(Attachment::QUERY);
+    let parts = fragment.split_once(ATTACHMENT);
     parts.map_or((fragment, None), |(run, attachment)| (run, Some(attachment.into())))
 }
 
@@ -51,6 +53,12 @@ pub(super) fn parse(fragment: &str) -> Option<Content> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[cfg(feature = "course")]
+    #[test]
+    fn an_attachment_is_marked_as_in_the_links_of_the_cli() {
+        assert_eq!(ATTACHMENT, coordinator_saga::Attachment::QUERY);
+    }
 
     #[test]
     fn a_url_opens_the_saved_file_or_a_template() {
