@@ -158,9 +158,9 @@ impl fmt::Display for Score {
 fn task_counterexample(task: &Task, wrong: &WrongAnswer, source: &str) -> Option<Scenario> {
     let mut task = task.clone();
     task.checks.retain(|check| check.name == wrong.check && !check.finds && check.query.is_some());
-    let mut job = Job::of_task(&programs::start("cause", source), &task, false);
+    let mut job = Job::of_task(&programs::start(source), &task, false);
     while job.advance().expect("the program runs").is_some() {}
-    let outcome = job.finish(&programs::replies("cause", source, &job.questions()));
+    let outcome = job.finish(&programs::replies(source, &job.questions()));
     let Ok(Outcome::Task(mut outcome)) = outcome else { panic!("{outcome:?}") };
     let link = outcome.checks.pop()?.link?;
     Some(Link::parse(&link).expect("the link is valid").scenario)

@@ -15,9 +15,9 @@ use crate::programs::{replies, start};
 
 /// Sends a request to a new session, as the page does.
 fn execute(source: &str, request: &str) -> Result<String, Error> {
-    let mut job = JsonJob::new(&start("live", source), request)?;
+    let mut job = JsonJob::new(&start(source), request)?;
     while job.advance()?.is_some() {}
-    job.finish(&replies("live", source, &job.questions()))
+    job.finish(&replies(source, &job.questions()))
 }
 
 fn play(source: &str, like: Option<Scenario>) -> Scenario {

@@ -44,6 +44,8 @@ use coordinator_core::{
 
 use crate::{random::Random, report::Tally, trial::Trial};
 
+/// The numbers of mutants in the quick tests and in the gate.
+const QUICK_SAMPLE: usize = 20;
 const SAMPLE: usize = 200;
 const STATES: u32 = 100_000;
 
@@ -56,7 +58,17 @@ fn setting<T: FromStr>(name: &str, default: T) -> T {
 
 #[test]
 fn the_search_finds_every_violation_that_a_run_shows() {
-    let (count, states) = (setting("MUTANTS", SAMPLE), setting("MUTANTS_STATES", STATES));
+    compare_on_mutants(setting("MUTANTS", QUICK_SAMPLE));
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn it_does_so_on_a_sample_with_every_operator_and_fault() {
+    compare_on_mutants(SAMPLE);
+}
+
+fn compare_on_mutants(count: usize) {
+    let states = setting("MUTANTS_STATES", STATES);
     let originals = mutants::originals();
     let mutants = mutants::mutants(&originals, setting("MUTANTS_SEED", 1)).enumerate();
     let (mut tally, mut failed) = (Tally::default(), vec![]);

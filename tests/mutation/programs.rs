@@ -6,6 +6,7 @@ use std::{
     io::{BufRead, BufReader, Write},
     path::Path,
     process::{Child, ChildStdout, Command, Stdio},
+    thread,
 };
 
 use coordinator_program::{Error, Language, Session, Source, Task, Transport};
@@ -35,9 +36,10 @@ impl Drop for Python {
     }
 }
 
-/// Starts a Python program in a folder of this name, which no other test may use.
-fn spawn(folder: &str, source: &str) -> Python {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(folder);
+/// Starts a Python program in a folder of this test's own. The test harness names each thread after its test.
+fn spawn(source: &str) -> Python {
+    let test = thread::current().name().expect("a test runs in this thread").replace("::", "-");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("mutation").join(test);
     fs::create_dir_all(&folder).expect("the folder is writable");
     for (name, text) in Language::Python.files(source) {
         fs::write(folder.join(name), text).expect("the folder is writable");
@@ -49,13 +51,13 @@ fn spawn(folder: &str, source: &str) -> Python {
     Python(child, output)
 }
 
-pub(crate) fn start(folder: &str, source: &str) -> Session {
-    Session::start(Box::new(spawn(folder, source)), Source::Declared).expect("the program starts")
+pub(crate) fn start(source: &str) -> Session {
+    Session::start(Box::new(spawn(source)), Source::Declared).expect("the program starts")
 }
 
 /// Returns the replies of a fresh instance, for the determinism check.
-pub(crate) fn replies(folder: &str, source: &str, questions: &[String]) -> Vec<String> {
-    let mut second = spawn(folder, source);
+pub(crate) fn replies(source: &str, questions: &[String]) -> Vec<String> {
+    let mut second = spawn(source);
     questions.iter().map(|it| second.exchange(it).expect("Python replies")).collect()
 }
 
@@ -88,7 +90,7 @@ fn the_search_finds_every_violation_that_a_run_of_a_program_shows() {
     for number in 0..setting("PROGRAM_MUTANTS", SAMPLE) {
         let mut random = Random(number as u64 + 1);
         let (source, line) = mutant(originals[number % originals.len()], &mut random);
-        let session = start("program-mutant", &source);
+        let session = start(&source);
         let query = bounds::query(session.program(), STATES, &mut random);
         let mut trial = Trial::play(&query, &mut random);
         trial.search(&query);
