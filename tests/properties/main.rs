@@ -1,5 +1,5 @@
 //! Random schedules and faults: no promise is broken that the protocols make, replay is exact, and
-//! no bytes make a reader panic. A few hundred cases each; `cargo xtask test` runs three thousand, and
+//! no bytes make a reader panic. A few hundred cases each; `cargo xtask test sweeps` runs three thousand, and
 //! `COORDINATOR_CASES=100000 cargo test -p coordinator-tests --test properties` as many as it says.
 
 mod advice;

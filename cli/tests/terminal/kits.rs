@@ -1,10 +1,11 @@
 //! The kits that `coordinator program new` writes, and the schema of the wire protocol.
 //!
-//! These tests need Python, Node.js and Go, which `cargo xtask test` installs.
+//! These tests need Python, Node.js and Go, which `cargo xtask test --all` installs.
 #![cfg(test)] // Lets Clippy accept `unwrap` in helpers.
 
 mod answers;
 mod compiled;
+mod go;
 mod live;
 mod replies;
 
@@ -213,13 +214,6 @@ fn python_example_matches_the_template() {
 fn javascript_example_matches_the_template() {
     let bug = "console.info('printed text'); throw new Error('planted')";
     check_example("javascript", "this.append('end')", bug);
-}
-
-#[test]
-#[ignore = "long: `cargo xtask test --all` runs it"]
-fn go_example_matches_the_template() {
-    let bug = r#"fmt.Println("printed text"); panic("planted")"#;
-    check_example("go", r#"c.Append(Body{"type": "end"})"#, bug);
 }
 
 #[test]

@@ -1,76 +1,16 @@
-//! State that the Go and Rust kits preserve, and mistakes that they report.
+//! Mistakes that the kits of compiled languages report.
 
 use std::fs;
 
-use serde_json::{Value, json};
-
-use super::{Instance, Project};
+use super::Project;
 use crate::heard::say;
 
-/// Changes values through one name in `OnStart`, and reads them through another.
-const GO: &str = r#"package main
-
-import "fmt"
-
-type Vote struct{ Count int }
-
-type Participant struct {
-	Process
-	Rest, All    []int
-	Yes, Voted   map[string]bool
-	First, Again *Vote
-	Current      *Vote
-	Votes        []Vote
-	Rounds       map[string]map[string]bool
-	Skipped      int            `json:"-"`
-	Empty        map[string]int `json:",omitempty"`
-	Number       any
-	Arrivals     Set
-	Pending      Body
-	Polls        int
-}
-
-func (p *Participant) OnBoot(log []Body) {
-	p.All, p.Yes, p.First, p.Votes = []int{1, 2, 3}, map[string]bool{}, &Vote{}, []Vote{{}, {}}
-	p.Rest, p.Voted, p.Again, p.Current = p.All[1:], p.Yes, p.First, &p.Votes[1]
-	p.Rounds = map[string]map[string]bool{"WAIT": p.Yes}
-	p.Skipped, p.Empty, p.Number, p.Arrivals = 4, map[string]int{}, 5, Set{"p2", "p1", "p2"}
-	p.Pending = Body{"type": "M", "to": Set{"p1"}}
-}
-
-func (p *Participant) OnStart() {
-	p.Rest[0], p.Voted["p1"], p.Again.Count, p.Current.Count, p.Empty["a"] = 9, true, 6, 7, 8
-	p.report(fmt.Sprint(p.All, p.Yes, p.Rounds, *p.First, p.Votes, p.Skipped, p.Number == 5, p.Arrivals, p.Polls))
-}
-
-func (p Participant) report(text string) { p.Send(Body{"type": "M", "seen": text}, "p1") }
-
-func (p *Participant) Awaits(timer string) []string {
-	p.Polls++
-	return nil
-}
-
-func main() {
-	role := Role{&Participant{}, "A", map[string]string{"A": "undecided"}, map[string]int{"t": 1}}
-	Serve(Program{"Test", "commit", map[string]Role{"participant": role}, nil, nil})
-}
-"#;
-
-#[test]
-#[ignore = "long: `cargo xtask test --all` runs it"]
-fn go_preserves_what_json_loses() {
-    let project = Project::new("go", "preserved");
-    fs::write(project.main(), GO).unwrap();
-    let mut instance = Instance::start(&project.build());
-    assert_eq!(instance.exchange(&json!({ "hello": 1 }))["log"], "full");
-    let booted = instance.ask(&Value::Null, &json!({ "boot": [] }));
-    let reply = instance.ask(&booted["state"], &json!({ "start": true }));
-    let seen = "[1 9 3] map[p1:true] map[WAIT:map[p1:true]] {6} [{0} {7}] 4 true [p2 p1 p2] 1";
-    assert_eq!(reply["do"][0]["body"]["seen"], seen, "{booted}\n{reply}");
-}
-
 /// Edits an example, and returns the line of the first edit and the output of a run that ends with `status`.
-fn run_edited(project: &Project, edits: &[(&str, &str)], status: i32) -> (usize, String) {
+pub(super) fn run_edited(
+    project: &Project,
+    edits: &[(&str, &str)],
+    status: i32,
+) -> (usize, String) {
     let source = fs::read_to_string(project.main()).unwrap();
     let line = source.split_once(edits[0].0).unwrap().0.matches('\n').count() + 1;
     let source = edits.iter().fold(source, |text, (old, new)| text.replacen(old, new, 1));
@@ -78,38 +18,6 @@ fn run_edited(project: &Project, edits: &[(&str, &str)], status: i32) -> (usize,
     let heard = say(&["program", "run", "--reply-timeout", "120", "--", &project.build()[0]]);
     let heard = heard.exits(status);
     (line, heard.out + &heard.err)
-}
-
-#[test]
-#[ignore = "long: `cargo xtask test --all` runs it"]
-fn go_reports_handlers_that_would_have_no_effect() {
-    for (method, message) in [
-        ("(p *Participant) OnMesage(", "Participant.OnMesage is never called"),
-        ("(p *Participant) onMessage(", "Participant.onMessage is never called"),
-        ("(p Participant) OnMessage(", "Participant.OnMessage changes only a copy"),
-    ] {
-        let (line, text) = run_edited(
-            &Project::new("go", "handlers"),
-            &[("(p *Participant) OnMessage(", method)],
-            2,
-        );
-        assert!(text.contains(&format!("main.go:{line}: {message}")), "{text}");
-    }
-}
-
-#[test]
-#[ignore = "long: `cargo xtask test --all` runs it"]
-fn go_reports_fields_that_cannot_be_saved() {
-    let field = "Yes, No Set";
-    let stored = ("c.State = \"WAIT\"", "c.State, c.Last = \"WAIT\", c.Yes");
-    for (edits, status, message) in [
-        (&[(field, "Yes, No Set; State string")][..], 2, "Coordinator.State hides"),
-        (&[(field, "Yes, No Set `json:\"votes\"`")], 2, "coordinator.No is saved as \"votes\""),
-        (&[(field, "Yes, No Set; Last any"), stored], 1, "Last holds a main.Set in an interface"),
-    ] {
-        let (_, text) = run_edited(&Project::new("go", "fields"), edits, status);
-        assert!(text.contains(message), "{text}");
-    }
 }
 
 #[test]

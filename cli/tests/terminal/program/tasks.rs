@@ -21,13 +21,24 @@ macro_rules! task_tests {
             #[test]
             #[ignore = "long: `cargo xtask test --all` runs it"]
             fn only_the_answer_passes_in_python() {
-                assert_task(Task::numbered($number).unwrap(), Language::Python);
+                let task = Task::numbered($number).unwrap();
+                assert_only_the_answer_passes(task, Language::Python);
+                assert_wrong_answers_fail("py", task, Language::Python, &task.wrong);
             }
 
             #[test]
             #[ignore = "long: `cargo xtask test --all` runs it"]
             fn only_the_answer_passes_in_javascript() {
-                assert_task(Task::numbered($number).unwrap(), Language::JavaScript);
+                let task = Task::numbered($number).unwrap();
+                assert_only_the_answer_passes(task, Language::JavaScript);
+                assert_wrong_answers_fail("mjs", task, Language::JavaScript, &task.wrong[..1]);
+            }
+
+            #[test]
+            #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
+            fn large_sweep_of_wrong_answers_in_javascript() {
+                let task = Task::numbered($number).unwrap();
+                assert_wrong_answers_fail("sweep", task, Language::JavaScript, &task.wrong[1..]);
             }
 
             #[test]
@@ -100,12 +111,11 @@ fn every_lesson_has_a_complete_task() {
     }
 }
 
-/// Asserts that the starter fails with a hint, the answer passes, and each wrong answer fails as stated.
-fn assert_task(task: &Task, language: Language) {
+/// Asserts that the starter fails with a hint, and that the answer passes.
+fn assert_only_the_answer_passes(task: &Task, language: Language) {
     let context = format!("task {} in {language:?}", task.number);
-    let check = |source: &str| failure(language.extension(), task, language, source);
-    let starter =
-        check(task.starter(language)).unwrap_or_else(|| panic!("the starter of {context} passes"));
+    let starter = failure(language.extension(), task, language, task.starter(language));
+    let starter = starter.unwrap_or_else(|| panic!("the starter of {context} passes"));
     assert_ne!(starter["because"], "RUNS", "the starter of {context} has an error");
     assert_ne!(
         starter["hints"],
@@ -121,9 +131,16 @@ fn assert_task(task: &Task, language: Language) {
             assert!(why.contains("With the built-in two-phase commit"), "{context}: {why}");
         }
     }
-    for wrong in &task.wrong {
+}
+
+/// Asserts that each wrong answer fails the stated check, for the stated reason and with its hints.
+fn assert_wrong_answers_fail(test: &str, task: &Task, language: Language, answers: &[WrongAnswer]) {
+    let context = format!("task {} in {language:?}", task.number);
+    for wrong in answers {
         let edits = if language == Language::Python { &wrong.python } else { &wrong.javascript };
-        let failed = check(&edited(task.answer(language), edits)).unwrap_or_default();
+        let source = edited(task.answer(language), edits);
+        let failed = failure(test, task, language, &source).unwrap_or_default();
+
         let found = (failed["name"].as_str(), failed["because"].as_str());
         assert_eq!(found, (Some(&*wrong.check), Some(&*wrong.because)), "{context}: {}", wrong.why);
         let hints = failed["hints"].as_array().unwrap().iter().map(|it| it["nudge"].as_str());
