@@ -68,8 +68,8 @@ jobs:
             ~/.npm
           key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', '*/*/requirements.txt') }}
           restore-keys: tools-${{ runner.os }}-
-      - run: cargo xtask setup --for test --yes
-      - run: node --test tests/smoke/serve.test.mjs
+      - run: cargo xtask setup --yes
+      - run: eval "$(cargo xtask env)" && node --test --test-concurrency=1 tests/smoke/*.test.mjs
       - run: cargo xtask package --yes
         if: ${{ !cancelled() }}
 

@@ -1,32 +1,14 @@
-// Smoke test of `cargo xtask serve`. It compiles the site again, so it is not part of `cargo xtask test`.
+// Smoke test of `cargo xtask serve`. It compiles the site again, so it is not part of the gate.
 // `tests/e2e/journeys.test.mjs` covers the pages themselves.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
+import { startSearch } from '../e2e/harness/check.mjs';
+import { endsAs } from '../e2e/harness/play.mjs';
 import { sharedBrowser } from '../e2e/harness/shared-browser.mjs';
+import { startServer } from './server.mjs';
 
 const browser = sharedBrowser();
-
-/** Starts the server on a free port. `printed` resolves to the first match of a pattern in its output. */
-function startServer() {
-  const child = spawn('cargo', ['xtask', 'serve', '--port', '0'], { cwd: new URL('../..', import.meta.url) });
-  const streams = [child.stdout, child.stderr];
-  let output = '';
-  for (const stream of streams) stream.on('data', (text) => (output += text));
-  const printed = (pattern) => new Promise((resolve, reject) => {
-    const look = () => {
-      const match = pattern.exec(output);
-      if (match) resolve(match);
-      else if (output.includes('Fix the error')) reject(new Error(`the build failed:\n${output}`));
-    };
-    look();
-    for (const stream of streams) stream.on('data', look);
-    child.on('error', reject);
-    child.on('close', (status) => reject(new Error(`cargo xtask serve exited with status ${status}:\n${output}`)));
-  });
-  return { printed, stop: () => child.kill() };
-}
 
 describe('cargo xtask serve', () => {
   let server;
@@ -34,13 +16,22 @@ describe('cargo xtask serve', () => {
   /** A page that was opened before the build finished. */
   let early;
   let earlyStatus;
+  /** A page that was opened as soon as Play was ready. */
+  let play;
   before(async () => {
     // Without its stamp, Learn is written again, so the Lab has to wait even if everything is compiled.
     rmSync(new URL('../../target/preview-parts/learn.stamp', import.meta.url), { force: true });
-    server = startServer();
+    server = startServer('cargo', ['xtask', 'serve', '--port', '0']);
     const [, url] = await server.printed(/Coordinator is at (\S+) /);
     early = await (await browser.newContext()).newPage();
     earlyStatus = (await early.goto(new URL('lab.html#/saga/parallel', url).href)).status();
+
+    await server.printed(/Play is ready/);
+    play = await (await browser.newContext()).newPage();
+    await play.goto(new URL('#/play/2pc-coordinator-crash@999', url).href);
+    await endsAs(play, 'Blocked');
+    await play.evaluate(() => (globalThis.isFirstLoad = true));
+
     site = { url, output: (await server.printed(/Everything is ready/)).input };
   });
   after(() => server?.stop());
@@ -52,6 +43,17 @@ describe('cargo xtask serve', () => {
   test('a page that was opened during the build loads by itself', async () => {
     assert.equal(earlyStatus, 503);
     await early.getByRole('heading', { level: 1, name: 'This saga can end half done' }).waitFor();
+  });
+
+  test('Play keeps its run, and searches with the optimised worker once that is built', async () => {
+    await endsAs(play, 'Blocked');
+
+    const worker = play.context().waitForEvent('request', (request) => request.url().endsWith('/optimised_worker_bg.wasm'));
+    await play.evaluate(() => (location.hash = '#/check/2pc-commit'));
+    await startSearch(play);
+    await play.getByRole('heading', { name: 'A process can be blocked.' }).waitFor();
+    await worker;
+    assert.ok(await play.evaluate(() => globalThis.isFirstLoad), 'the page was reloaded');
   });
 
   test('serves a file of every part of the build', async () => {

@@ -7,10 +7,14 @@ use wasm_bindgen_cli_support::Bindgen;
 
 fn main() -> Result<()> {
     let arguments: Vec<_> = std::env::args_os().skip(1).collect();
-    let [module, folder] = &arguments[..] else { bail!("usage: xtask-bindgen MODULE FOLDER") };
+    let [module, folder, name] = &arguments[..] else {
+        bail!("usage: xtask-bindgen MODULE FOLDER NAME")
+    };
+
     Bindgen::new()
         .web(true)?
         .input_path(module)
+        .out_name(&name.to_string_lossy())
         .typescript(false)
         .omit_default_module_path(false)
         .generate(folder)

@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 
 use crate::files::{found_in, which};
 use crate::toolchain::Toolchain;
-use crate::tools;
+use crate::{python, tools};
 
 /// The syntax that `cargo xtask env` prints.
 #[derive(Clone, Copy)]
@@ -23,8 +23,6 @@ pub(crate) struct Environment {
     folders: Vec<PathBuf>,
     /// The file that receives all output, or `None` for the terminal.
     log: Option<File>,
-    /// Whether programs run at low priority.
-    gives_way: bool,
     /// Whether Cargo writes its progress bar to the log.
     has_progress_bar: bool,
 }
@@ -39,12 +37,13 @@ impl Environment {
         for tool in tools::ALL {
             folders.extend(tool.programs_folder()?);
         }
+        folders.extend(python::alias_folder());
         Ok(Self { folders, ..Self::plain() })
     }
 
     /// Returns the user's unmodified environment.
     pub(crate) fn plain() -> Self {
-        Self { folders: Vec::new(), log: None, gives_way: false, has_progress_bar: false }
+        Self { folders: Vec::new(), log: None, has_progress_bar: false }
     }
 
     /// Returns a copy that sends all output to a new file.
@@ -54,11 +53,6 @@ impl Environment {
         }
         let log = File::create(file).with_context(|| format!("cannot write {}", file.display()))?;
         Ok(Self { folders: self.folders.clone(), log: Some(log), ..*self })
-    }
-
-    /// Makes programs run at low priority, if `nice` is available.
-    pub(crate) fn giving_way(self) -> Self {
-        Self { gives_way: cfg!(unix) && which("nice").is_some(), ..self }
     }
 
     /// Makes Cargo write its progress bar, without colours, although the output is not a terminal.
@@ -78,13 +72,7 @@ impl Environment {
 
     /// Like `command`, but uses the user's own PATH.
     pub(crate) fn own(&self, program: impl AsRef<OsStr>) -> Result<Command> {
-        let mut command = if self.gives_way {
-            let mut command = Command::new("nice");
-            command.arg(program);
-            command
-        } else {
-            Command::new(program)
-        };
+        let mut command = Command::new(program);
         command.current_dir(crate::files::root());
         if self.has_progress_bar {
             let settings =
@@ -94,6 +82,14 @@ impl Environment {
         if let Some(log) = &self.log {
             command.stdout(log.try_clone()?).stderr(log.try_clone()?);
         }
+        Ok(command)
+    }
+
+    /// Like `own`, but the program gets only the processor time that others leave, if `nice` is available.
+    pub(crate) fn at_low_priority(&self, program: &str) -> Result<Command> {
+        let Some(nice) = which("nice").filter(|_| cfg!(unix)) else { return self.own(program) };
+        let mut command = self.own(nice)?;
+        command.args(["-n", "19", program]);
         Ok(command)
     }
 

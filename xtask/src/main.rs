@@ -1,4 +1,5 @@
-//! Development tasks: the commands of `cargo xtask help`, and `seal`, which Trunk calls.
+//! Development tasks: the commands of `cargo xtask help`, `seal`, which Trunk calls, and `step`, which
+//! `cargo xtask test` calls.
 mod apt;
 mod args;
 mod bench;
@@ -9,6 +10,7 @@ mod files;
 mod fuzz;
 mod js;
 mod kits;
+mod native;
 mod npm;
 mod package;
 mod page;
@@ -27,12 +29,11 @@ use std::process::ExitCode;
 
 use anyhow::{Result, bail};
 
-use bench::Scope;
 use environment::Environment;
 use setup::Purpose;
 
 const USAGE: &str = "\
-cargo xtask setup [--for PURPOSE]      install the tools for serve, build or test (default: all, and Trunk)
+cargo xtask setup [--for PURPOSE]      install the tools for serve, test, build or all (the default)
 cargo xtask env [--shell SHELL]        print the sh or powershell command that adds the tools to the PATH
 cargo xtask build                      build the site for a static host in dist
 cargo xtask serve [--port 8080] [--release]
@@ -44,13 +45,16 @@ cargo xtask package wheel              build and test only the Python wheel: tar
 cargo xtask release record VERSION [--built CHECKOUT]
                                        write the compatibility fixtures of a release; --built uses a checkout in
                                        which it is already built
-cargo xtask test [STEP...]             run every check, or only the named steps
+cargo xtask test                       run the quick checks: native tests, component tests and every page
+cargo xtask test --all                 run the gate: every check that a change must pass
+cargo xtask test STEP...               run only the named steps
 cargo xtask test --changed [REVISION]  run the checks for the files that differ from REVISION (default: main)
 cargo xtask fuzz [TARGET...] [--seconds 300]
                                        fuzz the parsers of links, scenarios, goals, lab, wire, sagas, recordings
                                        and designs, each for that long; needs a C++ compiler
-cargo xtask bench [page|checker]       benchmark the simulator and the site; `page` measures the existing
-                                       build only, and `checker` compares the checker with stateright
+cargo xtask bench                      benchmark the simulator and the site
+cargo xtask bench page [PART...]       benchmark the existing build of the site, or only the named parts
+cargo xtask bench checker              compare the checker with stateright
 cargo xtask bench programs             time checks of Python and JavaScript programs beside the Lab's
 cargo xtask bench sagas                time checks of a saga in Python, JavaScript and Temporal
 cargo xtask bench designs              time checks of the design patterns beside the Python reference, and in the site
@@ -95,14 +99,15 @@ fn run(words: &[&str]) -> Result<ExitCode> {
         ["release", "record", options @ ..] => release::record(options)?,
         ["test", steps @ ..] => return test::test(steps),
         ["fuzz", options @ ..] => fuzz::fuzz(options)?,
-        ["bench"] => bench::bench(Scope::All)?,
-        ["bench", "page"] => bench::bench(Scope::Page)?,
+        ["bench"] => bench::all()?,
+        ["bench", "page", parts @ ..] => bench::page(parts)?,
         ["bench", "checker"] => bench::checker::bench()?,
         ["bench", "programs"] => bench::programs::bench()?,
         ["bench", "sagas"] => bench::sagas::bench()?,
         ["bench", "designs"] => bench::designs()?,
         ["screens"] => bench::screens()?,
-        ["seal"] => page::preview::finish_trunk_build()?,
+        ["seal"] => page::trunk::finish_build()?,
+        ["step", name, parts @ ..] => test::run_step(name, parts)?,
         [] | ["help"] => println!("{USAGE}"),
         _ => bail!("`cargo xtask {}` is not a command\n\n{USAGE}", words.join(" ")),
     }

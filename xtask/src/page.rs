@@ -7,6 +7,7 @@ mod release;
 mod runner;
 mod scripts;
 mod split;
+pub(crate) mod trunk;
 pub(crate) mod wasm;
 
 use std::collections::BTreeMap;
@@ -17,7 +18,7 @@ use anyhow::{Context, Result};
 
 use crate::files::{self, root};
 use crate::process::hash;
-pub(crate) use release::{build, build_generators};
+pub(crate) use release::build;
 
 /// Returns the folder that [`build`] writes.
 pub(crate) fn folder() -> PathBuf {

@@ -36,7 +36,7 @@ pub(crate) fn record(words: &[&str]) -> Result<()> {
         );
     }
 
-    let environment = setup::set_up_all(&[Purpose::Test, Purpose::SagaCode])?;
+    let environment = setup::set_up_all(&[Purpose::Build, Purpose::Pages, Purpose::SagaCode])?;
     let work = built().join("releases").join(commit);
     let checkout = given.clone().map_or_else(|| check_out(commit, &work), Ok)?;
     require_unchanged(&checkout, commit)?;

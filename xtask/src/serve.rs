@@ -13,6 +13,7 @@ use anyhow::{Context, Result};
 
 use crate::page;
 use crate::setup::{self, Purpose, shown};
+use build::Build;
 use site::Site;
 
 /// Serves the quick build, or with `release` the build for a host, until the process is stopped.
@@ -20,7 +21,7 @@ pub(crate) fn serve(port: u16, release: bool) -> Result<()> {
     let start = Instant::now();
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port))
         .with_context(|| format!("cannot listen on port {port}; choose another with --port"))?;
-    let environment = setup::set_up(if release { Purpose::Build } else { Purpose::Serve })?;
+    let environment = setup::set_up(if release { Purpose::Build } else { Purpose::Play })?;
     let site = if release {
         page::build(&environment)?;
         println!("ready in {}", shown(start.elapsed()));
@@ -37,7 +38,9 @@ pub(crate) fn serve(port: u16, release: bool) -> Result<()> {
                 "You can open it now: each page shows the build's progress until it is ready.\n\
                  If your browser cached a release build at this URL, reload once with Shift held.\n"
             );
-            scope.spawn(|| build::all(site, &environment, start, &format!("http://{address}/")));
+            let url = format!("http://{address}/");
+            let build = Build { site, environment: &environment, start, url };
+            scope.spawn(move || build.run());
         }
         http::serve(&listener, &|url| site.respond(url));
     });

@@ -1,23 +1,28 @@
-//! `cargo xtask test`: runs every check, with independent ones in parallel.
+//! `cargo xtask test`: runs the quick checks, the whole gate or some of its steps.
 mod changed;
+mod child;
+mod counts;
 mod native;
 mod saga_code;
+mod schedule;
+mod site;
 mod steps;
-mod times;
+mod summary;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::process::ExitCode;
-use std::sync::LazyLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, bail};
+use anyhow::{Context, Result, bail};
 
+use crate::args;
 use crate::environment::Environment;
-use crate::files::built;
-use crate::setup::{self, Purpose, shown};
-pub(crate) use steps::SECOND_ENGINE;
+use crate::process::with_progress;
+use crate::setup::{self, Purpose};
+use child::Children;
+use counts::Counts;
+use schedule::Schedule;
 use steps::STEPS;
 
 /// One check.
@@ -26,14 +31,24 @@ struct Step {
     name: &'static str,
     /// The description shown in the heading.
     what: &'static str,
-    needs: Needs,
-    lane: Lane,
-    /// The prerequisite steps. This step does not run if one of them fails.
+    tier: Tier,
+    /// The tools beyond Cargo. The step is skipped if one of them is missing.
+    needs: &'static [Purpose],
+    /// The steps whose output this one tests. It does not run unless those that are selected have passed.
     after: &'static [&'static str],
-    run: Run,
+    run: fn(&Environment, &Parts) -> Result<()>,
 }
 
-type Run = fn(&Environment, &Parts) -> Result<Verdict>;
+/// The first command that includes a step. A step starts once those of the earlier tiers have ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Tier {
+    /// `cargo xtask test`.
+    Quick,
+    /// `cargo xtask test --all`.
+    Gate,
+    /// Only a command that names the step.
+    OnRequest,
+}
 
 /// The parts of a step to run, or `None` for all of it. `test/changed.txt` describes their syntax.
 type Parts = Option<BTreeSet<String>>;
@@ -41,229 +56,133 @@ type Parts = Option<BTreeSet<String>>;
 /// The steps to run, by name.
 type Selection = BTreeMap<&'static str, Parts>;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Needs {
-    /// Only a Rust installation.
-    Cargo,
-    /// The tools, the browser and the wasm toolchain.
-    SetUp,
-    /// Only the tools of this purpose.
-    Only(Purpose),
-}
-
-impl Needs {
-    fn purpose(self) -> Option<Purpose> {
-        match self {
-            Self::Cargo => None,
-            Self::SetUp => Some(Purpose::Test),
-            Self::Only(purpose) => Some(purpose),
-        }
-    }
-}
-
-/// A sequence of steps. Lanes run in parallel. Steps in one lane share a target folder, so Cargo's lock would serialise
-/// them anyway.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Lane {
-    /// Native builds.
-    Native,
-    /// Debug builds for the browser.
-    Wasm,
-    /// The release build of the site and the steps that use it.
-    Page,
-}
-
-/// The step name used for the set-up.
-const SET_UP: &str = "the set-up";
-
-const LANES: [Lane; 3] = [Lane::Page, Lane::Native, Lane::Wasm];
-
-/// The result of a step that did not fail.
-enum Verdict {
-    Passed,
-    /// An optional requirement is missing.
-    Skipped(&'static str),
-}
-
 /// How a step ended.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 enum Outcome {
     Passed,
-    Skipped(&'static str),
+    /// A tool is missing. The text says how to get it.
+    Skipped(String),
     Failed,
     /// The named prerequisite failed.
     NotRun(&'static str),
 }
 
-struct Done {
+/// The result of a step.
+#[derive(Clone)]
+struct Report {
     name: &'static str,
     outcome: Outcome,
-    took: Duration,
+    elapsed: Duration,
+    /// The processor time of the step's programs, if the system reports it.
+    cpu: Option<Duration>,
+    tests: Counts,
 }
 
-/// Runs the steps that the arguments select. A failure skips only the steps that depend on it.
+impl Report {
+    /// Returns the report of a step that was not started.
+    fn without_run(step: &Step, outcome: Outcome) -> Self {
+        Self {
+            name: step.name,
+            outcome,
+            elapsed: Duration::ZERO,
+            cpu: None,
+            tests: Counts::default(),
+        }
+    }
+}
+
+/// Runs the steps that the arguments select. A failure or a missing tool affects only the steps that depend on it.
 pub(crate) fn test(words: &[&str]) -> Result<ExitCode> {
+    let start = Instant::now();
     let selection = chosen(words)?;
     let steps: Vec<_> = STEPS.into_iter().filter(|it| selection.contains_key(it.name)).collect();
-    let start = Instant::now();
-    let purposes: Vec<_> = steps.iter().filter_map(|step| step.needs.purpose()).collect();
-    // The steps that need only Cargo do not wait for the set-up.
-    let (plain, set_up) = (Environment::plain(), LazyLock::new(|| set_up(&purposes)));
-    let lacks = |purpose| set_up.1.contains(&purpose);
-    let runner = if steps.len() == 1 { run_in_sight } else { run_logged };
-    let run = |step: &Step| {
-        let environment = if step.needs == Needs::Cargo { &plain } else { &set_up.0 };
-        runner(step, environment, &selection[step.name])
+
+    // This may ask about `sudo`, so nothing else prints yet.
+    let purposes: Vec<_> = steps.iter().flat_map(|step| step.needs).copied().collect();
+    let set_up = setup::begin(&purposes)?;
+
+    let children = Children::new(steps.len() == 1)?;
+    let schedule = Schedule::new(&steps, |step| lack(step).is_some());
+    let run = |step: &Step| match lack(step) {
+        Some(advice) => skip(step, advice),
+        None => children.run(step, &selection[step.name]),
     };
-    let mut done = thread::scope(|scope| {
-        let lanes = LANES.map(|lane| {
-            let steps = of(lane, &steps);
-            scope.spawn(move || run_lane(&steps, lacks, run))
-        });
-        let joined = lanes.into_iter().map(|lane| lane.join().expect("a step returns its failure"));
-        joined.flatten().collect::<Vec<_>>()
-    });
-    done.sort_by_key(|done| STEPS.iter().position(|step| step.name == done.name));
-    println!("\n{}{}", times::slowest(), summary(&done));
-    println!("in all {}", shown(start.elapsed()));
-    let passed = done.iter().all(|done| !done.outcome.is_bad());
-    Ok(if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    let run_all = || {
+        thread::scope(|scope| {
+            scope.spawn(|| {
+                if let Err(error) = set_up.finish() {
+                    eprintln!("set-up: {error:#}");
+                }
+                schedule.end_set_up();
+            });
+            schedule.run(concurrent_steps(), run)
+        })
+    };
+    let reports = with_progress(|| children.print_progress(), run_all);
+
+    let summary = summary::Summary { reports: &reports, elapsed: start.elapsed(), is_ci: is_ci() };
+    println!("\n{summary}");
+    Ok(if summary.has_passed() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-/// Runs the set-up. Returns the environment and the purposes whose tools are still missing.
-fn set_up(purposes: &[Purpose]) -> (Environment, Vec<Purpose>) {
-    match times::timed(SET_UP, || setup::set_up_all(purposes)) {
-        Ok(environment) => return (environment, Vec::new()),
-        Err(error) => eprintln!("\nerror: {error:#}\n"),
-    }
-    match Environment::find() {
-        Ok(found) => (found, purposes.iter().copied().filter(|it| !setup::is_ready(*it)).collect()),
-        Err(_) => (Environment::plain(), purposes.to_vec()),
-    }
+/// Runs one step in this process, given its name and its parts. [`test()`] starts such a process for each step.
+pub(crate) fn run_step(name: &str, parts: &[&str]) -> Result<()> {
+    let step = STEPS.iter().find(|step| step.name == name);
+    let step = step.with_context(|| format!("`{name}` is not a step"))?;
+    let parts = (!parts.is_empty()).then(|| parts.iter().map(ToString::to_string).collect());
+    (step.run)(&Environment::find()?, &parts)
 }
 
-/// Parses `--changed [REVISION]`, or the names of steps. No name selects every step.
-fn chosen(names: &[&str]) -> Result<Selection> {
-    match names {
+/// Parses `--changed [REVISION]`, or `--all` and the names of steps. No argument selects the quick steps.
+fn chosen(words: &[&str]) -> Result<Selection> {
+    match words {
+        [] => return Ok(up_to(Tier::Quick)),
         ["--changed"] => return changed::select(None),
-        ["--changed", revision] => return changed::select(Some(revision)),
-        _ if names.contains(&"--changed") => {
-            bail!("--changed takes one revision at most, and no steps")
+        ["--changed", revision] if !revision.starts_with('-') => {
+            return changed::select(Some(revision));
+        }
+        _ if words.contains(&"--changed") => {
+            bail!("--changed takes one revision at most, and neither --all nor steps")
         }
         _ => {}
     }
+
+    let mut names = words.to_vec();
+    let has_all = args::take_flag(&mut names, &["--all"]);
+    let mut selection = if has_all { up_to(Tier::Gate) } else { Selection::new() };
+
     let known = STEPS.map(|step| step.name);
-    if let Some(unknown) = names.iter().find(|name| !known.contains(name)) {
-        bail!("`{unknown}` is not a step; the steps are: {}", known.join(" "));
+    for name in names {
+        let step = known.iter().find(|known| **known == name).with_context(|| {
+            format!("`{name}` is not a step; the steps are: {}", known.join(" "))
+        })?;
+        selection.insert(step, None);
     }
-    let chosen = known.into_iter().filter(|name| names.is_empty() || names.contains(name));
-    Ok(chosen.map(|name| (name, None)).collect())
+    Ok(selection)
 }
 
-fn of(lane: Lane, steps: &[Step]) -> Vec<Step> {
-    steps.iter().copied().filter(|step| step.lane == lane).collect()
+fn up_to(tier: Tier) -> Selection {
+    STEPS.iter().filter(|step| step.tier <= tier).map(|step| (step.name, None)).collect()
 }
 
-/// Runs steps in order, except those that lack their tools or whose prerequisite failed.
-fn run_lane(
-    steps: &[Step],
-    lacks: impl Fn(Purpose) -> bool,
-    run: impl Fn(&Step) -> Outcome,
-) -> Vec<Done> {
-    let mut failed = Vec::new();
-    let mut done = Vec::new();
-    for step in steps {
-        let lacks_tools = step.needs.purpose().is_some_and(&lacks);
-        let start = Instant::now();
-        let outcome = match step.after.iter().copied().find(|name| failed.contains(name)) {
-            _ if lacks_tools => Outcome::NotRun(SET_UP),
-            Some(failed) => Outcome::NotRun(failed),
-            None => run(step),
-        };
-        if outcome.is_bad() {
-            failed.push(step.name);
-        }
-        done.push(Done { name: step.name, outcome, took: start.elapsed() });
-    }
-    done
+/// Returns one line on how to get a tool that the step lacks.
+fn lack(step: &Step) -> Option<String> {
+    step.needs.iter().find_map(|purpose| setup::lack(*purpose))
 }
 
-/// Runs a step with its output on the terminal.
-fn run_in_sight(step: &Step, environment: &Environment, parts: &Parts) -> Outcome {
-    println!("\n=== {}: {}", step.name, step.what);
-    ended((step.run)(environment, parts)).unwrap_or_else(|error| {
-        eprintln!("error: {error:#}");
-        Outcome::Failed
-    })
+fn skip(step: &Step, advice: String) -> Report {
+    let report = Report::without_run(step, Outcome::Skipped(advice));
+    println!("=== {}: {}", step.name, report.outcome);
+    report
 }
 
-/// Runs a step whose output goes to a file, and is shown if it fails.
-fn run_logged(step: &Step, environment: &Environment, parts: &Parts) -> Outcome {
-    let start = Instant::now();
-    let log = built().join("xtask").join(format!("{}.txt", step.name));
-    println!("=== {}: {}", step.name, step.what);
-    let run = || {
-        let environment = environment.logging_to(&log)?;
-        // The native tests use the time that the site's tests spend waiting. Earlier steps keep their priority, because
-        // they hold a lock of Cargo's that the site's build needs.
-        let environment =
-            if step.name == "native" { environment.giving_way() } else { environment };
-        ended((step.run)(&environment, parts))
-    };
-    let outcome = run().unwrap_or_else(|error| {
-        let said = std::fs::read(&log).unwrap_or_default();
-        println!("\n{}", String::from_utf8_lossy(&said));
-        println!("=== {}: this is in {} too\nerror: {error:#}\n", step.name, log.display());
-        Outcome::Failed
-    });
-    println!("=== {}: {outcome}, {}", step.name, shown(start.elapsed()));
-    outcome
-}
-
-fn ended(result: Result<Verdict>) -> Result<Outcome> {
-    Ok(match result? {
-        Verdict::Passed => Outcome::Passed,
-        Verdict::Skipped(why) if is_ci() => bail!("a step cannot be skipped when CI is set: {why}"),
-        Verdict::Skipped(why) => Outcome::Skipped(why),
-    })
+/// Most steps use several cores, but not all the time. More steps at once would mainly wait for Cargo's locks.
+fn concurrent_steps() -> usize {
+    thread::available_parallelism().map_or(1, usize::from).clamp(2, 4)
 }
 
 fn is_ci() -> bool {
     std::env::var("CI").is_ok_and(|value| !matches!(value.as_str(), "" | "0" | "false"))
-}
-
-impl Outcome {
-    fn is_bad(&self) -> bool {
-        matches!(self, Self::Failed | Self::NotRun(_))
-    }
-}
-
-impl fmt::Display for Outcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Passed => f.write_str("passed"),
-            Self::Skipped(why) => write!(f, "skipped: {why}"),
-            Self::Failed => f.write_str("FAILED"),
-            Self::NotRun(failed) => write!(f, "NOT RUN, since {failed} failed"),
-        }
-    }
-}
-
-/// Returns the table of steps, the steps to rerun and the totals.
-fn summary(done: &[Done]) -> String {
-    use std::fmt::Write;
-    let mut text = format!("{:<12} {:>13}  Result\n", "Step", "Elapsed");
-    for Done { name, outcome, took } in done {
-        let _ = writeln!(text, "{name:<12} {:>13}  {outcome}", shown(*took));
-    }
-    let bad: Vec<&str> = done.iter().filter(|it| it.outcome.is_bad()).map(|it| it.name).collect();
-    if !bad.is_empty() {
-        let _ = writeln!(text, "\nto rerun the failed steps: cargo xtask test {}", bad.join(" "));
-    }
-    let passed = done.iter().filter(|it| it.outcome == Outcome::Passed).count();
-    let skipped = done.len() - passed - bad.len();
-    let _ = write!(text, "\n{passed} passed, {skipped} skipped, {} failed", bad.len());
-    text
 }
 
 #[cfg(test)]

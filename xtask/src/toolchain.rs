@@ -49,9 +49,35 @@ fn own_has(target: &str) -> bool {
     })
 }
 
+/// An optional part of a Rust toolchain.
+#[derive(PartialEq, Eq)]
+pub(crate) struct Component {
+    /// Its name in rustup.
+    pub(crate) name: &'static str,
+    subcommand: &'static str,
+}
+
+pub(crate) const RUSTFMT: Component = Component { name: "rustfmt", subcommand: "fmt" };
+pub(crate) const CLIPPY: Component = Component { name: "clippy", subcommand: "clippy" };
+
+impl Component {
+    pub(crate) fn is_installed(&self) -> bool {
+        output_of(Command::new("cargo").args([self.subcommand, "--version"])).is_some()
+    }
+
+    /// Adds the component to the user's toolchain. Does nothing without rustup.
+    pub(crate) fn add(&self) -> Result<()> {
+        rustup_add("component", self.name)
+    }
+}
+
 /// Adds `target` to the user's toolchain. Does nothing without rustup.
 pub(crate) fn add_target(target: &str) -> Result<()> {
+    rustup_add("target", target)
+}
+
+fn rustup_add(kind: &str, name: &str) -> Result<()> {
     let Some(rustup) = which("rustup") else { return Ok(()) };
-    println!("set-up: rustup target add {target}");
-    run_logged(Command::new(rustup).args(["target", "add", target]), "rustup")
+    println!("set-up: rustup {kind} add {name}");
+    run_logged(Command::new(rustup).args([kind, "add", name]), "rustup")
 }

@@ -257,15 +257,39 @@ fn postgres_is_installed_once() {
 }
 
 #[test]
-fn a_skipped_step_fails_in_ci() {
-    let system = System::new("skipped");
-    assert!(system.run("test fmt").succeeded);
-    assert!(!system.run_with("test fmt", &[("CI", "true")]).succeeded);
+fn a_missing_tool_skips_only_its_own_step_and_fails_in_ci() {
+    let system = System::new("skipped").with("cargo", "");
+    let run = system.run("test fmt go");
+    run.assert_printed("skipped: missing Go 1.19 or newer: run `sudo apt-get update");
+    run.assert_printed("Steps: 1 passed, 0 failed, 1 skipped");
+    assert!(run.succeeded && run.called("cargo fmt --all --check"), "{}", run.output);
+
+    assert!(!system.run_with("test fmt go", &[("CI", "true")]).succeeded);
+}
+
+#[test]
+fn the_sudo_question_comes_before_the_first_step() {
+    let run = System::new("question").with("cargo", "").run("test tidy go");
+    let position = |text| run.output.find(text).unwrap();
+    assert!(position("sudo apt-get update") < position("=== tidy"), "{}", run.output);
+}
+
+#[test]
+fn a_failed_step_fails_the_command_and_shows_its_output_and_its_counts() {
+    let cargo =
+        r#"[ "$1" != test ] || { echo "test result: FAILED. 4 passed; 1 failed;"; exit 1; }"#;
+    let run = System::new("failed").with("cargo", cargo).run("test fmt tidy");
+
+    run.assert_printed("test result: FAILED");
+    run.assert_printed(
+        "cargo xtask test tidy\n\nTests: 4 passed, 1 failed\nSteps: 1 passed, 1 failed",
+    );
+    assert!(!run.succeeded);
 }
 
 #[test]
 fn the_target_folder_comes_from_cargo() {
     let system = System::new("target").with_own_target_folder();
-    system.run("test fmt deny");
-    assert!(system.folder.join("configured/xtask/fmt.txt").exists());
+    system.run("test tidy");
+    assert!(system.folder.join("configured/xtask/tidy.txt").exists());
 }

@@ -31,20 +31,20 @@ pub(super) struct Pages<'a> {
 impl Pages<'_> {
     /// Writes every page into a folder that already holds the worker. `learn` runs `coordinator-site`.
     pub(super) fn write(&self, folder: &Path, mut learn: Command) -> Result<()> {
-        self.write_application(folder)?;
+        self.write_application(folder, "worker_bg.wasm")?;
         self.add_learn_arguments(&mut learn, folder)?;
         run(&mut learn)
     }
 
-    /// Writes the pages that use the template into a folder that already holds the worker.
-    pub(super) fn write_application(&self, folder: &Path) -> Result<()> {
+    /// Writes the pages that use the template into a folder that already holds the file `worker`.
+    pub(super) fn write_application(&self, folder: &Path, worker: &str) -> Result<()> {
         let Self { template, policy, stylesheet, editor, start, index_head, index_body } = self;
         let write = |name: &str, attribute: &str, head: &str, body: &str| -> Result<()> {
             let page = fill(template, attribute, &format!("{policy}{head}"), body)?;
             Ok(fs::write(folder.join(format!("{name}.html")), page)?)
         };
         // Saved search results are valid only for the worker that computed them.
-        let worker = hash(&fs::read(folder.join("worker_bg.wasm"))?);
+        let worker = hash(&fs::read(folder.join(worker))?);
         let icon = icon()?;
         let attribute = format!(r#" data-worker="{worker}""#);
         write("index", &attribute, &format!("{icon}{index_head}"), index_body)?;

@@ -15,9 +15,9 @@ use super::scripts::esbuild;
 use super::split::Chunks;
 use super::{archive, editor, folder, hash, read, runner, source, wasm};
 use crate::environment::Environment;
-use crate::files::{self, built, root};
+use crate::files::{self, root};
+use crate::native;
 use crate::process::{in_parallel, output_of, run, run_if_changed};
-use crate::test::SECOND_ENGINE;
 
 /// Flags of `wasm-opt`. Less inlining and a sorted order make the result compress better.
 const FOR_SIZE: &[&str] = &[
@@ -31,18 +31,25 @@ const FOR_SIZE: &[&str] = &[
 /// Builds the site into `dist`. A failed build leaves the previous site in place.
 pub(crate) fn build(environment: &Environment) -> Result<()> {
     let site = files::draft_of(&folder())?;
-    environment.say("[1/3] compiling")?;
-    compile(environment)?;
-    environment.say("[2/3] splitting and optimising")?;
-    let chunks = write_modules(environment, &site)?;
-    let assets = format!("assets-{}", hash(&read(&site.join("assets"))?));
-    fs::rename(site.join("assets"), site.join(&assets))?;
-    environment.say("[3/3] writing the pages")?;
-    write_pages(environment, &site, &assets, &chunks)?;
-    write_service_worker(environment, &site, &assets)?;
-    archive::write(environment, &wasm::work_folder("modules")?, &site)?;
+    write(environment, &site)?;
     files::publish(&site, &folder())?;
     environment.say(&format!("the site is in {}", folder().display()))
+}
+
+/// Builds the site into an empty folder.
+pub(super) fn write(environment: &Environment, site: &Path) -> Result<()> {
+    environment.say("[1/3] compiling")?;
+    compile(environment)?;
+
+    environment.say("[2/3] splitting and optimising")?;
+    let chunks = write_modules(environment, site)?;
+    let assets = format!("assets-{}", hash(&read(&site.join("assets"))?));
+    fs::rename(site.join("assets"), site.join(&assets))?;
+
+    environment.say("[3/3] writing the pages")?;
+    write_pages(environment, site, &assets, &chunks)?;
+    write_service_worker(environment, site, &assets)?;
+    archive::write(environment, &wasm::work_folder("modules")?, site)
 }
 
 fn compile(environment: &Environment) -> Result<()> {
@@ -53,16 +60,9 @@ fn compile(environment: &Environment) -> Result<()> {
     let builds: [&(dyn Fn() -> Result<()> + Sync); 3] = [
         &|| compile("page", &["coordinator-web"]),
         &|| compile("worker", &["coordinator-worker", runner::PACKAGE]),
-        &|| build_generators(environment, &["coordinator-site", "coordinator-prerender"]),
+        &|| native::build(environment, &["coordinator-site", "coordinator-prerender"]),
     ];
     in_parallel(builds.len(), &builds, |build| build())
-}
-
-/// Compiles native binaries with the same features as the tests, so that `cargo xtask test` compiles nothing twice.
-pub(crate) fn build_generators(environment: &Environment, names: &[&str]) -> Result<()> {
-    let mut command = environment.own("cargo")?;
-    command.args(["build", "--locked", "--workspace", SECOND_ENGINE]);
-    run(command.args(names.iter().map(|name| format!("--bin={name}"))))
 }
 
 /// Writes the WebAssembly, the scripts and the style sheet. Only modules that have changed are processed again.
@@ -78,7 +78,7 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     bindgen(runner::MODULE, &wasm::compiled("worker", runner::MODULE), &[])?;
     for (profile, name) in [("page", "embed"), ("worker", "worker")] {
         bindgen(name, &wasm::compiled(profile, name), &[])?;
-        wasm::write_loader(name, &work)?;
+        wasm::write_loader(name, name, &work)?;
     }
 
     fs::write(work.join("style.css"), html::styles()?)?;
@@ -121,7 +121,7 @@ fn write_pages(
     assets: &str,
     chunks: &Chunks,
 ) -> Result<()> {
-    let generator = |name: &str| environment.own(built().join("debug").join(name));
+    let generator = |name: &str| environment.own(native::program(name));
     let asset = |name: &str| format!("{assets}/{name}");
     let app = html::script(&asset("start.js")) + &html::preload(&asset("app_bg.wasm"));
     let start = |page: &str| {
@@ -137,7 +137,7 @@ fn write_pages(
         // Inline, so that the prerendered view does not wait for another request.
         format!("<style>{}</style>", fs::read_to_string(site.join(asset("style.css")))?),
     ];
-    let first_view = output_of(&mut Command::new(built().join("debug/coordinator-prerender")))
+    let first_view = output_of(&mut Command::new(native::program("coordinator-prerender")))
         .context("prerendering failed: run `cargo run -p coordinator-prerender` to see why")?;
     let pages = Pages {
         template: &source("index.html")?,

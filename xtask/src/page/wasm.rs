@@ -34,10 +34,10 @@ pub(super) fn bindgen(environment: &Environment, module: &Path, folder: &Path) -
     Ok(command)
 }
 
-/// Writes `NAME_loader.js`, which starts a module. The content security policy forbids inline scripts.
-pub(super) fn write_loader(name: &str, folder: &Path) -> Result<()> {
-    let script = format!("import init from './{name}.js';\nawait init();\n");
-    Ok(fs::write(folder.join(format!("{name}_loader.js")), script)?)
+/// Writes `BINARY_loader.js`, which starts `MODULE.js`. The content security policy forbids inline scripts.
+pub(super) fn write_loader(binary: &str, module: &str, folder: &Path) -> Result<()> {
+    let script = format!("import init from './{module}.js';\nawait init();\n");
+    Ok(fs::write(folder.join(format!("{binary}_loader.js")), script)?)
 }
 
 /// Optimises a module with `wasm-opt` and copies the result into a folder. The result is cached beside the module.

@@ -3,9 +3,10 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 
-use super::http::Response;
+use super::http::{Response, TEXT};
 use super::waiting;
 use crate::page::preview::Part;
+use crate::process::hash;
 
 /// The contents of files, by relative URL. They are served from memory, so that no URL can reach another file.
 type Files = BTreeMap<String, Vec<u8>>;
@@ -19,8 +20,15 @@ pub(super) enum Status {
     Failed { error: String },
 }
 
+/// A file of the site.
+struct File {
+    content: Vec<u8>,
+    /// A hash of the content.
+    version: String,
+}
+
 struct State {
-    files: Files,
+    files: BTreeMap<String, File>,
     parts: BTreeMap<Part, Status>,
 }
 
@@ -41,7 +49,10 @@ impl Site {
 
     fn new(files: Files, status: &Status) -> Self {
         let parts = Part::ALL.map(|part| (part, status.clone())).into();
-        Self { state: Mutex::new(State { files, parts }), changed: Condvar::new() }
+        Self {
+            state: Mutex::new(State { files: with_versions(files), parts }),
+            changed: Condvar::new(),
+        }
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
@@ -53,8 +64,9 @@ impl Site {
         self.changed.notify_all();
     }
 
-    /// Adds a part's files, and marks it as ready.
+    /// Adds a part's files, which replace those with the same names, and marks it as ready.
     pub(super) fn publish(&self, part: Part, files: Files) {
+        let files = with_versions(files);
         self.lock().files.extend(files);
         self.set(part, Status::Ready);
     }
@@ -79,44 +91,46 @@ impl State {
     /// Returns the response, or `None` if the request must wait. A page that is not ready is replaced by one that shows
     /// the progress. The request for any other file waits, because the page that made it is already open.
     fn response(&self, url: &str) -> Option<Response> {
-        let path = url.split('?').next().unwrap_or(url);
+        let (path, query) = url.split_at(url.find('?').unwrap_or(url.len()));
         let index = if path.ends_with('/') { "index.html" } else { "" };
         let name = format!("{}{index}", path.trim_start_matches('/'));
         let needed = || Part::needed_by(&name).iter().map(|part| &self.parts[part]);
         if needed().all(|status| *status == Status::Ready) {
-            return Some(file(&self.files, &name));
+            return Some(self.file(&name, query));
         }
+
         let has_failed = needed().any(|status| matches!(status, Status::Failed { .. }));
         let is_page = media_type(&name) == HTML || name == "learn";
         (has_failed || is_page).then(|| {
             let page = waiting::page(Part::needed_by(&name), &self.parts);
-            content(if has_failed { 500 } else { 503 }, HTML, page.into())
+            Response::new(if has_failed { 500 } else { 503 }, HTML, page)
         })
     }
-}
 
-fn file(files: &Files, name: &str) -> Response {
-    if let Some(bytes) = files.get(name) {
-        content(200, media_type(name), bytes.clone())
-    } else if files.contains_key(&format!("{name}/index.html")) {
-        Response { location: Some(format!("/{name}/")), ..content(302, TEXT, Vec::new()) }
-    } else {
-        content(404, TEXT, "Not found".into())
+    fn file(&self, name: &str, query: &str) -> Response {
+        if let Some(File { content, version }) = self.files.get(name) {
+            let version = Some(version.clone());
+            Response { version, ..Response::new(200, media_type(name), content.clone()) }
+        } else if self.files.contains_key(&format!("{name}/index.html")) {
+            Response { location: Some(format!("/{name}/{query}")), ..Response::new(302, TEXT, "") }
+        } else {
+            Response::new(404, TEXT, "Not found")
+        }
     }
 }
 
-fn content(status: u16, media_type: &'static str, body: Vec<u8>) -> Response {
-    Response { status, media_type, location: None, body }
+fn with_versions(files: Files) -> BTreeMap<String, File> {
+    let with_version = |(name, content)| (name, File { version: hash(&content), content });
+    files.into_iter().map(with_version).collect()
 }
 
-const TEXT: &str = "text/plain; charset=utf-8";
 const HTML: &str = "text/html; charset=utf-8";
 
 fn media_type(name: &str) -> &'static str {
     match name.rsplit('.').next() {
         Some("html") => HTML,
         Some("css") => "text/css",
-        Some("js") => "text/javascript",
+        Some("js" | "mjs") => "text/javascript",
         Some("wasm") => "application/wasm",
         Some("json" | "webmanifest") => "application/json",
         Some("svg") => "image/svg+xml",
@@ -155,6 +169,7 @@ mod tests {
             assert_eq!(site.respond(url).media_type, media_type, "{url}");
         }
         assert_eq!(site.respond("/learn").location.unwrap(), "/learn/");
+        assert_eq!(site.respond("/learn?q=saga").location.unwrap(), "/learn/?q=saga");
     }
 
     #[test]
@@ -164,22 +179,37 @@ mod tests {
         assert_eq!(statuses(), [503; 4]);
         site.publish(Part::Play, files(&["index.html", "embed.html", "lab.html"]));
         assert_eq!(statuses(), [200, 503, 503, 503]);
-        site.publish(Part::Lab, Files::new());
+        site.publish(Part::Application, Files::new());
         assert_eq!(statuses(), [200, 200, 503, 503]);
         site.publish(Part::Learn, files(&["learn/index.html"]));
+        assert_eq!(statuses(), [200, 200, 200, 503]);
+        site.publish(Part::Lab, Files::new());
         assert_eq!(statuses(), [200; 4]);
+    }
+
+    #[test]
+    fn a_later_part_replaces_a_file_and_keeps_those_that_an_open_page_may_need() {
+        let site = Site::pending();
+        site.publish(Part::Play, files(&["worker_loader.js", "play_worker.js"]));
+        let before = site.respond("/worker_loader.js").version;
+
+        site.publish(Part::Worker, [("worker_loader.js".to_owned(), "new".into())].into());
+        assert_eq!(get(&site, "/worker_loader.js?1"), (200, "new".to_owned()));
+        assert_ne!(site.respond("/worker_loader.js").version, before);
+        assert_eq!(get(&site, "/play_worker.js").0, 200);
     }
 
     #[test]
     fn a_request_from_an_open_page_waits_for_its_file_or_for_a_failure() {
         let site = Site::pending();
         site.publish(Part::Play, Files::new());
-        for url in ["/learn/directory.txt", "/embed.js"] {
+        site.publish(Part::Application, Files::new());
+        for url in ["/learn/directory.txt", "/runner/client.js"] {
             assert!(site.lock().response(url).is_none(), "{url}");
         }
         thread::scope(|scope| {
             let built = scope.spawn(|| get(&site, "/learn/directory.txt"));
-            let failed = scope.spawn(|| get(&site, "/embed.js"));
+            let failed = scope.spawn(|| get(&site, "/runner/client.js"));
             site.publish(Part::Learn, files(&["learn/directory.txt"]));
             site.set(Part::Lab, Status::Failed { error: String::new() });
             assert_eq!(built.join().unwrap(), (200, "learn/directory.txt".to_owned()));

@@ -75,6 +75,9 @@ fn remedy(requirement: Requirement, has_failed: bool) -> String {
         Requirement::Target(target) => {
             return format!("run `rustup target add {target}` (https://rustup.rs)");
         }
+        Requirement::Component(component) => {
+            return format!("run `rustup component add {}`", component.name);
+        }
         NODE if has_failed => {
             let minimum = tools::NODE.minimum.unwrap_or_default();
             return format!(

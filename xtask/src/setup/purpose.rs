@@ -1,6 +1,6 @@
 //! The requirements of each task.
 use super::requirement::{NODE, Requirement};
-use crate::toolchain::{BARE_METAL, WASM};
+use crate::toolchain::{BARE_METAL, CLIPPY, RUSTFMT, WASM};
 use crate::{python, tools};
 
 /// A task that needs more than Cargo.
@@ -16,6 +16,10 @@ pub(crate) enum Purpose {
     Components,
     /// Testing a built site in Chrome.
     Pages,
+    /// Checking the format of Rust code.
+    Rustfmt,
+    /// Linting Rust code.
+    Clippy,
     /// Checking the `no_std` crates.
     BareMetal,
     /// Testing a built site in Firefox and `WebKitGTK`.
@@ -24,7 +28,9 @@ pub(crate) enum Purpose {
     Licences,
     /// Linting and type-checking JavaScript and Python.
     Lint,
-    /// Running Python and JavaScript programs, and the reference interpreter of Step Functions.
+    /// Running Python and JavaScript programs.
+    Interpreters,
+    /// The same, and the schema validator and the reference interpreter of Step Functions.
     Programs,
     /// Testing and linting the Go kit.
     Go,
@@ -43,14 +49,17 @@ pub(crate) enum Purpose {
 /// The values of `setup --for` and their purposes, from the quickest to install to the slowest.
 pub(crate) const GROUPS: [(&str, &[Purpose]); 4] = {
     use Purpose::{
-        BareMetal, Build, Components, Go, Isolation, Lab, Licences, Lint, OtherEngines, Pages,
-        Play, Programs, SagaCode, Sql, Trunk, Wheel,
+        BareMetal, Build, Clippy, Components, Go, Interpreters, Isolation, Lab, Licences, Lint,
+        OtherEngines, Pages, Play, Programs, Rustfmt, SagaCode, Sql, Trunk, Wheel,
     };
     const ALL: &[Purpose] = &[
         Play,
         Lab,
         Components,
         Pages,
+        Rustfmt,
+        Clippy,
+        Interpreters,
         Programs,
         Build,
         BareMetal,
@@ -66,7 +75,7 @@ pub(crate) const GROUPS: [(&str, &[Purpose]); 4] = {
     ];
     [
         ("serve", &[Play, Lab]),
-        ("test", &[Play, Lab, Components, Pages, Programs]),
+        ("test", &[Rustfmt, Play, Lab, Interpreters, Pages, Components]),
         ("build", &[Build]),
         ("all", ALL),
     ]
@@ -91,8 +100,8 @@ impl Purpose {
     /// Returns the requirements, each after its prerequisite.
     fn requirements(self) -> Vec<Requirement> {
         use Requirement::{
-            Chrome, Chromedriver, Go, OtherEngines, Packages, Postgres, Python, PythonAlias,
-            PythonPackages, Target, Tool, Venv,
+            Chrome, Chromedriver, Component, Go, OtherEngines, Packages, Postgres, Python,
+            PythonAlias, PythonPackages, Target, Tool, Venv,
         };
         let extend = |bases: &[Self], more: &[Requirement]| {
             bases.iter().flat_map(|base| base.requirements()).chain(more.iter().copied()).collect()
@@ -115,6 +124,8 @@ impl Purpose {
                 &[Tool(&tools::WASM_BINDGEN), Tool(&tools::WASM_PACK), Chrome, Chromedriver],
             ),
             Self::Pages => vec![NODE, Packages("tests/e2e"), Chrome],
+            Self::Rustfmt => vec![Component(&RUSTFMT)],
+            Self::Clippy => vec![Component(&CLIPPY)],
             Self::BareMetal => vec![Target(BARE_METAL)],
             Self::OtherEngines => vec![NODE, Packages("tests/e2e"), OtherEngines],
             Self::Licences => vec![Tool(&tools::CARGO_DENY)],
@@ -123,16 +134,12 @@ impl Purpose {
                 &[Self::Programs, Self::Lab],
                 &[Packages("web/offline"), Venv, PythonPackages(&python::TESTS)],
             ),
+            Self::Interpreters => vec![NODE, Python, PythonAlias],
             // The schema validator is one of the lint packages.
-            Self::Programs => {
-                vec![
-                    NODE,
-                    Packages("tests/lint"),
-                    Packages("tests/differential"),
-                    Python,
-                    PythonAlias,
-                ]
-            }
+            Self::Programs => extend(
+                &[Self::Interpreters],
+                &[Packages("tests/lint"), Packages("tests/differential")],
+            ),
             Self::Go => vec![Go],
             Self::SagaCode => {
                 vec![NODE, Packages("web/runner"), Python, Venv, PythonPackages(&python::TESTS)]

@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 
 use crate::files::which;
 use crate::python::{self, VirtualEnv};
-use crate::toolchain::{self, BareMetal, Toolchain, WASM};
+use crate::toolchain::{self, BareMetal, Component, Toolchain, WASM};
 use crate::tools::{self, Source, Tool};
 use crate::{apt, browser, debian, kits, npm, postgres};
 
@@ -15,6 +15,7 @@ use crate::{apt, browser, debian, kits, npm, postgres};
 pub(super) enum Requirement {
     /// The Rust standard library for a target.
     Target(&'static str),
+    Component(&'static Component),
     Tool(&'static Tool),
     /// The locked npm packages of a folder.
     Packages(&'static str),
@@ -58,6 +59,7 @@ impl Requirement {
         match self {
             Self::Target(WASM) => Toolchain::find().is_some(),
             Self::Target(_) => BareMetal::find().is_some(),
+            Self::Component(component) => component.is_installed(),
             Self::Tool(tool) => tool.is_installed().unwrap_or(false),
             Self::Packages(folder) => npm::is_installed(folder),
             Self::Python => python::interpreter().is_some(),
@@ -87,6 +89,7 @@ impl Requirement {
     pub(super) fn download(&self) -> Result<()> {
         match *self {
             Self::Target(target) => toolchain::add_target(target),
+            Self::Component(component) => component.add(),
             NODE => tools::NODE.install(),
             _ => Ok(()),
         }
@@ -150,6 +153,7 @@ impl fmt::Display for Requirement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Target(target) => write!(f, "Rust for {target}"),
+            Self::Component(component) => f.write_str(component.name),
             NODE => f.write_str("Node.js"),
             Self::Tool(tool) => f.write_str(tool.package),
             Self::Packages(folder) => write!(f, "the npm packages of {folder}"),

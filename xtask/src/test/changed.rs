@@ -4,7 +4,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 
-use super::{STEPS, Selection};
+use super::{STEPS, Selection, Tier, up_to};
 use crate::files::root;
 use crate::process::output_of;
 
@@ -57,7 +57,7 @@ fn files_since(revision: &str) -> Result<Vec<String>> {
 /// Returns the steps that any of the files selects, with their prerequisites, so that no step tests an old build.
 fn selection(files: &[String]) -> Selection {
     let Some(checks) = files.iter().map(|file| checks_for(file)).collect::<Option<Vec<_>>>() else {
-        return STEPS.iter().map(|step| (step.name, None)).collect();
+        return up_to(Tier::Gate);
     };
     let mut selection = Selection::from(ALWAYS.map(|name| (name, None)));
     for check in checks.concat() {
@@ -69,6 +69,11 @@ fn selection(files: &[String]) -> Selection {
             (Some(selected), Some(parts)) => selected.extend(parts.split(", ").map(str::to_owned)),
             (selected, _) => *selected = None,
         }
+    }
+
+    // A rule selects native tests whether they are quick or slow.
+    if let Some(parts) = selection.get("native").cloned() {
+        selection.insert("slow", parts);
     }
     selection
 }

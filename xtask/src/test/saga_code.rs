@@ -6,32 +6,31 @@ use std::process::Command;
 
 use anyhow::{Result, ensure};
 
-use super::{Parts, Verdict, native};
+use super::Parts;
 use crate::environment::Environment;
-use crate::files::{built, root};
+use crate::files::root;
 use crate::process::{self, in_parallel};
-use crate::{kits, python};
+use crate::{kits, native, python};
 
 /// Each subfolder with `test_*.py` or `*.test.mjs` files is a suite.
 const SUITES: &str = "tests/saga_code";
 
-pub(super) fn run(environment: &Environment, _: &Parts) -> Result<Verdict> {
+pub(super) fn run(environment: &Environment, _: &Parts) -> Result<()> {
     build_cli(environment)?;
     let folders: Vec<_> =
         entries(&root().join(SUITES))?.into_iter().filter(|it| it.is_dir()).collect();
     // One suite at a time keeps the log readable. Each check already starts two processes.
-    in_parallel(1, &folders, |folder| run_suite(environment, folder))?;
-    Ok(Verdict::Passed)
+    in_parallel(1, &folders, |folder| run_suite(environment, folder))
 }
 
-/// Builds the CLI exactly as the `native` step does, so that it compiles nothing after that step, and returns its path.
+/// Builds the CLI with its tests, so that it compiles nothing after the step `native`, and returns its path.
 pub(super) fn build_cli(environment: &Environment) -> Result<PathBuf> {
-    process::run(native::cargo_test(environment)?.args(["--test=terminal", "--no-run"]))?;
+    process::run(native::cargo(environment, "test")?.args(["--test=terminal", "--no-run"]))?;
     Ok(cli())
 }
 
 fn cli() -> PathBuf {
-    built().join("debug/coordinator").with_extension(env::consts::EXE_EXTENSION)
+    native::program("coordinator")
 }
 
 fn run_suite(environment: &Environment, folder: &Path) -> Result<()> {

@@ -21,8 +21,9 @@ const NPM_FOLDERS: [&str; 7] = [
 /// Defines `provide FOLDER NAME`, with which a mock installer creates a mock program.
 const PROVIDE: &str = r#"provide() { command -p mkdir -p "$1"; command -p ln -s "$0" "$1/$2"; }"#;
 
-/// Creates the first program that `cargo install` is asked for.
-const CARGO: &str = r#"[ "$1 $6" = "install --root" ] && provide "$7/bin" "${8#--bin=}""#;
+/// Has every subcommand, and creates the first program that `cargo install` is asked for.
+const CARGO: &str = r#"
+if [ "$1 $6" = "install --root" ]; then provide "$7/bin" "${8#--bin=}"; else [ "$2" = --version ]; fi"#;
 const NPM: &str = r#"
 if [ "$1" = ci ]; then command -p mkdir -p node_modules; else provide "$7/bin" wasm-opt; fi"#;
 /// Passes every check, and creates virtual environments.

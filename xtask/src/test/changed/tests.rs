@@ -3,7 +3,7 @@ use std::collections::{BTreeSet, HashMap};
 use tinyjson::JsonValue;
 
 use super::*;
-use crate::test::steps::end_to_end_files;
+use crate::test::site::end_to_end_files;
 
 fn of(files: &[&str]) -> Selection {
     selection(&files.iter().map(ToString::to_string).collect::<Vec<_>>())
@@ -56,8 +56,7 @@ fn an_unknown_path_selects_everything() {
     let unknown = ["new/file", "core/src/lib.rs", "saga/Cargo.toml", "tests/fuzz/src/lib.rs"];
     for path in unknown.into_iter().chain(["tests/compatibility/main.rs"]) {
         let selection = of(&["README.md", path]);
-        assert_eq!(selection.len(), STEPS.len(), "{path}");
-        assert!(selection.values().all(Option::is_none), "{path}");
+        assert_eq!(selection, up_to(Tier::Gate), "{path}");
     }
 }
 
@@ -82,6 +81,7 @@ fn parts_add_up_and_a_whole_step_absorbs_them() {
 fn a_lesson_selects_its_proofs_and_the_tests_that_open_it() {
     let lesson = "docs/tasks/two-phase-commit.md";
     assert!(of(&[lesson])["native"].as_ref().unwrap().contains(lesson));
+    assert_eq!(of(&[lesson])["slow"], of(&[lesson])["native"]);
     let opens_it = "verdicts.test.mjs".to_owned();
     assert!(end_to_end(&[lesson]).contains(&opens_it));
     assert!(!end_to_end(&["docs/tasks/another.md"]).contains(&opens_it));
@@ -116,8 +116,16 @@ fn the_rules_name_only_steps_and_targets_that_exist() {
 #[test]
 fn every_end_to_end_file_is_assigned() {
     /// The files that depend on no lesson, style sheet or importer.
-    const CODE_ONLY: [&str; 7] =
-        ["address", "harness", "hosting", "navigation-races", "offline", "runner", "slow-device"];
+    const CODE_ONLY: [&str; 8] = [
+        "address",
+        "benchmarks",
+        "harness",
+        "hosting",
+        "navigation-races",
+        "offline",
+        "runner",
+        "slow-device",
+    ];
     let mut assigned = BTreeSet::new();
     for part in parts_of("e2e").into_iter().chain(CODE_ONLY) {
         let files = end_to_end_files(&Some([part.to_owned()].into())).unwrap();

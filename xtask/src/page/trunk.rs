@@ -1,0 +1,71 @@
+//! Trunk's post-build hook, which puts the site into the folder that Trunk is about to publish.
+use std::env;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+
+use super::preview::{self, Part, Preview};
+use super::release;
+use crate::files;
+use crate::setup::{self, Purpose};
+
+/// Writes the release site for `--release`, and otherwise the quick build.
+pub(crate) fn finish_build() -> Result<()> {
+    let site = env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from);
+    let site = site.context("TRUNK_STAGING_DIR is not set: only Trunk runs this command")?;
+
+    let page = fs::read_to_string(site.join("index.html"))?;
+    let reloader = inline_script(&page);
+
+    if env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release") {
+        return write_release(&site, reloader.is_some());
+    }
+
+    let environment = setup::set_up_all(&[Purpose::Play, Purpose::Lab])?;
+    let mut preview = Preview::open()?;
+    if let Some(reloader) = reloader {
+        // The script is inline, so it takes the place of the policy, which would forbid it.
+        preview = preview.with_head(reloader.to_owned());
+    }
+
+    let build = |part| preview.build(part, &environment, &|_| ());
+    preview::build_pages(build)?;
+    Part::OPTIMISED.into_iter().try_for_each(build)?;
+
+    preview.assemble(&Part::PAGES.concat(), &site)?;
+    preview.assemble(&Part::OPTIMISED, &site)
+}
+
+/// Replaces Trunk's own output with the release site.
+fn write_release(site: &Path, is_served: bool) -> Result<()> {
+    let environment = setup::set_up(Purpose::Build)?;
+    files::remove(site)?;
+    fs::create_dir_all(site)?;
+
+    // `trunk serve` would take a new `dist` for a change of the sources, and build again.
+    if is_served {
+        return release::write(&environment, site);
+    }
+    release::build(&environment)?;
+    files::copy(&super::folder(), site, &[])
+}
+
+/// Returns the script with which `trunk serve` reloads a page. `trunk build` adds none.
+fn inline_script(page: &str) -> Option<&str> {
+    const END: &str = "</script>";
+    page.get(page.find("<script")?..page.find(END)? + END.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::page::source;
+
+    #[test]
+    fn trunk_s_script_is_taken_from_its_page() {
+        let script = "<script>reload()</script>";
+        assert_eq!(inline_script(&format!("<p>{script}</p>")), Some(script));
+        assert_eq!(inline_script(&source("index.html").unwrap()), None);
+    }
+}

@@ -1,0 +1,151 @@
+//! Decides when each step starts.
+use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::thread;
+
+use super::{Outcome, Report, Step};
+
+/// The steps of a run. A free thread takes the first one that can start.
+pub(super) struct Schedule<'a> {
+    steps: &'a [Step],
+    /// The steps that lacked a tool at the start.
+    awaiting_set_up: Vec<&'static str>,
+    state: Mutex<State>,
+    changed: Condvar,
+}
+
+struct State {
+    waiting: Vec<Step>,
+    ended: Vec<Report>,
+    is_set_up: bool,
+}
+
+impl<'a> Schedule<'a> {
+    pub(super) fn new(steps: &'a [Step], awaits_set_up: impl Fn(&Step) -> bool) -> Self {
+        let awaiting_set_up = steps.iter().filter(|it| awaits_set_up(it)).map(|it| it.name);
+        let state = State { waiting: steps.to_vec(), ended: Vec::new(), is_set_up: false };
+        Self {
+            steps,
+            awaiting_set_up: awaiting_set_up.collect(),
+            state: Mutex::new(state),
+            changed: Condvar::new(),
+        }
+    }
+
+    /// Lets the steps start that lacked a tool, whether or not the set-up has installed it.
+    pub(super) fn end_set_up(&self) {
+        self.lock().is_set_up = true;
+        self.changed.notify_all();
+    }
+
+    /// Runs every step, and returns the reports in the order of the steps.
+    pub(super) fn run(&self, threads: usize, run: impl Fn(&Step) -> Report + Sync) -> Vec<Report> {
+        let work = || {
+            while let Some(step) = self.take_next() {
+                let report = match self.obstacle(&step) {
+                    Some(outcome) => Report::without_run(&step, outcome),
+                    None => run(&step),
+                };
+                self.lock().ended.push(report);
+                self.changed.notify_all();
+            }
+        };
+        thread::scope(|scope| {
+            for _ in 0..threads {
+                scope.spawn(work);
+            }
+        });
+
+        let mut reports = self.lock().ended.clone();
+        reports.sort_by_key(|report| self.steps.iter().position(|step| step.name == report.name));
+        reports
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Waits until a step can start, and returns it. Returns `None` once every step has started.
+    fn take_next(&self) -> Option<Step> {
+        let mut state = self.lock();
+        while !state.waiting.is_empty() {
+            if let Some(index) = state.waiting.iter().position(|it| self.can_start(it, &state)) {
+                return Some(state.waiting.remove(index));
+            }
+            state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
+        }
+        None
+    }
+
+    fn can_start(&self, step: &Step, state: &State) -> bool {
+        let precedes = |other: &&Step| other.tier < step.tier || step.after.contains(&other.name);
+        let has_ended = |other: &Step| state.ended.iter().any(|report| report.name == other.name);
+        let has_tools = state.is_set_up || !self.awaiting_set_up.contains(&step.name);
+        has_tools && self.steps.iter().filter(precedes).all(has_ended)
+    }
+
+    /// Returns the outcome of a step whose prerequisite did not pass.
+    fn obstacle(&self, step: &Step) -> Option<Outcome> {
+        let state = self.lock();
+        let mut prerequisites =
+            state.ended.iter().filter(|report| step.after.contains(&report.name));
+        prerequisites.find_map(|report| match &report.outcome {
+            Outcome::Passed => None,
+            Outcome::Skipped(advice) => Some(Outcome::Skipped(advice.clone())),
+            Outcome::Failed | Outcome::NotRun(_) => Some(Outcome::NotRun(report.name)),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test::Tier;
+
+    fn step(name: &'static str, after: &'static [&'static str]) -> Step {
+        Step { name, what: "", tier: Tier::Quick, needs: &[], after, run: |_, _| Ok(()) }
+    }
+
+    /// Returns the outcomes of steps, of which the first ends as given if it runs.
+    fn outcomes(steps: &[Step], first: &Outcome) -> Vec<Outcome> {
+        let run = |step: &Step| {
+            let outcome = if step.name == "a" { first.clone() } else { Outcome::Passed };
+            Report::without_run(step, outcome)
+        };
+        let reports = Schedule::new(steps, |_| false).run(2, run);
+        reports.into_iter().map(|report| report.outcome).collect()
+    }
+
+    #[test]
+    fn a_failure_or_a_skip_affects_only_the_steps_that_depend_on_it() {
+        let steps = [step("a", &[]), step("b", &[]), step("c", &["b", "a"]), step("d", &["c"])];
+        assert_eq!(outcomes(&steps, &Outcome::Passed), [const { Outcome::Passed }; 4]);
+        assert_eq!(
+            outcomes(&steps, &Outcome::Failed),
+            [Outcome::Failed, Outcome::Passed, Outcome::NotRun("a"), Outcome::NotRun("c")]
+        );
+
+        let skipped = || Outcome::Skipped("install it".to_owned());
+        let expected = [skipped(), Outcome::Passed, skipped(), skipped()];
+        assert_eq!(outcomes(&steps, &skipped()), expected);
+    }
+
+    #[test]
+    fn a_prerequisite_that_is_not_selected_is_not_awaited() {
+        assert_eq!(outcomes(&[step("c", &["a"])], &Outcome::Failed), [Outcome::Passed]);
+    }
+
+    #[test]
+    fn steps_run_during_the_set_up_and_the_gate_waits_for_the_quick_steps() {
+        let gate = Step { tier: Tier::Gate, ..step("gate", &[]) };
+        let steps = [gate, step("lacking", &[]), step("ready", &[])];
+        let schedule = Schedule::new(&steps, |step| step.name == "lacking");
+
+        let order = Mutex::new(Vec::new());
+        schedule.run(1, |step| {
+            order.lock().unwrap().push(step.name);
+            schedule.end_set_up();
+            Report::without_run(step, Outcome::Passed)
+        });
+        assert_eq!(order.into_inner().unwrap(), ["ready", "lacking", "gate"]);
+    }
+}

@@ -1,0 +1,165 @@
+//! The table and the totals at the end of a run.
+use std::fmt;
+use std::time::Duration;
+
+use super::{Counts, Outcome, Report, STEPS, Step, Tier};
+use crate::setup::shown;
+
+pub(super) struct Summary<'a> {
+    pub(super) reports: &'a [Report],
+    pub(super) elapsed: Duration,
+    /// Whether a skipped step counts as a failure.
+    pub(super) is_ci: bool,
+}
+
+impl Summary<'_> {
+    pub(super) fn has_passed(&self) -> bool {
+        self.failed().is_empty()
+    }
+
+    fn failed(&self) -> Vec<&'static str> {
+        let has_failed = |report: &&Report| match report.outcome {
+            Outcome::Passed => false,
+            Outcome::Skipped(_) => self.is_ci,
+            Outcome::Failed | Outcome::NotRun(_) => true,
+        };
+        self.reports.iter().filter(has_failed).map(|report| report.name).collect()
+    }
+
+    fn write_table(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut row = |cells: [&str; 5]| {
+            let [name, elapsed, cpu, tests, result] = cells;
+            let line = format!("{name:<10} {elapsed:>12} {cpu:>12} {tests:>6}  {result}");
+            writeln!(f, "{}", line.trim_end())
+        };
+        row(["Step", "Elapsed", "CPU", "Tests", "Result"])?;
+
+        let cpu = |time: Option<Duration>| time.map(shown).unwrap_or_default();
+        for Report { name, outcome, elapsed, cpu: time, tests } in self.reports {
+            let tests = tests.passed + tests.failed;
+            let tests = if tests == 0 { String::new() } else { tests.to_string() };
+            row([name, &shown(*elapsed), &cpu(*time), &tests, &outcome.to_string()])?;
+        }
+
+        let total = self.reports.iter().filter_map(|report| report.cpu).reduce(|a, b| a + b);
+        row(["In all", &shown(self.elapsed), &cpu(total), "", ""])
+    }
+
+    /// Lists the steps that were not selected.
+    fn write_left_out(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let is_selected = |name| self.reports.iter().any(|report| report.name == name);
+        let left_out = STEPS.iter().filter(|step| !is_selected(step.name));
+        let (gate, others): (Vec<&Step>, Vec<&Step>) =
+            left_out.partition(|step| step.tier <= Tier::Gate);
+
+        // After the quick steps, the reader may not know what the others check.
+        if gate.iter().any(|step| step.tier == Tier::Quick) {
+            return writeln!(f, "\nLeft out: {} steps of `cargo xtask test --all`.", gate.len());
+        }
+        if !gate.is_empty() {
+            writeln!(f, "\nLeft out, and run by `cargo xtask test --all`:")?;
+            return gate.iter().try_for_each(|it| writeln!(f, "  {:<10} {}", it.name, it.what));
+        }
+        others.iter().try_for_each(|step| {
+            writeln!(f, "\nLeft out, and run by `cargo xtask test {}`: {}.", step.name, step.what)
+        })
+    }
+}
+
+impl fmt::Display for Summary<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.write_table(f)?;
+        self.write_left_out(f)?;
+
+        let is_skipped = |report: &Report| matches!(report.outcome, Outcome::Skipped(_));
+        if self.is_ci && self.reports.iter().any(is_skipped) {
+            writeln!(f, "\nA skipped step counts as a failure, because CI is set.")?;
+        }
+
+        let failed = self.failed();
+        if !failed.is_empty() {
+            writeln!(f, "\nTo rerun the failed steps: cargo xtask test {}", failed.join(" "))?;
+        }
+
+        let tests: Counts = self.reports.iter().map(|report| report.tests).sum();
+        let passed = self.reports.iter().filter(|it| it.outcome == Outcome::Passed).count();
+        let skipped = self.reports.len() - passed - failed.len();
+        writeln!(f, "\nTests: {} passed, {} failed", tests.passed, tests.failed)?;
+        write!(f, "Steps: {passed} passed, {} failed, {skipped} skipped", failed.len())
+    }
+}
+
+impl fmt::Display for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Passed => f.write_str("passed"),
+            Self::Skipped(advice) => write!(f, "skipped: {advice}"),
+            Self::Failed => f.write_str("FAILED"),
+            Self::NotRun(failed) => write!(f, "NOT RUN, since {failed} failed"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn summary(reports: &[Report], is_ci: bool) -> Summary<'_> {
+        Summary { reports, elapsed: Duration::from_secs(70), is_ci }
+    }
+
+    fn passed_up_to(tier: Tier) -> Vec<Report> {
+        let steps = STEPS.iter().filter(|step| step.tier <= tier);
+        steps.map(|step| Report::without_run(step, Outcome::Passed)).collect()
+    }
+
+    fn report(name: &'static str, outcome: Outcome) -> Report {
+        Report { name, ..Report::without_run(&STEPS[0], outcome) }
+    }
+
+    #[test]
+    fn the_summary_has_the_times_the_counts_and_the_steps_to_rerun() {
+        let ran = |name, outcome, failed| Report {
+            elapsed: Duration::from_secs(61),
+            cpu: Some(Duration::from_secs(45)),
+            tests: Counts { passed: 20, failed },
+            ..report(name, outcome)
+        };
+        let reports = [
+            ran("native", Outcome::Passed, 0),
+            report("go", Outcome::Skipped("install Go".to_owned())),
+            ran("page", Outcome::Failed, 1),
+            report("e2e", Outcome::NotRun("page")),
+        ];
+
+        let text = summary(&reports, false).to_string();
+        let table = "\
+Step            Elapsed          CPU  Tests  Result
+native        1 min 1 s         45 s     20  passed
+go                0.0 s                      skipped: install Go
+page          1 min 1 s         45 s     21  FAILED
+e2e               0.0 s                      NOT RUN, since page failed
+In all       1 min 10 s   1 min 30 s
+";
+        assert!(text.starts_with(table), "{text}");
+        let end =
+            "test page e2e\n\nTests: 40 passed, 1 failed\nSteps: 1 passed, 2 failed, 1 skipped";
+        assert!(text.ends_with(end), "{text}");
+    }
+
+    #[test]
+    fn a_skip_fails_only_in_ci() {
+        let reports = [report("go", Outcome::Skipped("install Go".to_owned()))];
+        assert!(summary(&reports, false).has_passed());
+        assert!(!summary(&reports, true).has_passed());
+    }
+
+    #[test]
+    fn each_command_says_what_it_left_out() {
+        let quick = summary(&passed_up_to(Tier::Quick), false).to_string();
+        assert!(quick.contains("`cargo xtask test --all`:\n") && quick.contains("\n  clippy "));
+
+        let gate = summary(&passed_up_to(Tier::Gate), false).to_string();
+        assert!(gate.contains("`cargo xtask test sweeps`") && !gate.contains("--all"), "{gate}");
+    }
+}
