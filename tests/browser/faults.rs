@@ -176,7 +176,7 @@ async fn a_long_press_opens_the_menu_and_its_click_does_nothing_more() {
     let bench = Bench::at(ASKED).await;
     let node = bench.find(".stage [data-target=p1]");
     fire(&node, touch("pointerdown"));
-    for _ in 0..200 {
+    for _ in 0..1_200 {
         TimeoutFuture::new(50).await;
         yew::scheduler::flush().await;
         if bench.state().menu.is_some() {

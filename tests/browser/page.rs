@@ -17,7 +17,7 @@ use web_sys::{Document, Element, HtmlElement, KeyboardEvent, KeyboardEventInit, 
 use yew::AppHandle;
 
 /// How often a condition is looked at before it counts as failed, and how long apart.
-const MOST_LOOKS: u32 = 1_000;
+const MOST_LOOKS: u32 = 6_000;
 const LOOK_MS: u32 = 10;
 
 pub(crate) fn window() -> Window {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, choose, endsAs, menu, menuTakesKeys, message, onStage, pill, process, said, seek, slider, step,
+  button, choose, endsAs, menu, menuTakesKeys, message, onStage, pill, process, said, seek, slider, stage, step,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -27,6 +27,16 @@ suite('breaking a run', (test) => {
     await choose(page, process(page, 'p1'), /^Prepare, locks/, 'Make every prepare fail');
     await page.keyboard.press('End');
     await endsAs(page, 'Aborted');
+  });
+
+  test('by mouse: a link is cut and healed', async ({ page, open }) => {
+    await open('#/play/2pc-commit@1');
+    const link = stage(page).getByRole('button', { name: /^Link between Checkout and Shipping/ });
+    await link.dispatchEvent('click', { detail: 1, clientX: 400, clientY: 300 });
+    await menu(page).getByRole('menuitem', { name: 'Cut both ways' }).click();
+    await stage(page).getByRole('button', { name: 'Link between Checkout and Shipping, cut' }).waitFor();
+    await choose(page, process(page, 'p1'), 'Heal the network');
+    await stage(page).getByRole('button', { name: 'Link between Checkout and Shipping', exact: true }).waitFor();
   });
 
   test('by keyboard alone, and the focus comes back', async ({ page, open }) => {

@@ -107,17 +107,6 @@ suite('a journey', (test) => {
     await stage(page).getByRole('button', { name: /^Message YES from Payment/ }).nth(1).waitFor();
   });
 
-  test('through a store loses an update, which a higher isolation level prevents', async ({ page, open }) => {
-    await open('#/play/kv-lost-update@999');
-    await card(stage(page), 's1', 'Lost an update, balance \\$110 Should be \\$120 .*').waitFor();
-
-    await button(page.getByRole('group', { name: 'Isolation level' }), 'Snapshot').click();
-    await page.waitForURL(/kv-first-updater-wins/);
-    await seek(page, await lastStep(page));
-    await card(stage(page), 'T2', 'Aborted.*').waitFor();
-    assert.equal(await stage(page).getByText('Lost an update').count(), 0);
-  });
-
   test('through Check finds a crash that blocks, and opens its run', async ({ page, open }) => {
     await open('#/check/2pc-commit');
     await startSearch(page);
@@ -136,6 +125,20 @@ suite('a journey', (test) => {
     await page.getByRole('row', { name: /^Outcome / }).filter({ hasText: /undecided.*aborted.*committed/ }).waitFor();
   });
 
+  test('through a store loses an update, which a higher isolation level prevents', async ({ page, open }) => {
+    await open('#/play/kv-lost-update@999');
+    await card(stage(page), 's1', 'Lost an update, balance \\$110 Should be \\$120 .*').waitFor();
+
+    await button(page.getByRole('group', { name: 'Isolation level' }), 'Snapshot').click();
+    await page.waitForURL(/kv-first-updater-wins/);
+    await seek(page, await lastStep(page));
+    await card(stage(page), 'T2', 'Aborted.*').waitFor();
+    assert.equal(await stage(page).getByText('Lost an update').count(), 0);
+  });
+});
+
+// The first part that `cargo xtask serve` builds has only the pages above.
+if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
   test('through the Lab passes a protocol, and finds the bug in an edit', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await button(check(page), 'Check').click();

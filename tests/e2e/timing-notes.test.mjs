@@ -40,6 +40,12 @@ suite('notes on timing', (test) => {
     await endsAs(page, 'Went wrong');
   }, STILL);
 
+  test('a Lab source gets the note', async ({ page, open }) => {
+    await open('lab.html#/lab/2pc');
+    await button(page, 'Edit a copy').click();
+    await playsTheNote(page, 'in READY { inquire() }', 'in READY { abort() }');
+  }, STILL);
+
   test('a JavaScript program gets the note', async ({ page, open }) => {
     await open('lab.html#/program/javascript');
     await showsSource(page, EXAMPLES.javascript);

@@ -126,6 +126,16 @@ suite('a verdict on Check', (test) => {
     await page.getByRole('row', { name: /AC5 not checked$/ }).waitFor();
     await bounds(page).getByText(/1 work failure/).waitFor();
   });
+
+  test('reports only the properties that a proof covers as holding when it is inconclusive', async ({ page, open }) => {
+    await open('#/check/2pc?crashes=4&recoveries=4&losses=6&async&goal=violated&memory=16');
+    await startSearch(page);
+    await headline(page, /^Inconclusive/).waitFor();
+    await results(page, 'not checked').first().waitFor();
+    await bounds(page).getByText(/^AC1, AC2, AC3 also hold with any number of crashes/).waitFor();
+    assert.equal(await results(page, 'holds').count(), 3);
+    assert.equal(await headline(page, /^Inconclusive/).getAttribute('class'), 'answer limit');
+  });
 });
 
 suite('a verdict in the Lab', (test) => {
@@ -177,6 +187,22 @@ suite('a verdict in the Lab', (test) => {
     await checkInLab(page, FAILS);
     await bounds(page).getByText(/^asynchronous/i).waitFor();
     await bounds(page).getByText(/partitions may affect only some links/).waitFor();
+  }, STILL);
+
+  test('rejects a solution of stage 1 that commits on two votes out of three', async ({ page, open }) => {
+    await open('lab.html#/stage/collect-votes');
+    await panel(page).getByText(/^Each check.*with two and three participants/).waitFor();
+    await edit(page, ['ignore YES, NO // count them here', `on YES from who in WAIT {
+    yes += who
+    if count(yes) == 2 { goto COMMITTED; send COMMIT to participants }
+  }
+  on NO in WAIT { goto ABORTED; send ABORT to participants }
+  ignore YES, NO //`]);
+    await checkInLab(page, 'A check failed.');
+    await endsAs(page, 'Went wrong');
+    await process(page, 'p3').waitFor();
+    await edit(page, ['count(yes) == 2', 'yes == participants']);
+    await checkInLab(page, /^Solved.*two and three participants/);
   }, STILL);
 });
 

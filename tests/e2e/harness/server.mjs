@@ -29,6 +29,11 @@ export async function serve(folder, base, { gzip = false, port = 0, cleanUrls = 
   const server = createServer(async (request, response) => {
     const { pathname, search } = new URL(request.url, 'http://localhost');
     await onRequest?.(pathname);
+    // Chrome asks for it at a moment of its own choosing whenever a test opens a file that declares no icon.
+    if (pathname === '/favicon.ico') {
+      response.writeHead(204).end();
+      return;
+    }
     if (cleanUrls && pathname.endsWith('.html')) {
       response.writeHead(308, { location: pathname.replace(/((?<=\/)index)?\.html$/, '') + search }).end();
       return;
