@@ -4,6 +4,10 @@
 //!
 //! The layers, from the top, are [`app`], [`pages`], [`widgets`], [`hooks`], [`run`], [`platform`] and [`routes`].
 //! No layer imports a higher one, which `tests/tidy` checks.
+#![cfg_attr(
+    not(feature = "course"),
+    allow(dead_code, reason = "only the Lab and Learn use some shared items")
+)]
 pub mod app;
 pub mod hooks;
 pub mod pages;

@@ -25,8 +25,8 @@ pub(crate) fn serve(words: &[&str]) -> Result<(u16, bool)> {
 pub(crate) fn purposes(words: &[&str]) -> Result<&'static [Purpose]> {
     let name = only_option(words, "--for")?.unwrap_or("all");
     let group = GROUPS.into_iter().find(|(group, _)| *group == name);
-    let (_, purposes) =
-        group.with_context(|| format!("--for must be serve, test, build or all, not `{name}`"))?;
+    let (_, purposes) = group
+        .with_context(|| format!("--for must be serve, test, build, trunk or all, not `{name}`"))?;
     Ok(purposes)
 }
 

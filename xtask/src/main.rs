@@ -33,7 +33,7 @@ use environment::Environment;
 use setup::Purpose;
 
 const USAGE: &str = "\
-cargo xtask setup [--for PURPOSE]      install the tools for serve, test, build or all (the default)
+cargo xtask setup [--for PURPOSE]      install the tools for serve, test, build, trunk or all (default)
 cargo xtask env [--shell SHELL]        print the sh or powershell command that adds the tools to the PATH
 cargo xtask build                      build the site for a static host in dist
 cargo xtask serve [--port 8080] [--release]

@@ -34,7 +34,7 @@ struct Step {
     tier: Tier,
     /// The tools beyond Cargo. The step is skipped if one of them is missing.
     needs: &'static [Purpose],
-    /// The steps whose output this one tests. It does not run unless those that are selected have passed.
+    /// The steps whose output this one tests. It does not run unless they have passed.
     after: &'static [&'static str],
     run: fn(&Environment, &Parts) -> Result<()>,
 }
@@ -102,7 +102,7 @@ pub(crate) fn test(words: &[&str]) -> Result<ExitCode> {
     let set_up = setup::begin(&purposes)?;
 
     let children = Children::new(steps.len() == 1)?;
-    let schedule = Schedule::new(&steps, |step| lack(step).is_some());
+    let schedule = Schedule::new(&steps, |step| lack(step).is_none());
     let run = |step: &Step| match lack(step) {
         Some(advice) => skip(step, advice),
         None => children.run(step, &selection[step.name]),
@@ -151,12 +151,13 @@ fn chosen(words: &[&str]) -> Result<Selection> {
     let has_all = args::take_flag(&mut names, &["--all"]);
     let mut selection = if has_all { up_to(Tier::Gate) } else { Selection::new() };
 
-    let known = STEPS.map(|step| step.name);
     for name in names {
-        let step = known.iter().find(|known| **known == name).with_context(|| {
-            format!("`{name}` is not a step; the steps are: {}", known.join(" "))
+        let step = STEPS.iter().find(|step| step.name == name).with_context(|| {
+            let known = STEPS.map(|step| step.name).join(" ");
+            format!("`{name}` is not a step; the steps are: {known}")
         })?;
-        selection.insert(step, None);
+        // Without its prerequisites, a step would test an old build.
+        selection.extend([step.name].iter().chain(step.after).map(|name| (*name, None)));
     }
     Ok(selection)
 }

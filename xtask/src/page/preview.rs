@@ -73,7 +73,8 @@ impl Preview {
             modules::bind(environment, modules, folder)
         };
 
-        // Each part's modules have their own names, so an open page never loads a script and a module of different parts.
+        // Each build of the application and the worker has its own name, so that a page which is loading one never mixes
+        // its files with those of a later part.
         match part {
             Part::Play => {
                 let app = Module { binary: "app", name: "play" };

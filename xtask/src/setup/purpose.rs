@@ -42,12 +42,12 @@ pub(crate) enum Purpose {
     Isolation,
     /// Building and testing the Python wheel.
     Wheel,
-    /// Running `trunk serve`.
+    /// Running Trunk.
     Trunk,
 }
 
 /// The values of `setup --for` and their purposes, from the quickest to install to the slowest.
-pub(crate) const GROUPS: [(&str, &[Purpose]); 4] = {
+pub(crate) const GROUPS: [(&str, &[Purpose]); 5] = {
     use Purpose::{
         BareMetal, Build, Clippy, Components, Go, Interpreters, Isolation, Lab, Licences, Lint,
         OtherEngines, Pages, Play, Programs, Rustfmt, SagaCode, Sql, Trunk, Wheel,
@@ -75,8 +75,9 @@ pub(crate) const GROUPS: [(&str, &[Purpose]); 4] = {
     ];
     [
         ("serve", &[Play, Lab]),
-        ("test", &[Rustfmt, Play, Lab, Interpreters, Pages, Components]),
+        ("test", &[Rustfmt, Play, Lab, Pages, Components, Interpreters]),
         ("build", &[Build]),
+        ("trunk", &[Build, Components, Trunk]),
         ("all", ALL),
     ]
 };
@@ -156,7 +157,7 @@ impl Purpose {
 mod tests {
     use super::*;
 
-    const ALL: &[Purpose] = GROUPS[3].1;
+    const ALL: &[Purpose] = GROUPS[4].1;
 
     #[test]
     fn play_needs_only_rust() {

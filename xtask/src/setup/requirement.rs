@@ -103,8 +103,9 @@ impl Requirement {
             NODE if apt_may_provide_node() => vec![NODE_PACKAGES.to_vec()],
             // No package can correct a variable that names the wrong file.
             Self::Chrome | Self::Chromedriver if browser::wrong_variable().is_some() => Vec::new(),
-            // Not every release has the headless shell, which only makes the tests faster.
-            Self::Chrome => vec![chromium, vec![browser::HEADLESS]],
+            // Not every release has the headless shell, which only makes the tests faster. The sandbox is for systems
+            // without user namespaces.
+            Self::Chrome => vec![chromium, vec![browser::HEADLESS], vec!["chromium-sandbox"]],
             Self::Chromedriver => vec![chromium],
             Self::OtherEngines => vec![browser::missing_engine_packages()],
             Self::Postgres => vec![vec!["postgresql"]],

@@ -71,9 +71,9 @@ fn selection(files: &[String]) -> Selection {
         }
     }
 
-    // A rule selects native tests whether they are quick or slow.
+    // A rule selects native tests whether they are quick or long, and whichever tools they need.
     if let Some(parts) = selection.get("native").cloned() {
-        selection.insert("slow", parts);
+        selection.extend(["programs", "kits", "slow"].map(|name| (name, parts.clone())));
     }
     selection
 }

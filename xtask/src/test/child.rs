@@ -1,10 +1,9 @@
 //! Runs each step in a process of its own, so that it has its own log and its processor time can be measured.
 use std::collections::BTreeMap;
-use std::env::consts::EXE_EXTENSION;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{self, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -26,7 +25,7 @@ const FOLLOW_INTERVAL: Duration = Duration::from_millis(100);
 pub(super) struct Children {
     /// The folder of the logs.
     folder: PathBuf,
-    /// A copy of this program, because compiling the workspace's tests replaces the original.
+    /// The path of this program.
     program: PathBuf,
     /// Whether output is shown as it arrives, rather than only after a failure.
     shows_output: bool,
@@ -40,10 +39,7 @@ impl Children {
         fs::create_dir_all(&folder)
             .with_context(|| format!("cannot create {}", folder.display()))?;
 
-        let program = folder.join(format!("steps-{}", process::id())).with_extension(EXE_EXTENSION);
-        fs::copy(std::env::current_exe()?, &program)
-            .with_context(|| format!("cannot write {}", program.display()))?;
-
+        let program = std::env::current_exe().context("cannot find the path of xtask")?;
         Ok(Self { folder, program, shows_output, running: Mutex::default() })
     }
 
@@ -127,13 +123,6 @@ impl Children {
 
     fn running(&self) -> MutexGuard<'_, BTreeMap<&'static str, Instant>> {
         self.running.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl Drop for Children {
-    fn drop(&mut self) {
-        // A copy that remains only takes up space in the target folder.
-        let _ = fs::remove_file(&self.program);
     }
 }
 

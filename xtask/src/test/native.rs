@@ -17,16 +17,25 @@ use crate::{kits, native};
 const CONCURRENT_TARGETS: usize = 2;
 /// The targets that start first, so that none of them runs alone at the end.
 const LONGEST: [&str; 3] = ["--test=terminal", "--test=conformance", "--test=mutation"];
-/// The targets and filters of the quick tests that run Python or Node.js.
-const INTERPRETED: [(&str, &str); 4] = [
+/// The tests that run Python or Node.js, as a target and a part of their names.
+const INTERPRETED: [(&str, &str); 13] = [
     ("--test=terminal", "program::"),
+    ("--test=terminal", "kits::"),
     ("--test=terminal", "saga::code::"),
+    ("--test=terminal", "manual::sessions::"),
+    ("--test=compatibility", "kits::"),
+    ("--test=compatibility", "released_program_commands"),
     ("--test=mutation", "live::"),
+    ("--test=mutation", "programs::"),
+    ("--test=mutation", "python"),
     ("--test=workflows", "designs::"),
+    ("--test=oracles", "reference::"),
+    ("--test=mutants", "executed::"),
+    ("--test=differential", ""),
 ];
-/// The filter for the tests that need Go.
+/// A part of the names of the tests that need Go.
 const GO: &str = "::go::";
-/// The filter for the tests that the gate leaves out.
+/// A part of the names of the tests that the gate leaves out.
 const SWEEP: &str = "large_sweep";
 /// The number of random cases per property test in a sweep.
 const SWEEP_CASES: &str = "3000";
@@ -45,14 +54,37 @@ struct Target {
     folder: PathBuf,
 }
 
-/// A target, and the filters that a part of `changed.txt` gives it.
-struct Job<'a> {
-    target: &'a Target,
-    filters: Vec<&'a str>,
+/// The tests that share their tools. Each test is in exactly one group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Group {
+    Rust,
+    Interpreted,
+    Go,
+    Sweep,
 }
 
-/// Runs the tests that are not ignored, and searches the proofs of the pages among the parts. Without parts, it leaves
-/// the tests that need an interpreter to [`interpreted`].
+impl Group {
+    fn of(target: &Target, test: &str) -> Self {
+        let is_listed = |(flag, part): &(&str, &str)| *flag == target.flag && test.contains(part);
+        if test.contains(SWEEP) {
+            Self::Sweep
+        } else if test.contains(GO) {
+            Self::Go
+        } else if INTERPRETED.iter().any(is_listed) {
+            Self::Interpreted
+        } else {
+            Self::Rust
+        }
+    }
+}
+
+/// A target, and the arguments that select some of its tests.
+struct Job<'a> {
+    target: &'a Target,
+    filters: Vec<String>,
+}
+
+/// Runs the quick tests that need only Rust, and searches the proofs of the pages among the parts.
 pub(super) fn quick(environment: &Environment, parts: &Parts) -> Result<()> {
     // A deleted page has no proofs.
     let pages = parts.iter().flatten().filter(|it| !is_target(it) && root().join(it).exists());
@@ -62,28 +94,24 @@ pub(super) fn quick(environment: &Environment, parts: &Parts) -> Result<()> {
         run(site.args(["check", "--search", page]))?;
     }
 
-    let skip_interpreted = |command: &mut Command, target: &Target| {
-        let skipped =
-            INTERPRETED.iter().filter(|(flag, _)| parts.is_none() && *flag == target.flag);
-        command.args(skipped.flat_map(|(_, filter)| ["--skip", filter]));
-    };
-    run_tests(environment, parts, skip_interpreted)
+    run_tests(environment, parts, Group::Rust, |_| ())
 }
 
-pub(super) fn interpreted(environment: &Environment, _: &Parts) -> Result<()> {
-    let parts = INTERPRETED.map(|(flag, filter)| format!("{flag} {filter}"));
-    run_tests(environment, &Some(parts.into()), with(&[]))
+pub(super) fn quick_interpreted(environment: &Environment, parts: &Parts) -> Result<()> {
+    run_tests(environment, parts, Group::Interpreted, |_| ())
 }
 
-/// Runs the tests that are ignored because they are long.
 pub(super) fn slow(environment: &Environment, parts: &Parts) -> Result<()> {
-    run_tests(environment, parts, with(&["--ignored", "--skip", SWEEP, "--skip", GO]))
+    run_tests(environment, parts, Group::Rust, only_ignored)
+}
+
+pub(super) fn slow_interpreted(environment: &Environment, parts: &Parts) -> Result<()> {
+    run_tests(environment, parts, Group::Interpreted, only_ignored)
 }
 
 pub(super) fn go(environment: &Environment, _: &Parts) -> Result<()> {
     kits::lint_go(environment)?;
-    let parts = ["--test=terminal", "--test=compatibility"].map(|flag| format!("{flag} {GO}"));
-    run_tests(environment, &Some(parts.into()), with(&["--ignored"]))
+    run_tests(environment, &None, Group::Go, with_ignored)
 }
 
 pub(super) fn tla(environment: &Environment, _: &Parts) -> Result<()> {
@@ -92,30 +120,32 @@ pub(super) fn tla(environment: &Environment, _: &Parts) -> Result<()> {
 }
 
 pub(super) fn sweeps(environment: &Environment, _: &Parts) -> Result<()> {
-    run_tests(environment, &None, with(&["--ignored", SWEEP]))?;
+    run_tests(environment, &None, Group::Sweep, with_ignored)?;
 
     let properties = ["--test=properties", "--test=lab properties::"].map(str::to_owned);
-    run_tests(environment, &Some(properties.into()), |command, _| {
-        command.arg("--include-ignored").env("COORDINATOR_CASES", SWEEP_CASES);
+    run_tests(environment, &Some(properties.into()), Group::Rust, |command| {
+        with_ignored(command.env("COORDINATOR_CASES", SWEEP_CASES));
     })
 }
 
-/// Returns a function that gives every target the same arguments.
-fn with(arguments: &[&str]) -> impl Fn(&mut Command, &Target) {
-    move |command, _| {
-        command.args(arguments);
-    }
+fn only_ignored(command: &mut Command) {
+    command.arg("--ignored");
+}
+
+fn with_ignored(command: &mut Command) {
+    command.arg("--include-ignored");
 }
 
 fn is_target(part: &str) -> bool {
     part.starts_with("--")
 }
 
-/// Compiles the targets among the parts, and runs each with the settings that `configure` adds.
+/// Compiles the targets among the parts, and runs their tests of one group with the settings that `configure` adds.
 fn run_tests(
     environment: &Environment,
     parts: &Parts,
-    configure: impl Fn(&mut Command, &Target) + Sync,
+    group: Group,
+    configure: fn(&mut Command),
 ) -> Result<()> {
     let parts: Vec<&str> = match parts {
         Some(parts) => parts.iter().map(String::as_str).filter(|it| is_target(it)).collect(),
@@ -128,7 +158,7 @@ fn run_tests(
     let targets = compile(environment, &parts)?;
     let mut jobs = Vec::new();
     for part in parts {
-        jobs.extend(jobs_of(part, &targets)?);
+        jobs.extend(jobs_of(part, &targets, group)?);
     }
 
     let finished = AtomicUsize::new(0);
@@ -137,8 +167,8 @@ fn run_tests(
         environment.say(&format!("Running {name}"))?;
 
         // The output is captured, so that that of concurrent targets does not interleave.
-        let mut command = job.command()?;
-        configure(&mut command, job.target);
+        let mut command = job.target.command(&job.filters)?;
+        configure(&mut command);
         let output = command.output()?;
         let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
 
@@ -184,42 +214,55 @@ fn targets_of(cargo: &mut Command) -> Result<Vec<Target>> {
     Ok(str::from_utf8(&output.stdout)?.lines().filter_map(Target::in_message).collect())
 }
 
-/// Returns the jobs of a part, which must select at least one test.
-fn jobs_of<'a>(part: &'a str, targets: &'a [Target]) -> Result<Vec<Job<'a>>> {
+/// Returns the jobs for the tests of a group that a part selects. The part must select a test of some group.
+fn jobs_of<'a>(part: &str, targets: &'a [Target], group: Group) -> Result<Vec<Job<'a>>> {
     let mut words = part.split(' ');
     let flag = words.next().context("a part is empty")?;
-    let filters: Vec<&str> = words.collect();
-
+    let filters: Vec<String> = words.map(str::to_owned).collect();
     let is_selected =
         |target: &&Target| target.flag == flag || (flag == ALL && target.flag != TIDY);
-    let jobs = targets.iter().filter(is_selected);
-    let jobs: Vec<_> = jobs.map(|target| Job { target, filters: filters.clone() }).collect();
+
+    let mut jobs = Vec::new();
+    let mut has_tests = false;
+    for target in targets.iter().filter(is_selected) {
+        let tests = target.tests(&filters)?;
+        has_tests |= !tests.is_empty();
+
+        let (ours, others): (Vec<_>, Vec<_>) =
+            tests.into_iter().partition(|test| Group::of(target, test) == group);
+        if ours.is_empty() {
+            continue;
+        }
+
+        // Tests are named only if necessary, because the length of a command line is limited.
+        let by_name = [vec!["--exact".to_owned()], ours].concat();
+        jobs.push(Job {
+            target,
+            filters: if others.is_empty() { filters.clone() } else { by_name },
+        });
+    }
 
     // A filter that names a renamed test would otherwise pass.
-    ensure!(
-        jobs.iter().any(Job::has_tests),
-        "`{part}` selects no test: correct it in xtask/src/test/changed.txt"
-    );
+    ensure!(has_tests, "`{part}` selects no test: correct it in xtask/src/test");
     Ok(jobs)
 }
 
-impl Job<'_> {
-    /// Returns the command that runs the tests as Cargo would. Cargo has passed its `[env]` table to this process.
-    fn command(&self) -> Result<Command> {
-        let Target { program, folder, .. } = self.target;
-        let mut command = Command::new(program);
-        command.args(&self.filters).current_dir(folder).stdin(Stdio::null());
-        command.env("CARGO_MANIFEST_DIR", folder).env("PATH", kits::path()?);
+impl Target {
+    /// Returns the command that runs tests as Cargo would. Cargo has passed its `[env]` table to this process.
+    fn command(&self, filters: &[String]) -> Result<Command> {
+        let mut command = Command::new(&self.program);
+        command.args(filters).current_dir(&self.folder).stdin(Stdio::null());
+        command.env("CARGO_MANIFEST_DIR", &self.folder).env("PATH", kits::path()?);
         Ok(command)
     }
 
-    fn has_tests(&self) -> bool {
-        let list = self.command().ok().and_then(|mut command| output_of(command.arg("--list")));
-        list.is_some_and(|list| list.lines().any(|line| line.ends_with(": test")))
+    /// Returns the names of the tests that match the filters, including the ignored ones.
+    fn tests(&self, filters: &[String]) -> Result<Vec<String>> {
+        let list = output_of(self.command(filters)?.arg("--list"));
+        let list = list.with_context(|| format!("cannot list the tests of {}", self.name()))?;
+        Ok(list.lines().filter_map(|line| line.strip_suffix(": test")).map(str::to_owned).collect())
     }
-}
 
-impl Target {
     /// Returns the target, if Cargo's message reports that its tests were compiled.
     fn in_message(message: &str) -> Option<Self> {
         let message: JsonValue = message.parse().ok()?;
@@ -263,13 +306,42 @@ mod tests {
         assert_eq!(Target::in_message(r#"{"reason":"build-finished","success":true}"#), None);
     }
 
+    /// Returns this test program as a target.
+    fn own_target(flag: &str) -> Target {
+        let program = std::env::current_exe().unwrap();
+        Target { flag: flag.to_owned(), program, folder: root().join("xtask") }
+    }
+
     #[test]
     fn a_part_must_select_a_test() {
-        let program = std::env::current_exe().unwrap();
-        let targets = [Target { flag: "--bin=xtask".to_owned(), program, folder: root().into() }];
-        let selects = |part| jobs_of(part, &targets).is_ok();
+        let targets = [own_target("--bin=xtask")];
+        let selects = |part| jobs_of(part, &targets, Group::Rust).is_ok();
 
         assert!(selects("--tests") && selects("--bin=xtask a_part_must_select"));
         assert!(!selects("--bin=xtask renamed::") && !selects("--lib"));
+    }
+
+    #[test]
+    fn the_groups_divide_the_tests_of_a_target() {
+        // Under this flag, the tests with `python` in their name, such as the next one, count as interpreted.
+        let targets = [own_target("--test=mutation")];
+        let tests_of = |group| -> Vec<String> {
+            let jobs = jobs_of(ALL, &targets, group).unwrap();
+            jobs.iter().flat_map(|job| job.target.tests(&job.filters).unwrap()).collect()
+        };
+
+        let groups = [Group::Rust, Group::Interpreted, Group::Go, Group::Sweep].map(tests_of);
+        assert!(groups[1].iter().all(|name| name.contains("python")) && !groups[1].is_empty());
+
+        let mut together = groups.concat();
+        together.sort();
+        assert_eq!(together, targets[0].tests(&[]).unwrap());
+    }
+
+    #[test]
+    fn sweeps_and_go_take_precedence_over_python() {
+        let group = |test| Group::of(&own_target("--test=terminal"), test);
+        let tests = ["run::a", "kits::a", "kits::go::a", "program::large_sweep_of_a"];
+        assert_eq!(tests.map(group), [Group::Rust, Group::Interpreted, Group::Go, Group::Sweep]);
     }
 }

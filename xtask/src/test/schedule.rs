@@ -1,14 +1,18 @@
 //! Decides when each step starts.
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
+use std::time::Duration;
 
 use super::{Outcome, Report, Step};
+
+/// The time after which an idle thread looks for the tools that the set-up has installed meanwhile.
+const SET_UP_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The steps of a run. A free thread takes the first one that can start.
 pub(super) struct Schedule<'a> {
     steps: &'a [Step],
-    /// The steps that lacked a tool at the start.
-    awaiting_set_up: Vec<&'static str>,
+    /// Returns whether the tools of a step are installed.
+    has_tools: fn(&Step) -> bool,
     state: Mutex<State>,
     changed: Condvar,
 }
@@ -20,18 +24,12 @@ struct State {
 }
 
 impl<'a> Schedule<'a> {
-    pub(super) fn new(steps: &'a [Step], awaits_set_up: impl Fn(&Step) -> bool) -> Self {
-        let awaiting_set_up = steps.iter().filter(|it| awaits_set_up(it)).map(|it| it.name);
+    pub(super) fn new(steps: &'a [Step], has_tools: fn(&Step) -> bool) -> Self {
         let state = State { waiting: steps.to_vec(), ended: Vec::new(), is_set_up: false };
-        Self {
-            steps,
-            awaiting_set_up: awaiting_set_up.collect(),
-            state: Mutex::new(state),
-            changed: Condvar::new(),
-        }
+        Self { steps, has_tools, state: Mutex::new(state), changed: Condvar::new() }
     }
 
-    /// Lets the steps start that lacked a tool, whether or not the set-up has installed it.
+    /// Lets the steps start that still lack a tool.
     pub(super) fn end_set_up(&self) {
         self.lock().is_set_up = true;
         self.changed.notify_all();
@@ -71,7 +69,8 @@ impl<'a> Schedule<'a> {
             if let Some(index) = state.waiting.iter().position(|it| self.can_start(it, &state)) {
                 return Some(state.waiting.remove(index));
             }
-            state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
+            let waited = self.changed.wait_timeout(state, SET_UP_INTERVAL);
+            state = waited.unwrap_or_else(PoisonError::into_inner).0;
         }
         None
     }
@@ -79,8 +78,8 @@ impl<'a> Schedule<'a> {
     fn can_start(&self, step: &Step, state: &State) -> bool {
         let precedes = |other: &&Step| other.tier < step.tier || step.after.contains(&other.name);
         let has_ended = |other: &Step| state.ended.iter().any(|report| report.name == other.name);
-        let has_tools = state.is_set_up || !self.awaiting_set_up.contains(&step.name);
-        has_tools && self.steps.iter().filter(precedes).all(has_ended)
+        self.steps.iter().filter(precedes).all(has_ended)
+            && (state.is_set_up || (self.has_tools)(step))
     }
 
     /// Returns the outcome of a step whose prerequisite did not pass.
@@ -111,7 +110,7 @@ mod tests {
             let outcome = if step.name == "a" { first.clone() } else { Outcome::Passed };
             Report::without_run(step, outcome)
         };
-        let reports = Schedule::new(steps, |_| false).run(2, run);
+        let reports = Schedule::new(steps, |_| true).run(2, run);
         reports.into_iter().map(|report| report.outcome).collect()
     }
 
@@ -130,15 +129,10 @@ mod tests {
     }
 
     #[test]
-    fn a_prerequisite_that_is_not_selected_is_not_awaited() {
-        assert_eq!(outcomes(&[step("c", &["a"])], &Outcome::Failed), [Outcome::Passed]);
-    }
-
-    #[test]
     fn steps_run_during_the_set_up_and_the_gate_waits_for_the_quick_steps() {
         let gate = Step { tier: Tier::Gate, ..step("gate", &[]) };
         let steps = [gate, step("lacking", &[]), step("ready", &[])];
-        let schedule = Schedule::new(&steps, |step| step.name == "lacking");
+        let schedule = Schedule::new(&steps, |step| step.name != "lacking");
 
         let order = Mutex::new(Vec::new());
         schedule.run(1, |step| {

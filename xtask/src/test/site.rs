@@ -2,13 +2,13 @@
 use std::fs;
 use std::process::Command;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 
 use super::{Parts, is_ci, saga_code};
 use crate::environment::Environment;
 use crate::page::preview::{self, Part, Preview};
 use crate::process::run;
-use crate::{browser, files, js, page};
+use crate::{browser, files, page};
 
 /// The end-to-end file that runs against the quick build. Others cover the same pages of the release build.
 const JOURNEYS: &str = "journeys.test.mjs";
@@ -22,10 +22,7 @@ pub(super) fn build_preview(environment: &Environment, _: &Parts) -> Result<()> 
 }
 
 pub(super) fn journeys(environment: &Environment, _: &Parts) -> Result<()> {
-    let site = preview::folder();
-    ensure!(site.exists(), "the quick build is missing: run the step `preview` first");
-
-    run(in_chrome(environment)?.env("SITE", site).arg(JOURNEYS))
+    run(in_chrome(environment)?.env("SITE", preview::folder()).arg(JOURNEYS))
 }
 
 /// Repeats the journeys that need only [`Part::Play`], whose features no other step compiles.
@@ -34,8 +31,7 @@ pub(super) fn first_part(environment: &Environment, _: &Parts) -> Result<()> {
     preview.build(Part::Play, environment, &|_| ())?;
 
     let site = preview.folder_of(Part::Play);
-    let pattern = "--test-name-pattern=through (Play|Check|Compare) ";
-    run(in_chrome(environment)?.env("SITE", site).args([pattern, JOURNEYS]))
+    run(in_chrome(environment)?.env("SITE", site).env("ONLY_PLAY", "1").arg(JOURNEYS))
 }
 
 pub(super) fn components(environment: &Environment, _: &Parts) -> Result<()> {
@@ -54,9 +50,6 @@ pub(super) fn build_release(environment: &Environment, _: &Parts) -> Result<()> 
 }
 
 pub(super) fn end_to_end(environment: &Environment, parts: &Parts) -> Result<()> {
-    ensure!(page::is_built(), "the page is not built: run the step `page` first");
-    ensure!(js::is_built(), "the JavaScript package is not built: run the step `js` first");
-
     let files = end_to_end_files(parts)?;
     if files.is_empty() {
         return environment.say("the changed test file was deleted");

@@ -1,7 +1,7 @@
 //! The table of steps, and those that take only a few commands.
 use std::process::Command;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 
 use super::Tier::{Gate, OnRequest, Quick};
 use super::{Parts, Step, Tier, native, saga_code, site};
@@ -13,26 +13,27 @@ use crate::{js, kits, native as workspace, postgres};
 
 /// All steps, in the order in which they start. Within the gate, the longest chains come first, so that no core is idle
 /// at the end.
-pub(super) const STEPS: [Step; 25] = [
+pub(super) const STEPS: [Step; 26] = [
     step(Quick, "fmt", "the sources are formatted", fmt).needs(&[Purpose::Rustfmt]),
     step(Quick, "tidy", "the sources follow the project's conventions", tidy),
     step(Quick, "native", "the quick native tests of every crate", native::quick),
     step(Quick, "preview", "the quick build of the site", site::build_preview)
         .needs(&[Purpose::Play, Purpose::Lab]),
-    step(Quick, "programs", "the quick tests that run Python or Node.js", native::interpreted)
-        .needs(&[Purpose::Interpreters]),
     step(Quick, "journeys", "one journey through each page", site::journeys)
         .needs(&[Purpose::Pages])
         .after(&["preview"]),
     step(Quick, "browser", "component tests in a headless browser", site::components)
         .needs(&[Purpose::Components]),
+    step(Quick, "programs", "quick tests that run Python or Node.js", native::quick_interpreted)
+        .needs(&[Purpose::Interpreters]),
     step(Gate, "page", "the release site builds within its size budget", site::build_release)
         .needs(&[Purpose::Build]),
-    step(Gate, "slow", "the long native tests, and the course's tasks", native::slow)
+    step(Gate, "kits", "long tests that run Python or Node.js", native::slow_interpreted)
         .needs(&[Purpose::Programs]),
+    step(Gate, "slow", "the long native tests", native::slow),
     step(Gate, "js", "the JavaScript package builds", javascript).needs(&[Purpose::Build]),
     step(Gate, "e2e", "the release site and the JavaScript package, end to end", site::end_to_end)
-        .needs(&[Purpose::Pages])
+        .needs(&[Purpose::Pages, Purpose::Interpreters])
         .after(&["page", "js"]),
     step(Gate, "saga-code", "the saga kits for Python, Temporal and JavaScript", saga_code::run)
         .needs(&[Purpose::SagaCode]),
@@ -43,7 +44,7 @@ pub(super) const STEPS: [Step; 25] = [
     step(Gate, "engines", "smoke tests in Firefox and WebKit", site::other_engines)
         .needs(&[Purpose::OtherEngines])
         .after(&["page"]),
-    step(Gate, "play", "the first part that `serve` builds", site::first_part)
+    step(Gate, "play", "Play works without the features of the Lab", site::first_part)
         .needs(&[Purpose::Play, Purpose::Pages]),
     step(Gate, "tla", "the TLA+ exports, in an independent checker", native::tla),
     step(Gate, "isolation", "the isolation levels agree with PostgreSQL", isolation)
@@ -129,8 +130,6 @@ fn javascript(environment: &Environment, _: &Parts) -> Result<()> {
 }
 
 fn scripts(environment: &Environment, _: &Parts) -> Result<()> {
-    ensure!(js::is_built(), "the type check needs the declarations in js/pkg: run the step `js`");
-
     run(environment.command("npm")?.args(["--prefix", "tests/lint", "test"]))?;
     kits::lint(environment)
 }

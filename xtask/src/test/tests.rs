@@ -16,8 +16,8 @@ fn the_gate_has_the_quick_steps_and_all_others_but_the_sweeps() {
 }
 
 #[test]
-fn steps_are_chosen_by_name() {
-    assert_eq!(names(&["e2e", "fmt", "page"]).unwrap(), ["e2e", "fmt", "page"]);
+fn steps_are_chosen_by_name_with_their_prerequisites() {
+    assert_eq!(names(&["e2e", "fmt"]).unwrap(), ["e2e", "fmt", "js", "page"]);
 
     let error = |words: &[&str]| names(words).unwrap_err().to_string();
     assert!(error(&["fmt", "--changed"]).ends_with("nor steps"));
