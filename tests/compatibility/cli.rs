@@ -66,6 +66,7 @@ fn replay(test: &str, is_selected: impl Fn(&Recorded) -> bool) {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn released_commands_keep_their_exit_status_and_json() {
     replay("commands", |it| !it.needs_interpreter());
 }

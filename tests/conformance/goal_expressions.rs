@@ -142,6 +142,7 @@ impl Visit for Blocking<'_> {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn who_is_blocked_is_what_the_reference_model_shows() {
     let (mut found, mut all) = (0, 0);
     for variant in ["2pc", "2pc-cooperative"] {

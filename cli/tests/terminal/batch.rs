@@ -26,6 +26,7 @@ fn random_crashes_block_some_runs_and_each_has_a_link() {
 
 /// A lost message and a timeout that comes too early: few runs in ten thousand have both at the right place.
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_search_finds_what_random_runs_do_not() {
     let args = ["batch", "3pc", "--latency", "exponential 10", "--loss", "5", "--seeds", "0..100"];
     let alone = say(&args);

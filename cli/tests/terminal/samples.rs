@@ -157,6 +157,7 @@ fn check_folder(folder: &str, least: usize) {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn no_wrong_protocol_passes() {
     check_folder("wrong", 30);
 }

@@ -155,6 +155,7 @@ fn a_row_of_the_table_has_a_cell_for_each_class() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_table_states_the_bounds_and_exceptions_of_its_cells() {
     let table = found("table --protocol 3pc-recovered-vote", 0);
     let (calm, crash) = (&table[0], &table[1]);

@@ -212,6 +212,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "long: `cargo xtask test --all` runs it"]
     fn every_fault_of_the_library_is_told_under_every_variant_of_its_protocol() {
         for entry in LIBRARY {
             let run = entry.scenario();

@@ -148,6 +148,7 @@ fn sweep(format: &str, generate: Generator, sagas: u64, edits: usize) {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn step_functions_definitions_get_true_verdicts() {
     sweep("step-functions", step_functions::cases, 9, 22);
 }

@@ -127,6 +127,7 @@ fn each_sample_gets_its_verdict_once_its_questions_are_answered() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn saving_the_assumptions_answers_no_question() {
     for (name, ..) in SAMPLES {
         let (source, none) = (source(name), Assumptions::default());

@@ -17,6 +17,7 @@ fn report(query: &Query) -> CheckReport {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_check_that_reaches_a_limit_reports_the_smaller_cases() {
     let paxos = draft("paxos-commit", 3).build().expect("it is valid");
     let limits = Limits { states: 100_000, ..Limits::default() };

@@ -320,6 +320,7 @@ fn large_sweep_of_three_acceptors_with_a_crash_and_a_recovery() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn three_acceptors_with_a_false_suspicion() {
     refines(run_by_the_module(NORMAL, 1, &[YES]), faults(0, 0, 0, 1), &ALL);
     refines(run(NORMAL, 1, &[YES]), faults(0, 0, 0, 1), &with_short_cut());

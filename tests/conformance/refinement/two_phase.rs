@@ -162,11 +162,13 @@ fn presumed_abort_does_what_the_specification_allows() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn presumed_commit_does_what_the_specification_allows() {
     refines("2pc-pc", &[YES, YES], crash(), &ALL);
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_no_vote_rules_out_commit() {
     let without_commit = ALL.into_iter().filter(|name| !name.contains("Commit"));
     let without_commit: Vec<&str> = without_commit.collect();

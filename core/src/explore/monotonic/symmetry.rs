@@ -198,6 +198,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "long: `cargo xtask test --all` runs it"]
     fn only_processes_that_behave_alike_are_exchanged() {
         let draft = |id| Draft::new(ProtocolId::named(id).unwrap(), 3);
         let paxos = draft("paxos-commit").with_option("rounds", 1);

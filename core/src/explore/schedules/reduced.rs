@@ -146,6 +146,7 @@ mod tests {
 
     /// A verdict is too coarse to notice a timer that fires a little later, because of a loss that was not recorded.
     #[test]
+    #[ignore = "long: `cargo xtask test --all` runs it"]
     fn the_reduced_model_reaches_the_same_combinations_of_states() {
         let (mut exact_states, mut reduced_states) = (0, 0);
         let variants = ["2pc-cooperative", "3pc", "saga-choreographed"].map(|id| {
