@@ -44,8 +44,9 @@ use coordinator_core::{
 
 use crate::{random::Random, report::Tally, trial::Trial};
 
-/// The numbers of mutants in the quick tests and in the gate.
 const QUICK_SAMPLE: usize = 20;
+const GATE_SAMPLE: usize = 80;
+/// The number of mutants from which every operator and every kind of fault must occur.
 const SAMPLE: usize = 200;
 const STATES: u32 = 100_000;
 
@@ -63,7 +64,13 @@ fn the_search_finds_every_violation_that_a_run_shows() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn it_does_so_on_a_sample_with_every_operator_and_fault() {
+fn the_search_finds_every_violation_in_a_larger_sample() {
+    compare_on_mutants(GATE_SAMPLE);
+}
+
+#[test]
+#[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
+fn large_sweep_of_mutants_with_every_operator_and_fault() {
     compare_on_mutants(SAMPLE);
 }
 

@@ -26,6 +26,9 @@ const BUDGETS: [&str; 13] = [
     "crashes=1&recoveries=1&log-restores=1",
 ];
 
+/// The gate tries a quarter of the pairs. This does not divide the number of budgets, so each scenario gets other ones.
+const SAMPLE_STEP: usize = 4;
+
 /// Returns a scenario without interventions, and with so few ballots that an exact search can finish.
 fn small(mut draft: Draft) -> Option<Scenario> {
     draft.interventions.clear();
@@ -49,10 +52,12 @@ fn mistakes() -> Vec<Scenario> {
     mistakes.map(|it| small(library(it.scenario).draft()).expect("it is valid")).collect()
 }
 
-/// Compares the methods, and returns the numbers of queries for which the exact search found a run, and found none.
-fn compare(scenarios: &[Scenario], budgets: &[&str], states: u32) -> [usize; 2] {
+/// Compares the methods on every `step`th pair of a scenario and a budget. Returns the numbers of queries for which the
+/// exact search found a run, and found none.
+fn compare(scenarios: &[Scenario], budgets: &[&str], step: usize, states: u32) -> [usize; 2] {
     let mut counts = [0; 2];
-    for (scenario, budget) in scenarios.iter().flat_map(|it| budgets.iter().map(move |b| (it, b))) {
+    let pairs = scenarios.iter().flat_map(|it| budgets.iter().map(move |budget| (it, budget)));
+    for (scenario, budget) in pairs.step_by(step) {
         for goal in ["violated", "safety", "blocked", "decided(abort) and locks and not in_doubt"] {
             let limits = Limits { states, ..Limits::default() };
             let query = Query { goal: Goal::of_text(goal), limits, ..query(scenario, budget) };
@@ -77,22 +82,29 @@ fn compare(scenarios: &[Scenario], budgets: &[&str], states: u32) -> [usize; 2] 
 
 #[test]
 fn the_methods_agree_on_small_queries() {
-    let [found, none] = compare(&[variants(), mistakes()].concat(), &BUDGETS[..2], 2_000);
+    let [found, none] = compare(&[variants(), mistakes()].concat(), &BUDGETS[..2], 1, 2_000);
     assert!(found > 50 && none > 50, "{found} found, {none} not found");
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_methods_agree_on_every_variant() {
-    let [found, none] = compare(&variants(), &BUDGETS, 15_000);
-    assert!(found > 150 && none > 150, "{found} found, {none} not found");
+    let [found, none] = compare(&variants(), &BUDGETS, SAMPLE_STEP, 15_000);
+    assert!(found > 30 && none > 30, "{found} found, {none} not found");
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_methods_agree_on_every_mistake() {
-    let [found, none] = compare(&mistakes(), &BUDGETS, 15_000);
-    assert!(found > 200 && none > 200, "{found} found, {none} not found");
+    let [found, none] = compare(&mistakes(), &BUDGETS, SAMPLE_STEP, 15_000);
+    assert!(found > 40 && none > 40, "{found} found, {none} not found");
+}
+
+#[test]
+#[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
+fn large_sweep_of_every_variant_and_mistake_under_every_budget() {
+    let [found, none] = compare(&[variants(), mistakes()].concat(), &BUDGETS, 1, 15_000);
+    assert!(found > 350 && none > 350, "{found} found, {none} not found");
 }
 
 /// The tables give a process combinations of messages that no run does, and the protocol must tolerate them.

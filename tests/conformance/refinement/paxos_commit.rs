@@ -333,18 +333,19 @@ fn with_one_acceptor_crashes_and_timeouts_come_together() {
     refines(run_by_the_module(NORMAL, 0, &[YES, YES]), once, &ALL);
     refines(run(NORMAL, 0, &[YES, YES]), once, &with_short_cut());
     refines(run_by_the_module(NORMAL, 0, &[YES, NO]), once, &without("Commit"));
-    refines(run(NORMAL, 0, &[YES; 3]), faults(1, 1, 0, 0), &with_short_cut());
 }
 
 /// The run that the paper counts: a participant begins, and the leader shares a machine with an acceptor,
 /// which crashes with it.
+fn as_the_paper_counts(variant: &str) -> Draft {
+    draft(variant, &[YES, YES]).with_option("faults", 0).with_option("rounds", 1)
+}
+
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_leader_that_is_an_acceptor_and_a_participant_that_begins() {
     for variant in [NORMAL, FASTER] {
-        let draft = draft(variant, &[YES, YES]).with_option("faults", 0).with_option("rounds", 1);
-        refines(draft.clone(), faults(1, 1, 0, 0), &with_short_cut());
-        refines(draft, faults(0, 0, 0, 2), &with_short_cut());
+        refines(as_the_paper_counts(variant), faults(1, 1, 0, 0), &with_short_cut());
     }
 }
 
@@ -352,15 +353,25 @@ fn a_leader_that_is_an_acceptor_and_a_participant_that_begins() {
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn lost_messages_are_messages_that_nobody_receives() {
     refines(run(NORMAL, 0, &[YES]), faults(1, 1, 1, 1), &with_short_cut());
-    refines(run(NORMAL, 1, &[YES]), faults(0, 0, 1, 1), &with_short_cut());
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_faster_variant_does_what_the_specification_allows() {
-    refines(run(FASTER, 0, &[YES, YES]), faults(0, 0, 0, 2), &with_short_cut());
     refines(run(FASTER, 0, &[YES, YES]), faults(1, 1, 0, 0), &with_short_cut());
     refines(run_by_the_module(FASTER, 0, &[YES]), faults(1, 1, 0, 2), &ALL);
+}
+
+#[test]
+#[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
+fn large_sweep_of_more_processes_and_timeouts() {
+    refines(run(NORMAL, 0, &[YES; 3]), faults(1, 1, 0, 0), &with_short_cut());
+    refines(run(NORMAL, 1, &[YES]), faults(0, 0, 1, 1), &with_short_cut());
+    refines(run(FASTER, 0, &[YES, YES]), faults(0, 0, 0, 2), &with_short_cut());
+    for variant in [NORMAL, FASTER] {
+        refines(as_the_paper_counts(variant), faults(0, 0, 0, 2), &with_short_cut());
+    }
+
     let undisturbed = ["Decide: Commit", "Phase2b", "RMPrepare", "RMRcvCommitMsg"];
     refines(run(FASTER, 1, &[YES, YES]), faults(1, 0, 0, 0), &undisturbed);
 }

@@ -294,8 +294,8 @@ fn a_comparison_uses_the_learners_own_two_phase_commit() {
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_sweep_reports_a_mutant_that_only_a_thorough_check_catches() {
+#[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
+fn large_sweep_reports_a_mutant_that_only_a_thorough_check_catches() {
     let folder = super::folder("sweep");
     let check = |settings: &str| {
         format!("[[checks]]\nname = 'a'\nsay = 'A.'\nquery = 'crashes=0&goal=violated'\n{settings}")
