@@ -1,6 +1,6 @@
 // Everybody can use the page: light or dark, on a desktop or a phone, with or without motion.
 import assert from 'node:assert/strict';
-import { assertAccessible } from './harness/axe.mjs';
+import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
 import { MOTION, stopClock } from './harness/clock.mjs';
 import { DEVICES, SIZES, cardFlaws, clipped, overlapping } from './harness/layout.mjs';

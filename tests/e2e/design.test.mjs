@@ -1,7 +1,7 @@
 // Service designs in the Lab, in Play and in embeds.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { assertAccessible } from './harness/axe.mjs';
+import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { markedLines, setSource, source } from './harness/editor.mjs';
 import { DEVICES, cardFlaws, clipped } from './harness/layout.mjs';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test as nodeTest } from 'node:test';
-import { assertAccessible } from './harness/axe.mjs';
+import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { settled } from './harness/patience.mjs';
 import { suite } from './harness/suite.mjs';

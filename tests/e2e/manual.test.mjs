@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { assertAccessible } from './harness/axe.mjs';
+import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { DIST, suite } from './harness/suite.mjs';

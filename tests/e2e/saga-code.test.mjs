@@ -1,6 +1,6 @@
 // Check my saga with Python and JavaScript functions, and the exercise of task 11.
 import assert from 'node:assert/strict';
-import { assertAccessible } from './harness/axe.mjs';
+import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { editor, markedLines, setSource, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
 import { eventually, setTimeLimits } from './harness/patience.mjs';

@@ -167,8 +167,8 @@ fn task_counterexample(task: &Task, wrong: &WrongAnswer, source: &str) -> Option
 }
 
 #[test]
-#[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_cause_points_to_the_mistake_in_a_wrong_python_answer() {
+#[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
+fn large_sweep_of_causes_in_wrong_python_answers() {
     let mut score = Score::default();
     for task in Task::all() {
         let correct = task.answer(Language::Python);

@@ -13,21 +13,29 @@ const OF_COLOURS = { runOnly: ['color-contrast', 'link-in-text-block'] };
 const withRealTimers = (script) => `(({ setTimeout }) => {\n${script}\n})(globalThis.realTimers ?? globalThis)`;
 
 /**
- * Fails with a list of what axe finds wrong on the page, in light and in dark, once it rests: half faded in, a
- * text has no contrast.
+ * Fails with a list of what axe finds wrong on the page once it rests: half faded in, a text has no contrast.
+ * The other theme nearly doubles the cost, so it is checked only if `SWEEP` is set.
  */
-export async function assertAccessible(page) {
+export const assertAccessible = (page) => (process.env.SWEEP ? assertAccessibleInBothThemes : assertAccessibleAsShown)(page);
+
+async function assertAccessibleAsShown(page) {
   await settled(page);
   // Through the debugger, not by a script element: the page's content policy may forbid that one.
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(withRealTimers(await readFile(AXE, 'utf8')));
-  const found = await violations(page, {});
+  assert.deepEqual(await violations(page, {}), [], 'axe found violations');
+}
+
+/** Like `assertAccessible`, and always checks the colours of the other theme too. */
+export async function assertAccessibleInBothThemes(page) {
+  await assertAccessibleAsShown(page);
+
   const isDark = await page.evaluate(() => matchMedia('(prefers-color-scheme: dark)').matches);
   const [theme, other] = isDark ? ['dark', 'light'] : ['light', 'dark'];
   await page.emulateMedia({ colorScheme: other });
   await settled(page);
-  found.push(...(await violations(page, OF_COLOURS)).map((it) => `${other}: ${it}`));
+  const found = await violations(page, OF_COLOURS);
   await page.emulateMedia({ colorScheme: theme });
-  assert.deepEqual(found, [], 'axe found violations');
+  assert.deepEqual(found, [], `axe found violations in the ${other} theme`);
 }
 
 /** In words, which are made in the page: all that axe has to say of what is right takes seconds to come over. */

@@ -44,8 +44,6 @@ pub(super) const STEPS: [Step; 26] = [
     step(Gate, "engines", "smoke tests in Firefox and WebKit", site::other_engines)
         .needs(&[Purpose::OtherEngines])
         .after(&["page"]),
-    step(Gate, "play", "Play works without the features of the Lab", site::first_part)
-        .needs(&[Purpose::Play, Purpose::Pages]),
     step(Gate, "tla", "the TLA+ exports, in an independent checker", native::tla),
     step(Gate, "isolation", "the isolation levels agree with PostgreSQL", isolation)
         .needs(&[Purpose::Isolation]),
@@ -57,6 +55,8 @@ pub(super) const STEPS: [Step; 26] = [
     step(Gate, "sql", "the lessons' SQL examples run in PostgreSQL", sql).needs(&[Purpose::Sql]),
     step(Gate, "deny", "the licences and sources of the dependencies", deny)
         .needs(&[Purpose::Licences]),
+    step(OnRequest, "play", "Play works without the features of the Lab", site::first_part)
+        .needs(&[Purpose::Play, Purpose::Pages]),
     step(OnRequest, "sweeps", "the largest searches and samples", native::sweeps)
         .needs(&[Purpose::Programs]),
 ];

@@ -60,8 +60,9 @@ impl Summary<'_> {
             writeln!(f, "\nLeft out, and run by `cargo xtask test --all`:")?;
             return gate.iter().try_for_each(|it| writeln!(f, "  {:<10} {}", it.name, it.what));
         }
+        writeln!(f)?;
         others.iter().try_for_each(|step| {
-            writeln!(f, "\nLeft out, and run by `cargo xtask test {}`: {}.", step.name, step.what)
+            writeln!(f, "Left out, and run by `cargo xtask test {}`: {}.", step.name, step.what)
         })
     }
 }

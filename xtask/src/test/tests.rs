@@ -5,14 +5,14 @@ fn names(words: &[&str]) -> Result<Vec<&'static str>> {
 }
 
 #[test]
-fn the_gate_has_the_quick_steps_and_all_others_but_the_sweeps() {
+fn the_gate_has_the_quick_steps_and_all_others_but_those_on_request() {
     let quick = ["browser", "fmt", "journeys", "native", "preview", "programs", "tidy"];
     assert_eq!(names(&[]).unwrap(), quick);
 
     let gate = names(&["--all"]).unwrap();
     let left_out: Vec<_> = STEPS.iter().map(|it| it.name).filter(|it| !gate.contains(it)).collect();
-    assert_eq!(left_out, ["sweeps"]);
-    assert_eq!(names(&["sweeps", "--all"]).unwrap().len(), STEPS.len());
+    assert_eq!(left_out, ["play", "sweeps"]);
+    assert_eq!(names(&["sweeps", "--all", "play"]).unwrap().len(), STEPS.len());
 }
 
 #[test]

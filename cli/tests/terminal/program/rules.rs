@@ -40,10 +40,12 @@ fn check_rules(project: &Project, task: u8) -> Heard {
     project.run_with(&["check", "--json", "--task", file.to_str().unwrap()])
 }
 
-pub(super) fn assert_wrong_answers_are_caught(task: u8) {
-    for (rule, edit) in wrong_answers(task) {
+/// Checks the wrong answer of every `step`th rule of a task. `test` makes the names of the folders unique.
+pub(super) fn assert_wrong_answers_are_caught(test: &str, task: u8, step: usize) {
+    for (rule, edit) in wrong_answers(task).into_iter().step_by(step) {
         let edit = (edit[0].as_str().unwrap(), edit[1].as_str().unwrap());
-        let report = check_rules(&solution(&rule, task, &[edit]), task).json();
+        let project = solution(&format!("{test}-{rule}"), task, &[edit]);
+        let report = check_rules(&project, task).json();
         let broken = &report["task"]["broken_rule"];
         assert_eq!(report["task"]["passed"], false, "{rule}");
         assert_eq!(broken["rule"], rule, "{}", broken["what"]);

@@ -23,7 +23,7 @@ macro_rules! task_tests {
             fn only_the_answer_passes_in_python() {
                 let task = Task::numbered($number).unwrap();
                 assert_only_the_answer_passes(task, Language::Python);
-                assert_wrong_answers_fail("py", task, Language::Python, &task.wrong);
+                assert_wrong_answers_fail("py", task, Language::Python, &task.wrong[..2]);
             }
 
             #[test]
@@ -36,21 +36,18 @@ macro_rules! task_tests {
 
             #[test]
             #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-            fn large_sweep_of_wrong_answers_in_javascript() {
+            fn large_sweep_of_wrong_answers() {
                 let task = Task::numbered($number).unwrap();
+                assert_wrong_answers_fail("sweep", task, Language::Python, &task.wrong[2..]);
                 assert_wrong_answers_fail("sweep", task, Language::JavaScript, &task.wrong[1..]);
+                rules::assert_wrong_answers_are_caught("sweep", $number, 1);
+                assert_shortcuts_fail("sweep", task);
             }
 
             #[test]
             #[ignore = "long: `cargo xtask test --all` runs it"]
-            fn each_rule_catches_its_wrong_answer() {
-                rules::assert_wrong_answers_are_caught($number);
-            }
-
-            #[test]
-            #[ignore = "long: `cargo xtask test --all` runs it"]
-            fn shortcuts_fail() {
-                assert_shortcuts_fail(Task::numbered($number).unwrap());
+            fn a_sample_of_the_rules_catches_its_wrong_answers() {
+                rules::assert_wrong_answers_are_caught("sample", $number, 3);
             }
         })*
     };
@@ -185,13 +182,21 @@ const VOTE_SHORTCUTS: [(&str, &str); 2] = [
 const STORE_SHORTCUTS: [(&str, &str); 1] =
     [("always abort", "Shard.on_message = lambda self, src, body: self.send(src, 'NO')")];
 
-fn assert_shortcuts_fail(task: &Task) {
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn shortcuts_fail_in_a_task_of_each_family() {
+    for number in [2, 4, 5] {
+        assert_shortcuts_fail("shortcut", Task::numbered(number).unwrap());
+    }
+}
+
+fn assert_shortcuts_fail(test: &str, task: &Task) {
     let is_store = task.judge.as_deref() == Some("store");
     let others = if is_store { &STORE_SHORTCUTS[..] } else { &VOTE_SHORTCUTS };
     for (name, statement) in SHORTCUTS.iter().chain(others) {
         let sabotage = format!("\nfor cls in {ROLES}:\n    {statement}\nserve(");
         let source = edited(task.answer(Language::Python), &[("\nserve(", sabotage)]);
-        let failed = failure("shortcut", task, Language::Python, &source);
+        let failed = failure(test, task, Language::Python, &source);
         assert!(failed.is_some(), "a program can {name} and pass task {}", task.number);
     }
 }
