@@ -14,28 +14,29 @@ const withRealTimers = (script) => `(({ setTimeout }) => {\n${script}\n})(global
 
 /**
  * Fails with a list of what axe finds wrong on the page once it rests: half faded in, a text has no contrast.
- * The other theme nearly doubles the cost, so it is checked only if `SWEEP` is set.
+ * The other theme nearly doubles the cost, so by default it is checked only if `SWEEP` is set.
  */
-export const assertAccessible = (page) => (process.env.SWEEP ? assertAccessibleInBothThemes : assertAccessibleAsShown)(page);
-
-async function assertAccessibleAsShown(page) {
+export async function assertAccessible(page, { inBothThemes = Boolean(process.env.SWEEP) } = {}) {
   await settled(page);
   // Through the debugger, not by a script element: the page's content policy may forbid that one.
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(withRealTimers(await readFile(AXE, 'utf8')));
-  assert.deepEqual(await violations(page, {}), [], 'axe found violations');
+
+  const found = await violations(page, {});
+  if (inBothThemes) found.push(...(await violationsInOtherTheme(page)));
+  assert.deepEqual(found, [], 'axe found violations');
 }
 
-/** Like `assertAccessible`, and always checks the colours of the other theme too. */
-export async function assertAccessibleInBothThemes(page) {
-  await assertAccessibleAsShown(page);
+export const assertAccessibleInBothThemes = (page) => assertAccessible(page, { inBothThemes: true });
 
+async function violationsInOtherTheme(page) {
   const isDark = await page.evaluate(() => matchMedia('(prefers-color-scheme: dark)').matches);
   const [theme, other] = isDark ? ['dark', 'light'] : ['light', 'dark'];
   await page.emulateMedia({ colorScheme: other });
   await settled(page);
+
   const found = await violations(page, OF_COLOURS);
   await page.emulateMedia({ colorScheme: theme });
-  assert.deepEqual(found, [], `axe found violations in the ${other} theme`);
+  return found.map((it) => `${other}: ${it}`);
 }
 
 /** In words, which are made in the page: all that axe has to say of what is right takes seconds to come over. */
