@@ -8,7 +8,7 @@ if (!(SLOWDOWN >= 1)) throw new Error(`SLOWDOWN must be a number of at least 1, 
  * For how long. A wait ends as soon as what it waits for is there, so this is only spent on a failure; it is
  * long enough for a machine whose cores have other things to do.
  */
-export const PATIENCE_MS = 60_000 * SLOWDOWN;
+export const PATIENCE_MS = 240_000 * SLOWDOWN;
 
 /**
  * Runs in the page. Raises the time limits of `web/runner/limits.js` so far that a busy machine never reaches one,
