@@ -2,8 +2,8 @@
 import { firstRunPlayed, library } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-async function follow(page) {
-  await page.getByRole('link', { name: 'Check your own saga' }).last().click();
+async function follow(page, scope = page) {
+  await scope.getByRole('link', { name: 'Check your own saga' }).last().click();
   await page.getByRole('heading', { name: 'Can your saga end half done?' }).waitFor();
 }
 
@@ -13,7 +13,7 @@ suite('the saga checker', (test) => {
     await follow(page);
     await open('');
     await library(page).click();
-    await follow(page);
+    await follow(page, page.locator('.library-foot'));
   });
 
   test('is linked from task 15', async ({ page, url }) => {
