@@ -11,5 +11,6 @@ WebAssembly.instantiateStreaming = async (source, imports) => {
     : WebAssembly.instantiate(await response.arrayBuffer(), imports);
 };
 
-await init();
+/** The application's memory, which the benchmarks measure. */
+export const { memory } = await init();
 start(new URL('..', import.meta.url));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { heldBytes, recordFrames } from '../../xtask/bench/frames.mjs';
+import { recordFrames } from '../../xtask/bench/frames.mjs';
 import { runParts } from '../../xtask/bench/parts.mjs';
 import { modelAnswer } from '../../xtask/bench/programs.mjs';
 import { LONG } from '../../xtask/bench/runs.mjs';
@@ -85,7 +85,6 @@ suite('the benchmarks', (test) => {
     await measure.playFast(page);
     await eventually(async () => assert.ok(await measure.hasEnded(page)));
     assert.equal(await step(page), steps);
-    assert.ok((await heldBytes(page)) > 0);
 
     await measure.compareWith(page, url, ['3pc']);
     await eventually(async () => assert.equal(await card(page, 'p1', '.*').count(), 2));

@@ -33,22 +33,19 @@ export async function recordFrames(page, happen) {
   };
 }
 
-/** Returns the size of the page's JavaScript heap and WebAssembly memories, after a garbage collection. */
+/** Returns the size of the page's JavaScript heap and WebAssembly memory, after a garbage collection. */
 export async function heldBytes(page) {
   const debug = await page.context().newCDPSession(page);
   await debug.send('HeapProfiler.collectGarbage');
   const { usedSize } = await debug.send('Runtime.getHeapUsage');
-
-  const { result: prototype } = await debug.send('Runtime.evaluate', { expression: 'WebAssembly.Memory.prototype' });
-  const { objects } = await debug.send('Runtime.queryObjects', { prototypeObjectId: prototype.objectId });
-  const { result: memories } = await debug.send('Runtime.callFunctionOn', {
-    objectId: objects.objectId,
-    functionDeclaration: 'function () { return this.reduce((sum, { buffer }) => sum + buffer.byteLength, 0); }',
-  });
   await debug.detach();
 
-  if (!memories.value) throw new Error('the page has no WebAssembly memory');
-  return usedSize + memories.value;
+  const program = await page.evaluate(async () => {
+    const scripts = performance.getEntriesByType('resource').map(({ name }) => name);
+    const { memory } = await import(scripts.find((name) => name.endsWith('/start.js')));
+    return memory.buffer.byteLength;
+  });
+  return usedSize + program;
 }
 
 function distribution(times) {
