@@ -24,6 +24,8 @@
 
 mod short_cut;
 
+mod sweep;
+
 use coordinator_core::{
     explore::{
         Budget, ScheduleStep,
@@ -360,20 +362,6 @@ fn lost_messages_are_messages_that_nobody_receives() {
 fn the_faster_variant_does_what_the_specification_allows() {
     refines(run(FASTER, 0, &[YES, YES]), faults(1, 1, 0, 0), &with_short_cut());
     refines(run_by_the_module(FASTER, 0, &[YES]), faults(1, 1, 0, 2), &ALL);
-}
-
-#[test]
-#[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-fn large_sweep_of_more_processes_and_timeouts() {
-    refines(run(NORMAL, 0, &[YES; 3]), faults(1, 1, 0, 0), &with_short_cut());
-    refines(run(NORMAL, 1, &[YES]), faults(0, 0, 1, 1), &with_short_cut());
-    refines(run(FASTER, 0, &[YES, YES]), faults(0, 0, 0, 2), &with_short_cut());
-    for variant in [NORMAL, FASTER] {
-        refines(as_the_paper_counts(variant), faults(0, 0, 0, 2), &with_short_cut());
-    }
-
-    let undisturbed = ["Decide: Commit", "Phase2b", "RMPrepare", "RMRcvCommitMsg"];
-    refines(run(FASTER, 1, &[YES, YES]), faults(1, 0, 0, 0), &undisturbed);
 }
 
 #[test]
