@@ -8,7 +8,7 @@ use std::process::Command;
 use anyhow::{Context, Result};
 
 use crate::files::{found_in, which};
-use crate::toolchain::Toolchain;
+use crate::toolchain::{Toolchain, WASM};
 use crate::{python, tools};
 
 /// The syntax that `cargo xtask env` prints.
@@ -31,7 +31,7 @@ impl Environment {
     /// Returns the environment with the tools that the set-up installed.
     pub(crate) fn find() -> Result<Self> {
         let mut folders = Vec::new();
-        if let Some(Toolchain::Debian(programs)) = Toolchain::find() {
+        if let Some(Toolchain::Local(programs)) = Toolchain::find(WASM) {
             folders.push(programs);
         }
         for tool in tools::ALL {

@@ -4,7 +4,6 @@ mod apt;
 mod args;
 mod bench;
 mod browser;
-mod debian;
 mod environment;
 mod files;
 mod fuzz;

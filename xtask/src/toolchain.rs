@@ -1,52 +1,54 @@
-//! Selects the wasm toolchain: the user's own if possible, or else Debian's with a locally built library.
-use std::path::{Path, PathBuf};
+//! Selects the wasm toolchain: the user's own if it has the target, or else one with a locally built library.
+pub(crate) mod debian;
+mod local;
+mod own;
+
+use std::path::PathBuf;
 use std::process::Command;
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 
-use crate::debian;
 use crate::files::which;
 use crate::process::{output_of, run_logged};
+use local::Compiler;
 
 /// The compilation target of the site.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 /// A target without a standard library, used to verify `no_std` support.
 pub(crate) const BARE_METAL: &str = "thumbv7em-none-eabi";
 
-/// A compiler for the browser.
+/// A way to compile for a target.
 pub(crate) enum Toolchain {
-    /// The one on the user's PATH.
+    /// The one on the user's PATH, which has the target's library.
     Own,
-    /// Debian's toolchain, with `cargo` and `rustc` in this folder.
-    Debian(PathBuf),
+    /// One whose `cargo` and `rustc` are in this folder. It has the library for [`WASM`], and the source for other targets.
+    Local(PathBuf),
 }
 
 impl Toolchain {
-    /// Returns the wasm toolchain, if one is installed.
-    pub(crate) fn find() -> Option<Self> {
-        if own_has(WASM) { Some(Self::Own) } else { debian::find().map(Self::Debian) }
+    /// Returns the toolchain for a target, if one is installed.
+    pub(crate) fn find(target: &str) -> Option<Self> {
+        let library = own::sysroot().map(|it| it.join("lib/rustlib").join(target).join("lib"));
+        if library.is_some_and(|folder| folder.is_dir()) {
+            return Some(Self::Own);
+        }
+        compilers().find_map(|compiler| compiler.wrappers()).map(Self::Local)
     }
 }
 
-/// How to compile for [`BARE_METAL`].
-pub(crate) enum BareMetal {
-    /// With the user's own toolchain, which has its library.
-    Own,
-    /// With Debian's toolchain in this folder, which has the library's source.
-    Debian(PathBuf),
+/// Returns the compilers whose library can be built. The user's is first, because Debian's takes half as long again.
+fn compilers() -> impl Iterator<Item = Compiler> {
+    [own::compiler, debian::compiler].into_iter().filter_map(|find| find())
 }
 
-impl BareMetal {
-    pub(crate) fn find() -> Option<Self> {
-        if own_has(BARE_METAL) { Some(Self::Own) } else { debian::find().map(Self::Debian) }
-    }
+/// Returns whether [`build_library`] has what it needs.
+pub(crate) fn has_library_source() -> bool {
+    compilers().next().is_some()
 }
 
-fn own_has(target: &str) -> bool {
-    let sysroot = output_of(Command::new("rustc").args(["--print", "sysroot"]));
-    sysroot.is_some_and(|sysroot| {
-        Path::new(&sysroot).join("lib/rustlib").join(target).join("lib").is_dir()
-    })
+/// Installs a [local](Toolchain::Local) toolchain.
+pub(crate) fn build_library() -> Result<()> {
+    compilers().next().context("the source of the standard library is not installed")?.set_up()
 }
 
 /// An optional part of a Rust toolchain.
@@ -71,9 +73,18 @@ impl Component {
     }
 }
 
-/// Adds `target` to the user's toolchain. Does nothing without rustup.
+/// Adds `target` to the user's toolchain with rustup. Failing that, downloads the source for [`build_library`].
 pub(crate) fn add_target(target: &str) -> Result<()> {
-    rustup_add("target", target)
+    let added = rustup_add("target", target);
+    if Toolchain::find(target).is_some() {
+        return Ok(());
+    }
+
+    if let Err(error) = own::download_source() {
+        eprintln!("set-up: {error:#}");
+    }
+    // The advice is to run rustup, so its error is the one to report.
+    if own::compiler().is_some() { Ok(()) } else { added }
 }
 
 fn rustup_add(kind: &str, name: &str) -> Result<()> {

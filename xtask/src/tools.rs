@@ -7,6 +7,7 @@ use std::fs;
 use anyhow::{Context, Result};
 
 use crate::files::root;
+pub(crate) use install::conda_create;
 
 /// An external program and the ways to obtain it.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -102,6 +102,30 @@ fn a_rustup_failure_does_not_install_a_compiler_unasked() {
 }
 
 #[test]
+fn without_rustup_the_library_is_built_from_the_source_on_conda_forge() {
+    let rustc = r#"case $1 in -vV) echo "host: mock"; echo "release: 1.95.0";; *) echo "$HOME/rust";; esac"#;
+    let micromamba = r#"command -p mkdir -p "$8/lib/rustlib/src""#;
+    let cargo = r#"command -p mkdir -p "$CARGO_TARGET_DIR/wasm32-unknown-unknown/release/deps""#;
+    let system = System::new("source")
+        .with("rustc", rustc)
+        .with("micromamba", micromamba)
+        .with("cargo", cargo);
+
+    let sysroot = system.folder.join("rust");
+    for folder in ["bin", "lib/rustlib/mock/bin", "lib/rustlib/mock/lib"] {
+        fs::create_dir_all(sysroot.join(folder)).unwrap();
+    }
+    for program in ["rustc", "cargo"] {
+        fs::hard_link(system.folder.join(program), sysroot.join("bin").join(program)).unwrap();
+    }
+
+    let run = system.run("setup --for serve --yes");
+    assert!(run.succeeded && !run.called("apt-get"), "{}", run.output);
+    assert!(run.calls.contains("rust-src==1.95.0") && run.calls.contains("-Zbuild-std"));
+    system.run("env").assert_printed("rust-1.95.0-layout-");
+}
+
+#[test]
 fn the_quick_tests_need_only_node_20_python_and_a_browser() {
     // Without `ensurepip`, as on Debian without python3-venv.
     let python = r#"case "$2" in *ensurepip*) exit 1;; esac"#;

@@ -6,9 +6,9 @@ use anyhow::{Result, bail};
 
 use crate::files::which;
 use crate::python::{self, VirtualEnv};
-use crate::toolchain::{self, BareMetal, Component, Toolchain, WASM};
+use crate::toolchain::{self, Component, Toolchain, debian};
 use crate::tools::{self, Source, Tool};
-use crate::{apt, browser, debian, kits, npm, postgres};
+use crate::{apt, browser, kits, npm, postgres};
 
 /// One item that a task needs.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -57,8 +57,7 @@ impl Requirement {
 
     fn is_present(&self) -> bool {
         match self {
-            Self::Target(WASM) => Toolchain::find().is_some(),
-            Self::Target(_) => BareMetal::find().is_some(),
+            Self::Target(target) => Toolchain::find(target).is_some(),
             Self::Component(component) => component.is_installed(),
             Self::Tool(tool) => tool.is_installed().unwrap_or(false),
             Self::Packages(folder) => npm::is_installed(folder),
@@ -99,7 +98,7 @@ impl Requirement {
     pub(super) fn system_packages(&self) -> Vec<Vec<&'static str>> {
         let chromium = vec!["chromium", "chromium-driver"];
         match *self {
-            Self::Target(_) if !debian::has_packages() => vec![debian::PACKAGES.to_vec()],
+            Self::Target(_) if !toolchain::has_library_source() => vec![debian::PACKAGES.to_vec()],
             NODE if apt_may_provide_node() => vec![NODE_PACKAGES.to_vec()],
             // No package can correct a variable that names the wrong file.
             Self::Chrome | Self::Chromedriver if browser::wrong_variable().is_some() => Vec::new(),
@@ -118,7 +117,7 @@ impl Requirement {
     /// Returns whether [`install`](Self::install) applies to this item and has what it needs.
     pub(super) fn is_installable(&self) -> bool {
         match *self {
-            Self::Target(_) => debian::has_packages(),
+            Self::Target(_) => toolchain::has_library_source(),
             Self::Tool(_) | Self::Packages(_) | Self::PythonAlias | Self::PythonPackages(_) => {
                 // `download` has already tried every source of Node.js.
                 *self != NODE && self.prerequisite().is_none_or(|it| it.is_met())
@@ -134,7 +133,7 @@ impl Requirement {
     /// Installs the item into the cache or the checkout.
     pub(super) fn install(&self) -> Result<()> {
         match self {
-            Self::Target(_) => debian::set_up(),
+            Self::Target(_) => toolchain::build_library(),
             Self::Tool(tool) => tool.install(),
             Self::Packages(folder) => npm::install(folder),
             Self::PythonAlias => python::install_alias(),

@@ -8,7 +8,7 @@ use super::{Parts, Step, Tier, native, saga_code, site};
 use crate::environment::Environment;
 use crate::process::run;
 use crate::setup::Purpose;
-use crate::toolchain::{BARE_METAL, BareMetal};
+use crate::toolchain::{BARE_METAL, Toolchain};
 use crate::{js, kits, native as workspace, postgres};
 
 /// All steps, in the order in which they start. Within the gate, the longest chains come first, so that no core is idle
@@ -115,9 +115,9 @@ fn no_std(environment: &Environment, _: &Parts) -> Result<()> {
     let check = |mut cargo: Command, more: &[&str]| {
         run(cargo.args(["check", "--target", BARE_METAL]).args(&packages).args(more))
     };
-    match BareMetal::find().context("there is no Rust for bare metal")? {
-        BareMetal::Own => check(environment.own("cargo")?, &[]),
-        BareMetal::Debian(programs) => {
+    match Toolchain::find(BARE_METAL).context("there is no Rust for bare metal")? {
+        Toolchain::Own => check(environment.own("cargo")?, &[]),
+        Toolchain::Local(programs) => {
             let mut cargo = environment.command(programs.join("cargo"))?;
             cargo.env("RUSTC_BOOTSTRAP", "1");
             check(cargo, &["-Zbuild-std=core,alloc"])

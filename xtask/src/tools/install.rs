@@ -69,14 +69,8 @@ impl Tool {
     }
 
     fn download(&self, micromamba: &Path, version: &str) -> Result<()> {
-        println!("set-up: downloading {} {version} from conda-forge", self.package);
         let folder = self.conda_folder(version)?;
-        files::remove(&folder)?;
-
-        let mut command = Command::new(micromamba);
-        command.args(["create", "--yes", "--override-channels", "--channel", "conda-forge"]);
-        command.arg("--prefix").arg(&folder).arg(format!("{}=={version}", self.package));
-        run_logged(&mut command, &format!("conda-{}", self.package))?;
+        conda_create(micromamba, &folder, (self.package, version), &[])?;
 
         self.require_running(&folder)?;
         fs::write(folder.join(VERIFIED), "")
@@ -108,6 +102,22 @@ impl Tool {
     fn runs(&self, program: &Path) -> bool {
         output_of(Command::new(program).arg("--version")).is_some_and(|text| self.accepts(&text))
     }
+}
+
+/// Replaces a folder with an environment that has one package of conda-forge.
+pub(crate) fn conda_create(
+    micromamba: &Path,
+    folder: &Path,
+    (package, version): (&str, &str),
+    flags: &[&str],
+) -> Result<()> {
+    println!("set-up: downloading {package} {version} from conda-forge");
+    files::remove(folder)?;
+
+    let mut command = Command::new(micromamba);
+    command.args(["create", "--yes", "--override-channels", "--channel", "conda-forge"]);
+    command.args(flags).arg("--prefix").arg(folder).arg(format!("{package}=={version}"));
+    run_logged(&mut command, &format!("conda-{package}"))
 }
 
 /// Compiles only `programs`, and without optimisation, which would take longer than they ever run.
