@@ -69,7 +69,7 @@ jobs:
           key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', '*/*/requirements.txt') }}
           restore-keys: tools-${{ runner.os }}-
       - run: cargo xtask setup --for test --yes && cargo xtask setup --for trunk --yes
-      - run: eval "$(cargo xtask env)" && node --test --test-concurrency=1 tests/smoke/*.test.mjs
+      - run: eval "$(cargo xtask env)" && node --test --test-concurrency=1 tests/e2e/smoke/*.test.mjs
       - run: cargo xtask package --yes
         if: ${{ !cancelled() }}
 

@@ -54,7 +54,7 @@ pub struct Diagnostic {
     pub message: String,
     /// A suggested fix, if there is an obvious one.
     pub fix: Option<Fix>,
-    /// The glossary page that explains the problem, as a file name in `docs/concepts`.
+    /// The glossary page that explains the problem, as a file name in `learn/course/concepts`.
     pub concept: Option<&'static str>,
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Each handler becomes an expression for the process's next state and effects. The rest is shared by all programs:
 //! `tla/process.tla` defines the effects, and `tla/world.tla` defines the network, logs, timers, faults and properties.
-//! The model is simpler than the search in `coordinator-core`; `docs/reference/lab.md` lists the differences.
+//! The model is simpler than the search in `coordinator-core`; `learn/course/reference/lab.md` lists the differences.
 
 mod body;
 mod role;

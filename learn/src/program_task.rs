@@ -9,7 +9,7 @@ use crate::solution::Language;
 pub struct ProgramTask {
     /// The number of the task.
     pub number: u8,
-    /// The name of its page in `docs/tasks`.
+    /// The name of its page in `learn/course/tasks`.
     pub page: String,
     /// The title of the exercise.
     pub title: String,

@@ -1,6 +1,6 @@
 //! Checks the released example of each kit, both with the released kit and with the current one.
 //!
-//! These tests need Python, Node.js and Go, which `cargo xtask test --all` installs. `tests/saga_code/released` covers the saga kits.
+//! These tests need Python, Node.js and Go, which `cargo xtask test --all` installs. `tests/sagas/saga_code/released` covers the saga kits.
 
 use std::{collections::BTreeSet, fs, path::Path, process::Command};
 

@@ -53,7 +53,7 @@ suite('every schedule', (test) => {
     await answer(page).getByText(/^The form has changed since/).waitFor({ state: 'detached' });
   }, { reducedMotion: 'reduce' });
 
-  // `tests/conformance/schedule/search.rs` enumerates them all, and `verdicts.test.mjs` shows the end of the list.
+  // `tests/protocols/conformance/schedule/search.rs` enumerates them all, and `verdicts.test.mjs` shows the end of the list.
   test('another counterexample has its crash elsewhere', async ({ page, open }) => {
     await open('#/check/2pc-commit');
     const seen = [];

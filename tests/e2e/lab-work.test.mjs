@@ -27,7 +27,7 @@ async function openStage(page, open, number) {
 
 suite('work in the Lab', (test) => {
   test('each stage restores its solution, even after Next, a template or a shared link', async ({ page, open }) => {
-    const answer = await readFile(new URL('../../docs/stages/votes-counted.lab', import.meta.url), 'utf8');
+    const answer = await readFile(new URL('../../learn/course/stages/votes-counted.lab', import.meta.url), 'utf8');
     for (const number of [1, 2]) {
       await openStage(page, open, number);
       await setSource(page, `${answer}// solution ${number}`);

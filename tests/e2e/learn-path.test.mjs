@@ -73,7 +73,7 @@ suite('the path through the course', (test) => {
     await showsSource(page, taskSource(1, 'starter'));
     await page.getByLabel('Language').selectOption('Lab language');
     await page.getByRole('heading', { name: 'Task 1: Collect votes' }).waitFor();
-    await setSource(page, await readFile(new URL('../../docs/stages/votes-counted.lab', import.meta.url), 'utf8'));
+    await setSource(page, await readFile(new URL('../../learn/course/stages/votes-counted.lab', import.meta.url), 'utf8'));
     await button(check(page), 'Check').click();
     await check(page).getByText('Task 1 complete.').waitFor();
     await open('learn/index.html');

@@ -1,5 +1,5 @@
 // The lesson "Where this runs in production", and the planted bugs that it opens in the Lab.
-// `tests/conformance/production.rs` searches for each bug.
+// `tests/protocols/conformance/production.rs` searches for each bug.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { setSource, source } from './harness/editor.mjs';

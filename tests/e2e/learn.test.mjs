@@ -22,7 +22,7 @@ const WIDE_PAGES = ['index', 'tasks/two-phase-commit', 'reference/comparison'];
 
 /**
  * Tasks whose runs need different menu entries, with the actions for each run. The solutions, choices and proofs of all
- * tasks are tested natively, in `site/src/tests.rs`.
+ * tasks are tested natively, in `web/site/src/tests.rs`.
  */
 const BREAKS = {
   partition: [[[25, 'p3', [/^Partition the network/, { role: 'menuitemcheckbox', name: 'Payment' }, /^Create the partition/]]]],

@@ -14,7 +14,7 @@ use crate::process::{output_of, run};
 use crate::{python, tools};
 
 const BROWSER_HOST: &str = "web/runner/sandbox/host.py";
-/// The folder for generated starters and answers. The configuration in `tests/lint` also names it.
+/// The folder for generated starters and answers. The configuration in `tests/tidy/lint` also names it.
 const GENERATED: &str = "target/tasks";
 const GO_FILES: [&str; 2] = ["program/kits/go/2pc.go", "program/kits/go/coordinator.go"];
 
@@ -32,7 +32,7 @@ pub(crate) fn path() -> Result<OsString> {
 }
 
 /// Lints and type-checks the Python and Rust files, and the generated starters and answers in both
-/// languages. `npm test` in `tests/lint` covers the other JavaScript files.
+/// languages. `npm test` in `tests/tidy/lint` covers the other JavaScript files.
 pub(crate) fn lint(environment: &Environment) -> Result<()> {
     lint_generated(environment)?;
     lint_python(environment)?;
@@ -50,8 +50,8 @@ pub(crate) fn lint_go(environment: &Environment) -> Result<()> {
 }
 
 fn lint_python(environment: &Environment) -> Result<()> {
-    ruff(environment, &["program", "tests/designs", "tests/saga_code", "xtask", BROWSER_HOST])?;
-    mypy(environment, &["tests/designs"])?;
+    ruff(environment, &["program", "tests/oracles/designs", "tests/sagas/saga_code", "xtask", BROWSER_HOST])?;
+    mypy(environment, &["tests/oracles/designs"])?;
     // Separate runs, because both folders have a module called `saga`.
     mypy(environment, &["program/tasks"])?;
     mypy(environment, &["--exclude=temporal", "program/kits"])?;
@@ -63,12 +63,12 @@ fn lint_python(environment: &Environment) -> Result<()> {
 
 fn ruff(environment: &Environment, words: &[&str]) -> Result<()> {
     let mut ruff = environment.own(python::TESTS.program("ruff")?)?;
-    run(ruff.args(["check", "--config", "tests/lint/ruff.toml"]).args(words))
+    run(ruff.args(["check", "--config", "tests/tidy/lint/ruff.toml"]).args(words))
 }
 
 fn mypy(environment: &Environment, words: &[&str]) -> Result<()> {
     let mut mypy = environment.own(python::TESTS.program("mypy")?)?;
-    run(mypy.args(["--config-file", "tests/lint/mypy.ini"]).args(words))
+    run(mypy.args(["--config-file", "tests/tidy/lint/mypy.ini"]).args(words))
 }
 
 /// Generates the starters and answers, and checks them as learners receive them.
@@ -85,7 +85,7 @@ fn lint_generated(environment: &Environment) -> Result<()> {
             }
         }
     }
-    run(environment.command("npm")?.args(["--prefix", "tests/lint", "run", "tasks"]))?;
+    run(environment.command("npm")?.args(["--prefix", "tests/tidy/lint", "run", "tasks"]))?;
     ruff(environment, &["--no-respect-gitignore", GENERATED])?;
     // A separate run, because some generated modules have the same name as their source.
     mypy(environment, &[GENERATED])

@@ -32,7 +32,7 @@ pub(crate) struct VirtualEnv {
 pub(crate) const TESTS: VirtualEnv = VirtualEnv {
     description: "Ruff, mypy, pytest and the Temporal SDK",
     name: "python-tests",
-    requirements: "tests/lint/requirements.txt",
+    requirements: "tests/tidy/lint/requirements.txt",
 };
 
 /// The environment for building the wheel.

@@ -74,7 +74,7 @@ fn missing_system_packages_prevent_no_other_installation() {
 
         run.assert_printed("installed wasm-bindgen-cli");
         run.assert_printed("installed maturin");
-        assert!(system.has_packages("web/editor") && system.has_packages("tests/sql"));
+        assert!(system.has_packages("web/editor") && system.has_packages("tests/oracles/sql"));
     }
 }
 

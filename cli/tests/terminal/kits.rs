@@ -130,7 +130,7 @@ fn pipe(program: &mut Command, input: &str) -> Output {
 
 /// Returns whether each line matches the schema. A line starts with its direction, as in a trace.
 fn validate(lines: &[&str]) -> Vec<bool> {
-    let script = Path::new(ROOT).join("tests/lint/wire.mjs");
+    let script = Path::new(ROOT).join("tests/tidy/lint/wire.mjs");
     let output = pipe(Command::new("node").arg(script), &lines.join("\n"));
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let results = String::from_utf8(output.stdout).unwrap();

@@ -1,11 +1,11 @@
-//! The protocols in `tests/verdicts`, which are easy to misjudge. The first lines of each
+//! The protocols in `tests/protocols/verdicts`, which are easy to misjudge. The first lines of each
 //! file state the expected result.
 
 use crate::heard::{Heard, say};
 
 /// Runs a command on a sample, with two participants to keep the search small.
 fn sample(command: &str, file: &str) -> Heard {
-    let path = format!("{}/../tests/verdicts/samples/{file}", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/../tests/protocols/verdicts/samples/{file}", env!("CARGO_MANIFEST_DIR"));
     say(&command.split_whitespace().chain([&path, "--participants", "2"]).collect::<Vec<_>>())
 }
 
@@ -135,7 +135,7 @@ fn the_story_of_an_endless_run_shows_each_retry_once() {
 
 /// Checks each protocol of a folder with the flags on its first line, against the result on its second.
 fn check_folder(folder: &str, least: usize) {
-    let folder = format!("{}/../tests/verdicts/{folder}", env!("CARGO_MANIFEST_DIR"));
+    let folder = format!("{}/../tests/protocols/verdicts/{folder}", env!("CARGO_MANIFEST_DIR"));
     let files: Vec<_> = std::fs::read_dir(folder).expect("it exists").flatten().collect();
     assert!(files.len() >= least);
     for path in files.iter().map(|file| file.path().display().to_string()) {

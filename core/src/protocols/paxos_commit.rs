@@ -11,7 +11,7 @@
 //! | `Phase1b`, `Phase2b` | `acceptor.rs` |
 //!
 //! The module itself is [`tla_models::PaxosCommit`](crate::tla_models::PaxosCommit), and
-//! `tests/conformance/refinement.rs` tests every step of this protocol against it.
+//! `tests/protocols/conformance/refinement.rs` tests every step of this protocol against it.
 //!
 //! Each RM's vote, `prepared` or `aborted`, is chosen by a separate consensus instance. The transaction commits if and
 //! only if every instance chooses `prepared`. All instances share the 2F+1 acceptors and the leaders. Ballot 0 of an

@@ -28,7 +28,7 @@
 //! | `TMCommit`, `TMAbort` | `commit`, `abort` | |
 //! | `RMRcvCommitMsg`, `RMRcvAbortMsg` | | `commit`, `abort` |
 //!
-//! The module itself is [`tla_models::TwoPhase`](crate::tla_models::TwoPhase). `tests/conformance/refinement.rs` checks
+//! The module itself is [`tla_models::TwoPhase`](crate::tla_models::TwoPhase). `tests/protocols/conformance/refinement.rs` checks
 //! that every step, in every schedule within a fault budget, is one of these actions or a stuttering step. In that
 //! test, participants in doubt ask only the coordinator, because cooperative termination has a rule that the module
 //! lacks.

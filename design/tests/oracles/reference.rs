@@ -1,4 +1,4 @@
-//! Compares the search with the Python reference in tests/designs, on the patterns and their mutants.
+//! Compares the search with the Python reference in tests/oracles/designs, on the patterns and their mutants.
 //!
 //! `DESIGN_MUTANTS=n` compares that many mutants, in larger searches.
 
@@ -95,7 +95,7 @@ fn compare_reports(report: &Report, expected: &Expected) -> Comparison {
 fn compare_all(mutants: &str, mutant_states: &str) {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("design-reference");
     let output = Command::new("python3")
-        .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/designs/results.py"))
+        .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/oracles/designs/results.py"))
         .args([mutants, SEED_STATES, mutant_states])
         .arg(folder.join("cache"))
         .stderr(Stdio::inherit())

@@ -4,9 +4,9 @@ use coordinator_lab::{Program, TEMPLATES, completions, format};
 
 use crate::{changed, program, template, told};
 
-const MANUAL: &str = include_str!("../../../docs/reference/lab.md");
+const MANUAL: &str = include_str!("../../../learn/course/reference/lab.md");
 
-const TUTORIAL: &str = include_str!("../../../docs/reference/first-protocol.md");
+const TUTORIAL: &str = include_str!("../../../learn/course/reference/first-protocol.md");
 
 /// The blocks of code behind this word.
 fn blocks(info: &str) -> Vec<&'static str> {
@@ -79,7 +79,7 @@ fn it_has_every_word_and_limit() {
         let ends = |character: char| !character.is_alphanumeric() && character != '-';
         let is_there = MANUAL.split(ends).any(|known| known == word);
         let is_phrase = word.contains(' ') && MANUAL.contains(&format!("`{word}`"));
-        assert!(is_there || is_phrase, "docs/reference/lab.md does not explain `{word}`");
+        assert!(is_there || is_phrase, "learn/course/reference/lab.md does not explain `{word}`");
     }
     assert!(MANUAL.contains(&format!("| text | {} bytes |", Program::MAX_LENGTH)));
     assert!(MANUAL.contains(&format!("(0 to {})", Program::MAX_NUMBER)));

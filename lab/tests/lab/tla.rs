@@ -1,4 +1,4 @@
-//! What becomes a TLA+ module, and what does not. `tests/tla` has the modules checked.
+//! What becomes a TLA+ module, and what does not. `tests/oracles/tla` has the modules checked.
 
 use coordinator_lab::TEMPLATES;
 

@@ -13,7 +13,7 @@ use crate::{
 pub struct Lesson {
     /// The number of the task, from 1.
     pub number: u8,
-    /// The name of its page in `docs/tasks`.
+    /// The name of its page in `learn/course/tasks`.
     pub page: &'static str,
     /// Whether the task is on the fast track, the default route through the course.
     pub is_fast: bool,

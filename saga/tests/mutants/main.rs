@@ -6,9 +6,9 @@
 
 mod names;
 mod native;
-#[path = "../../../tests/differential/node.rs"]
+#[path = "../../../tests/oracles/differential/node.rs"]
 mod node;
-#[path = "../../../tests/differential/random.rs"]
+#[path = "../../../tests/oracles/differential/random.rs"]
 mod random;
 mod repairs;
 mod seata;

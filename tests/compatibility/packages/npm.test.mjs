@@ -10,7 +10,7 @@ import { serve } from '../e2e/harness/server.mjs';
 import { PACKAGES, ROOT, VERSION, run, scratch } from './harness.mjs';
 
 const client = scratch();
-cpSync(join(ROOT, 'tests/packages/client'), client, { recursive: true });
+cpSync(join(ROOT, 'tests/compatibility/packages/client'), client, { recursive: true });
 cpSync(join(PACKAGES, `coordinator-${VERSION}.tgz`), join(client, 'coordinator.tgz'));
 run(client, 'npm', 'install', '--ignore-scripts', '--no-audit', '--no-fund', './coordinator.tgz');
 const vite = await import(pathToFileURL(createRequire(join(client, 'package.json')).resolve('vite')));

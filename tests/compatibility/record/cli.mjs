@@ -153,7 +153,7 @@ saveLines('commands.jsonl', commands);
 
 /** @type {{ id: string, aliases: string[] }[]} */
 const library = JSON.parse(run(['list', '--json']).stdout).scenarios;
-const golden = readdirSync(join(checkout, 'tests/scenarios')).filter((name) => name.endsWith('.txt'));
+const golden = readdirSync(join(checkout, 'tests/protocols/scenarios')).filter((name) => name.endsWith('.txt'));
 const examples = [...read(checkout, 'docs/scenario-file.md').matchAll(/```json\n(.*?)```/gs)];
 // The scenario files that the commands wrote hold recordings, workflow models, designs and scripts.
 const files = commands.flatMap(({ args }) => args.filter((name, index) => args[index - 1] === '--output' && name.endsWith('.run.json')));
@@ -164,7 +164,7 @@ const identity = (/** @type {{ names?: string[], link: string }} */ { names, lin
 const known = new Set(earlier('runs.jsonl').flatMap(rowsOf).map(identity));
 const runs = [
   ...golden.map((name) => {
-    const text = read(checkout, 'tests/scenarios', name).split('\n----')[0].replace(/^#.*\n/gm, '');
+    const text = read(checkout, 'tests/protocols/scenarios', name).split('\n----')[0].replace(/^#.*\n/gm, '');
     const entry = library.find(({ id }) => `${id}.txt` === name);
     return { names: entry && [entry.id, ...entry.aliases], text, ...scenario(name, '-', text) };
   }),

@@ -10,7 +10,7 @@ use serde::{Serialize, de::DeserializeOwned};
 /// Runs a script of this folder, which prints a result for each case.
 pub(crate) fn node<T: DeserializeOwned>(script: &str, cases: &[impl Serialize]) -> Vec<T> {
     const ADVICE: &str = "this test needs Node.js and its packages: run `cargo xtask setup`";
-    let script = format!("{}/../tests/differential/{script}", env!("CARGO_MANIFEST_DIR"));
+    let script = format!("{}/../tests/oracles/differential/{script}", env!("CARGO_MANIFEST_DIR"));
     let mut node = Command::new("node");
     let mut node =
         node.arg(script).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect(ADVICE);

@@ -31,16 +31,16 @@ pub(crate) fn originals() -> Vec<Original> {
     let templates = lab::TEMPLATES.iter().filter(|it| !is_production(it.id));
     let mut originals: Vec<Original> =
         templates.map(|it| Original::new(it.id, it.source)).collect();
-    let stages = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/stages");
+    let stages = Path::new(env!("CARGO_MANIFEST_DIR")).join("../learn/course/stages");
     let read = |path: &Path| fs::read_to_string(path).expect("a stage file is readable");
     let mut answers = BTreeSet::new();
-    for entry in fs::read_dir(&stages).expect("docs/stages exists") {
-        let page = read(&entry.expect("docs/stages is readable").path());
+    for entry in fs::read_dir(&stages).expect("learn/course/stages exists") {
+        let page = read(&entry.expect("learn/course/stages is readable").path());
         let ids =
             page.lines().filter_map(|line| line.strip_prefix("answer = \"")?.strip_suffix('"'));
         answers.extend(ids.map(str::to_owned));
     }
-    assert!(!answers.is_empty(), "no page in docs/stages has an `answer`");
+    assert!(!answers.is_empty(), "no page in learn/course/stages has an `answer`");
     for id in answers {
         if originals.iter().all(|known| known.id != id) {
             originals.push(Original::new(&id, &read(&stages.join(format!("{id}.lab")))));

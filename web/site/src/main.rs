@@ -57,7 +57,7 @@ struct Arguments {
 enum Command {
     /// Checks the pages and reports each error with its file and line
     Check {
-        /// Files or folders to check, such as docs/tasks/saga.md [default: all]
+        /// Files or folders to check, such as learn/course/tasks/saga.md [default: all]
         files: Vec<PathBuf>,
         /// Also runs the search of every proof, which takes minutes for the whole site
         #[arg(long)]
@@ -165,7 +165,7 @@ fn check(files: &[PathBuf], search: bool) -> Result<String> {
     known.extend(complaints.iter().map(|complaint| &*complaint.path));
     if let Some(none) = files.iter().find(|file| !known.iter().any(|path| is_of(path, file))) {
         bail!(
-            "{} matches no valid page; pass a Markdown file or a folder such as docs/tasks",
+            "{} matches no valid page; pass a Markdown file or a folder such as learn/course/tasks",
             none.display()
         );
     }

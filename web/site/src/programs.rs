@@ -14,13 +14,13 @@ use coordinator_learn::{
     stage::{Failure, KnownMistake, StageSearch},
 };
 
-/// Loads a program from `docs/stages` or from a Lab template.
+/// Loads a program from `learn/course/stages` or from a Lab template.
 pub(crate) fn read(root: &Path, name: &str) -> Result<Program, String> {
-    let file = root.join(format!("docs/stages/{name}.lab"));
+    let file = root.join(format!("learn/course/stages/{name}.lab"));
     let text = match TEMPLATES.iter().find(|template| template.id == name) {
         Some(template) => template.source.into(),
         None => fs::read_to_string(file).map_err(|_| {
-            format!("there is no `docs/stages/{name}.lab` and no Lab template with that name")
+            format!("there is no `learn/course/stages/{name}.lab` and no Lab template with that name")
         })?,
     };
     parse(&text).map_err(|why| format!("`{name}`, {why}"))

@@ -121,7 +121,7 @@ fn questions_find_their_answers_among_the_first() {
 
 #[test]
 fn every_pattern_is_listed_by_name_and_every_bug_by_symptom() {
-    let page = include_str!("../../docs/reference/service-patterns.md");
+    let page = include_str!("../../learn/course/reference/service-patterns.md");
     for pattern in coordinator_design::PATTERNS {
         let bugs = pattern.bugs.iter().map(|bug| (bug.symptom, bug.id));
         for (text, id) in bugs.chain([(pattern.name, pattern.id)]) {
@@ -147,7 +147,7 @@ fn complaints(text: &str) -> Vec<String> {
 fn numbers_conditions_and_cells_are_held_against_the_runs() {
     let right = "It takes `= messages` or `= messages @ 2pc-presumed-commit`, [p1 waits](<claim: blocked(p1) @ x1>), \
                  [it blocks](<cell: 2pc F1 = S B>), [a run](run:2pc-abort), [itself](task:a), [a manual](manual:cli), \
-                 [kept](test:site/src/tests.rs#the_texts_say_what_is_so).";
+                 [kept](test:web/site/src/tests.rs#the_texts_say_what_is_so).";
     assert_eq!(complaints(right), [""; 0]);
     for (text, wrong) in [
         (
@@ -161,7 +161,7 @@ fn numbers_conditions_and_cells_are_held_against_the_runs() {
         ("[x](<cell: 2pc F1 = S NB>)", "6: the cell 2pc F1 is S B, not S NB"),
         ("[x](<cell: 2pc F9 = S>)", "6: the fault matrix has no column `F9`; it has F0 to F6"),
         ("[x](concept:blocking)", "6: there is no concept `blocking`"),
-        ("[x](test:site/src/tests.rs#nothing)", "6: `site/src/tests.rs` has no test `nothing`"),
+        ("[x](test:web/site/src/tests.rs#nothing)", "6: `web/site/src/tests.rs` has no test `nothing`"),
         ("[x](manual:nothing)", "6: there is no manual `docs/nothing.md`"),
         ("[x](manual:cli#nothing)", "6: `docs/cli.md` has no heading with the anchor `#nothing`"),
         ("[x](lab:design/outbx)", "6: there is no pattern or bug `outbx`"),
@@ -327,7 +327,7 @@ fn front_matter_is_read_or_its_line_is_named() {
 #[test]
 fn a_protocol_to_write_is_tried_from_three_sides() {
     let page =
-        fs::read_to_string(project().join("docs/stages/collect-votes.md")).expect("it is there");
+        fs::read_to_string(project().join("learn/course/stages/collect-votes.md")).expect("it is there");
     let block = page.find("```write").map(|start| &page[start..]).expect("it has one");
     assert_eq!(complaints(block), [""; 0]);
     for (part, instead, wrong) in [
@@ -348,7 +348,7 @@ fn a_protocol_to_write_is_tried_from_three_sides() {
             "wrong answer 1 passes",
         ),
         ("replace = \"if yes == ", "replace = \"if no == ", "0 times, not once"),
-        ("\"votes-counted\"", "\"votes\"", "there is no `docs/stages/votes.lab`"),
+        ("\"votes-counted\"", "\"votes\"", "there is no `learn/course/stages/votes.lab`"),
     ] {
         assert!(block.contains(part), "{part}");
         let found = complaints(&block.replacen(part, instead, 1));

@@ -139,14 +139,14 @@ impl Purpose {
             // The schema validator is one of the lint packages.
             Self::Programs => extend(
                 &[Self::Interpreters],
-                &[Packages("tests/lint"), Packages("tests/differential")],
+                &[Packages("tests/tidy/lint"), Packages("tests/oracles/differential")],
             ),
             Self::Go => vec![Go],
             Self::SagaCode => {
                 vec![NODE, Packages("web/runner"), Python, Venv, PythonPackages(&python::TESTS)]
             }
             Self::Sql => vec![NODE, Postgres],
-            Self::Isolation => extend(&[Self::Sql], &[Packages("tests/sql")]),
+            Self::Isolation => extend(&[Self::Sql], &[Packages("tests/oracles/sql")]),
             Self::Wheel => vec![NODE, Python, PythonAlias, Venv, PythonPackages(&python::WHEEL)],
             Self::Trunk => extend(&[Self::Play, Self::Lab], &[Tool(&tools::TRUNK)]),
         }

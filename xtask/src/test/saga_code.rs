@@ -13,7 +13,7 @@ use crate::process::{self, in_parallel};
 use crate::{kits, native, python};
 
 /// Each subfolder with `test_*.py` or `*.test.mjs` files is a suite.
-const SUITES: &str = "tests/saga_code";
+const SUITES: &str = "tests/sagas/saga_code";
 
 pub(super) fn run(environment: &Environment, _: &Parts) -> Result<()> {
     build_cli(environment)?;

@@ -130,12 +130,12 @@ fn javascript(environment: &Environment, _: &Parts) -> Result<()> {
 }
 
 fn scripts(environment: &Environment, _: &Parts) -> Result<()> {
-    run(environment.command("npm")?.args(["--prefix", "tests/lint", "test"]))?;
+    run(environment.command("npm")?.args(["--prefix", "tests/tidy/lint", "test"]))?;
     kits::lint(environment)
 }
 
 fn sql(environment: &Environment, _: &Parts) -> Result<()> {
-    with_postgres(environment.command("node")?, "tests/sql/lessons.test.mjs")
+    with_postgres(environment.command("node")?, "tests/oracles/sql/lessons.test.mjs")
 }
 
 fn isolation(environment: &Environment, _: &Parts) -> Result<()> {
@@ -143,7 +143,7 @@ fn isolation(environment: &Environment, _: &Parts) -> Result<()> {
 
     let mut node = environment.command("node")?;
     node.env("SQL_MODEL", workspace::program("examples/sql-model"));
-    with_postgres(node, "tests/sql/isolation.test.mjs")
+    with_postgres(node, "tests/oracles/sql/isolation.test.mjs")
 }
 
 fn with_postgres(mut node: Command, tests: &str) -> Result<()> {

@@ -13,9 +13,9 @@ const NPM_FOLDERS: [&str; 7] = [
     "web/runner",
     "web/offline",
     "tests/e2e",
-    "tests/lint",
-    "tests/differential",
-    "tests/sql",
+    "tests/tidy/lint",
+    "tests/oracles/differential",
+    "tests/oracles/sql",
 ];
 
 /// Defines `provide FOLDER NAME`, with which a mock installer creates a mock program.
@@ -52,7 +52,7 @@ impl System {
         }
 
         let locks = NPM_FOLDERS.map(|folder| format!("{folder}/package-lock.json"));
-        let others = ["Cargo.lock", "tests/lint/requirements.txt", "xtask/wheel/requirements.txt"];
+        let others = ["Cargo.lock", "tests/tidy/lint/requirements.txt", "xtask/wheel/requirements.txt"];
         for file in locks.iter().map(String::as_str).chain(others) {
             let copy = folder.join("checkout").join(file);
             fs::create_dir_all(copy.parent().unwrap()).unwrap();

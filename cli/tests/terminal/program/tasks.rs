@@ -82,7 +82,7 @@ fn every_lesson_has_a_complete_task() {
     assert_eq!(numbers, TESTED, "list every task in `task_tests!`");
     assert!(numbers.iter().zip(1..).all(|(number, expected)| *number == expected), "{numbers:?}");
     for task in Task::all() {
-        let page = fs::read_to_string(Path::new("../docs/tasks").join(format!("{}.md", task.page)))
+        let page = fs::read_to_string(Path::new("../learn/course/tasks").join(format!("{}.md", task.page)))
             .unwrap();
         assert!(page.contains(&format!("\nnumber = {}\n", task.number)), "{}", task.page);
         assert!(
@@ -309,7 +309,7 @@ fn large_sweep_reports_a_mutant_that_only_a_thorough_check_catches() {
     fs::write(folder.join("04.toml"), check("participants = [1]")).unwrap();
     fs::write(folder.join("thorough/04.toml"), check("participants = [3]")).unwrap();
     let output = Command::new("python3")
-        .args(["-B", "../tests/task_sweep/sweep.py", "4", "--sample", "12", "--cli"])
+        .args(["-B", "../tests/bench/task_sweep/sweep.py", "4", "--sample", "12", "--cli"])
         .arg(env!("CARGO_BIN_EXE_coordinator"))
         .args([Path::new("--tasks"), &folder, Path::new("--output"), &folder])
         .output()

@@ -168,7 +168,7 @@ fn flags_that_do_not_fit_are_errors() {
     }
 }
 
-// The template for Temporal needs its SDK, so `tests/saga_code` checks it.
+// The template for Temporal needs its SDK, so `tests/sagas/saga_code` checks it.
 #[test]
 fn the_plain_templates_pass_with_the_command_that_is_printed() {
     for id in ["python", "javascript"] {

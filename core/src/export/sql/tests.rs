@@ -1,4 +1,4 @@
-//! `tests/sql` runs the exported text on PostgreSQL.
+//! `tests/oracles/sql` runs the exported text on PostgreSQL.
 
 use super::*;
 use crate::{

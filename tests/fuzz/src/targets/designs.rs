@@ -54,6 +54,6 @@ pub(crate) fn scenarios() -> impl Iterator<Item = Scenario> {
 
 fn seeds() -> Vec<Vec<u8>> {
     let sources =
-        ["design/patterns", "tests/designs/seeds"].map(|path| samples::files(path, "design"));
+        ["design/patterns", "tests/oracles/designs/seeds"].map(|path| samples::files(path, "design"));
     sources.into_iter().flatten().map(Vec::from).collect()
 }

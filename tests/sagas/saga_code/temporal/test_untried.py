@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "program/kits/python"), str(ROOT / "tests/saga_code/python")]
+sys.path[:0] = [str(ROOT / "program/kits/python"), str(ROOT / "tests/sagas/saga_code/python")]
 
 from coordinator_saga.temporal_instance import RAISES_ON_LATE_CANCELLATION  # noqa: E402
 from support import DEFECT, PASS, check_once, load  # noqa: E402

@@ -14,7 +14,7 @@ fn publish(files: &[(&str, &str)]) -> (tempfile::TempDir, Vec<String>) {
         ("docs/a.md", "# A\n"),
         ("docs/a.json", "{}"),
         ("docs/images/a.png", "picture"),
-        ("docs/reference/lab.md", "+++\ntitle = \"Lab\"\nsummary = \"\"\n+++\n## Read/write\n"),
+        ("learn/course/reference/lab.md", "+++\ntitle = \"Lab\"\nsummary = \"\"\n+++\n## Read/write\n"),
         (
             "OUTER.md",
             "# Outer\n\n## `--flag`, v1.2 & é\n\n## Same\n\n## Same\n\n[back](docs/a.md#a)\n",
@@ -73,7 +73,7 @@ fn an_error_in_a_manual_names_its_file_and_line() {
         ("[x](docs/b.md)", "broken link `docs/b.md`: there is no file `docs/b.md`"),
         ("[x](#nothing)", "`OUTER.md` has no heading with the anchor `#nothing`"),
         ("[x](docs/a.md#b)", "`docs/a.md` has no heading"),
-        ("[x](docs/reference/lab.md#read-write)", "`docs/reference/lab.md` has no heading"),
+        ("[x](learn/course/reference/lab.md#read-write)", "`learn/course/reference/lab.md` has no heading"),
         ("[x](core/README.md#b)", "`core/README.md` has no heading"),
         ("[x](../OUTER.md)", "unsupported link"),
         ("[x](/OUTER.md)", "unsupported link"),

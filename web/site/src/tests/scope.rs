@@ -54,7 +54,7 @@ fn first_block(text: &str) -> Block {
 }
 
 fn stage(name: &str) -> Write {
-    let text = fs::read_to_string(project().join(format!("docs/stages/{name}.md")));
+    let text = fs::read_to_string(project().join(format!("learn/course/stages/{name}.md")));
     let Block::Write(write) = first_block(&text.expect("the stage exists")) else {
         panic!("{name} asks for a protocol")
     };

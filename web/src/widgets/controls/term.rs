@@ -144,7 +144,7 @@ pub(crate) mod tests {
 
     /// Returns whether the glossary has an entry of that file name.
     pub(crate) fn exists(concept: &str) -> bool {
-        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/concepts");
+        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../learn/course/concepts");
         docs.join(format!("{concept}.md")).is_file()
     }
 

@@ -20,7 +20,7 @@ enum Target {
     Completes,
 }
 
-/// The names are those in `tests/checker_speed/targets.rs`.
+/// The names are those in `tests/bench/checker_speed/targets.rs`.
 const TARGETS: [(&str, Target); 9] = [
     ("3PC N=3, one crash, blocked", Target::TimesFaster(100.0)),
     ("2PC N=5, unbounded", Target::Seconds(3.0)),
@@ -142,7 +142,7 @@ mod tests {
 
     #[test]
     fn every_target_is_measured() {
-        let source = include_str!("../../../../tests/checker_speed/targets.rs");
+        let source = include_str!("../../../../tests/bench/checker_speed/targets.rs");
         for (name, _) in TARGETS {
             let query =
                 name.trim_end_matches(", first verdict").trim_end_matches(", verdict for N=3");

@@ -79,12 +79,12 @@ fn parts_add_up_and_a_whole_step_absorbs_them() {
 
 #[test]
 fn a_lesson_selects_its_proofs_and_the_tests_that_open_it() {
-    let lesson = "docs/tasks/two-phase-commit.md";
+    let lesson = "learn/course/tasks/two-phase-commit.md";
     assert!(of(&[lesson])["native"].as_ref().unwrap().contains(lesson));
     assert_eq!(of(&[lesson])["slow"], of(&[lesson])["native"]);
     let opens_it = "verdicts.test.mjs".to_owned();
     assert!(end_to_end(&[lesson]).contains(&opens_it));
-    assert!(!end_to_end(&["docs/tasks/another.md"]).contains(&opens_it));
+    assert!(!end_to_end(&["learn/course/tasks/another.md"]).contains(&opens_it));
 }
 
 #[test]
