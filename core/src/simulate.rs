@@ -93,7 +93,7 @@ struct Simulation<'a> {
     scenario: &'a Scenario,
     setup: Setup,
     world: World<Erased>,
-    clockwork: Scheduler,
+    scheduler: Scheduler,
     interventions: Interventions,
     /// A predicate that selects the messages between machines to lose at random.
     is_lost: Option<&'a dyn Fn(MessageId) -> bool>,
@@ -120,7 +120,7 @@ impl<'a> Simulation<'a> {
         let world = World::new(&setup);
         Self {
             trace: Trace::new(scenario.clone(), setup.clone(), world.snapshot()),
-            clockwork: Scheduler::new(scenario, &setup),
+            scheduler: Scheduler::new(scenario, &setup),
             interventions: Interventions::new(scenario),
             is_lost: None,
             last_of: vec![None; setup.processes.len()],
@@ -149,7 +149,7 @@ impl<'a> Simulation<'a> {
             // While a process is down, no ruling depends on the outlook.
             _ if self.world.nodes().iter().any(|node| node.running.is_none()) => None,
             End::Patience | End::StepLimit => {
-                outlook::outlook(&self.setup, &self.world, &self.clockwork.work, &mut spent)
+                outlook::outlook(&self.setup, &self.world, &self.scheduler.work, &mut spent)
             }
         };
         if self.is_lost.is_some() {
@@ -186,7 +186,7 @@ impl<'a> Simulation<'a> {
             if self.trace.len() >= self.max_steps || self.is_overgrown() || self.lacks_reply() {
                 break End::StepLimit;
             }
-            let next = self.clockwork.next().map(|entry| entry.at);
+            let next = self.scheduler.next().map(|entry| entry.at);
             if !self.trace.is_empty()
                 && let Some(place) = self.interventions.due(self.trace.len(), next, &self.world)
             {
@@ -198,7 +198,7 @@ impl<'a> Simulation<'a> {
                 Some(at)
                     if at > self.deadline()
                         && !self.interventions.await_a_step()
-                        && self.clockwork.only_retries()
+                        && self.scheduler.only_retries()
                         && !self.is_prolonged(at) =>
                 {
                     break End::Patience;
@@ -230,7 +230,7 @@ impl<'a> Simulation<'a> {
     }
 
     fn outlook(&self) -> Option<Vec<Event>> {
-        outlook::outlook(&self.setup, &self.world, &self.clockwork.work, &mut 0)
+        outlook::outlook(&self.setup, &self.world, &self.scheduler.work, &mut 0)
     }
 
     /// Returns whether to extend the run to tick `at`, past its deadline. A program may behave differently on a
@@ -248,7 +248,7 @@ impl<'a> Simulation<'a> {
             return false;
         }
         let attempts = u32::from(self.setup.attempt_horizons().greatest()) + 1;
-        let until = at.0.saturating_add(self.clockwork.longest_wait().saturating_mul(attempts));
+        let until = at.0.saturating_add(self.scheduler.longest_wait().saturating_mul(attempts));
         self.prolonged = Some((self.changed_at, Tick(until)));
         let steps = self.trace.len();
         self.trace.prolonged_at.get_or_insert(steps);
@@ -257,7 +257,7 @@ impl<'a> Simulation<'a> {
 
     /// Executes the next agenda entry.
     fn happen(&mut self) {
-        let Some(due) = self.clockwork.take() else {
+        let Some(due) = self.scheduler.take() else {
             return;
         };
         let Some((process, action)) = self.action(due) else {
@@ -267,7 +267,7 @@ impl<'a> Simulation<'a> {
         if let Some(process) = process
             && self.world.node(process).next_effect().is_some()
         {
-            return self.clockwork.wait(process, due);
+            return self.scheduler.wait(process, due);
         }
         let done = self.step(None, &action);
         debug_assert!(done.is_ok(), "the agenda holds only what can happen: {due:?}, {done:?}");
@@ -288,7 +288,7 @@ impl<'a> Simulation<'a> {
             Due::Finish(process, work, outcome) => {
                 let running = self.world.node(process).running.as_ref()?;
                 running.work.contains(&work).then_some(())?;
-                let outcome = self.clockwork.outcome_now(process, outcome);
+                let outcome = self.scheduler.outcome_now(process, outcome);
                 (Some(process), Action::Finish(process, work, outcome))
             }
             Due::Fire(process, timer) => (Some(process), Action::Fire(process, timer.kind)),
@@ -300,7 +300,7 @@ impl<'a> Simulation<'a> {
         let step = self.trace.len();
         let first = self.trace.events.len();
         let messages = self.trace.messages.len();
-        self.trace.open_step(self.clockwork.now, intervention);
+        self.trace.open_step(self.scheduler.now, intervention);
         self.trace.steps[step as usize].is_idle_timeout =
             matches!(action, Action::Fire(..)) && self.world.is_idle();
         let carried_out = match action {
@@ -318,7 +318,7 @@ impl<'a> Simulation<'a> {
         self.let_leave(first);
         self.trace.close_step(&mut self.last_of, line);
         self.actions.push((step, action.clone()));
-        if let Some(order) = &mut self.clockwork.order {
+        if let Some(order) = &mut self.scheduler.order {
             order.observe(&self.trace, step);
         }
         self.follow(first);
@@ -348,9 +348,9 @@ impl<'a> Simulation<'a> {
     /// Processes the consequences of the events from `first` on.
     fn follow(&mut self, first: usize) {
         for event in &self.trace.events[first..] {
-            self.clockwork.observe(event);
+            self.scheduler.observe(event);
             if matches!(event, Event::Changed { .. }) {
-                self.changed_at = self.clockwork.now;
+                self.changed_at = self.scheduler.now;
             }
             self.interventions.observe(&self.trace, event);
         }
@@ -365,9 +365,9 @@ impl<'a> Simulation<'a> {
             match self.world.node(process).next_effect() {
                 Some(effect) => {
                     let forced = matches!(effect, Effect::Force(_));
-                    self.clockwork.advance(process, forced);
+                    self.scheduler.advance(process, forced);
                 }
-                None => self.clockwork.release(process),
+                None => self.scheduler.release(process),
             }
         }
     }

@@ -187,7 +187,7 @@ impl<'s, 'a> Driver<'s, 'a> {
                     self.perform(&next, branches, None);
                 }
                 Next::Wait(until) => {
-                    self.simulation.clockwork.now = until;
+                    self.simulation.scheduler.now = until;
                     rounds.forget();
                 }
                 Next::Settled(repeats_from) => {

@@ -170,9 +170,9 @@ impl Simulation<'_> {
     pub(super) fn reach(&mut self, place: u16) -> Fault {
         let intervention = self.interventions.list[usize::from(place)].clone();
         if let Trigger::Tick(at) = intervention.trigger {
-            self.clockwork.now = self.clockwork.now.max(Tick(at));
+            self.scheduler.now = self.scheduler.now.max(Tick(at));
         }
-        self.changed_at = self.clockwork.now;
+        self.changed_at = self.scheduler.now;
         intervention.fault
     }
 
@@ -216,10 +216,10 @@ impl Simulation<'_> {
         if self.world.network().flight(message).is_none() {
             return Err(ActionError::NotInFlight);
         }
-        self.trace.open_step(self.clockwork.now, Some(place));
+        self.trace.open_step(self.scheduler.now, Some(place));
         self.trace.events.push(Event::Delayed { message });
         self.trace.close_step(&mut self.last_of, None);
-        self.clockwork.delay(message, ticks);
+        self.scheduler.delay(message, ticks);
         Ok(())
     }
 
@@ -227,7 +227,7 @@ impl Simulation<'_> {
         let running = self.world.node(process).running.as_ref();
         let work = running.and_then(|running| running.work.first());
         let work = *work.ok_or(ActionError::NoWork(process))?;
-        Ok(Action::Finish(process, work, self.clockwork.outcome_of(process, work)))
+        Ok(Action::Finish(process, work, self.scheduler.outcome_of(process, work)))
     }
 
     pub(super) fn find(&self, message: MessageRef) -> Result<MessageId, ActionError> {

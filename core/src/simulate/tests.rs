@@ -19,7 +19,7 @@ fn snapshots_show_the_world_as_it_is() {
         let mut simulation = Simulation::new(&scenario);
         let mut steps = 0;
         while steps < trace.len() {
-            let next = simulation.clockwork.next().map(|entry| entry.at);
+            let next = simulation.scheduler.next().map(|entry| entry.at);
             let begun = steps > 0;
             let world = &simulation.world;
             match begun.then(|| simulation.interventions.due(steps, next, world)).flatten() {

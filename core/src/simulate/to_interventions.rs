@@ -55,7 +55,7 @@ impl Simulation<'_> {
 
     /// Returns the next action on the agenda.
     pub(super) fn next_action(&self) -> Option<Action> {
-        let mut ahead = self.clockwork.clone();
+        let mut ahead = self.scheduler.clone();
         while let Some(due) = ahead.take() {
             match self.action(due) {
                 None => {}

@@ -44,7 +44,7 @@ impl<'a> Parser<'a> {
             (_, "(") => {
                 self.next();
                 let inner = self.expression()?;
-                self.gives_nothing()?;
+                self.reject_assignment()?;
                 self.expect(")")?;
                 inner.kind
             }
@@ -84,7 +84,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Reports `=` where a comparison is expected.
-    pub(super) fn gives_nothing(&mut self) -> Parsed<()> {
+    pub(super) fn reject_assignment(&mut self) -> Parsed<()> {
         if !self.sees("=") {
             return Ok(());
         }

@@ -109,7 +109,7 @@ impl<'a> Parser<'a> {
 
     fn condition(&mut self) -> Parsed<StatementKind<'a>> {
         let condition = self.expression()?;
-        self.gives_nothing()?;
+        self.reject_assignment()?;
         let then = self.block()?;
         let otherwise = match (self.eat("else"), self.peek()) {
             (false, _) => vec![],

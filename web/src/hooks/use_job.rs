@@ -35,7 +35,7 @@ impl LongJob {
             answered.emit(answer);
             // Deferred, because this runs inside the worker's own message handler.
             let home = home.clone();
-            Timeout::new(0, move || hang_up(&home)).forget();
+            Timeout::new(0, move || terminate_if_idle(&home)).forget();
         });
         let helper = WorkerHandle::default();
         let ticket = helper.ask(request, heard);
@@ -58,7 +58,7 @@ impl LongJob {
 }
 
 /// Terminates a worker after its final reply, to release its memory.
-fn hang_up(line: &Weak<Line>) {
+fn terminate_if_idle(line: &Weak<Line>) {
     let Some(line) = line.upgrade() else { return };
     let is_through = line.borrow().as_ref().is_some_and(|(helper, _)| helper.is_idle());
     if is_through {

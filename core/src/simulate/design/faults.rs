@@ -123,7 +123,7 @@ impl Driver<'_, '_> {
         self.bury(role, &dead);
         // Even an immediate restart takes time.
         let ticks = self.simulation.scenario.environment.force_ticks;
-        let now = &mut self.simulation.clockwork.now;
+        let now = &mut self.simulation.scheduler.now;
         *now = Tick(now.0.saturating_add(ticks.into()));
     }
 

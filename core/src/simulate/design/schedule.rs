@@ -241,18 +241,18 @@ impl Driver<'_, '_> {
     }
 
     fn arrival(&self, parcel: &Parcel) -> Tick {
-        let clock = &self.simulation.clockwork;
+        let clock = &self.simulation.scheduler;
         parcel.flights.iter().map(|it| clock.arrival(*it)).fold(clock.now, Tick::max)
     }
 
     /// Returns whether other steps overtake a parcel because it is delayed.
     fn is_held(&self, parcel: &Parcel) -> bool {
-        self.delay(parcel) > 0 && self.arrival(parcel) > self.simulation.clockwork.now
+        self.delay(parcel) > 0 && self.arrival(parcel) > self.simulation.scheduler.now
     }
 
     pub(super) fn time_of(&self, next: &Move) -> Tick {
         let (now, environment) =
-            (self.simulation.clockwork.now, self.simulation.scenario.environment);
+            (self.simulation.scheduler.now, self.simulation.scenario.environment);
         let after = |start: Tick, ticks: u16| Tick(start.0.saturating_add(ticks.into())).max(now);
         match *next {
             Move::Arrive(at) => self.arrival(&self.parcels[at]),

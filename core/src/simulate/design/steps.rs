@@ -19,7 +19,7 @@ impl Driver<'_, '_> {
     /// Takes a step, which happens at once if an intervention asks for it.
     pub(super) fn perform(&mut self, next: &Move, branches: &[usize], intervention: Option<u16>) {
         if intervention.is_none() {
-            self.simulation.clockwork.now = self.time_of(next);
+            self.simulation.scheduler.now = self.time_of(next);
         }
         self.step(intervention, &|driver| match *next {
             Move::Start(ref job) => {
@@ -42,9 +42,9 @@ impl Driver<'_, '_> {
         intervention: Option<u16>,
         change: &dyn Fn(&mut Self) -> Option<ProcessId>,
     ) {
-        let Simulation { trace, clockwork, .. } = &mut *self.simulation;
+        let Simulation { trace, scheduler, .. } = &mut *self.simulation;
         let (first, messages) = (trace.events.len(), trace.messages.len());
-        trace.open_step(clockwork.now, intervention);
+        trace.open_step(scheduler.now, intervention);
         let role = change(self);
         let Simulation { trace, world, setup, last_of, .. } = &mut *self.simulation;
         let is_silent = trace.events.len() == first;
@@ -65,7 +65,7 @@ impl Driver<'_, '_> {
         self.simulation.lose_by_chance(messages);
         let sent = MessageId(bounded(messages));
         if let Some(parcel) = self.parcels.iter_mut().find(|it| it.flights == [sent]) {
-            parcel.due = self.simulation.clockwork.arrival(sent);
+            parcel.due = self.simulation.scheduler.arrival(sent);
         }
         self.observe(is_silent && matches!(self.acts[..], [Act { kind: ActKind::Return(_), .. }]));
     }
@@ -112,7 +112,7 @@ impl Driver<'_, '_> {
         let chosen = all.iter().position(|it| it.choices.iter().map(|it| &it.1).eq(branches));
         let advance = all.swap_remove(chosen.unwrap_or(0));
         let caller = if let Source::Call(caller) = source { Some(caller) } else { None };
-        let Simulation { trace, world, setup, clockwork, scenario, .. } = &mut *self.simulation;
+        let Simulation { trace, world, setup, scheduler, scenario, .. } = &mut *self.simulation;
         let records = world.node(role).log.stable();
         world.prompt::<Services, _>(setup, role, &mut trace.events, |node, out| {
             node.is_busy = true;
@@ -122,7 +122,7 @@ impl Driver<'_, '_> {
             trace.steps.last_mut().filter(|_| world.node(role).log.stable() > records)
         {
             step.at = Tick(step.at.0.saturating_add(scenario.environment.force_ticks.into()));
-            clockwork.now = step.at;
+            scheduler.now = step.at;
         }
         self.acts.extend(advance.acts(role.index(), id, self.last_id + 1));
         self.moved.push(id);
@@ -214,7 +214,7 @@ impl Driver<'_, '_> {
         if let Some(twin) = twin.filter(|it| may_merge && it.content == content) {
             return twin.flights.extend(message);
         }
-        let (flights, due) = (Vec::from_iter(message), self.simulation.clockwork.now);
+        let (flights, due) = (Vec::from_iter(message), self.simulation.scheduler.now);
         let at = message.map_or(0, |_| self.parcels.len());
         self.parcels.insert(at, Parcel { content, from, to, flights, copies: Vec::new(), due });
     }
