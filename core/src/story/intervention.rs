@@ -1,6 +1,10 @@
 //! Describes a fault other than a crash.
 
+mod taken;
+
 use alloc::{format, string::String};
+
+pub(super) use taken::{Taken, by_name};
 
 use super::{beats::fault, statement::message, words::group};
 use crate::{

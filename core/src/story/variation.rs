@@ -7,13 +7,17 @@ mod difference;
 
 use alloc::vec::Vec;
 
-use super::{Ending, mistake};
+use super::{
+    Ending,
+    intervention::{Taken, by_name},
+    mistake,
+};
 use crate::{
     analysis::verdict::Verdict,
     event::Event,
     fault::Fault,
     num::bounded,
-    scenario::{Draft, Intervention, MessageRef, Notes, Scenario, Trigger},
+    scenario::{Draft, Intervention, Notes, Scenario, Trigger},
     simulate::{anchored, edited, simulate_to_end},
     trace::{Trace, after},
 };
@@ -59,17 +63,16 @@ impl Variation {
 impl<'a> Faults<'a> {
     /// Returns the faults of a run, or `None` if the run is too long or its protocol is not built in.
     pub(super) fn of(trace: &'a Trace) -> Option<Self> {
-        let mut taken: Vec<(u16, u32)> =
-            trace.steps.iter().zip(0..).filter_map(|(it, n)| Some((it.intervention?, n))).collect();
+        let taken = Taken::in_scenario_order(trace);
         let size = u64::from(trace.len()) * taken.len() as u64;
         if !trace.setup.is_built_in() || size > MAX_CARRIED_STEPS {
             return None;
         }
-        taken.sort_unstable();
-        let own = |(place, _): &(u16, u32)| &trace.scenario.interventions[usize::from(*place)];
-        let interventions = taken.iter().map(|it| labelled(trace, own(it))).collect();
+
+        let interventions =
+            taken.iter().map(|taken| portable(trace, taken.intervention(trace))).collect();
         let draft = Draft { interventions, notes: Notes::default(), ..trace.scenario.draft() };
-        let steps = taken.into_iter().map(|(_, step)| step).collect();
+        let steps = taken.iter().map(|taken| taken.step).collect();
         Some(Self { trace, scenario: anchored(&draft.build().ok()?), steps })
     }
 
@@ -167,23 +170,16 @@ pub(super) fn without_idle_interventions(replay: Trace) -> Option<Trace> {
     Some(simulate_to_end(&draft.build().ok()?).0)
 }
 
-/// Identifies the messages of an intervention by name. Their positions change if other rules send other messages.
-fn labelled(trace: &Trace, intervention: &Intervention) -> Intervention {
-    let by_name = |it: &MessageRef| trace.message(*it).map_or(*it, |id| trace.labelled(id));
-    let trigger = match &intervention.trigger {
-        Trigger::Sent(message) => Trigger::Sent(by_name(message)),
-        Trigger::Received(message) => Trigger::Received(by_name(message)),
-        trigger @ Trigger::AfterSend { process, nth } => {
-            let is_sent = |it: &Event| matches!(it, Event::Sent { from, .. } if from == process);
-            let mut sent = (0..trace.events.len()).filter(|place| is_sent(&trace.events[*place]));
-            let place = usize::from(*nth).checked_sub(1).and_then(|nth| sent.nth(nth));
-            place.and_then(|place| after(trace, place)).unwrap_or_else(|| trigger.clone())
+/// Identifies the messages of an intervention by name, including one that its trigger finds by counting sends.
+fn portable(trace: &Trace, intervention: &Intervention) -> Intervention {
+    let mut named = by_name(trace, intervention);
+    if let Trigger::AfterSend { process, nth } = named.trigger {
+        let is_sent = |event: &Event| matches!(event, Event::Sent { from, .. } if *from == process);
+        let mut sends = (0..trace.events.len()).filter(|index| is_sent(&trace.events[*index]));
+        let send = usize::from(nth).checked_sub(1).and_then(|nth| sends.nth(nth));
+        if let Some(trigger) = send.and_then(|index| after(trace, index)) {
+            named.trigger = trigger;
         }
-        trigger => trigger.clone(),
-    };
-    let mut fault = intervention.fault;
-    if let Some(message) = fault.message_mut() {
-        *message = by_name(message);
     }
-    Intervention { trigger, fault }
+    named
 }

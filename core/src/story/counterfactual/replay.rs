@@ -11,8 +11,9 @@ use crate::{
     fault::Nature,
     num::bounded,
     protocol::{ProcessId, Work},
-    scenario::{Draft, Fault, Intervention, MessageRef, Notes, Trigger},
+    scenario::{Draft, Fault, Intervention, Notes, Trigger},
     simulate::{anchored, simulate_to_end},
+    story::intervention::{Taken, by_name},
     trace::{Trace, after, counts},
 };
 
@@ -59,15 +60,13 @@ impl<'a> Replayer<'a> {
     pub(in crate::story) fn of(trace: &'a Trace) -> Self {
         // A trigger that names an event, unlike a step number, keeps its meaning when other faults are removed.
         let scenario = anchored(&trace.scenario);
-        let mut taken: Vec<(u16, u32)> =
-            trace.steps.iter().zip(0..).filter_map(|(it, n)| Some((it.intervention?, n))).collect();
-        taken.sort_unstable();
-        let pin = |(place, step): (u16, u32)| {
-            let intervention = by_name(trace, &scenario.interventions[usize::from(place)]);
+        let pin = |Taken { index, step }| {
+            let intervention = by_name(trace, &scenario.interventions[usize::from(index)]);
             let moment = moment(trace, step, &intervention);
             Pin { step, intervention, moment, is_paused: false, is_aimed: false }
         };
-        Self { trace, pins: taken.into_iter().map(pin).collect(), budget: MAX_WORK }
+        let pins = Taken::in_scenario_order(trace).into_iter().map(pin).collect();
+        Self { trace, pins, budget: MAX_WORK }
     }
 
     /// Replays the run without the interventions of these steps. Returns `None` if the budget is spent, or if another
@@ -175,19 +174,6 @@ const fn is_message_fault(intervention: &Intervention) -> bool {
 
 fn message_name(trace: &Trace, step: u32) -> Option<&str> {
     Some(&trace.messages[trace.events_of(step).iter().find_map(Event::message)?.index()].name)
-}
-
-/// Identifies the messages of an intervention by name instead of by position.
-fn by_name(trace: &Trace, intervention: &Intervention) -> Intervention {
-    let named = |it: &MessageRef| trace.message(*it).map_or(*it, |id| trace.labelled(id));
-    let Intervention { mut trigger, mut fault } = intervention.clone();
-    if let Trigger::Sent(message) | Trigger::Received(message) = &mut trigger {
-        *message = named(message);
-    }
-    if let Some(message) = fault.message_mut() {
-        *message = named(message);
-    }
-    Intervention { trigger, fault }
 }
 
 /// Returns the event that triggered the fault of a step, unless its trigger is a time or its target is a message.

@@ -8,6 +8,7 @@ use crate::{
     protocol::{ProcessId, Program},
     scenario::{Draft, Notes, Scenario},
     simulate::simulate_to_end,
+    story::intervention::Taken,
     trace::Trace,
 };
 
@@ -29,21 +30,25 @@ impl MovedCrash {
             matches!(it, Fault::Crash(_) | Fault::FailWrite(_) | Fault::UncertainWrite(_))
                 || matches!(it, Fault::Fail { .. }) && trace.design_run().is_some()
         };
-        let crashes: Vec<_> = taken(trace).filter(|(.., fault)| is_crash(fault)).collect();
-        let [(step, place, fault)] = crashes[..] else { return None };
+        let crashes: Vec<_> =
+            Taken::all(trace).filter(|taken| is_crash(&taken.intervention(trace).fault)).collect();
+        let [crash @ Taken { index, step }] = crashes[..] else { return None };
+        let fault = crash.intervention(trace).fault;
         let (Fault::Crash(process) | Fault::Fail { process, .. }) = fault else { return None };
         if trace.scenario.program.as_ref().is_some_and(Program::is_external) {
             return None;
         }
         let (machine, crashed_at) = (trace.setup.on_host_of(process), trace.at(step + 1));
-        let (mut moved, mut sequel) = (Vec::from([place]), Vec::new());
-        for (step, place, fault) in taken(trace) {
+        let mut moved = Vec::from([index]);
+        let mut sequel = Vec::new();
+        for taken in Taken::all(trace) {
+            let fault = taken.intervention(trace).fault;
             if let Fault::Recover(id) | Fault::LoseLog(id) | Fault::SetBackLog { process: id, .. } =
                 fault
                 && machine.contains(id)
             {
-                moved.push(place);
-                sequel.push((trace.at(step + 1).0.saturating_sub(crashed_at.0), fault));
+                moved.push(taken.index);
+                sequel.push((trace.at(taken.step + 1).0.saturating_sub(crashed_at.0), fault));
             }
         }
         // An intervention that had no effect could otherwise become a second crash.
@@ -90,12 +95,4 @@ impl MovedCrash {
     pub fn scenario(&self, step: u32) -> Result<Scenario, CrashMapError> {
         Ok(self.crash.added_to(&self.rest, step)?)
     }
-}
-
-/// Returns the step, the index and the fault of each intervention that takes effect.
-fn taken(trace: &Trace) -> impl Iterator<Item = (u32, u16, Fault)> {
-    (0..).zip(&trace.steps).filter_map(|(step, it)| {
-        let place = it.intervention?;
-        Some((step, place, trace.scenario.interventions[usize::from(place)].fault))
-    })
 }
