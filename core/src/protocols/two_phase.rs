@@ -149,6 +149,7 @@ impl Protocol for TwoPhase {
             role: Role::Participant,
             host: place,
         };
+
         core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
     }
 

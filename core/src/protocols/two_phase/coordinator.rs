@@ -103,6 +103,7 @@ impl Coordinator {
             read: ProcessSet::EMPTY,
             silent: ProcessSet::EMPTY,
         };
+
         let outcome = log.iter().find_map(|record| match record {
             Record::Commit(to) => Some((Decision::Commit, *to)),
             Record::Abort(to) => Some((Decision::Abort, *to)),
@@ -110,7 +111,9 @@ impl Coordinator {
         });
         match (log.last(), outcome) {
             (None, _) => {}
-            (Some(Record::End), outcome) => this.state = State::End(outcome.map(|(it, _)| it)),
+            (Some(Record::End), outcome) => {
+                this.state = State::End(outcome.map(|(decision, _)| decision));
+            }
             (Some(_), Some((decision, to))) => this.resume(cx, decision, to, out),
             // The coordinator requested votes but did not decide, so no participant has committed.
             (Some(_), None) => {
@@ -118,6 +121,7 @@ impl Coordinator {
                 this.abort(cx, out);
             }
         }
+
         this
     }
 
@@ -140,12 +144,14 @@ impl Coordinator {
         } else if cx.config.start_record {
             out.append(Record::Start);
         }
+
         self.state = State::Wait;
         let asked = cx.setup.with_role(Role::Participant).without(self.voted());
         self.asked = asked.union(self.voted());
         if asked.is_empty() {
             return self.decide(cx, out);
         }
+
         out.broadcast(asked, &VoteRequest);
         out.arm(Wait::Votes);
     }
@@ -196,6 +202,7 @@ impl Coordinator {
         if to.is_empty() {
             return self.end_read_only(cx, out);
         }
+
         out.force(Record::Commit(to));
         self.announce(cx, Decision::Commit, to, out);
     }
@@ -243,6 +250,7 @@ impl Coordinator {
         if to.is_empty() {
             return self.end(cx, decision, out);
         }
+
         self.state = State::Decided(decision);
         self.silent = to;
         out.note(Note::Keeps);
@@ -282,6 +290,7 @@ impl RoleMachine<TwoPhase> for Coordinator {
             None => self.rule(cx, input, out),
             Some(mistake) => self.rule_with(mistake, cx, input, out),
         }
+
         if let Some(votes) = votes {
             [self.asked, self.yes, self.no, self.read] = votes;
         }
@@ -303,10 +312,12 @@ impl RoleMachine<TwoPhase> for Coordinator {
             State::End(None) => ("END", OutcomeStatus::NotInvolved),
             State::End(Some(decision)) => ("END", OutcomeStatus::Decided(decision)),
         };
+
         let missing = match self.state {
             State::Wait => self.missing(),
             _ => ProcessSet::EMPTY,
         };
+
         let mut facts = vec![];
         for (name, processes) in [
             ("votes YES", self.yes),
@@ -319,6 +330,7 @@ impl RoleMachine<TwoPhase> for Coordinator {
                 facts.push(Fact::new(name, FactValue::Processes(processes)));
             }
         }
+
         Status { state: state.into(), outcome_status, locks: false, facts }
     }
 

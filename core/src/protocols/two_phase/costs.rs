@@ -17,6 +17,7 @@ pub(super) fn costs(case: &Case) -> Costs {
             "There are no published cost formulas for a protocol with an implementation mistake.",
         );
     }
+
     match case.convention {
         Convention::GrayLamport if by_participant => gray_lamport(case, presumption, colocated),
         Convention::GrayLamport => Costs::without(
@@ -37,11 +38,13 @@ fn gray_lamport(case: &Case, presumption: Presumption, colocated: bool) -> Costs
     if case.no_votes + case.read_only > 0 || presumption == Commit {
         return unpublished();
     }
+
     let messages = if colocated {
         Formula::new("3N−3", format!("3·{n}−3"), 3 * n - 3)
     } else {
         Formula::new("3N−1", format!("3·{n}−1"), 3 * n - 1)
     };
+
     // If the initiator is the only participant, no vote request or reply is needed.
     let (delays, writes) = match (n, colocated) {
         (1, true) => (0, 2),
@@ -49,6 +52,7 @@ fn gray_lamport(case: &Case, presumption: Presumption, colocated: bool) -> Costs
         (_, true) => (3, 3),
         (_, false) => (4, 3),
     };
+
     Costs {
         messages: Some(messages),
         delays: Some(Formula::constant(delays)),
@@ -63,7 +67,10 @@ fn gray_lamport(case: &Case, presumption: Presumption, colocated: bool) -> Costs
 
 /// R*: final acknowledgements and every forced write count.
 fn r_star(case: &Case, presumption: Presumption) -> Costs {
-    let (n, k, r) = (case.participants, case.no_votes, case.read_only);
+    let n = case.participants;
+    let k = case.no_votes;
+    let r = case.read_only;
+
     let (messages, forced_writes) = match (presumption, k, r) {
         (Nothing | Abort, 0, 0) => (
             Formula::new("4N", format!("4·{n}"), 4 * n),
@@ -97,6 +104,7 @@ fn r_star(case: &Case, presumption: Presumption) -> Costs {
         ),
         _ => return unpublished(),
     };
+
     let rounds = if presumption == Commit { 3 } else { 4 };
     Costs {
         messages: Some(messages),
@@ -108,13 +116,17 @@ fn r_star(case: &Case, presumption: Presumption) -> Costs {
 
 /// BHG: three rounds of messages, no final acknowledgements; the book has no formula for writes.
 fn bernstein(case: &Case, presumption: Presumption) -> Costs {
-    let (n, k, r) = (case.participants, case.no_votes, case.read_only);
+    let n = case.participants;
+    let k = case.no_votes;
+    let r = case.read_only;
+
     let messages = match (presumption, k, r) {
         (_, 0, 0) => Formula::new("3N", format!("3·{n}"), 3 * n),
         (Abort | Commit, 0, r) => Formula::new("3N−r", format!("3·{n}−{r}"), 3 * n - r),
         (_, k, 0) => Formula::new("2N+(N−k)", format!("2·{n}+({n}−{k})"), 2 * n + (n - k)),
         _ => return unpublished(),
     };
+
     Costs {
         messages: Some(messages),
         delays: (k == 0).then(|| Formula::constant(if r == n { 2 } else { 3 })),

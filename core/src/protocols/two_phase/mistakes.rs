@@ -128,28 +128,30 @@ impl Coordinator {
             }
             (_, _, input) => input,
         };
+
         self.rule(cx, input, out);
-        let now = |state: State| before != state && self.state == state;
+
+        let entered = |state: State| before != state && self.state == state;
         let effects = out.effects_mut();
         match mistake {
             Mistake::CommitBeforeForce => {
-                let is_commit = |it: &_| matches!(it, Effect::Force(Record::Commit(_)));
+                let is_commit = |effect: &_| matches!(effect, Effect::Force(Record::Commit(_)));
                 if let Some(place) = effects.iter().position(is_commit) {
                     effects[place..].rotate_left(1);
                 }
             }
             Mistake::NoCollectingRecord => {
-                effects.retain(|it| *it != Effect::Force(Record::Collecting));
+                effects.retain(|effect| *effect != Effect::Force(Record::Collecting));
             }
-            Mistake::ForgetsCommit if now(State::Decided(Decision::Commit)) => {
+            Mistake::ForgetsCommit if entered(State::Decided(Decision::Commit)) => {
                 out.disarm(Wait::Acks);
                 self.forget(cx, Decision::Commit, out);
             }
             // The correct rules have just aborted, although a majority voted YES.
             Mistake::MajorityCommits
                 if before == State::Wait
-                    && (now(State::Decided(Decision::Abort))
-                        || now(State::End(Some(Decision::Abort))))
+                    && (entered(State::Decided(Decision::Abort))
+                        || entered(State::End(Some(Decision::Abort))))
                     && self.yes.len() * 2 > u32::from(cx.setup.participants) =>
             {
                 effects.clear();
@@ -190,9 +192,11 @@ impl Participant {
             }
             _ => {}
         }
+
         self.rule(cx, input, out);
+
         let effects = out.effects_mut();
-        let prepares = effects.iter().position(|it| *it == Effect::Force(Record::Prepared));
+        let prepares = effects.iter().position(|effect| *effect == Effect::Force(Record::Prepared));
         match (mistake, prepares) {
             // The effect after the forced write is the YES vote.
             (Mistake::YesBeforeForce, Some(place)) => effects.swap(place, place + 1),

@@ -78,7 +78,7 @@ impl Participant {
             (State::Initial, Input::Timeout(_)) => self.abort(cx, out),
             (State::Ready, Input::Timeout(timer)) => Self::inquire(cx, timer, out),
             // BHG 7.4, cooperative termination.
-            (_, Input::Message { from, message: Inquiry }) => self.help(cx, from, out),
+            (_, Input::Message { from, message: Inquiry }) => self.answer_inquiry(cx, from, out),
             // R* 2.2, restart: the participant has read its log and found that it is in doubt.
             (State::Restarting, Input::Timeout(_)) => {
                 self.state = State::Ready;
@@ -101,6 +101,7 @@ impl Participant {
             None => (State::Unknown, false),
         };
         let mut this = Self { state, locks, voted: state == State::Ready, acknowledged: false };
+
         match (state, cx.config.recovery) {
             (State::Ready, Recovery::First) => Self::inquire(cx, Wait::Decision.into(), out),
             (State::Ready, Recovery::Serving) => {
@@ -109,12 +110,14 @@ impl Participant {
             }
             _ => {}
         }
+
         this
     }
 
     fn start(&mut self, cx: Cx<'_>, out: &mut Out) {
         self.locks = true;
         self.state = State::Initial;
+
         if !cx.config.initiates(cx.me) {
             out.arm(Wait::Request);
         } else if cx.config.presumption == Presumption::Commit {
@@ -148,6 +151,7 @@ impl Participant {
         self.state = State::Ready;
         out.force(Record::Prepared);
         out.send(COORDINATOR, Yes);
+
         if cx.config.termination != Termination::Nobody {
             out.arm(Wait::Decision);
         }
@@ -185,6 +189,7 @@ impl Participant {
             | State::Decided(Decision::Commit)
             | State::Restarting => return,
         };
+
         if self.voted {
             out.repeat(ProcessSet::one(COORDINATOR), &vote);
         } else {
@@ -238,6 +243,7 @@ impl Participant {
         if from != COORDINATOR || !cx.config.presumption.acknowledges(decision) {
             return;
         }
+
         if self.acknowledged {
             out.repeat(ProcessSet::one(COORDINATOR), &Ack);
         } else {
@@ -255,6 +261,7 @@ impl Participant {
             Termination::Cooperative => cx.setup.ids().collect::<ProcessSet>().without(me),
             Termination::Nobody => return,
         };
+
         if timer.attempt == 0 {
             out.broadcast(others, &Inquiry);
         } else {
@@ -266,13 +273,14 @@ impl Participant {
     /// BHG 7.4, cooperative termination: answers a participant in doubt. A participant that has not voted aborts first,
     /// and so knows the outcome. One with no record after a crash stays silent: it may have voted READ, which is not
     /// logged, and the others may have committed.
-    fn help(&mut self, cx: Cx<'_>, from: ProcessId, out: &mut Out) {
+    fn answer_inquiry(&mut self, cx: Cx<'_>, from: ProcessId, out: &mut Out) {
         match self.state {
             State::Initial => self.abort(cx, out),
             State::Preparing => self.vote_no(cx, out),
             State::Unknown | State::Ready | State::Decided(_) | State::Done | State::Restarting => {
             }
         }
+
         if let State::Decided(decision) = self.state {
             out.send(from, Message::telling(decision));
         }
