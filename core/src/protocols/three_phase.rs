@@ -152,6 +152,7 @@ impl Protocol for ThreePhase {
             role: Role::Participant,
             host: place,
         };
+
         core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
     }
 }

@@ -43,6 +43,7 @@ impl RoleMachine<ThreePhase> for Coordinator {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let nobody = ProcessSet::EMPTY;
         let mut this = Self { state: State::Unknown, yes: nobody, no: nobody, silent: nobody };
+
         let outcome = log.iter().find_map(|record| match record {
             Record::Commit => Some(Decision::Commit),
             Record::Abort => Some(Decision::Abort),
@@ -59,6 +60,7 @@ impl RoleMachine<ThreePhase> for Coordinator {
             }
             (Some(_), None) => this.decide(cx, Decision::Commit, out),
         }
+
         this
     }
 
@@ -99,6 +101,7 @@ impl RoleMachine<ThreePhase> for Coordinator {
             State::Decided(Decision::Abort) => ("ABORT", OutcomeStatus::Decided(Decision::Abort)),
             State::End(decision) => ("END", OutcomeStatus::Decided(decision)),
         };
+
         let mut facts = vec![];
         for (name, processes) in
             [("votes YES", self.yes), ("votes NO", self.no), ("ACKs missing", self.silent)]
@@ -107,6 +110,7 @@ impl RoleMachine<ThreePhase> for Coordinator {
                 facts.push(Fact::new(name, FactValue::Processes(processes)));
             }
         }
+
         Status { state: state.into(), outcome_status, locks: false, facts }
     }
 
@@ -146,7 +150,7 @@ impl Coordinator {
                     self.decide(cx, decision, out);
                 }
             }
-            (state, Message::Inquiry) => Self::help(cx, state, from, out),
+            (state, Message::Inquiry) => Self::answer_inquiry(cx, state, from, out),
             _ => {}
         }
     }
@@ -157,6 +161,7 @@ impl Coordinator {
         if !self.silent.remove(from) || !self.silent.is_empty() {
             return;
         }
+
         match self.state {
             State::Decided(decision) => self.end(decision, out),
             _ => self.decide(cx, Decision::Commit, out),
@@ -170,6 +175,7 @@ impl Coordinator {
         if missing.is_empty() {
             return self.pre_commit(cx, out);
         }
+
         out.broadcast(missing, &Message::VoteRequest);
         out.arm(Wait::Votes);
     }
@@ -185,13 +191,15 @@ impl Coordinator {
         if cx.config.on_timeout().is_the_courses() {
             out.force(Record::PreCommitted);
         }
+
         self.state = State::PreCommit;
         self.silent = cx.setup.with_role(Role::Participant);
+
         // BHG leaves the order open. Sending in reverse order of succession lets a crash during the broadcast leave the
         // next coordinator uncertain while another participant is committable.
-        let mut line: Vec<ProcessId> = self.silent.into_iter().collect();
-        line.reverse();
-        for to in line {
+        let mut recipients: Vec<ProcessId> = self.silent.into_iter().collect();
+        recipients.reverse();
+        for to in recipients {
             out.send(to, Message::PreCommit(0));
         }
         out.arm(Wait::Acks);
@@ -202,10 +210,13 @@ impl Coordinator {
     fn decide(&mut self, cx: Cx<'_>, decision: Decision, out: &mut Out) {
         out.disarm(Wait::Votes);
         out.disarm(Wait::Acks);
+
         out.force(recording(decision));
         self.state = State::Decided(decision);
         self.silent = cx.setup.with_role(Role::Participant).without(self.no);
-        (self.yes, self.no) = (ProcessSet::EMPTY, ProcessSet::EMPTY);
+        self.yes = ProcessSet::EMPTY;
+        self.no = ProcessSet::EMPTY;
+
         if self.silent.is_empty() {
             return self.end(decision, out);
         }
@@ -219,7 +230,7 @@ impl Coordinator {
 
     /// Answers a process that asks for the decision. Under simple timeouts a coordinator without a record of
     /// PRE-COMMIT has sent none, so no participant has committed.
-    fn help(cx: Cx<'_>, state: State, from: ProcessId, out: &mut Out) {
+    fn answer_inquiry(cx: Cx<'_>, state: State, from: ProcessId, out: &mut Out) {
         match state {
             State::Decided(decision) | State::End(decision) => out.send(from, telling(decision)),
             State::Unknown if cx.config.on_timeout().is_the_courses() => {

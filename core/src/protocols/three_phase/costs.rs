@@ -19,6 +19,7 @@ pub(super) fn costs(case: &Case) -> Costs {
             "There is no published formula for three-phase commit with a NO vote.",
         );
     }
+
     let costs = match case.convention {
         Convention::GrayLamport if by_participant => gray_lamport(case, config),
         Convention::GrayLamport => Costs::without(
@@ -32,6 +33,7 @@ pub(super) fn costs(case: &Case) -> Costs {
         Convention::RStar => r_star(case, config),
         Convention::Bernstein => bernstein(case),
     };
+
     if !config.rule.is_the_courses() || costs.messages.is_none() {
         return costs;
     }
@@ -53,6 +55,7 @@ fn r_star(case: &Case, config: Config) -> Costs {
     } else {
         Formula::new("3N+1", format!("3·{n}+1"), 3 * n + 1)
     };
+
     Costs {
         messages: Some(Formula::new("6N", format!("6·{n}"), 6 * n)),
         delays: Some(Formula::constant(6)),
@@ -80,6 +83,7 @@ fn gray_lamport(case: &Case, config: Config) -> Costs {
     } else {
         Formula::new("5N−1", format!("5·{n}−1"), 5 * n - 1)
     };
+
     // If the initiator is the only participant, no vote request or reply is needed.
     let delays = match (n, config.colocated) {
         (1, true) => 0,
@@ -87,11 +91,13 @@ fn gray_lamport(case: &Case, config: Config) -> Costs {
         (_, true) => 5,
         (_, false) => 6,
     };
+
     let forced_writes = if config.pre_commit_unforced {
         Formula::new("N+1", format!("{n}+1"), n + 1)
     } else {
         Formula::new("2N+1", format!("2·{n}+1"), 2 * n + 1)
     };
+
     Costs {
         messages: Some(messages),
         delays: Some(Formula::constant(delays)),

@@ -58,6 +58,7 @@ impl Lead {
         if missing.is_empty() {
             return vec![leads];
         }
+
         let name = match self.stage {
             Stage::Asking { .. } => "states missing",
             Stage::Preparing { .. } => "ACKs missing",
@@ -78,7 +79,7 @@ pub(super) struct Roll {
 
 impl Roll {
     /// Records a reply, and returns the decision once every process has recovered undecided.
-    pub(super) fn call(
+    pub(super) fn record(
         &mut self,
         cx: Cx<'_>,
         from: ProcessId,
@@ -86,6 +87,7 @@ impl Roll {
     ) -> Option<Decision> {
         self.undecided.insert(from);
         self.committable |= committable;
+
         if self.undecided != others(cx) {
             return None;
         }

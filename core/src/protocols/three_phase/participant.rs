@@ -57,6 +57,7 @@ impl RoleMachine<ThreePhase> for Participant {
             Some(Record::Commit) => State::Decided(Decision::Commit),
             Some(_) => State::Decided(Decision::Abort),
         };
+
         let in_doubt = matches!(state, State::Ready | State::PreCommitted);
         let mut this = Self { state, part: Part::Follows(0) };
         if in_doubt && cx.config.lets_recovered_vote() {
@@ -65,6 +66,7 @@ impl RoleMachine<ThreePhase> for Participant {
             this.part = Part::Asks(Roll::default());
             inquire(cx, Wait::Decision.into(), out);
         }
+
         this
     }
 
@@ -96,13 +98,15 @@ impl RoleMachine<ThreePhase> for Participant {
                 ("ABORTED", OutcomeStatus::Decided(Decision::Abort))
             }
         };
-        let processes = |name, id| Fact::new(name, FactValue::Processes(ProcessSet::one(id)));
+
+        let process_fact = |name, id| Fact::new(name, FactValue::Processes(ProcessSet::one(id)));
         let facts = match self.part {
             Part::Follows(0) => vec![],
-            Part::Follows(view) => vec![processes("follows", owner(cx, view))],
+            Part::Follows(view) => vec![process_fact("follows", owner(cx, view))],
             Part::Leads(lead) => lead.facts(cx),
             Part::Asks(_) => vec![Fact::new("recovered", FactValue::Word("only asks".into()))],
         };
+
         let locks = !matches!(outcome_status, OutcomeStatus::Decided(_));
         Status { state: state.into(), outcome_status, locks, facts }
     }
@@ -170,12 +174,12 @@ impl Participant {
                 self.pre_commit(cx, from, *view, out);
             }
             (State::Ready | State::PreCommitted, Message::Undecided(committable)) => {
-                self.call_roll(cx, from, *committable, out);
+                self.count_undecided(cx, from, *committable, out);
             }
-            (_, Message::StateRequest(view)) => self.answer(cx, from, *view, out),
-            (_, Message::Inquiry) => self.help(from, out),
-            (_, Message::Commit | Message::Abort) => self.hear(cx, from, message, out),
-            _ => self.hear_as_leader(cx, from, message, out),
+            (_, Message::StateRequest(view)) => self.report_state(cx, from, *view, out),
+            (_, Message::Inquiry) => self.answer_inquiry(from, out),
+            (_, Message::Commit | Message::Abort) => self.receive_decision(cx, from, message, out),
+            _ => self.receive_as_leader(cx, from, message, out),
         }
     }
 
@@ -184,6 +188,7 @@ impl Participant {
         if outcome != WorkOutcome::Done {
             return self.refuse(out);
         }
+
         self.state = State::Ready;
         out.force(Record::Prepared);
         out.send(COORDINATOR, Message::Yes);
@@ -202,10 +207,12 @@ impl Participant {
         if outdated || matches!(self.part, Part::Asks(_)) {
             return;
         }
+
         if self.state == State::Ready {
             self.enter_pre_committed(cx, out);
         }
         out.send(from, Message::Ack(view));
+
         if matches!(self.part, Part::Follows(_)) {
             out.arm(Wait::Decision);
         }
@@ -230,15 +237,16 @@ impl Participant {
     }
 
     /// BHG 7.5, termination: answers an elected coordinator with its state. If it has not voted, it aborts first.
-    fn answer(&mut self, cx: Cx<'_>, from: ProcessId, view: View, out: &mut Out) {
-        let state = match self.state {
+    fn report_state(&mut self, cx: Cx<'_>, from: ProcessId, view: View, out: &mut Out) {
+        let report = match self.state {
             State::Ready => Message::Uncertain(view),
             State::PreCommitted => Message::PreCommitted(view),
-            _ => return self.help(from, out),
+            _ => return self.answer_inquiry(from, out),
         };
         let Some(known) = self.view() else {
             return;
         };
+
         if view >= known {
             out.disarm(Wait::Answers);
             self.part = Part::Follows(view);
@@ -246,16 +254,18 @@ impl Participant {
         } else if cx.config.keeps_to_views() {
             return;
         }
-        out.send(from, state);
+
+        out.send(from, report);
     }
 
     /// Answers an inquiry. A participant that has not voted aborts first, and so knows the outcome.
-    fn help(&mut self, from: ProcessId, out: &mut Out) {
+    fn answer_inquiry(&mut self, from: ProcessId, out: &mut Out) {
         match self.state {
             State::Initial => self.decide(Decision::Abort, out),
             State::Preparing => self.refuse(out),
             _ => {}
         }
+
         match (self.state, self.part) {
             (State::Decided(decision), _) => out.send(from, telling(decision)),
             (State::Unknown, _) => out.send(from, Message::Abort),
@@ -267,10 +277,11 @@ impl Participant {
     }
 
     /// Handles a received decision. A leader forwards it to its waiting followers.
-    fn hear(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
+    fn receive_decision(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
         let Some(told) = decision_of(message) else {
             return;
         };
+
         match self.state {
             State::Unknown if told == Decision::Abort => {}
             State::Initial | State::Preparing if told == Decision::Abort => self.decide(told, out),
@@ -286,18 +297,20 @@ impl Participant {
             }
             _ => return,
         }
+
         if from == COORDINATOR {
             out.send(from, Message::Done);
         }
     }
 
     /// Records that another process has recovered without a decision.
-    fn call_roll(&mut self, cx: Cx<'_>, from: ProcessId, committable: bool, out: &mut Out) {
+    fn count_undecided(&mut self, cx: Cx<'_>, from: ProcessId, committable: bool, out: &mut Out) {
         let Part::Asks(roll) = &mut self.part else {
             return;
         };
+
         roll.committable |= self.state == State::PreCommitted;
-        if let Some(decision) = roll.call(cx, from, committable) {
+        if let Some(decision) = roll.record(cx, from, committable) {
             self.decide(decision, out);
         }
     }
@@ -306,6 +319,7 @@ impl Participant {
         for timer in [Wait::Request, Wait::Decision, Wait::Answers] {
             out.disarm(timer);
         }
+
         out.force(recording(decision));
         self.state = State::Decided(decision);
         self.part = Part::Follows(0);

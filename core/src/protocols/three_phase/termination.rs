@@ -14,16 +14,18 @@ impl Participant {
         let lead = Lead { view, stage: Stage::Asking { uncertain: nobody, committable: nobody } };
         self.part = Part::Leads(lead);
         out.disarm(Wait::Decision);
+
         let others = other_participants(cx);
         if others.is_empty() {
             return self.conclude(cx, out);
         }
+
         out.broadcast(others, &Message::StateRequest(view));
         out.arm(Wait::Answers);
     }
 
     /// Handles a reply to this coordinator, ignoring replies to earlier ones.
-    pub(super) fn hear_as_leader(
+    pub(super) fn receive_as_leader(
         &mut self,
         cx: Cx<'_>,
         from: ProcessId,
@@ -33,6 +35,7 @@ impl Participant {
         let Part::Leads(Lead { view, stage }) = &mut self.part else {
             return;
         };
+
         match (stage, message) {
             (Stage::Asking { uncertain, .. }, Message::Uncertain(asked)) if asked == view => {
                 uncertain.insert(from);
@@ -45,6 +48,7 @@ impl Participant {
             }
             _ => return,
         }
+
         if let Part::Leads(lead) = self.part
             && lead.missing(cx).is_empty()
         {
@@ -58,20 +62,24 @@ impl Participant {
         let Part::Leads(lead) = &mut self.part else {
             return;
         };
+
         // TR4, second half: every uncertain participant has become committable or has failed.
         let Stage::Asking { uncertain, committable } = lead.stage else {
             return self.announce(cx, Decision::Commit, out);
         };
+
         // TR3: all who answered are uncertain.
         if committable.is_empty() && self.state == State::Ready {
             return self.announce(cx, Decision::Abort, out);
         }
+
         // TR4: a participant is in PRECOMMITTED.
         let view = lead.view;
         lead.stage = Stage::Preparing { silent: uncertain };
         if self.state == State::Ready {
             self.enter_pre_committed(cx, out);
         }
+
         if uncertain.is_empty() {
             return self.announce(cx, Decision::Commit, out);
         }
