@@ -167,6 +167,7 @@ impl Protocol for QuorumCommit {
             role: Role::Participant,
             host: place,
         };
+
         core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
     }
 }

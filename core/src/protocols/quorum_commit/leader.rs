@@ -14,18 +14,20 @@ impl Site {
         if let Stand { lean: Some(lean), attempt } = stand
             && attempt == self.election
         {
-            return self.bring(cx, lean, ProcessSet::one(cx.me), others(cx), out);
+            return self.propose(cx, lean, ProcessSet::one(cx.me), others(cx), out);
         }
+
         let mut poll = Poll::default();
         poll.note(cx.me, stand);
         self.part = Part::Leads(Lead::Asking(poll));
+
         self.promise(cx, out);
         out.broadcast(others(cx), &Message::StateRequest(self.election));
         out.arm(Wait::Answers);
     }
 
     /// Handles a reply, ignoring those to earlier elections. Decides once a quorum has acknowledged.
-    pub(super) fn hear_as_leader(
+    pub(super) fn receive_as_leader(
         &mut self,
         cx: Cx<'_>,
         stand: Stand,
@@ -37,6 +39,7 @@ impl Site {
         let Part::Leads(lead) = &mut self.part else {
             return;
         };
+
         match (lead, message) {
             (Lead::Asking(poll), Message::State(told, asked)) if *asked == election => {
                 poll.note(from, *told);
@@ -59,8 +62,14 @@ impl Site {
     }
 
     /// Proceeds without the silent sites, or asks again if too few have replied.
-    pub(super) fn lead_on(&mut self, cx: Cx<'_>, lead: Lead, timer: Timer<Wait>, out: &mut Out) {
-        let again = match lead {
+    pub(super) fn time_out_as_leader(
+        &mut self,
+        cx: Cx<'_>,
+        lead: Lead,
+        timer: Timer<Wait>,
+        out: &mut Out,
+    ) {
+        let request = match lead {
             Lead::Asking(poll) if poll.verdict(cx).is_some() => {
                 if let State::Voted(stand) = self.state {
                     self.conclude(cx, stand, poll, out);
@@ -70,7 +79,8 @@ impl Site {
             Lead::Asking(_) => Message::StateRequest(self.election),
             Lead::Preparing { lean, .. } => Message::Prepare(lean, self.election),
         };
-        out.repeat(lead.missing(cx), &again);
+
+        out.repeat(lead.missing(cx), &request);
         out.arm(timer.again());
     }
 
@@ -79,22 +89,25 @@ impl Site {
         let Some(lean) = poll.verdict(cx) else {
             return;
         };
+
         // Q3PC: sites that already lean this way count towards the quorum, and only sites in W can join them.
         let (mut with, to) = match (cx.config.is_e3pc(), lean) {
             (true, _) => (ProcessSet::EMPTY, poll.heard()),
             (false, Lean::Commit) => (poll.pc, poll.w),
             (false, Lean::Abort) => (poll.pa, poll.w),
         };
+
         let free = cx.config.is_e3pc() || stand.lean.is_none();
         if free && !is_quorum(cx, with.len()) {
             self.lean(cx, stand, lean, out);
             with.insert(cx.me);
         }
-        self.bring(cx, lean, with, to, out);
+
+        self.propose(cx, lean, with, to, out);
     }
 
     /// Sends PRE-COMMIT or PRE-ABORT, unless a quorum is already in that state.
-    pub(super) fn bring(
+    pub(super) fn propose(
         &mut self,
         cx: Cx<'_>,
         lean: Lean,
@@ -105,6 +118,7 @@ impl Site {
         if is_quorum(cx, with.len()) {
             return self.announce(cx, lean.decision(), out);
         }
+
         self.part = Part::Leads(Lead::Preparing { lean, with });
         out.broadcast(to.without(ProcessSet::one(cx.me)), &Message::Prepare(lean, self.election));
         out.arm(Wait::Answers);

@@ -32,8 +32,10 @@ impl Poll {
             Some(Lean::Commit) => self.pc.insert(site),
             Some(Lean::Abort) => self.pa.insert(site),
         };
+
         if stand.attempt > self.attempt {
-            (self.attempt, self.disputed) = (stand.attempt, false);
+            self.attempt = stand.attempt;
+            self.disputed = false;
         }
         self.disputed |= stand.attempt == self.attempt && stand.lean == Some(Lean::Abort);
     }

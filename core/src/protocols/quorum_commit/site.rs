@@ -55,7 +55,8 @@ impl RoleMachine<QuorumCommit> for Site {
     /// Restart: resumes from the log. The coordinator logs nothing before PC, so with an empty log it has sent no
     /// PRE-COMMIT and has aborted.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
-        let (mut state, mut last_elected) = (State::Unknown, 0);
+        let mut state = State::Unknown;
+        let mut last_elected = 0;
         for record in log {
             match record {
                 Record::Prepared => state = State::Voted(W),
@@ -69,11 +70,13 @@ impl RoleMachine<QuorumCommit> for Site {
                 Record::Abort => state = State::Decided(Decision::Abort),
             }
         }
+
         if let State::Voted(_) = state {
             out.arm(Wait::Decision);
         } else {
             last_elected = 0;
         }
+
         Self { state, election: last_elected.max(1), last_elected, part: Part::Follows }
     }
 
@@ -109,6 +112,7 @@ impl RoleMachine<QuorumCommit> for Site {
                 ("ABORTED", OutcomeStatus::Decided(Decision::Abort))
             }
         };
+
         let mut facts = match self.part {
             Part::Follows => vec![],
             Part::Collects { yes } => {
@@ -127,6 +131,7 @@ impl RoleMachine<QuorumCommit> for Site {
         if let State::Voted(Stand { attempt: attempt @ 1.., .. }) = self.state {
             facts.push(Fact::new("attempt", FactValue::Number(u32::from(attempt))));
         }
+
         let locks = !coordinates && !matches!(outcome_status, OutcomeStatus::Decided(_));
         Status { state: state.into(), outcome_status, locks, facts }
     }
@@ -148,6 +153,7 @@ impl Site {
             self.state = State::Initial;
             return out.arm(Wait::Request);
         }
+
         self.state = State::Voted(W);
         self.part = Part::Collects { yes: ProcessSet::EMPTY };
         out.broadcast(others(cx), &Message::VoteRequest);
@@ -156,7 +162,7 @@ impl Site {
 
     fn time_out(&mut self, cx: Cx<'_>, stand: Stand, timer: Timer<Wait>, out: &mut Out) {
         match self.part {
-            Part::Leads(lead) => self.lead_on(cx, lead, timer, out),
+            Part::Leads(lead) => self.time_out_as_leader(cx, lead, timer, out),
             // No site leans to commit before the coordinator does.
             _ if cx.me == COORDINATOR && stand.lean.is_none() => {
                 self.announce(cx, Decision::Abort, out);
@@ -169,6 +175,7 @@ impl Site {
     fn elect(&mut self, cx: Cx<'_>, stand: Stand, timer: Timer<Wait>, out: &mut Out) {
         let next = next_election(cx, self.election);
         self.election = next.unwrap_or(self.election);
+
         if owner(cx, self.election) == cx.me {
             // If no election is left, this happens only after a crash made the site forget that it was elected.
             self.lead(cx, stand, out);
@@ -189,6 +196,7 @@ impl Site {
         if !cx.config.is_e3pc() || !leads_in_vain {
             return;
         }
+
         self.follow(last, out);
         if owner(cx, last) == cx.me {
             self.lead(cx, stand, out);
@@ -214,16 +222,16 @@ impl Site {
                 self.prepare(cx, stand, from, (*lean, *election), out);
             }
             (State::Voted(stand), Message::StateRequest(election)) => {
-                self.answer(cx, stand, from, *election, out);
+                self.report_state(cx, stand, from, *election, out);
             }
             (State::Voted(stand), Message::Inquiry) => self.catch_up(cx, stand, out),
             (_, Message::StateRequest(_) | Message::Prepare(..) | Message::Inquiry) => {
-                self.help(from, out);
+                self.answer_inquiry(from, out);
             }
-            (_, Message::Commit) => self.hear(cx, from, Decision::Commit, out),
-            (_, Message::Abort) => self.hear(cx, from, Decision::Abort, out),
+            (_, Message::Commit) => self.receive_decision(cx, from, Decision::Commit, out),
+            (_, Message::Abort) => self.receive_decision(cx, from, Decision::Abort, out),
             (State::Voted(stand), Message::State(..) | Message::Ack(..)) => {
-                self.hear_as_leader(cx, stand, from, message, out);
+                self.receive_as_leader(cx, stand, from, message, out);
             }
             _ => {}
         }
@@ -234,6 +242,7 @@ impl Site {
         if outcome != WorkOutcome::Done {
             return self.refuse(out);
         }
+
         self.state = State::Voted(W);
         out.force(Record::Prepared);
         out.send(COORDINATOR, Message::Yes);
@@ -253,11 +262,12 @@ impl Site {
         if !yes {
             return self.announce(cx, Decision::Abort, out);
         }
+
         votes.insert(from);
         if *votes == others(cx) {
             out.disarm(Wait::Votes);
             self.lean(cx, stand, Lean::Commit, out);
-            self.bring(cx, Lean::Commit, ProcessSet::one(cx.me), others(cx), out);
+            self.propose(cx, Lean::Commit, ProcessSet::one(cx.me), others(cx), out);
         }
     }
 
@@ -274,12 +284,14 @@ impl Site {
         if election < self.election {
             return;
         }
-        let bound = !cx.config.is_e3pc() && stand.lean.is_some_and(|other| other != lean);
+
+        let would_switch = !cx.config.is_e3pc() && stand.lean.is_some_and(|other| other != lean);
         self.follow(election, out);
-        if !bound {
+        if !would_switch {
             self.lean(cx, stand, lean, out);
             out.send(from, Message::Ack(lean, election));
         }
+
         out.arm(Wait::Decision);
     }
 
@@ -310,7 +322,7 @@ impl Site {
     }
 
     /// Reports this site's state, unless the request is from an earlier election.
-    fn answer(
+    fn report_state(
         &mut self,
         cx: Cx<'_>,
         stand: Stand,
@@ -321,6 +333,7 @@ impl Site {
         if election < self.election {
             return;
         }
+
         self.follow(election, out);
         self.promise(cx, out);
         out.send(from, Message::State(stand, election));
@@ -328,12 +341,13 @@ impl Site {
     }
 
     /// Answers an inquiry. A site that has not voted aborts first, and so knows the outcome.
-    fn help(&mut self, from: ProcessId, out: &mut Out) {
+    fn answer_inquiry(&mut self, from: ProcessId, out: &mut Out) {
         match self.state {
             State::Initial => self.decide(Decision::Abort, out),
             State::Preparing => self.refuse(out),
             _ => {}
         }
+
         match self.state {
             State::Decided(decision) => out.send(from, telling(decision)),
             State::Unknown => out.send(from, Message::Abort),
@@ -342,7 +356,7 @@ impl Site {
     }
 
     /// Handles a received decision. A leader forwards it to its waiting followers.
-    fn hear(&mut self, cx: Cx<'_>, from: ProcessId, told: Decision, out: &mut Out) {
+    fn receive_decision(&mut self, cx: Cx<'_>, from: ProcessId, told: Decision, out: &mut Out) {
         match (self.state, self.part) {
             (State::Voted(_), Part::Follows) => self.decide(told, out),
             (State::Voted(_), _) => return self.announce(cx, told, out),
@@ -354,6 +368,7 @@ impl Site {
             }
             _ => return,
         }
+
         if from == COORDINATOR {
             out.send(from, Message::Done);
         }
@@ -363,6 +378,7 @@ impl Site {
         for timer in [Wait::Votes, Wait::Request, Wait::Decision, Wait::Answers] {
             out.disarm(timer);
         }
+
         out.force(recording(decision));
         *self = Self {
             state: State::Decided(decision),
