@@ -113,6 +113,7 @@ impl Protocol for PaxosCommit {
     /// Returns the leader, the participants, the acceptors and the standby leader.
     fn processes(config: &Config, participants: u8) -> Vec<Process> {
         let Config { faults, machines, .. } = *config;
+
         // A machine is identified by the id of its first process.
         let acceptor_host = |place: u8| match machines {
             Machines::Shared if place == 1 => LEADER.0,
@@ -123,6 +124,7 @@ impl Protocol for PaxosCommit {
             Machines::Colocated => INITIATOR.0,
             Machines::Shared | Machines::Separate => LEADER.0,
         };
+
         let participant = |place| (format!("p{place}"), Role::Participant, place);
         let acceptor = |place| (format!("a{place}"), Role::Acceptor, acceptor_host(place));
         let acceptors = 2 * faults + 1;

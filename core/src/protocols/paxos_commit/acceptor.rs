@@ -36,6 +36,7 @@ impl RoleMachine<PaxosCommit> for Acceptor {
                 Record::Prepared | Record::Outcome(_) | Record::Ballot(_) => {}
             }
         }
+
         this
     }
 
@@ -43,6 +44,7 @@ impl RoleMachine<PaxosCommit> for Acceptor {
         let Input::Message { from, message } = input else {
             return;
         };
+
         match message {
             Message::BeginCommitAnd2a => {
                 out.send(LEADER, Message::BeginCommit);
@@ -63,6 +65,7 @@ impl RoleMachine<PaxosCommit> for Acceptor {
         if !values.is_empty() {
             facts.push(Fact::new(facts::ACCEPTED_BALLOT, FactValue::Number(ballot.into())));
         }
+
         for (name, processes) in [
             (facts::ACCEPTED_YES, values.prepared),
             (facts::ACCEPTED_NO, values.aborted),
@@ -72,6 +75,7 @@ impl RoleMachine<PaxosCommit> for Acceptor {
                 facts.push(Fact::new(name, FactValue::Processes(processes)));
             }
         }
+
         Status {
             state: "ACCEPTING".into(),
             outcome_status: OutcomeStatus::NotInvolved,
@@ -94,6 +98,7 @@ impl Acceptor {
         if late || known.and(values) == known {
             return;
         }
+
         self.waiting = self.waiting.and(values);
         let bundle = known.and(values);
         let complete = cx.participants().without(bundle.prepared).is_empty();
@@ -107,16 +112,20 @@ impl Acceptor {
         if ballot < self.mbal {
             return out.send(from, Message::Rejected { mbal: self.mbal });
         }
+
+        // The promise is already in the log, so only the reply is repeated.
         if ballot == self.mbal {
             let answer = Message::Phase1b { ballot, accepted: self.accepted };
             return out.repeat(ProcessSet::one(from), &answer);
         }
+
         if !self.waiting.is_empty() {
             // Votes that arrived before this ballot count, although their bundle is incomplete.
             self.accepted.values = self.accepted.values.and(self.waiting);
             self.waiting = Values::default();
             out.append(Record::Accepted(self.accepted));
         }
+
         self.mbal = ballot;
         out.force(Record::Promised(ballot));
         out.send(from, Message::Phase1b { ballot, accepted: self.accepted });
@@ -139,11 +148,13 @@ impl Acceptor {
         self.mbal = accepted.ballot;
         self.accepted = accepted;
         self.waiting = Values::default();
+
         let learners = match accepted.ballot {
             0 if cx.config.tells_participants() => cx.participants(),
             0 => ProcessSet::one(LEADER),
             ballot => ProcessSet::one(owner(cx.setup, ballot)),
         };
+
         if cx.config.makes(Mistake::AnswersBeforeWrite) {
             out.broadcast(learners, &Message::Phase2b(accepted));
             out.force(Record::Accepted(accepted));

@@ -22,6 +22,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     if case.no_votes + case.read_only > 0 {
         return Costs::without("Gray and Lamport count costs only for transactions that commit.");
     }
+
     let by_participant = config.initiator == Initiator::Participant;
     let mut costs = writes(case, config);
     if !by_participant {
@@ -38,11 +39,14 @@ pub(super) fn costs(case: &Case) -> Costs {
         costs.messages = Some(messages(case, config));
         costs.delays = Some(delays(case, config));
     }
+
     costs
 }
 
 fn messages(case: &Case, config: Config) -> Formula {
-    let (n, f) = (case.participants, u32::from(config.faults));
+    let n = case.participants;
+    let f = u32::from(config.faults);
+
     match (config.learners, config.machines) {
         (Learners::Leader, Machines::Shared | Machines::Separate) => {
             Formula::new("(N+1)(F+3)−4", format!("({n}+1)·({f}+3)−4"), (n + 1) * (f + 3) - 4)
@@ -76,7 +80,9 @@ fn delays(case: &Case, config: Config) -> Formula {
 }
 
 fn writes(case: &Case, config: Config) -> Costs {
-    let (n, f) = (case.participants, u32::from(config.faults));
+    let n = case.participants;
+    let f = u32::from(config.faults);
+
     // The others prepare after the initiator, unless there are none.
     let one_by_one = u32::from(config.initiator == Initiator::Participant && n > 1);
     Costs {

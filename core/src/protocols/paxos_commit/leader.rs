@@ -122,8 +122,10 @@ impl Leader {
                 self.ask(cx, cx.participants().without(ProcessSet::one(INITIATOR)), out);
             }
             // `Decide`, in ballot 0 and in the leader's own ballot.
-            (Leading::Initial | Leading::Voting, Message::Phase2b(it)) if it.ballot == 0 => {
-                self.answers.insert(from, it);
+            (Leading::Initial | Leading::Voting, Message::Phase2b(accepted))
+                if accepted.ballot == 0 =>
+            {
+                self.answers.insert(from, accepted);
                 if let Some(outcome) = chosen(cx, &self.answers).outcome(cx.participants()) {
                     self.decide(cx, outcome, ProcessSet::EMPTY, out);
                 }
@@ -132,8 +134,10 @@ impl Leader {
                 self.answers.insert(from, accepted);
                 self.phase_2a(cx, out);
             }
-            (Leading::Phase2(values), Message::Phase2b(it)) if it.ballot == self.ballot => {
-                self.answers.insert(from, it);
+            (Leading::Phase2(values), Message::Phase2b(accepted))
+                if accepted.ballot == self.ballot =>
+            {
+                self.answers.insert(from, accepted);
                 if self.answers.len() >= cx.majority()
                     && let Some(outcome) = values.outcome(cx.participants())
                 {
@@ -183,6 +187,7 @@ impl Leader {
         let Some(ballot) = self.next_ballot(cx) else {
             return;
         };
+
         self.leave(Leading::Phase1, out);
         self.ballot = ballot;
         out.force(Record::Ballot(ballot));
@@ -202,6 +207,7 @@ impl Leader {
         if self.answers.len() < cx.majority() {
             return;
         }
+
         let mut values = found(&self.answers);
         let free = cx.participants().without(values.prepared.union(values.aborted));
         if cx.config.makes(Mistake::FreeIsPrepared) {
@@ -209,6 +215,7 @@ impl Leader {
         } else {
             values.aborted = values.aborted.union(free);
         }
+
         self.leave(Leading::Phase2(values), out);
         let proposal = Accepted { ballot: self.ballot, values };
         out.broadcast(cx.acceptors(), &Message::Phase2a(proposal));
@@ -218,6 +225,7 @@ impl Leader {
     /// `Decide`: notifies the participants that lack the outcome and, after this leader's own ballot, the other leader.
     fn decide(&mut self, cx: Cx<'_>, decision: Decision, knows: ProcessSet, out: &mut Out) {
         self.leave(Leading::Decided(decision), out);
+
         let message = Message::announcing(decision);
         out.broadcast(cx.participants().without(knows), &message);
         if self.ballot > 0 {
@@ -248,11 +256,13 @@ impl Leader {
             Leading::Phase2(values) => values,
             _ => Values::default(),
         };
+
         let leads =
             matches!(self.state, Leading::Phase1 | Leading::Phase2(_) | Leading::Decided(_));
         if !leads && self.next_ballot(cx).is_none() {
             facts.push(Fact::new("ballots left", FactValue::Spent(&ROUNDS)));
         }
+
         for (name, processes) in [
             ("answers", self.answers.from()),
             (facts::PROPOSES_YES, proposal.prepared),
@@ -262,6 +272,7 @@ impl Leader {
                 facts.push(Fact::new(name, FactValue::Processes(processes)));
             }
         }
+
         facts
     }
 }

@@ -74,7 +74,8 @@ impl Message {
             self
         {
             let Values { prepared, aborted } = &mut accepted.values;
-            (*prepared, *aborted) = (names.of_all(*prepared), names.of_all(*aborted));
+            *prepared = names.of_all(*prepared);
+            *aborted = names.of_all(*aborted);
         }
     }
 
@@ -105,7 +106,9 @@ impl MessageInfo for Message {
         match self {
             Self::BeginCommit | Self::BeginCommitAnd2a => Phase::Request,
             Self::Prepare | Self::Aborted => Phase::Voting,
-            Self::Phase2a(it) | Self::Phase2b(it) if it.ballot == 0 => Phase::Voting,
+            Self::Phase2a(accepted) | Self::Phase2b(accepted) if accepted.ballot == 0 => {
+                Phase::Voting
+            }
             Self::Commit | Self::Abort => Phase::Decision,
             Self::Phase1a { .. }
             | Self::Phase1b { .. }
@@ -121,10 +124,12 @@ impl MessageInfo for Message {
         match self {
             Self::BeginCommitAnd2a => Some(WorkOutcome::Done),
             Self::Aborted => Some(WorkOutcome::Refused),
-            Self::Phase2a(it) if it.ballot == 0 && it.values.aborted.is_empty() => {
+            Self::Phase2a(proposed)
+                if proposed.ballot == 0 && proposed.values.aborted.is_empty() =>
+            {
                 Some(WorkOutcome::Done)
             }
-            Self::Phase2a(it) if it.ballot == 0 => Some(WorkOutcome::Refused),
+            Self::Phase2a(proposed) if proposed.ballot == 0 => Some(WorkOutcome::Refused),
             _ => None,
         }
     }
@@ -135,8 +140,8 @@ impl RecordInfo for Record {
         Cow::Borrowed(match self {
             Self::Prepared => "prepared",
             Self::Outcome(decision) => decision.name(),
-            Self::Accepted(it) => {
-                return format!("accepted({}, {})", it.ballot, it.values.word()).into();
+            Self::Accepted(accepted) => {
+                return format!("accepted({}, {})", accepted.ballot, accepted.values.word()).into();
             }
             Self::Promised(ballot) => return format!("promised({ballot})").into(),
             Self::Ballot(ballot) => return format!("ballot({ballot})").into(),

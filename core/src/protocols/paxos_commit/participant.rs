@@ -44,9 +44,11 @@ impl RoleMachine<PaxosCommit> for Participant {
             Some(Record::Outcome(decision)) => RmState::Decided(*decision),
             _ => RmState::Unknown,
         };
+
         if state == RmState::Prepared {
             inquire(cx, Wait::Outcome.into(), out);
         }
+
         Self { state, said: Answers::default() }
     }
 
@@ -82,6 +84,7 @@ impl RoleMachine<PaxosCommit> for Participant {
                 ("ABORTED", OutcomeStatus::Decided(Decision::Abort))
             }
         };
+
         let locks = matches!(self.state, RmState::Working | RmState::Preparing | RmState::Prepared);
         Status { state: state.into(), outcome_status, locks, facts: vec![] }
     }
@@ -105,8 +108,8 @@ impl Participant {
             (_, Message::Commit) => self.decide(Decision::Commit, out),
             (_, Message::Abort) => self.decide(Decision::Abort, out),
             // GL06 5, Faster Paxos Commit: the participant learns the outcome directly from the acceptors.
-            (_, Message::Phase2b(it)) if it.ballot == 0 => {
-                self.said.insert(from, it);
+            (_, Message::Phase2b(accepted)) if accepted.ballot == 0 => {
+                self.said.insert(from, accepted);
                 if let Some(outcome) = chosen(cx, &self.said).outcome(cx.participants()) {
                     self.decide(outcome, out);
                 }
@@ -126,6 +129,7 @@ impl Participant {
     fn rm_prepare(&mut self, cx: Cx<'_>, out: &mut Out) {
         self.state = RmState::Prepared;
         out.force(Record::Prepared);
+
         let mut acceptors = cx.used_acceptors();
         if cx.config.initiates(cx.me) {
             let first = cx.first_acceptor();
@@ -136,6 +140,7 @@ impl Participant {
                 out.send(LEADER, Message::BeginCommit);
             }
         }
+
         out.broadcast(acceptors, &Message::vote_2a(Values::prepared(cx.me)));
         out.arm(Wait::Outcome);
     }

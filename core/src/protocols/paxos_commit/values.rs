@@ -86,7 +86,7 @@ impl Answers {
         self.0.iter().map(|(id, _)| *id).collect()
     }
 
-    fn said(&self) -> impl Iterator<Item = &Accepted> {
+    fn replies(&self) -> impl Iterator<Item = &Accepted> {
         self.0.iter().map(|(_, accepted)| accepted)
     }
 }
@@ -94,9 +94,10 @@ impl Answers {
 /// Returns the values accepted by a majority, according to the replies in one ballot.
 pub(super) fn chosen(cx: Cx<'_>, answers: &Answers) -> Values {
     let by_majority = |has: &dyn Fn(&Values, ProcessId) -> bool| {
-        let count = |rm| answers.said().filter(|accepted| has(&accepted.values, rm)).count();
+        let count = |rm| answers.replies().filter(|accepted| has(&accepted.values, rm)).count();
         cx.participants().into_iter().filter(|rm| count(*rm) >= cx.majority()).collect()
     };
+
     Values {
         prepared: by_majority(&|values, rm| values.prepared.contains(rm)),
         aborted: by_majority(&|values, rm| values.aborted.contains(rm)),
@@ -106,7 +107,7 @@ pub(super) fn chosen(cx: Cx<'_>, answers: &Answers) -> Values {
 /// Returns the values that may have been chosen: for each instance, the one with the highest ballot among a majority's
 /// reports.
 pub(super) fn found(reported: &Answers) -> Values {
-    let highest = reported.said().map(|accepted| accepted.ballot).max().unwrap_or(0);
-    let of_highest = reported.said().filter(|accepted| accepted.ballot == highest);
+    let highest = reported.replies().map(|accepted| accepted.ballot).max().unwrap_or(0);
+    let of_highest = reported.replies().filter(|accepted| accepted.ballot == highest);
     of_highest.fold(Values::default(), |values, accepted| values.and(accepted.values))
 }
