@@ -187,6 +187,7 @@ impl Protocol for SagaOrchestrated {
             role: Role::Service,
             host: sagas + step,
         };
+
         (0..sagas).map(orchestrator).chain((0..participants).map(service)).collect()
     }
 

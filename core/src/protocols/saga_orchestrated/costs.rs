@@ -11,6 +11,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     let checkout = config.business == Business::Checkout;
     // Without its semantic lock, a single checkout costs the same as any other saga.
     let lock = config.has_lock();
+
     if !matches!(config.mistake, None | Some(Mistake::NoSemanticLock)) {
         return Costs::without(
             "There is no published formula for a protocol with an implementation \
@@ -20,6 +21,7 @@ pub(super) fn costs(case: &Case) -> Costs {
     if config.sagas != 1 {
         return Costs::without("The formulas cover a single saga, but this run has two.");
     }
+
     let out_of_stock = (checkout && config.stock == 0).then_some(1);
     let declined = (checkout && config.declined == 1).then_some(2);
     let refused_at = [case.refused_at, out_of_stock, declined].into_iter().flatten().min();
@@ -46,6 +48,7 @@ fn completed(n: u32, lock: bool) -> Costs {
     if !lock {
         return plain;
     }
+
     Costs {
         messages: Some(Formula::new("2n + 2", format!("2·{n} + 2"), 2 * n + 2)),
         forced_writes: Some(Formula::new("n + (n+1) + 1", format!("{n} + ({n}+1) + 1"), 2 * n + 2)),

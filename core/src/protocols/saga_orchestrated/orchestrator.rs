@@ -47,24 +47,26 @@ impl RoleMachine<SagaOrchestrated> for Orchestrator {
             Some(Record::Parked(step)) => At::Parked(*step),
             _ => At::Idle,
         };
+
         let this = Self { at, tries: 0 };
         if let Some((_, timer)) = this.asked(cx)
             && !cx.config.makes(Mistake::LogNotResumed)
         {
             this.ask_again(cx, timer.into(), out);
         }
+
         this
     }
 
     fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.at, input) {
             (At::Idle, Input::Start) => self.go_to(cx, 0, out),
-            (_, Input::Timeout(timer)) => self.lose_patience(cx, timer, out),
+            (_, Input::Timeout(timer)) => self.time_out(cx, timer, out),
             // Replies to any call but the current one are stale.
             (_, Input::Message { message: Message { call, body }, .. })
                 if self.asked(cx).is_some_and(|(asked, _)| asked == call) =>
             {
-                self.hear(cx, body, out);
+                self.receive_reply(cx, body, out);
             }
             _ => {}
         }
@@ -79,6 +81,7 @@ impl RoleMachine<SagaOrchestrated> for Orchestrator {
             At::Compensated => ("ABORTED", OutcomeStatus::Decided(Decision::Abort), None),
             At::Parked(step) => ("DEAD LETTER", OutcomeStatus::Undecided, Some(step)),
         };
+
         let number = |step: u8| FactValue::Number(u32::from(step) + 1);
         let facts: Vec<Fact> = match step {
             Some(step) => vec![Fact::new("step", number(step))],
@@ -95,13 +98,13 @@ impl RoleMachine<SagaOrchestrated> for Orchestrator {
 
 impl Orchestrator {
     /// Handles the reply to the last command.
-    fn hear(&mut self, cx: Cx<'_>, body: Body, out: &mut Out) {
+    fn receive_reply(&mut self, cx: Cx<'_>, body: Body, out: &mut Out) {
         match (self.at, body) {
             (At::Step(step), Body::Done) => self.go_to(cx, step + 1, out),
             // GS87 5, backward recovery. A refused step has no effect: only the steps before it are undone.
             (At::Step(step), Body::Refused) => {
                 out.disarm(Wait::Reply);
-                self.turn_round(cx, step, out);
+                self.roll_back(cx, step, out);
             }
             (At::Undo { step, last }, Body::Done) => {
                 let next = next_to_undo(cx, step, last);
@@ -120,7 +123,7 @@ impl Orchestrator {
     /// Retries after a timeout. GS87 6, forward recovery: a pivot or retriable step is retried until it is answered.
     /// Any other step eventually causes a rollback, which includes that step because it may have taken effect. GS87 7:
     /// a compensation that does not succeed is handed to an operator.
-    fn lose_patience(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
+    fn time_out(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         let retries = cx.config.retries;
         match self.at {
             At::Step(step) => {
@@ -132,21 +135,25 @@ impl Orchestrator {
                     self.tries += 1;
                     return self.ask_again(cx, timer.again(), out);
                 }
+
                 let taken_as_not_executed = cx.config.makes(Mistake::NoReplyIsNoEffect);
                 let below = if taken_as_not_executed { step } else { step + 1 };
-                self.turn_round(cx, below, out);
+                self.roll_back(cx, below, out);
             }
             At::Undo { step, last } => {
                 let gives_up = cx.config.makes(Mistake::GivesUp);
+                // A limit of 0 means retrying forever. Those retries are not counted, which keeps the state finite.
                 let limit = if gives_up { retries + 1 } else { cx.config.dead_letter };
                 if limit == 0 || self.tries + 1 < limit {
                     self.tries += u8::from(limit != 0);
                     return self.ask_again(cx, timer.again(), out);
                 }
+
                 if gives_up {
                     let next = next_to_undo(cx, step, last);
                     return self.undo(cx, next, last, out);
                 }
+
                 self.at = At::Parked(step);
                 log(cx, Record::Parked(step), out);
                 out.note(Note::Parked { saga: cx.me.0 });
@@ -167,11 +174,12 @@ impl Orchestrator {
             self.at = At::Step(step);
             log(cx, Record::Step(step), out);
         }
+
         self.ask(cx, out);
     }
 
     /// GS87 5, backward recovery: compensates the steps before `below`, in reverse order.
-    fn turn_round(&mut self, cx: Cx<'_>, below: u8, out: &mut Out) {
+    fn roll_back(&mut self, cx: Cx<'_>, below: u8, out: &mut Out) {
         let last = below.saturating_sub(1);
         let first = if cx.config.makes(Mistake::ForwardOrder) {
             (0..below).find(|step| !cx.config.is_pivot(*step))
@@ -226,11 +234,11 @@ impl Orchestrator {
 
 /// Returns the next lower step that can be compensated.
 fn next_to_undo(cx: Cx<'_>, step: u8, last: u8) -> Option<u8> {
-    let can_be = |step: &u8| !cx.config.is_pivot(*step);
+    let is_compensatable = |step: &u8| !cx.config.is_pivot(*step);
     if cx.config.makes(Mistake::ForwardOrder) {
-        return (step + 1..=last).find(can_be);
+        return (step + 1..=last).find(is_compensatable);
     }
-    (0..step).rev().find(can_be)
+    (0..step).rev().find(is_compensatable)
 }
 
 /// GS87 5: the saga log is on disk before a command leaves.

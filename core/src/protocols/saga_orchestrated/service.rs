@@ -40,6 +40,7 @@ impl RoleMachine<SagaOrchestrated> for Service {
         let sagas = usize::from(cx.config.sagas);
         let mut this =
             Self { rows: vec![Row::Empty; sagas], now: None, waiting: vec![], shop: Shop::of(cx) };
+
         for record in log {
             match record {
                 Record::Did(call) => {
@@ -53,6 +54,7 @@ impl RoleMachine<SagaOrchestrated> for Service {
                 _ => {}
             }
         }
+
         this
     }
 
@@ -61,7 +63,7 @@ impl RoleMachine<SagaOrchestrated> for Service {
             Input::Message { message: Message { call, body: Body::Command }, .. }
                 if self.overtakes(cx, call) =>
             {
-                self.bury(cx, call, out);
+                self.empty_rollback(cx, call, out);
             }
             Input::Message { message: Message { call, body: Body::Command }, .. } => {
                 let known = self.now == Some(call) && !cx.config.makes(Mistake::NoKeys);
@@ -72,6 +74,7 @@ impl RoleMachine<SagaOrchestrated> for Service {
             Input::Finished { outcome, .. } => self.finish(cx, outcome, out),
             _ => return,
         }
+
         while self.now.is_none() && !self.waiting.is_empty() {
             let call = self.waiting.remove(0);
             self.serve(cx, call, out);
@@ -89,9 +92,11 @@ impl RoleMachine<SagaOrchestrated> for Service {
                 names.map(|(name, row)| Fact::new(name, FactValue::Word(row.name().into()))),
             );
         }
+
         if cx.config.business == Business::Checkout {
             facts.extend(self.shop.facts(cx));
         }
+
         Status {
             state: state.into(),
             outcome_status: OutcomeStatus::Undecided,
@@ -133,7 +138,7 @@ impl Service {
             }
             (Direction::Backward, Row::Executed) => self.work(call, out),
             (Direction::Backward, Row::Undone) if without_keys => self.work(call, out),
-            (Direction::Backward, Row::Empty) => self.bury(cx, call, out),
+            (Direction::Backward, Row::Empty) => self.empty_rollback(cx, call, out),
             (Direction::Release, _) if self.shop.is_locked_by(call.saga) => {
                 self.commit(cx, call, out);
             }
@@ -149,9 +154,11 @@ impl Service {
         if let Answer::Busy = answer {
             return reply(call, Body::Busy, out);
         }
+
         if self.shop.is_shared() {
             out.note(Note::Read { transaction: call.saga, key: 0, of: self.shop.writer() });
         }
+
         match answer {
             Answer::Refused => self.refuse(call, out),
             Answer::Admitted | Answer::Busy => self.work(call, out),
@@ -170,6 +177,7 @@ impl Service {
         let Some(call) = self.now.take() else {
             return;
         };
+
         let may_refuse = call.direction == Direction::Forward && !cx.config.is_retriable(call.step);
         match outcome {
             WorkOutcome::Done | WorkOutcome::ReadOnly => self.commit(cx, call, out),
@@ -182,6 +190,7 @@ impl Service {
     fn commit(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
         let key_apart = cx.config.makes(Mistake::KeyAfterEffect);
         out.force(if key_apart { Record::Effect(call) } else { Record::Did(call) });
+
         let Call { saga, step, .. } = call;
         match call.direction {
             Direction::Forward => out.note(Note::Applied { saga, step }),
@@ -194,9 +203,11 @@ impl Service {
         if call.direction != Direction::Release && self.shop.is_shared() {
             out.note(Note::Wrote { transaction: saga, key: 0 });
         }
+
         if key_apart {
             out.force(Record::Key(call));
         }
+
         self.shop.change(call);
         self.remember(call);
         reply(call, Body::Done, out);
@@ -210,7 +221,7 @@ impl Service {
     }
 
     /// Empty rollback (Seata): with nothing to undo, writes a tombstone so that a late step has no effect.
-    fn bury(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
+    fn empty_rollback(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
         if !cx.config.makes(Mistake::NoTombstone) {
             out.force(Record::Tombstone(call.forward()));
             self.set_row(call, Row::Tombstone);

@@ -53,6 +53,7 @@ impl Shop {
         let step = cx.me.0.saturating_sub(cx.config.sagas);
         let declined = cx.config.declined;
         let funds = |customer| if declined == customer { TOO_LITTLE } else { FUNDS };
+
         match (cx.config.business, step) {
             (Business::Steps, _) => Self::Plain,
             (Business::Checkout, 0) => Self::Inventory {
@@ -109,6 +110,7 @@ impl Shop {
                     *pending = Some(call.saga);
                     return;
                 }
+
                 if call.direction == Direction::Backward
                     && let Some(before) = found[customer(call)].take()
                 {
