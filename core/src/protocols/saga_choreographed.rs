@@ -153,6 +153,7 @@ impl Protocol for SagaChoreographed {
             role: Role::Service,
             host: place,
         };
+
         core::iter::once(bus).chain((1..=participants).map(service)).collect()
     }
 }

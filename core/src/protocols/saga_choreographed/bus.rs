@@ -37,7 +37,7 @@ impl RoleMachine<SagaChoreographed> for Bus {
                     post(to.without(ProcessSet::one(BUS)), &event, again, out);
                 }
                 if to.contains(BUS) {
-                    self.take(cx, event, out);
+                    self.consume(cx, event, out);
                 }
             }
             Input::Message { message: Message::Receipt { event, by }, .. } => {
@@ -62,10 +62,11 @@ impl RoleMachine<SagaChoreographed> for Bus {
 }
 
 impl Bus {
-    fn take(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
+    fn consume(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
         if self.ended.is_some() {
             return receipt(event, out);
         }
+
         match event.what {
             What::Done => self.end(Decision::Commit, out),
             _ if is_fanned_out(cx) => return self.gather(event, out),
@@ -82,12 +83,15 @@ impl Bus {
         } else {
             self.undone.insert(event.source());
         }
+
         let Some(failed) = self.failed else { return };
         if self.undone.len() == u32::from(failed) {
             self.end(Decision::Abort, out);
             (0..failed).for_each(|step| receipt(Event::new(step, What::Undone), out));
             receipt(Event::new(failed, What::Failed), out);
-            (self.failed, self.undone) = (None, ProcessSet::EMPTY);
+
+            self.failed = None;
+            self.undone = ProcessSet::EMPTY;
         }
     }
 

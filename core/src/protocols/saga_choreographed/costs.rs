@@ -21,12 +21,14 @@ pub(super) fn costs(case: &Case) -> Costs {
             "There are no published cost formulas for a protocol with an implementation mistake.",
         );
     }
+
     let n = case.participants;
     let fanned_out = config.failure == Failure::FannedOut;
     let through_bus = config.delivery == Delivery::Bus;
     if let (Some(k), true) = (case.refused_at, fanned_out) {
         return failure_fanned_out(k, through_bus);
     }
+
     let messages = || match (case.refused_at, through_bus) {
         (None, false) => Formula::new("n", format!("{n}"), n),
         (None, true) => Formula::new("n + (n−1)", format!("{n} + ({n}−1)"), 2 * n - 1),
@@ -36,6 +38,7 @@ pub(super) fn costs(case: &Case) -> Costs {
         }
     };
     let writes = || case.refused_at.is_none().then(|| Formula::new("n", format!("{n}"), n));
+
     Costs {
         messages: Some(messages()),
         delays: Some(messages()),
@@ -51,12 +54,14 @@ fn failure_fanned_out(k: u32, through_bus: bool) -> Costs {
     } else {
         Formula::new("(k−1) + k + (k−1)", format!("({k}−1) + {k} + ({k}−1)"), 3 * k - 2)
     };
+
     // Every compensation is two messages away from the failure. If the first step fails, nothing is compensated.
     let delays = match (k, through_bus) {
         (1, _) => Formula::constant(1),
         (_, false) => Formula::new("(k−1) + 2", format!("({k}−1) + 2"), k + 1),
         (_, true) => Formula::new("2(k−1) + 3", format!("2·({k}−1) + 3"), 2 * k + 1),
     };
+
     Costs {
         messages: Some(messages),
         delays: Some(delays),

@@ -49,8 +49,15 @@ impl RoleMachine<SagaChoreographed> for Service {
     /// Ri18 3.3.7: resends the event in the outbox.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let step = cx.me.0.saturating_sub(1);
-        let (row, owed) = (Row::Empty, ProcessSet::EMPTY);
-        let mut this = Self { step, row, now: None, outbox: None, owed, tries: 0 };
+        let mut this = Self {
+            step,
+            row: Row::Empty,
+            now: None,
+            outbox: None,
+            owed: ProcessSet::EMPTY,
+            tries: 0,
+        };
+
         for record in log {
             let (row, event) = match record {
                 Record::Did(event) if event.what == What::Undone => (Row::Undone, *event),
@@ -66,11 +73,13 @@ impl RoleMachine<SagaChoreographed> for Service {
             this.row = row;
             this.outbox = Some(event).filter(|_| !cx.config.makes(Mistake::NoOutbox));
         }
+
         if let Some(event) = this.outbox {
             this.owed = event.subscribers(cx);
             publish(cx, event, this.owed, true, out);
             out.arm(Wait::Receipt);
         }
+
         this
     }
 
@@ -78,7 +87,7 @@ impl RoleMachine<SagaChoreographed> for Service {
         match input {
             Input::Start if self.step == 0 => self.begin(Work::Step(0), None, out),
             Input::Message { message: Message::Event { event, .. }, .. } => {
-                self.take(cx, event, out);
+                self.consume(cx, event, out);
             }
             Input::Message { message: Message::Receipt { event, by }, .. }
                 if self.outbox == Some(event) =>
@@ -125,11 +134,12 @@ impl RoleMachine<SagaChoreographed> for Service {
 
 impl Service {
     /// Ri18 4.2.1 and 3.3.6: handles an event once. A duplicate only gets another receipt.
-    fn take(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
+    fn consume(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
         if self.now.is_some() {
             // The service is busy. Without a receipt, the event will be resent.
             return;
         }
+
         match (event.what, self.row) {
             (What::Done, Row::Empty) => self.begin(Work::Step(self.step), Some(event), out),
             (What::Failed | What::Undone, Row::Done) => {
@@ -140,8 +150,9 @@ impl Service {
                 out.force(Record::Tombstone(failed));
                 out.note(Note::Settled { saga: 0, step: self.step });
                 self.row = Row::Tombstone;
+
                 confirm(cx, event, out);
-                self.owe(cx, failed, out);
+                self.publish_from_outbox(cx, failed, out);
             }
             _ => confirm(cx, event, out),
         }
@@ -156,6 +167,7 @@ impl Service {
         let Some(job) = self.now.take() else {
             return;
         };
+
         let retries = cx.config.retries;
         let is_step = matches!(job.work, Work::Step(_));
         match outcome {
@@ -186,6 +198,7 @@ impl Service {
             out.note(Note::Applied { saga: 0, step });
             event
         };
+
         self.answer(cx, job, event, out);
     }
 
@@ -199,13 +212,13 @@ impl Service {
     }
 
     fn answer(&mut self, cx: Cx<'_>, job: Job, event: Event, out: &mut Out) {
-        if let Some(taken) = job.because {
-            confirm(cx, taken, out);
+        if let Some(consumed) = job.because {
+            confirm(cx, consumed, out);
         }
-        self.owe(cx, event, out);
+        self.publish_from_outbox(cx, event, out);
     }
 
-    fn owe(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
+    fn publish_from_outbox(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
         self.outbox = Some(event);
         self.owed = event.subscribers(cx);
         self.tries = 0;
@@ -219,14 +232,17 @@ impl Service {
         let Some(event) = self.outbox else {
             return;
         };
+
         let limit = cx.config.stuck;
         let waits = event.what == What::Done && !event.is_last(cx);
         if waits && limit != 0 {
             self.tries += 1;
             if self.tries >= limit {
-                return self.owe(cx, Event::new(self.step + 1, What::Cancelled), out);
+                let cancelled = Event::new(self.step + 1, What::Cancelled);
+                return self.publish_from_outbox(cx, cancelled, out);
             }
         }
+
         publish(cx, event, self.owed, true, out);
         out.arm(timer.again());
     }
