@@ -60,10 +60,12 @@ impl Client {
                 _ => {}
             }
         }
+
         if this.state == State::Commit {
             out.repeat(this.silent, &this.commit_message());
             out.arm(Wait::Acks);
         }
+
         this
     }
 
@@ -83,7 +85,7 @@ impl Client {
     pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Packet, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => match cx.setup.timestamp_service() {
-                Some(service) => self.stamp(service, Point::Start, out),
+                Some(service) => self.request_timestamp(service, Point::Start, out),
                 None => self.next(cx, out),
             },
             (State::Running, Input::Timeout(timer)) => self.no_answer(cx, timer, out),
@@ -117,6 +119,7 @@ impl Client {
                 ("ABORTED", OutcomeStatus::Decided(Decision::Abort))
             }
         };
+
         let mut facts = vec![];
         for (name, time) in [("start timestamp", self.start), ("commit timestamp", self.commit)] {
             facts.extend(time.map(|time| Fact::new(name, FactValue::Number(time.into()))));
@@ -125,6 +128,7 @@ impl Client {
             let name = format!("saw {}", cx.setup.key_name(*key)).into();
             facts.push(Fact { name, value: super::store::written_by(*by) });
         }
+
         let missing = match self.state {
             State::Wait => self.asked(cx).without(self.yes),
             _ => ProcessSet::EMPTY,
@@ -134,6 +138,7 @@ impl Client {
                 facts.push(Fact::new(name, FactValue::Processes(processes)));
             }
         }
+
         Status { state: state.into(), outcome_status, locks: false, facts }
     }
 
@@ -209,10 +214,12 @@ impl Client {
             Some(_) => {}
             None => self.lives.push((from, life)),
         }
+
         if !operation.writes() {
             self.saw.retain(|(key, _)| *key != operation.object);
             self.saw.push((operation.object, by));
         }
+
         self.done += 1;
         self.next(cx, out);
     }
@@ -225,6 +232,7 @@ impl Client {
             out.arm(Wait::Answer);
             return;
         }
+
         out.disarm(Wait::Answer);
         self.state = State::Wait;
         for (shard, life) in &self.lives {
@@ -239,13 +247,14 @@ impl Client {
         if cx.locking.deadlock == Deadlock::Timeout {
             return self.abort(cx, ProcessSet::EMPTY, out);
         }
+
         if let Some((shard, request)) = self.request(cx) {
             out.repeat(ProcessSet::one(shard), &request);
             out.arm(timer.again());
         }
     }
 
-    fn stamp(&mut self, service: ProcessId, point: Point, out: &mut Out) {
+    fn request_timestamp(&mut self, service: ProcessId, point: Point, out: &mut Out) {
         self.state = State::Stamping(point);
         out.send(service, Packet::TimestampRequest(point));
         out.arm(Wait::Answer);
@@ -254,9 +263,10 @@ impl Client {
     /// PD 2.2: the commit timestamp is taken once every write is prepared. Without writes, there is nothing to date.
     fn voted(&mut self, cx: Cx<'_>, out: &mut Out) {
         out.disarm(Wait::Votes);
-        let writes = operations(cx.setup, cx.me).iter().any(|it| it.writes());
+
+        let writes = operations(cx.setup, cx.me).iter().any(|operation| operation.writes());
         match cx.setup.timestamp_service() {
-            Some(service) if writes => self.stamp(service, Point::Commit, out),
+            Some(service) if writes => self.request_timestamp(service, Point::Commit, out),
             _ => self.commit(cx, out),
         }
     }
@@ -269,6 +279,7 @@ impl Client {
     fn commit(&mut self, cx: Cx<'_>, out: &mut Out) {
         let shards = self.asked(cx);
         out.force(Entry::Plain(Record::Commit(shards), self.commit));
+
         self.state = State::Commit;
         self.silent = shards;
         out.broadcast(shards, &self.commit_message());
@@ -308,7 +319,8 @@ impl Client {
         if self.state == State::Stamping(Point::Start) {
             return ProcessSet::EMPTY;
         }
+
         let operations = operations(cx.setup, cx.me).iter().take(usize::from(self.done) + 1);
-        operations.map(|it| shard_of(cx.setup, it.object)).collect()
+        operations.map(|operation| shard_of(cx.setup, operation.object)).collect()
     }
 }

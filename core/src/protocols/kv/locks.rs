@@ -58,9 +58,11 @@ impl Locks {
         let holders =
             if wish.is_exclusive() { held.shared.union(held.exclusive) } else { held.exclusive };
         let own = ProcessSet::one(wish.client);
+        // A holder bypasses the queue, because those in it may be waiting for its lock.
         if held.shared.union(held.exclusive).contains(wish.client) {
             return holders.without(own);
         }
+
         let ahead = self.queue.iter().take_while(|other| other.client != wish.client);
         let before = ahead.filter(|other| needs_lock(**other) && wish.conflicts(**other));
         holders.union(before.map(|other| other.client).collect()).without(own)

@@ -102,8 +102,8 @@ impl Protocol for Multiversion {
         let mut processes = super::shards(participants);
         if config.isolation.level() == Level::Snapshot {
             // `Role` is frozen, and an acceptor is its only role that neither leads nor holds data.
-            let (role, host) = (Role::Acceptor, participants + 1);
-            processes.push(Process { name: "ts".into(), role, host });
+            let role = Role::Acceptor;
+            processes.push(Process { name: "ts".into(), role, host: participants + 1 });
         }
         processes
     }

@@ -67,6 +67,7 @@ impl Shard {
             snapshots: Snapshots::new(cx.setup.script.transactions.len()),
             preparing: vec![],
         };
+
         for entry in log {
             let Entry::Plain(record, time) = entry else { continue };
             match record {
@@ -77,9 +78,11 @@ impl Shard {
                 Record::Commit(_) | Record::End => {}
             }
         }
-        for client in this.those(Branch::Ready) {
+
+        for client in this.clients_in(Branch::Ready) {
             Self::inquire(client, Wait::Decision(client).into(), out);
         }
+
         this
     }
 
@@ -92,10 +95,12 @@ impl Shard {
         if start.is_some() {
             self.snapshots.start(client, start);
         }
+
         if cx.locking.makes(Mistake::LocksLost) {
             return;
         }
         self.locks.take_again(client, keys);
+
         // The frozen record lists only writes, but a prepared branch has run all of its reads `FOR UPDATE` too.
         for operation in operations(cx.setup, client) {
             let is_here = shard_of(cx.setup, operation.object) == cx.me;
@@ -109,7 +114,7 @@ impl Shard {
         match input {
             Input::Start => self.restarted = false,
             Input::Finished { outcome, .. } => self.prepared(cx, outcome, out),
-            Input::Timeout(timer) => self.silence(cx, timer, out),
+            Input::Timeout(timer) => self.time_out(cx, timer, out),
             Input::Message { from, message: Packet::Plain(message, time) } => match message {
                 Message::Request(request) => {
                     self.asked(cx, Wish { client: from, request }, time, out);
@@ -124,7 +129,7 @@ impl Shard {
     }
 
     pub(super) fn status(&self, cx: Cx<'_>) -> Status {
-        let in_doubt = self.those(Branch::Ready);
+        let in_doubt = self.clients_in(Branch::Ready);
         let ended = |branch: &Branch| matches!(branch, Branch::Ended(_));
         let idle = |branch: &Branch| ended(branch) || *branch == Branch::Absent;
         let (state, outcome_status) = if !in_doubt.is_empty() {
@@ -136,17 +141,22 @@ impl Shard {
         } else {
             ("ACTIVE", OutcomeStatus::Undecided)
         };
+
         let mut facts = vec![];
         if !in_doubt.is_empty() {
             facts.push(Fact::new("in doubt about", FactValue::Processes(in_doubt)));
         }
+
         for (key, _) in (0..).zip(NAMES) {
             if shard_of(cx.setup, key) != cx.me || !cx.uses(key) {
                 continue;
             }
+
             let name = cx.setup.key_name(key).to_string().into();
             facts.push(Fact { name, value: written_by(self.store.latest(key, |_| true)) });
-            let (holders, waiters) = (self.locks.holders(key), self.locks.waiters(key));
+
+            let holders = self.locks.holders(key);
+            let waiters = self.locks.waiters(key);
             if !holders.is_empty() {
                 facts.push(StoreFact::LockedBy(key, holders).shown(cx.setup));
             }
@@ -154,6 +164,7 @@ impl Shard {
                 facts.push(StoreFact::AwaitedBy(key, waiters).shown(cx.setup));
             }
         }
+
         facts.extend(self.snapshots.facts().map(|fact| fact.shown(cx.setup)));
         Status { state: state.into(), outcome_status, locks: self.locks.any(), facts }
     }
@@ -173,7 +184,7 @@ impl Shard {
         self.branches[client.index()] = branch;
     }
 
-    fn those(&self, wanted: Branch) -> ProcessSet {
+    fn clients_in(&self, wanted: Branch) -> ProcessSet {
         let branches = (0..).map(ProcessId).zip(&self.branches);
         branches.filter(|(_, branch)| **branch == wanted).map(|(client, _)| client).collect()
     }
@@ -185,14 +196,16 @@ impl Shard {
 
     /// Logs a new incarnation before the first request after a restart. Unprepared work is forgotten, so new replies
     /// must be distinguishable from earlier ones.
-    fn live_again(&mut self, out: &mut Out) {
+    fn log_incarnation(&mut self, out: &mut Out) {
         if !self.restarted {
             return;
         }
+
         self.restarted = false;
         self.life = self.life.saturating_add(1);
         out.force(Record::Restarted.into());
-        for client in self.those(Branch::Absent) {
+
+        for client in self.clients_in(Branch::Absent) {
             out.note(Note::Undid { transaction: client.0 });
         }
     }
@@ -222,6 +235,7 @@ impl Shard {
         if self.preparing.is_empty() {
             return;
         }
+
         let client = self.preparing.remove(0);
         if self.branch(client) == Branch::Preparing {
             if outcome == WorkOutcome::Done {
@@ -231,6 +245,7 @@ impl Shard {
                 out.force(Entry::Plain(record, start));
                 out.send(client, Message::Yes.into());
                 out.arm(Wait::Decision(client));
+
                 if cx.locking.makes(Mistake::EarlyRelease) {
                     self.locks.release(client);
                     self.serve(cx, out);
@@ -239,6 +254,7 @@ impl Shard {
                 self.refuse(cx, client, out);
             }
         }
+
         if !self.preparing.is_empty() {
             out.perform(Work::Prepare);
         }
@@ -268,7 +284,7 @@ impl Shard {
 
     /// Undoes a branch unilaterally and notifies the client. Before the vote this is not a decision: no YES was sent,
     /// and the client may ask again if a crash loses the abort.
-    fn give_up(&mut self, cx: Cx<'_>, client: ProcessId, word: Packet, out: &mut Out) {
+    fn give_up(&mut self, cx: Cx<'_>, client: ProcessId, reply: Packet, out: &mut Out) {
         match self.branch(client) {
             Branch::Ready | Branch::Ended(Decision::Commit) => return,
             Branch::Absent | Branch::Ended(Decision::Abort) => {}
@@ -281,8 +297,9 @@ impl Shard {
                 Self::note_end(client, Decision::Abort, out);
             }
         }
+
         self.undo(client);
-        out.send(client, word);
+        out.send(client, reply);
         self.serve(cx, out);
     }
 
@@ -301,6 +318,7 @@ impl Shard {
                 Self::note_end(client, Decision::Abort, out);
             }
         }
+
         self.undo(client);
         self.serve(cx, out);
     }
@@ -312,7 +330,7 @@ impl Shard {
     /// Commits a branch. Only snapshots need the versions that it replaces.
     fn install(&mut self, cx: Cx<'_>, client: ProcessId, time: Option<Timestamp>) {
         if !cx.level.has_snapshots() {
-            self.store.settle(client, self.those(Branch::Ended(Decision::Commit)));
+            self.store.settle(client, self.clients_in(Branch::Ended(Decision::Commit)));
         } else if !self.store.written(client).is_empty() {
             self.snapshots.commit(client, time);
         }
@@ -332,9 +350,9 @@ impl Shard {
     }
 
     /// BHG 7.4, timeout actions: before READY the client's part may be undone; after it, the shard asks.
-    fn silence(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
+    fn time_out(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         match timer.kind {
-            Wait::Decision(client) if self.those(Branch::Ready).contains(client) => {
+            Wait::Decision(client) if self.clients_in(Branch::Ready).contains(client) => {
                 Self::inquire(client, timer, out);
             }
             Wait::Word(client) => self.refuse(cx, client, out),
@@ -355,6 +373,6 @@ impl Shard {
 impl Cx<'_> {
     /// Returns whether the script accesses a key.
     fn uses(self, key: u8) -> bool {
-        self.setup.script.transactions.iter().flatten().any(|it| it.object == key)
+        self.setup.script.transactions.iter().flatten().any(|operation| operation.object == key)
     }
 }

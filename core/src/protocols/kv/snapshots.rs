@@ -26,7 +26,7 @@ impl Snapshots {
     }
 
     fn now(&self) -> Timestamp {
-        self.0.iter().map(|it| u8::from(matches!(it, Time::Committed(_)))).sum()
+        self.0.iter().map(|time| u8::from(matches!(time, Time::Committed(_)))).sum()
     }
 
     /// Takes a transaction's snapshot, at its start timestamp or else now.

@@ -30,10 +30,12 @@ impl Timestamps {
         let &Input::Message { from, message: Packet::TimestampRequest(point) } = input else {
             return;
         };
-        if let Some(place) = self.0.iter().position(|it| *it == (from, point)) {
+
+        if let Some(place) = self.0.iter().position(|issued| *issued == (from, point)) {
             return out
                 .repeat(ProcessSet::one(from), &Packet::Timestamp(point, bounded(place + 1)));
         }
+
         self.0.push((from, point));
         out.force(Entry::Issued(from, point));
         out.send(from, Packet::Timestamp(point, bounded(self.0.len())));

@@ -22,6 +22,7 @@ impl Shard {
     ) {
         let Wish { client, request } = wish;
         let of_another_life = request.life.is_some_and(|life| life != self.life());
+
         match self.branch(client) {
             Branch::Preparing | Branch::Ready | Branch::Ended(Decision::Commit) => {}
             Branch::Ended(Decision::Abort) => out.send(client, Message::No.into()),
@@ -44,7 +45,7 @@ impl Shard {
                 }
             }
             branch @ (Branch::Absent | Branch::Active { .. }) => {
-                self.live_again(out);
+                self.log_incarnation(out);
                 if branch == Branch::Absent && cx.level.has_snapshots() {
                     self.snapshots.start(client, start);
                 }
@@ -60,14 +61,17 @@ impl Shard {
         if self.is_outdated(wish) {
             return self.give_up(cx, client, Packet::Conflict, out);
         }
+
         let others = self.in_the_way(cx, wish);
         if others.is_empty() {
             return self.carry_out(cx, wish, out);
         }
-        let younger = others.into_iter().all(|other| client < other);
-        if cx.locking.deadlock == Deadlock::WaitDie && !younger {
+
+        let all_younger = others.into_iter().all(|other| client < other);
+        if cx.locking.deadlock == Deadlock::WaitDie && !all_younger {
             return self.give_up(cx, client, Message::Die.into(), out);
         }
+
         self.set(client, Branch::Waiting);
         out.note(Note::Waits { transaction: client.0, key: wish.key() });
         self.locks.wait(wish);
@@ -80,7 +84,9 @@ impl Shard {
             // This serves the others in turn.
             return self.give_up(cx, wish.client, Packet::Conflict, out);
         }
-        while let Some(wish) = self.locks.first_waiting(|it| self.in_the_way(cx, it).is_empty()) {
+
+        while let Some(wish) = self.locks.first_waiting(|wish| self.in_the_way(cx, wish).is_empty())
+        {
             self.locks.stop_waiting(wish.client);
             self.carry_out(cx, wish, out);
         }
@@ -101,6 +107,7 @@ impl Shard {
         if cx.level != Level::Snapshot || cx.skips_read_wait {
             return ProcessSet::EMPTY;
         }
+
         // PD 2.2: a prepared writer may already have a commit timestamp, which is later than its start.
         let may_precede = |writer| {
             self.branch(writer) == Branch::Ready
@@ -110,10 +117,12 @@ impl Shard {
     }
 
     fn carry_out(&mut self, cx: Cx<'_>, wish: Wish, out: &mut Out) {
-        let (Wish { client, request }, key) = (wish, wish.key());
+        let Wish { client, request } = wish;
+        let key = wish.key();
         if cx.takes_lock(wish) {
             self.locks.take(wish);
         }
+
         let by = self.version(cx, wish);
         if request.operation.writes() {
             self.store.write(key, client);
@@ -121,6 +130,7 @@ impl Shard {
         } else {
             out.note(Note::Read { transaction: client.0, key, of: by.map(|writer| writer.0) });
         }
+
         self.set(client, Branch::Active { place: request.place, by });
         out.send(client, self.answer(request, by));
         out.arm(Wait::Word(client));
