@@ -143,9 +143,11 @@ impl protocol::Machine for Orchestration {
             None if cx.me == ORCHESTRATOR => Node(Part::Orchestrator(Box::default())),
             None => Node(Part::Service(Service::default())),
         };
+
         if let Part::Orchestrator(orchestrator) = &mut node.0 {
             orchestrator.resume(cx.plan(), out);
         }
+
         node
     }
 

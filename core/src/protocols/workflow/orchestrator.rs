@@ -27,7 +27,7 @@ pub(super) struct Orchestrator {
 
 /// Returns a counter's value and increments it, unless that would exceed `limit`.
 fn count<K: PartialEq>(counters: &mut Vec<(K, u16)>, key: K, limit: usize) -> u16 {
-    let place = counters.iter().position(|it| it.0 == key);
+    let place = counters.iter().position(|(counted, _)| *counted == key);
     let value = place.map_or(0, |place| counters[place].1);
     match place {
         _ if usize::from(value) >= limit => {}
@@ -40,7 +40,9 @@ fn count<K: PartialEq>(counters: &mut Vec<(K, u16)>, key: K, limit: usize) -> u1
 /// Returns the index of a task's first timeout, or `None` if it waits forever.
 fn timeout_of(workflow: &Workflow, task: TaskId) -> Option<u8> {
     let mut failures = (0..=u8::MAX).zip(&workflow.task(task).failures);
-    failures.find(|(_, it)| it.kind.is_timeout() && it.error.is_some()).map(|it| it.0)
+    failures
+        .find(|(_, failure)| failure.kind.is_timeout() && failure.error.is_some())
+        .map(|(index, _)| index)
 }
 
 impl Orchestrator {
@@ -53,54 +55,68 @@ impl Orchestrator {
     }
 
     pub(super) fn step(&mut self, plan: &Plan, input: &Input<Message, u8>, out: &mut Out) {
-        let (workflow, armed, mut events) = (&plan.workflow, self.interruptions(plan), Vec::new());
+        let workflow = &plan.workflow;
+        let armed = self.interruptions(plan);
+        let mut events = Vec::new();
+
         let finished = match (input, &mut self.execution) {
             (Input::Start, None) => {
                 self.execution = Some(Execution::start(workflow, &mut events));
                 None
             }
             (Input::Message { message: Message { call, .. }, .. }, _) => {
-                if self.calls.iter().all(|it| it.number != call.number) {
+                if self.calls.iter().all(|awaited| awaited.number != call.number) {
                     return;
                 }
                 Some(*call)
             }
             (Input::Timeout(timer), Some(execution)) => {
                 let mut all = Interruption::ALL.into_iter();
-                if let Some(interruption) = all.find(|it| plan.timer_of(*it) == timer.kind) {
+                if let Some(interruption) = all.find(|kind| plan.timer_of(*kind) == timer.kind) {
                     execution.interrupt(workflow, interruption, &mut events);
                 }
-                let call = self.calls.iter().find(|it| it.task.0 == timer.kind);
+                let call = self.calls.iter().find(|call| call.task.0 == timer.kind);
                 call.map(|call| timed_out(workflow, *call))
             }
             _ => return,
         };
+
         if let (Some(call), Some(execution)) = (finished, &mut self.execution) {
             events.push(Event::Abandoned(call.task));
             execution.finish(workflow, call.task, call.failure, &mut events);
         }
-        self.choose(plan, finished.and_then(|it| it.answer), &mut events);
+        self.choose(plan, finished.and_then(|call| call.answer), &mut events);
+
         let requests = self.follow(plan, &events, finished, out);
         self.save(workflow, &requests, out);
         for (call, again) in requests {
             send(workflow, call, again, out);
         }
+
         let possible = self.interruptions(plan);
-        armed.iter().filter(|it| !possible.contains(it)).for_each(|timer| out.disarm(*timer));
-        possible.iter().filter(|it| !armed.contains(it)).for_each(|timer| out.arm(*timer));
+        armed.iter().filter(|timer| !possible.contains(timer)).for_each(|timer| out.disarm(*timer));
+        possible.iter().filter(|timer| !armed.contains(timer)).for_each(|timer| out.arm(*timer));
     }
 
     /// Returns the timers of the interruptions that can happen now.
     fn interruptions(&self, plan: &Plan) -> Vec<u8> {
-        let is_possible = |it: &Interruption| {
-            let is_excluded = match it {
-                Interruption::Cancellation => plan.decisions.never_cancels,
-                Interruption::Deadline => plan.workflow.is_crash(*it),
-            };
-            !is_excluded
-                && self.execution.as_ref().is_some_and(|run| run.may_interrupt(&plan.workflow, *it))
+        Interruption::ALL
+            .into_iter()
+            .filter(|interruption| self.is_possible(plan, *interruption))
+            .map(|interruption| plan.timer_of(interruption))
+            .collect()
+    }
+
+    fn is_possible(&self, plan: &Plan, interruption: Interruption) -> bool {
+        let is_excluded = match interruption {
+            Interruption::Cancellation => plan.decisions.never_cancels,
+            Interruption::Deadline => plan.workflow.is_crash(interruption),
         };
-        Interruption::ALL.into_iter().filter(is_possible).map(|it| plan.timer_of(it)).collect()
+        !is_excluded
+            && self
+                .execution
+                .as_ref()
+                .is_some_and(|execution| execution.may_interrupt(&plan.workflow, interruption))
     }
 
     /// Takes the prescribed branch of each pending choice, or else the default one. A lookup's answer overrides both.
@@ -108,11 +124,16 @@ impl Orchestrator {
         let Some(execution) = &mut self.execution else { return };
         for _ in 0..MAX_CHOICES {
             let Some((state, possible)) = execution.choice() else { return };
-            let mut given = plan.decisions.choices.iter().filter(|it| it.0 == state);
-            let visit = count(&mut self.visits, state, given.clone().count().max(1));
-            let given = given.nth(visit.into()).map(|it| it.1).filter(|it| possible.contains(it));
-            let given = answer.take().filter(|it| possible.contains(it)).or(given);
+
+            let mut prescribed =
+                plan.decisions.choices.iter().filter(|(choice, _)| *choice == state);
+            let visit = count(&mut self.visits, state, prescribed.clone().count().max(1));
+            let prescribed = prescribed.nth(visit.into()).map(|(_, branch)| *branch);
+
+            let is_offered = |branch: &u8| possible.contains(branch);
+            let given = answer.take().filter(is_offered).or(prescribed.filter(is_offered));
             let branch = given.or_else(|| execution.default_branch(&plan.workflow, visit == 0));
+
             execution.choose(&plan.workflow, branch.unwrap_or_default(), events);
         }
     }
@@ -129,20 +150,26 @@ impl Orchestrator {
         for event in events {
             match *event {
                 Event::Abandoned(task) => {
-                    self.calls.retain(|it| it.task != task);
+                    self.calls.retain(|call| call.task != task);
                     out.disarm(task.0);
                 }
                 Event::Called(task) => {
                     let caller = plan.workflow.caller(task);
-                    let is_retry =
-                        |it: &Event| matches!(it, Event::Retried { state, .. } if *state == caller);
+                    let is_retry = |other: &Event| matches!(other, Event::Retried { state, .. } if *state == caller);
                     let retried = finished.filter(|_| events.iter().any(is_retry));
-                    let number = retried.map_or(self.next_number, |it| it.number);
+                    let number = retried.map_or(self.next_number, |call| call.number);
                     self.next_number = self.next_number.max(number.saturating_add(1));
-                    let given = plan.decisions.failures.iter().filter(|it| it.0 == task);
-                    let limit = given.map(|it| usize::from(it.1) + 1).max().unwrap_or(0);
+
+                    let prescribed =
+                        plan.decisions.failures.iter().filter(|failure| failure.0 == task);
+                    let limit =
+                        prescribed.map(|failure| usize::from(failure.1) + 1).max().unwrap_or(0);
                     let failure = plan.failure(task, count(&mut self.attempts, task, limit));
-                    let line = self.execution.as_ref().map(|it| it.line_of(&plan.workflow, task));
+
+                    let line = self
+                        .execution
+                        .as_ref()
+                        .map(|execution| execution.line_of(&plan.workflow, task));
                     let line = line.unwrap_or_default();
                     let call = Call { task, number, failure, line, answer: None };
                     self.calls.push(call);
@@ -157,19 +184,19 @@ impl Orchestrator {
     /// Writes the state, and reports the outcome if the execution has ended.
     fn save(&self, workflow: &Workflow, requests: &[(Call, bool)], out: &mut Out) {
         let Some(execution) = &self.execution else { return };
-        let called: TaskSet = requests.iter().map(|it| it.0.task).collect();
-        let label = match (
-            requests.iter().map(|it| it.0).min_by_key(|it| it.task),
-            self.decision(workflow),
-        ) {
+
+        let called: TaskSet = requests.iter().map(|(call, _)| call.task).collect();
+        let first = requests.iter().map(|(call, _)| *call).min_by_key(|call| call.task);
+        let label = match (first, self.decision(workflow)) {
             (_, Some(Decision::Commit)) => Label("completed".into(), 0),
             (_, Some(Decision::Abort)) => Label("failed".into(), 0),
             (Some(first), None) => Label(format!("call {}", workflow.names(called)), first.line),
             (None, None) => Label("progress".into(), 0),
         };
-        if workflow.reactions().is_none_or(|it| it.is_durable) {
+        if workflow.reactions().is_none_or(|reactions| reactions.is_durable) {
             out.force(Record { node: Node(Part::Orchestrator(self.clone().into())), label });
         }
+
         if let Some(decision) = self.decision(workflow) {
             // The monitor cannot see choices, so it is told which steps the saga must and must not have.
             let Completion { required, replaced } =
@@ -203,6 +230,7 @@ impl Orchestrator {
             None if calls.iter().all(|task| workflow.is_forward(task)) => "RUNNING",
             None => "COMPENSATING",
         };
+
         let word = |name, text: String| vec![Fact::new(name, FactValue::Word(text.into()))];
         let facts = if self.execution.as_ref().is_some_and(Execution::has_left_recording) {
             word("stopped", "this run was not recorded".into())
@@ -211,6 +239,7 @@ impl Orchestrator {
         } else {
             word("waiting for", workflow.names(calls))
         };
+
         Status {
             state: state.into(),
             outcome_status: decision.map_or(OutcomeStatus::Undecided, OutcomeStatus::Decided),
@@ -231,13 +260,15 @@ fn timed_out(workflow: &Workflow, call: Call) -> Call {
 }
 
 fn send(workflow: &Workflow, call: Call, again: bool, out: &mut Out) {
-    let (to, request) = (service_of(workflow, call.task), Message::new(workflow, call, ""));
+    let to = service_of(workflow, call.task);
+    let request = Message::new(workflow, call, "");
     if again {
         out.repeat([to].into_iter().collect(), &request);
     } else {
         out.send(to, request);
     }
-    let failure = call.failure.map(|it| &workflow.task(call.task).failures[usize::from(it)]);
+
+    let failure = call.failure.map(|index| &workflow.task(call.task).failures[usize::from(index)]);
     if timeout_of(workflow, call.task).is_some() && !failure.is_some_and(Failure::hangs) {
         out.arm(call.task.0);
     }

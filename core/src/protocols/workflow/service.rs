@@ -36,12 +36,15 @@ impl Service {
                 {
                     return self.fail(workflow, call, kind, out);
                 }
+
                 self.working.push(call);
                 out.perform(work_of(workflow, call.task));
             }
             Input::Finished { work, outcome } => {
-                let place = self.working.iter().position(|it| work_of(workflow, it.task) == work);
+                let place =
+                    self.working.iter().position(|call| work_of(workflow, call.task) == work);
                 let Some(call) = place.map(|place| self.working.remove(place)) else { return };
+
                 let call_without_failure = Call { failure: None, ..call };
                 match outcome {
                     WorkOutcome::Refused => {
@@ -61,32 +64,39 @@ impl Service {
     fn fail(&self, workflow: &Workflow, call: Call, kind: FailureKind, out: &mut Out) {
         let failures = (0..=u8::MAX).zip(&workflow.task(call.task).failures);
         let may_refuse = self.ledger.may_refuse(workflow, call.task);
-        let replies = failures.filter(|(_, it)| {
-            !it.kind.is_timeout() && (may_refuse || it.kind != FailureKind::Refused)
+        let replies = failures.filter(|(_, failure)| {
+            !failure.kind.is_timeout() && (may_refuse || failure.kind != FailureKind::Refused)
         });
-        let closest =
-            replies.min_by_key(|(index, it)| (Some(*index) != call.failure, it.kind != kind));
+        let closest = replies
+            .min_by_key(|(index, failure)| (Some(*index) != call.failure, failure.kind != kind));
         let Some((failure, details)) = closest else { return };
+
         let is_refused = details.kind == FailureKind::Refused;
         if is_refused && workflow.steps().contains(call.task) {
             out.note(Note::Refused { saga: 0, step: call.task.0 });
         }
+
         let suffix = if is_refused { " refused" } else { " failed" };
         let reply = Message::new(workflow, Call { failure: Some(failure), ..call }, suffix);
         out.send(ORCHESTRATOR, reply);
     }
 
     fn execute(&mut self, workflow: &Workflow, call: Call, out: &mut Out) {
-        let (task, opposites) = (call.task, workflow.opposites(call.task));
-        if self.latest.iter().any(|it| opposites.contains(it.0) && it.1 > call.number) {
+        let task = call.task;
+        let opposites = workflow.opposites(task);
+        let overtakes =
+            |&(other, number): &(TaskId, u16)| opposites.contains(other) && number > call.number;
+        if self.latest.iter().any(overtakes) {
             // The orchestrator has made a newer call, so it no longer awaits this one.
             let call = Call { failure: None, ..call };
             return out.send(ORCHESTRATOR, Message::new(workflow, call, " rejected as late"));
         }
+
         let is_idempotent = workflow.task(task).idempotent != Some(false);
         let applied = Note::Applied { saga: 0, step: task.0 };
         let undone = |step: TaskId| Note::Compensated { saga: 0, step: step.0 };
-        let is_spent = workflow.remembers_key(task) && self.latest.iter().any(|it| it.0 == task);
+        let is_spent =
+            workflow.remembers_key(task) && self.latest.iter().any(|&(other, _)| other == task);
         let change = if is_spent { Change::Repeated } else { self.ledger.execute(workflow, task) };
         let notes = match change {
             Change::None => None,
@@ -101,11 +111,14 @@ impl Service {
             Change::Undid(steps) => Some(steps.iter().map(undone).collect()),
             Change::HandedOver => Some(vec![Note::Parked { saga: 0 }]),
         };
+
         if let Some(notes) = notes {
-            match self.latest.binary_search_by_key(&task, |it| it.0) {
+            match self.latest.binary_search_by_key(&task, |&(other, _)| other) {
                 Ok(place) => self.latest[place].1 = self.latest[place].1.max(call.number),
                 Err(place) => self.latest.insert(place, (task, call.number)),
             }
+
+            // Work in progress is lost in a crash, so the record omits it.
             let node = Node(Part::Service(Self { working: Vec::new(), ..self.clone() }));
             let suffix = if notes.is_empty() { " already done" } else { "" };
             out.force(Record { node, label: Label::of(workflow, call, suffix) });
@@ -113,6 +126,7 @@ impl Service {
                 out.note(note);
             }
         }
+
         let has_failed = kind_of(workflow, call) == Some(FailureKind::FailedAfterEffect);
         let answer = workflow.look_up(task, self.ledger);
         let call = Call { failure: call.failure.filter(|_| has_failed), answer, ..call };
