@@ -101,11 +101,11 @@ pub struct AnyNode(Box<dyn State>);
 
 /// A message of any protocol.
 #[derive(Clone)]
-pub struct AnyMessage(Arc<dyn Said>);
+pub struct AnyMessage(Arc<dyn ErasedMessage>);
 
 /// A log record of any protocol.
 #[derive(Clone)]
-pub struct AnyRecord(Arc<dyn Kept>);
+pub struct AnyRecord(Arc<dyn ErasedRecord>);
 
 type AnyContext<'a> = Context<'a, Erased>;
 type AnyOutbox = Outbox<Erased>;
@@ -234,11 +234,11 @@ impl<T: Any + Send + Sync + Clone + Eq + Hash> State for T {
     }
 }
 
-trait Said: State + MessageInfo {}
-impl<T: State + MessageInfo> Said for T {}
+trait ErasedMessage: State + MessageInfo {}
+impl<T: State + MessageInfo> ErasedMessage for T {}
 
-trait Kept: State + RecordInfo {}
-impl<T: State + RecordInfo> Kept for T {}
+trait ErasedRecord: State + RecordInfo {}
+impl<T: State + RecordInfo> ErasedRecord for T {}
 
 impl AnyNode {
     /// Calls a function with the state and an outbox of machine `M`.
@@ -305,7 +305,7 @@ impl RecordInfo for AnyRecord {
 
 /// Implements comparison and hashing by the wrapped value.
 macro_rules! compare {
-    ($($name:ident: $said:expr),*) => {$(
+    ($($name:ident: $label:expr),*) => {$(
         impl PartialEq for $name {
             fn eq(&self, other: &Self) -> bool {
                 let other: &dyn Any = &*other.0;
@@ -323,7 +323,7 @@ macro_rules! compare {
 
         impl fmt::Debug for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.debug_tuple(stringify!($name)).field(&$said(self)).finish()
+                f.debug_tuple(stringify!($name)).field(&$label(self)).finish()
             }
         }
     )*};

@@ -24,7 +24,7 @@ pub(crate) struct RefusalsLeft(Option<u8>);
 impl RefusalsLeft {
     /// Returns the number at the beginning of a run.
     pub(crate) fn new(setup: &Setup) -> Self {
-        let place = setup.program.as_ref().and_then(|it| it.info().option(REFUSALS.id));
+        let place = setup.program.as_ref().and_then(|program| program.info().option(REFUSALS.id));
         Self(place.map(|place| setup.options.get(place)).filter(|limit| *limit > 0))
     }
 
