@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{
     comparison::Comparison,
     ledger::{Ledger, Progress, Request},
-    values::{Part, Set, is_amount_name, is_id_name, is_position},
+    values::{Content, Part, Set, is_amount_name, is_id_name, is_position},
 };
 use crate::{
     code::recording::{Call, Declared, FailureKind, Intent, Kit},
@@ -30,13 +30,16 @@ pub(super) fn reused_key(
     place: usize,
 ) -> Option<String> {
     let request = &ledger.requests[place];
-    let equal =
-        ledger.requests.iter().filter(|it| (it.step, it.digest) == (request.step, request.digest));
+    let equal = ledger
+        .requests
+        .iter()
+        .filter(|other| (other.step, other.digest) == (request.step, request.digest));
     let is_reused = request.is_undone
         && request.progress == Progress::Uncertain
         && step.idempotent.is_none()
-        && call.failures.iter().any(|it| it.kind == FailureKind::Timeout)
+        && call.failures.iter().any(|failure| failure.kind == FailureKind::Timeout)
         && equal.count() == 1;
+
     is_reused.then(|| {
         format!(
             "{} is repeated with the same arguments after it was undone, so its service may ignore it as a copy: \
@@ -48,55 +51,66 @@ pub(super) fn reused_key(
 
 /// Returns whether a text that contains `part` is a key, rather than a URL, a sentence or a field of a stand-in.
 fn is_longer_key(text: &str, part: &str) -> bool {
-    let is_plain = |it: char| it.is_alphanumeric() || "-_:/#|".contains(it);
+    let is_plain = |c: char| c.is_alphanumeric() || "-_:/#|".contains(c);
     text.split_once(part).is_some_and(|(before, after)| {
         !before.contains('/') && before.chars().chain(after.chars()).all(is_plain)
     })
 }
 
+/// Returns whether a text has 32 hexadecimal digits, and otherwise only hyphens.
+fn is_uuid(text: &str) -> bool {
+    text.bytes().filter(|byte| *byte != b'-').map(|byte| byte.is_ascii_hexdigit()).eq([true; 32])
+}
+
 impl<'a> Comparison<'a, '_> {
     /// Returns the names of the arguments and fields that have a request's result.
     pub(super) fn filled(&self, request: &Request<'_>) -> Filled<'a> {
-        let (values, issued) = (self.values, self.issued(request));
+        let values = self.values;
+        let issued = self.issued(request);
         let parts = self.given.parts.iter().filter(|_| !issued.is_empty());
         parts
-            .filter(|it| values.mentions(&values.ids([it.value]), &issued))
-            .map(|it| it.name)
+            .filter(|part| values.mentions(&values.ids([part.value]), &issued))
+            .map(|part| part.name)
             .collect()
     }
 
     /// Returns whether the compensation lacks the value by which it would find a request.
     pub(super) fn is_blind(&self, request: &Request<'_>, filled: &Filled<'_>) -> bool {
-        let (values, ids, missing) = (self.values, &self.given.ids, &self.given.missing);
+        let values = self.values;
+        let Content { ids, missing, .. } = self.given;
         if self.has_result(request) {
             return false;
         }
+
         // An object that the step got too, such as an order, may have a field for the result.
         let sent = &values.content(request.arguments).missing;
-        let unset: Filled<'_> = sent.iter().map(|it| it.name).collect();
-        if missing
-            .iter()
-            .any(|it| filled.contains(it.name) && (it.depth == 1 || !unset.contains(it.name)))
-        {
+        let unset: Filled<'_> = sent.iter().map(|part| part.name).collect();
+        if missing.iter().any(|part| {
+            filled.contains(part.name) && (part.depth == 1 || !unset.contains(part.name))
+        }) {
             return true;
         }
+
         if values.overlap(ids, &request.ids(values)) {
             return false;
         }
+
         let is_queried = values.overlap(ids, &values.ids(self.ledger.queried.iter().copied()));
         let needs_result = !filled.is_empty() && !is_queried;
         if missing.is_empty() {
             return needs_result && !request.has_returned();
         }
-        if missing.iter().any(|it| it.depth == 1 && is_id_name(it.name)) {
+        if missing.iter().any(|part| part.depth == 1 && is_id_name(part.name)) {
             return true;
         }
+
         if request.has_returned() {
             // Any other value may be derived from the result.
-            return ids.iter().all(|it| values.is_missing(*it));
+            return ids.iter().all(|id| values.is_missing(*id));
         }
+
         // A value that the saga has anyway, such as the id of the order, may be enough to find the request.
-        let known = self.ledger.requests.iter().filter_map(|it| it.arguments);
+        let known = self.ledger.requests.iter().filter_map(|earlier| earlier.arguments);
         needs_result
             || !(is_queried
                 || values.overlap(ids, &values.ids(known.chain(self.recording.inputs.0))))
@@ -104,8 +118,10 @@ impl<'a> Comparison<'a, '_> {
 
     /// Returns the message of a gap, if the call may do something other than undo or find a request.
     pub(super) fn doubt(&self, request: &Request<'_>, is_blind: bool) -> Option<String> {
-        let (name, step) = (quoted(&self.declared.name), quoted(request.step));
-        let is_intended = |it| self.declared.intended.contains(&it);
+        let name = quoted(&self.declared.name);
+        let step = quoted(request.step);
+        let is_intended = |intent| self.declared.intended.contains(&intent);
+
         if !is_blind
             && (self.has_other_id(request) || self.has_other_serial(request))
             && self.confused_with(request).is_none()
@@ -154,30 +170,39 @@ impl<'a> Comparison<'a, '_> {
     fn omits_result(&self, request: &Request<'_>) -> bool {
         let values = self.values;
         let is_empty = |arguments, name: &str| {
-            values.content(arguments).missing.iter().any(|it| it.depth == 1 && it.name == name)
+            values
+                .content(arguments)
+                .missing
+                .iter()
+                .any(|part| part.depth == 1 && part.name == name)
         };
         let is_omitted = |part: &Part<'_>| {
             let calls = &self.recording.calls;
-            let mut own = calls.iter().filter(|it| it.name.as_ref() == Some(&self.declared.name));
+            let mut own =
+                calls.iter().filter(|call| call.name.as_ref() == Some(&self.declared.name));
             !is_amount_name(part.name)
                 && !is_empty(request.arguments, part.name)
                 && values.spend(calls.len())
-                && own.all(|it| is_empty(it.values.0, part.name))
+                && own.all(|call| is_empty(call.values.0, part.name))
         };
-        self.given.missing.iter().filter(|it| it.depth == 1).any(is_omitted)
+
+        self.given.missing.iter().filter(|part| part.depth == 1).any(is_omitted)
             && !self.issued(request).is_empty()
             && !self.has_result(request)
     }
 
     /// Returns whether the call has an id such as `k` where the request has `k/1`.
     fn has_partial_key(&self, request: &Request<'_>) -> bool {
-        let (values, given) = (self.values, self.given);
+        let values = self.values;
+        let given = self.given;
         let sent = values.content(request.arguments);
         // The call can derive the key from an input such as the whole order.
-        let is_object = |it: &Part<'_>| self.is_input(it.value) && values.text(it.value).is_none();
+        let is_object =
+            |part: &Part<'_>| self.is_input(part.value) && values.text(part.value).is_none();
         if self.has_result(request) || given.parts.iter().any(is_object) {
             return false;
         }
+
         let shares_id = values.mentions(&given.ids, &sent.ids);
         let extends = |key: &Part<'_>, part: &Part<'_>| {
             let texts = values.text(key.value).zip(values.text(part.value));
@@ -186,10 +211,11 @@ impl<'a> Comparison<'a, '_> {
                 && values.mentions(&Set::from([key.value]), &Set::from([part.value]))
                 && texts.is_some_and(|(key, part)| is_longer_key(key, part))
         };
+
         let own = &given.ids - &sent.ids;
-        let mut parts = given.parts.iter().filter(|it| own.contains(&it.value));
+        let mut parts = given.parts.iter().filter(|part| own.contains(&part.value));
         parts.any(|part| {
-            values.spend(sent.parts.len()) && sent.parts.iter().any(|it| extends(it, part))
+            values.spend(sent.parts.len()) && sent.parts.iter().any(|key| extends(key, part))
         })
     }
 
@@ -207,63 +233,80 @@ impl<'a> Comparison<'a, '_> {
     /// Returns whether the call has an id such as `try-2` where the request has `try-1`.
     fn has_other_serial(&self, request: &Request<'_>) -> bool {
         let values = self.values;
-        let patterns = |parts: &[Part<'a>], ids: &Set| -> BTreeSet<(&str, String)> {
-            let own = parts.iter().filter(|it| ids.contains(&it.value));
-            own.filter_map(|it| {
-                Some((it.name, values.text(it.value)?.replace(char::is_numeric, "")))
-            })
-            .take_while(|it| values.spend(it.1.len()))
-            // A number or a time has no word.
-            .filter(|it| it.1.split(|it: char| !it.is_alphabetic()).any(|it| it.len() > 1))
-            .collect()
-        };
         let sent = values.content(request.arguments);
-        let given = patterns(&self.given.parts, &(&self.given.ids - &request.ids(values)));
+        let given = self.patterns(&self.given.parts, &(&self.given.ids - &request.ids(values)));
         !self.has_result(request)
-            && !given.is_disjoint(&patterns(&sent.parts, &(&sent.ids - &self.given.ids)))
+            && !given.is_disjoint(&self.patterns(&sent.parts, &(&sent.ids - &self.given.ids)))
+    }
+
+    /// Returns the name, and the text without its digits, of each part that is among `ids` and contains a word.
+    fn patterns(&self, parts: &[Part<'a>], ids: &Set) -> BTreeSet<(&'a str, String)> {
+        let values = self.values;
+        let own = parts.iter().filter(|part| ids.contains(&part.value));
+        own.filter_map(|part| {
+            Some((part.name, values.text(part.value)?.replace(char::is_numeric, "")))
+        })
+        .take_while(|(_, pattern)| values.spend(pattern.len()))
+        // A number or a time has no word.
+        .filter(|(_, pattern)| {
+            pattern.split(|c: char| !c.is_alphabetic()).any(|word| word.len() > 1)
+        })
+        .collect()
     }
 
     /// Returns whether nothing relates the call to a request, and it has another id in the place of the request's.
     fn has_other_id(&self, request: &Request<'_>) -> bool {
         let values = self.values;
-        let (own, inputs) = (request.ids(values), values.ids(self.recording.inputs.0));
+        let own = request.ids(values);
+        let inputs = values.ids(self.recording.inputs.0);
         let known = &own | &values.ids(self.ledger.queried.iter().copied());
+
         // A stand-in names the values that it is derived from, so the lack of a relation is certain.
         if self.recording.pasted && !own.is_empty() && !self.given.ids.is_empty() {
             return !values.overlap(&self.given.ids, &known);
         }
+
         // Two keys may be derived from one input.
         let related = &known | &values.among(&inputs, &own);
         if values.overlap(&self.given.ids, &related) {
             return false;
         }
-        let is_id = |it: &usize| {
-            !values.is_number(*it)
-                && values.text(*it).is_some_and(|it| it.contains(char::is_numeric))
+
+        let is_id = |value: &usize| {
+            !values.is_number(*value)
+                && values.text(*value).is_some_and(|text| text.contains(char::is_numeric))
         };
         if self.declared.looks_up.is_some() && self.given.ids.iter().any(is_id) {
-            let known = self.ledger.requests.iter().flat_map(|it| it.sources(values));
+            let known = self.ledger.requests.iter().flat_map(|earlier| earlier.sources(values));
             if !values.overlap(&self.given.ids, &(&values.ids(known) | &inputs)) {
                 return true;
             }
         }
-        // A generated key has a fixed length, whatever its name is.
-        let place = |it: &Part<'a>| {
-            let text = values.text(it.value)?;
-            let is_key = text.len() >= MIN_KEY
-                && text.contains(char::is_numeric)
-                && !inputs.contains(&it.value);
-            let is_named_input =
-                inputs.contains(&it.value) && !is_position(it.name) && !values.is_number(it.value);
-            if (is_id_name(it.name) || is_named_input) && it.name != "id" {
-                Some((it.name, 0))
-            } else {
-                is_key.then_some(("", text.len()))
-            }
-        };
+
+        let slot = |part: &Part<'a>| self.id_slot(part, &inputs);
         let sent: BTreeSet<_> =
-            values.content(request.arguments).parts.iter().filter_map(place).collect();
-        self.given.parts.iter().filter_map(place).any(|it| sent.contains(&it))
+            values.content(request.arguments).parts.iter().filter_map(slot).collect();
+        self.given.parts.iter().filter_map(slot).any(|given| sent.contains(&given))
+    }
+
+    /// Returns what an id has in common with one that takes its place: its name, or else its length.
+    fn id_slot(&self, part: &Part<'a>, inputs: &Set) -> Option<(&'a str, usize)> {
+        let values = self.values;
+        let text = values.text(part.value)?;
+
+        // A generated key has a fixed length, whatever its name is.
+        let is_key = text.len() >= MIN_KEY
+            && text.contains(char::is_numeric)
+            && !inputs.contains(&part.value);
+        let is_named_input = inputs.contains(&part.value)
+            && !is_position(part.name)
+            && !values.is_number(part.value);
+
+        if (is_id_name(part.name) || is_named_input) && part.name != "id" {
+            Some((part.name, 0))
+        } else {
+            is_key.then_some(("", text.len()))
+        }
     }
 
     /// Returns another step if the compensation has a value of that step in place of one of its own.
@@ -272,27 +315,33 @@ impl<'a> Comparison<'a, '_> {
         if self.has_result(request) {
             return None;
         }
-        let (own, sent) = (request.ids(values), values.ids(request.arguments));
-        let (fields, sent_fields) =
-            (values.fields(self.arguments), values.fields(request.arguments));
-        let is_object = |it: usize| self.is_input(it) && values.text(it).is_none();
+
+        let own = request.ids(values);
+        let sent = values.ids(request.arguments);
+        let fields = values.fields(self.arguments);
+        let sent_fields = values.fields(request.arguments);
+
         // An input such as the whole order identifies the step, although it also has the values of other steps.
-        let has_order =
-            fields.iter().any(|it| is_object(it.1) && values.overlap(&values.ids([it.1]), &own));
-        if has_order && !sent_fields.iter().any(|it| is_object(it.1)) {
+        let is_object = |value: usize| self.is_input(value) && values.text(value).is_none();
+        let has_order = fields
+            .iter()
+            .any(|&(_, value)| is_object(value) && values.overlap(&values.ids([value]), &own));
+        if has_order && !sent_fields.iter().any(|&(_, value)| is_object(value)) {
             return None;
         }
+
         let shared = values.among(&own, &self.given.ids);
         let foreign = &self.given.ids - &values.among(&self.given.ids, &own);
         let is_alike =
-            fields.len() == sent_fields.len() || shared.iter().all(|it| values.is_number(*it));
+            fields.len() == sent_fields.len() || shared.iter().all(|id| values.is_number(*id));
         let names: Filled<'_> =
-            sent_fields.iter().map(|it| it.0).filter(|it| !is_position(it)).collect();
+            sent_fields.iter().map(|&(name, _)| name).filter(|name| !is_position(name)).collect();
         let replaced: Set = fields
             .iter()
-            .filter(|it| names.contains(it.0) && foreign.contains(&it.1))
-            .map(|it| it.1)
+            .filter(|&&(name, value)| names.contains(name) && foreign.contains(&value))
+            .map(|&(_, value)| value)
             .collect();
+
         let is_confused = |other: &&Request<'_>| {
             let theirs = other.ids(values);
             let is_theirs = |ids: &Set| values.among(ids, &theirs) == *ids;
@@ -301,29 +350,32 @@ impl<'a> Comparison<'a, '_> {
                 && (is_theirs(&shared) || !replaced.is_disjoint(&theirs));
             values.overlap(&foreign, &theirs) && (shared.is_empty() || is_swapped)
         };
-        let others = self.ledger.requests.iter().filter(|it| it.step != request.step);
+
+        let others = self.ledger.requests.iter().filter(|other| other.step != request.step);
         others
-            .filter(|it| it.is_made() || self.given.missing.is_empty())
+            .filter(|other| other.is_made() || self.given.missing.is_empty())
             .find(is_confused)
-            .map(|it| it.step)
+            .map(|other| other.step)
     }
 
     /// Returns whether the compensation and the request each have an amount that the other lacks.
     fn has_other_amount(&self, request: &Request<'_>) -> bool {
         let values = self.values;
-        let (given, sent) = (&self.given.amounts, &values.content(request.arguments).amounts);
+        let given = &self.given.amounts;
+        let sent = &values.content(request.arguments).amounts;
         let returned: Set = request
             .outputs()
-            .flat_map(|it| values.content(Some(it)).depths.keys())
+            .flat_map(|output| values.content(Some(output)).depths.keys())
             .copied()
             .collect();
-        let is_returned = |it: &Part<'_>| values.mentions(&Set::from([it.value]), &returned);
+        let is_returned = |part: &Part<'_>| values.mentions(&Set::from([part.value]), &returned);
         let lacks = |amounts: &[Part<'_>], one: &Part<'_>| {
-            !amounts.iter().any(|it| values.is_same_amount(it.value, one.value))
+            !amounts.iter().any(|amount| values.is_same_amount(amount.value, one.value))
         };
-        given.first().map(|it| it.depth) == sent.first().map(|it| it.depth)
-            && given.iter().any(|it| lacks(sent, it) && !is_returned(it))
-            && sent.iter().any(|it| lacks(given, it))
+
+        given.first().map(|amount| amount.depth) == sent.first().map(|amount| amount.depth)
+            && given.iter().any(|amount| lacks(sent, amount) && !is_returned(amount))
+            && sent.iter().any(|amount| lacks(given, amount))
     }
 
     /// Returns whether the compensation of a refused request only says where to put an amount.
@@ -336,35 +388,38 @@ impl<'a> Comparison<'a, '_> {
         {
             return false;
         }
-        let amounts: Set = self.given.amounts.iter().map(|it| it.value).collect();
-        let is_record = |it: &Part<'_>| {
-            it.name == "id" || self.is_input(it.value) && values.text(it.value).is_none()
+
+        let amounts: Set = self.given.amounts.iter().map(|amount| amount.value).collect();
+        let is_record = |part: &Part<'_>| {
+            part.name == "id" || self.is_input(part.value) && values.text(part.value).is_none()
         };
-        let has_amount = self.given.amounts.first().is_some_and(|it| match it.depth {
+        let has_amount = self.given.amounts.first().is_some_and(|amount| match amount.depth {
             // A single number is more likely an id.
-            1 => !is_position(it.name) || self.given.ids != amounts || amounts.len() > 1,
+            1 => !is_position(amount.name) || self.given.ids != amounts || amounts.len() > 1,
             2 => !self.given.parts.iter().any(is_record),
             _ => false,
         });
-        let bare = self.given.amounts.iter().filter(|it| is_position(it.name));
-        let ids = &self.given.ids - &bare.map(|it| it.value).collect();
+
+        let bare = self.given.amounts.iter().filter(|amount| is_position(amount.name));
+        let ids = &self.given.ids - &bare.map(|amount| amount.value).collect();
         let shared = values.among(&ids, &request.ids(values));
+
         // A UUID that the function has made cannot be that of an account.
         let known = values.ids(self.ledger.queried.iter().copied().chain(self.recording.inputs.0));
-        let is_uuid = |it: &str| {
-            it.bytes().filter(|it| *it != b'-').map(|it| it.is_ascii_hexdigit()).eq([true; 32])
-        };
-        let has_uuid = shared.difference(&known).any(|it| values.text(*it).is_some_and(is_uuid));
+        let has_uuid = shared.difference(&known).any(|id| values.text(*id).is_some_and(is_uuid));
+
         let others: Vec<_> =
-            self.ledger.requests.iter().filter(|it| it.step != request.step).collect();
+            self.ledger.requests.iter().filter(|other| other.step != request.step).collect();
         // An id that every step gets identifies the saga, rather than an account.
-        let is_key = shared.iter().any(|it| values.is_named_id(*it))
+        let is_key = shared.iter().any(|id| values.is_named_id(*id))
             && !others.is_empty()
-            && others.iter().all(|it| values.overlap(&shared, &it.ids(values)));
-        let is_named_key = |it: &Part<'_>| {
-            shared.contains(&it.value)
-                && KEYS.contains(&&*it.name.replace(['_', '-'], "").to_lowercase())
+            && others.iter().all(|other| values.overlap(&shared, &other.ids(values)));
+
+        let is_named_key = |part: &Part<'_>| {
+            shared.contains(&part.value)
+                && KEYS.contains(&&*part.name.replace(['_', '-'], "").to_lowercase())
         };
+
         has_amount
             && shared.len() < 2
             && !is_key

@@ -61,7 +61,8 @@ pub(super) struct Values<'a> {
 /// Returns whether the last word of a name in snake case or camel case is one of `words`.
 fn ends_with(name: &str, words: &[&str]) -> bool {
     words.iter().any(|word| {
-        let split = name.len().checked_sub(word.len()).and_then(|it| name.split_at_checked(it));
+        let split =
+            name.len().checked_sub(word.len()).and_then(|middle| name.split_at_checked(middle));
         split.is_some_and(|(start, end)| {
             let is_camel =
                 end.starts_with(char::is_uppercase) && start.ends_with(char::is_lowercase);
@@ -71,7 +72,7 @@ fn ends_with(name: &str, words: &[&str]) -> bool {
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|it: char| !it.is_alphanumeric() && it != '_').filter(|it| !it.is_empty())
+    text.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|word| !word.is_empty())
 }
 
 pub(super) fn is_id_name(name: &str) -> bool {
@@ -83,34 +84,43 @@ pub(super) fn is_amount_name(name: &str) -> bool {
 }
 
 pub(super) fn is_position(name: &str) -> bool {
-    name.bytes().all(|it| it.is_ascii_digit())
+    name.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 fn number(text: &str) -> Option<f64> {
-    text.parse().ok().filter(|it: &f64| it.is_finite())
+    text.parse().ok().filter(|number: &f64| number.is_finite())
 }
 
 impl<'a> Values<'a> {
     pub(super) fn new(recording: &'a Recording) -> Self {
         let table = &recording.values.0;
-        let (mut texts, mut measures, mut named_ids) = (BTreeMap::new(), Set::new(), Set::new());
-        let mut others: Set = recording.nodes.iter().filter_map(|it| it.result.0).collect();
+        let mut texts = BTreeMap::new();
+        let mut measures = Set::new();
+        let mut named_ids = Set::new();
+        let mut others: Set = recording.nodes.iter().filter_map(|node| node.result.0).collect();
         let mut paths = Set::new();
+
         for (index, value) in table.iter().enumerate() {
             if let Value::Text(text) = value {
                 texts.insert(text.as_str(), index);
                 // The text of a stand-in is its path, such as `order.total`.
                 if recording.pasted && words(text).any(is_id_name) {
                     named_ids.insert(index);
-                } else if recording.pasted && words(text).any(|it| ends_with(it, MEASURES)) {
+                } else if recording.pasted && words(text).any(|word| ends_with(word, MEASURES)) {
                     paths.insert(index);
                 }
             }
-            for (name, part) in value.fields().filter(|it| !is_position(it.0)) {
-                if ends_with(name, MEASURES) { &mut measures } else { &mut others }.insert(part);
+
+            for (name, part) in value.fields().filter(|(name, _)| !is_position(name)) {
+                if ends_with(name, MEASURES) {
+                    measures.insert(part);
+                } else {
+                    others.insert(part);
+                }
                 named_ids.extend(is_id_name(name).then_some(part));
             }
         }
+
         Self {
             recording,
             table,
@@ -144,30 +154,31 @@ impl<'a> Values<'a> {
 
     /// Returns whether two amounts are equal apart from their sign and notation.
     pub(super) fn is_same_amount(&self, one: usize, other: usize) -> bool {
-        let text = |it| self.text(it).map(|it| it.trim_matches(['-', '(', ')', ' ']));
-        let size = |it| text(it).and_then(number).map(f64::to_bits);
+        let text = |value| self.text(value).map(|text| text.trim_matches(['-', '(', ')', ' ']));
+        let size = |value| text(value).and_then(number).map(f64::to_bits);
         !self.spend(1)
             || text(one) == text(other)
-            || size(one).is_some_and(|it| Some(it) == size(other))
+            || size(one).is_some_and(|bits| Some(bits) == size(other))
     }
 
     pub(super) fn fields(&self, value: Option<usize>) -> Vec<(&'a str, usize)> {
         let value = value.filter(|_| self.spend(1));
-        let fields: Vec<_> = value.into_iter().flat_map(|it| self.table[it].fields()).collect();
+        let fields: Vec<_> =
+            value.into_iter().flat_map(|index| self.table[index].fields()).collect();
         self.spend(fields.len());
         fields
     }
 
     /// Returns the object on which a method is called. It is not part of the content of the arguments.
     pub(super) fn receiver(&self, arguments: Option<usize>) -> Option<usize> {
-        self.fields(arguments).into_iter().find(|it| it.0 == "self").map(|it| it.1)
+        self.fields(arguments).into_iter().find(|&(name, _)| name == "self").map(|(_, value)| value)
     }
 
     pub(super) fn is_missing(&self, value: usize) -> bool {
         let is_script = self.recording.kit == Kit::JavaScript;
         let names: &[&str] = if is_script { &["undefined", "null"] } else { &["None"] };
         let is_formatted =
-            |it: &str| self.spend(it.len()) && words(it).any(|it| names.contains(&it));
+            |text: &str| self.spend(text.len()) && words(text).any(|word| names.contains(&word));
         matches!(self.table[value], Value::Missing) || self.text(value).is_some_and(is_formatted)
     }
 
@@ -179,23 +190,26 @@ impl<'a> Values<'a> {
     }
 
     pub(super) fn ids(&self, values: impl IntoIterator<Item = usize>) -> Set {
-        values.into_iter().flat_map(|it| &self.content(Some(it)).ids).copied().collect()
+        values.into_iter().flat_map(|value| &self.content(Some(value)).ids).copied().collect()
     }
 
     fn read(&self, value: usize) -> Content<'a> {
         let mut content = Content::default();
         let mut queue = VecDeque::from([Part { value, name: "", depth: 0 }]);
-        while let Some(part) = queue.pop_front().filter(|it| self.spend(STORED + it.name.len())) {
+        while let Some(part) = queue.pop_front().filter(|part| self.spend(STORED + part.name.len()))
+        {
             let Part { value, name, depth } = part;
+            // Equal values share an index, so only the first occurrence of a value is expanded.
             let is_new = !content.depths.contains_key(&value);
             content.depths.entry(value).or_insert(depth);
             content.parts.push(part);
             content.missing.extend(self.is_missing(value).then_some(part));
+
             let inner = |name, value| Part { value, name, depth: depth + 1 };
             match &self.table[value] {
                 Value::Text(_) => self.classify(part, &mut content),
                 Value::List(items) if is_new => {
-                    queue.extend(items.iter().map(|it| inner(name, *it)));
+                    queue.extend(items.iter().map(|item| inner(name, *item)));
                 }
                 Value::Fields(fields) if is_new => {
                     // The receiver of a method is usually a client, unless it is a stand-in or the only argument.
@@ -205,8 +219,8 @@ impl<'a> Values<'a> {
                             && fields.len() > 1
                             && self.text(value).is_none()
                     };
-                    let own = fields.iter().filter(|it| !is_client(it.0, *it.1));
-                    queue.extend(own.map(|it| inner(it.0, *it.1)));
+                    let own = fields.iter().filter(|&(name, value)| !is_client(name, *value));
+                    queue.extend(own.map(|(name, value)| inner(name, *value)));
                 }
                 _ => {}
             }
@@ -219,13 +233,15 @@ impl<'a> Values<'a> {
         if !is_measure {
             content.ids.insert(part.value);
         }
+
         // A number without a name may be either.
         let is_bare = part.depth == 1
             && is_position(part.name)
             && self.is_number(part.value)
             && !self.is_named_id(part.value);
+
         if (is_measure || is_bare)
-            && content.amounts.first().is_none_or(|it| it.depth == part.depth)
+            && content.amounts.first().is_none_or(|first| first.depth == part.depth)
         {
             content.amounts.push(part);
         }
@@ -234,17 +250,21 @@ impl<'a> Values<'a> {
     fn words(&self, value: usize) -> &Set {
         self.words[value].get_or_init(|| {
             let text = self.text(value).unwrap_or_default();
-            let is_word = |it: char| it.is_alphanumeric() || (it == '_' && self.recording.pasted);
-            let places = text.char_indices().map(|it| it.0).chain([text.len()]);
+            let is_word = |c: char| c.is_alphanumeric() || (c == '_' && self.recording.pasted);
+            let places = text.char_indices().map(|(place, _)| place).chain([text.len()]);
             let cuts: Vec<usize> = places
-                .filter(|it| !(text[..*it].ends_with(is_word) && text[*it..].starts_with(is_word)))
+                .filter(|place| {
+                    !(text[..*place].ends_with(is_word) && text[*place..].starts_with(is_word))
+                })
                 .collect();
+
             let mut found = Set::from([value]);
             for (index, start) in cuts.iter().enumerate().take_while(|_| self.spend(MAX_WORDS)) {
                 let spans = cuts[index + 1..].iter().take(MAX_WORDS).map(|end| &text[*start..*end]);
                 // A short number would match by chance.
-                let spans = spans.filter(|it| it.len() > 2 || it.contains(char::is_alphabetic));
-                found.extend(spans.filter_map(|it| self.texts.get(it)));
+                let spans =
+                    spans.filter(|span| span.len() > 2 || span.contains(char::is_alphabetic));
+                found.extend(spans.filter_map(|span| self.texts.get(span)));
             }
             found
         })
@@ -252,7 +272,12 @@ impl<'a> Values<'a> {
 
     /// Returns the texts that any of `texts` equals, or contains as a URL contains an id.
     fn mentioned(&self, texts: &Set) -> Set {
-        texts.iter().flat_map(|it| self.words(*it)).copied().take_while(|_| self.spend(1)).collect()
+        texts
+            .iter()
+            .flat_map(|text| self.words(*text))
+            .copied()
+            .take_while(|_| self.spend(1))
+            .collect()
     }
 
     pub(super) fn mentions(&self, texts: &Set, wanted: &Set) -> bool {
@@ -263,7 +288,7 @@ impl<'a> Values<'a> {
     pub(super) fn among(&self, texts: &Set, others: &Set) -> Set {
         let mentioned = self.mentioned(others);
         let is_related =
-            |it: &usize| mentioned.contains(it) || !self.words(*it).is_disjoint(others);
+            |text: &usize| mentioned.contains(text) || !self.words(*text).is_disjoint(others);
         texts.iter().copied().take_while(|_| self.spend(1)).filter(is_related).collect()
     }
 
