@@ -22,21 +22,24 @@ pub(super) struct Attempt {
 impl Attempt {
     /// Returns the attempts of a finding's run, in the order in which they end.
     pub(super) fn all(workflow: &Workflow, finding: &Finding) -> Vec<Self> {
-        let (mut attempts, mut events) = (Vec::new(), Vec::new());
+        let mut attempts = Vec::new();
+        let mut events = Vec::new();
         let mut execution = Execution::start(workflow, &mut events);
+
         for &next in &finding.run.moves {
             if let Move::Finish { task, failure } = next {
                 let failure =
-                    failure.and_then(|it| workflow.task(task).failures.get(usize::from(it)));
+                    failure.and_then(|index| workflow.task(task).failures.get(usize::from(index)));
                 attempts.push(Self {
                     task,
                     line: execution.line_of(workflow, task),
-                    failure: failure.map(|it| it.kind),
-                    raises: failure.is_some_and(|it| it.error.is_some()),
+                    failure: failure.map(|failure| failure.kind),
+                    raises: failure.is_some_and(|failure| failure.error.is_some()),
                 });
             }
             execution.apply(workflow, next, &mut events);
         }
+
         attempts
     }
 
@@ -49,27 +52,36 @@ impl Account {
     pub(super) fn of(workflow: &Workflow, finding: &Finding) -> Self {
         let attempts = Attempt::all(workflow, finding);
         let applied = finding.run.outcome(workflow).applied;
+
         let called = |test: fn(&&Attempt) -> bool| -> TaskSet {
-            attempts.iter().filter(test).map(|it| it.task).collect()
+            attempts.iter().filter(test).map(|attempt| attempt.task).collect()
         };
-        let (ended, undone) = (called(|_| true), called(|it| it.takes_effect()) - applied);
+        let ended = called(|_| true);
+        let undone = called(|attempt| attempt.takes_effect()) - applied;
         let fate = |step| {
             let fates = [(applied, Fate::Applied), (undone, Fate::Undone), (ended, Fate::Failed)];
-            fates.iter().find(|it| it.0.contains(step)).map_or(Fate::NeverRan, |it| it.1)
+            fates
+                .iter()
+                .find(|(tasks, _)| tasks.contains(step))
+                .map_or(Fate::NeverRan, |&(_, fate)| fate)
         };
+
         let steps = (usual_steps(workflow) | ended | applied | finding.missing) & workflow.steps();
-        let mark = |it: &Attempt| Some((it.line, mark(it.failure?).into()));
+        let mark = |attempt: &Attempt| Some((attempt.line, mark(attempt.failure?).into()));
         Self {
             reason: reason(workflow, finding, &attempts, undone & steps),
-            mark: attempts.iter().rev().filter(|it| it.line > 0).find_map(mark),
-            steps: steps.iter().map(|it| (workflow.task(it).name.clone(), fate(it))).collect(),
+            mark: attempts.iter().rev().filter(|attempt| attempt.line > 0).find_map(mark),
+            steps: steps
+                .iter()
+                .map(|step| (workflow.task(step).name.clone(), fate(step)))
+                .collect(),
         }
     }
 }
 
 /// Returns the steps that the run without faults applies.
 pub(super) fn usual_steps(workflow: &Workflow) -> TaskSet {
-    Script::default().run(workflow).map(|it| it.outcome(workflow).applied).unwrap_or_default()
+    Script::default().run(workflow).map(|run| run.outcome(workflow).applied).unwrap_or_default()
 }
 
 const fn mark(failure: FailureKind) -> &'static str {
@@ -86,23 +98,26 @@ const fn mark(failure: FailureKind) -> &'static str {
 fn reason(workflow: &Workflow, finding: &Finding, attempts: &[Attempt], undone: TaskSet) -> String {
     let names = |tasks: TaskSet| {
         let names: Vec<_> =
-            tasks.iter().map(|it| format!("`{}`", workflow.task(it).name)).collect();
+            tasks.iter().map(|task| format!("`{}`", workflow.task(task).name)).collect();
         names.join(" or ")
     };
-    let failed = || attempts.iter().filter(|it| it.failure.is_some());
-    let mut sentences: Vec<String> = Vec::new();
+    let failed = || attempts.iter().filter(|attempt| attempt.failure.is_some());
+
     if !finding.missing.is_empty() {
         return format!("The caller cannot tell that {} is not in effect", names(finding.missing));
     }
-    if failed().any(|it| !workflow.is_forward(it.task)) {
+
+    let mut sentences: Vec<String> = Vec::new();
+    if failed().any(|attempt| !workflow.is_forward(attempt.task)) {
         sentences.push("A call in the rollback can fail like any other".into());
-    } else if failed().any(|it| finding.applied.contains(it.task)) {
+    } else if failed().any(|attempt| finding.applied.contains(attempt.task)) {
         sentences.push("A call that fails may still have taken effect".into());
     }
+
     if !finding.applied.is_empty() && !finding.run.outcome(workflow).is_completed {
-        let undoing = attempts.iter().filter(|it| it.line > 0 && it.takes_effect());
-        let mut undoing = undoing.filter_map(|it| {
-            Some((it.line, (workflow.opposites(it.task) & undone).iter().next()?))
+        let undoing = attempts.iter().filter(|attempt| attempt.line > 0 && attempt.takes_effect());
+        let mut undoing = undoing.filter_map(|attempt| {
+            Some((attempt.line, (workflow.opposites(attempt.task) & undone).iter().next()?))
         });
         let start = undoing.next().map_or_else(
             || "In this run,".into(),
@@ -110,6 +125,7 @@ fn reason(workflow: &Workflow, finding: &Finding, attempts: &[Attempt], undone: 
         );
         sentences.push(format!("{start} nothing undoes {}", names(finding.applied)));
     }
+
     sentences.join(". ")
 }
 
@@ -121,6 +137,7 @@ pub(super) fn headline(workflow: &Workflow, finding: &Finding) -> Option<String>
         [(Some(task), _)] if finding.applied == TaskSet::one(*task) => "it can stay applied".into(),
         _ => workflow.stay_applied(finding.applied),
     };
+
     let subject = if workflow.survives_crash() { "workflow" } else { "function" };
     let harm = match finding.kind {
         Kind::IgnoredFailure if !finding.missing.is_empty() => {
@@ -141,7 +158,8 @@ pub(super) fn headline(workflow: &Workflow, finding: &Finding) -> Option<String>
         }
         _ => return None,
     };
-    let clauses: Vec<String> = clauses.into_iter().map(|it| it.1).collect();
+
+    let clauses: Vec<String> = clauses.into_iter().map(|(_, text)| text).collect();
     Some(match clauses.split_last() {
         None => format!("Even if no call fails, {harm}"),
         Some((only, [])) => format!("If {only}, {harm}"),
@@ -157,15 +175,16 @@ fn clauses(workflow: &Workflow, finding: &Finding) -> Vec<(Option<TaskId>, Strin
             Move::Finish { failure: None, .. } | Move::Choose { branch: 0, .. } => {}
             Move::Finish { task, failure: Some(failure) } => {
                 let own = workflow.task(task);
-                let is_repeated = clauses.iter().any(|it| it.0 == Some(task));
-                let verb = match own.failures.get(usize::from(failure)).map(|it| it.kind) {
+                let is_repeated = clauses.iter().any(|(failed, _)| *failed == Some(task));
+                let verb = match own.failures.get(usize::from(failure)).map(|failure| failure.kind)
+                {
                     Some(FailureKind::Refused) if is_repeated => "fails and is then refused",
                     _ if is_repeated => "keeps failing",
                     Some(FailureKind::Refused) => "is refused",
                     Some(kind) if kind.is_timeout() => "times out",
                     _ => "fails",
                 };
-                clauses.retain(|it| it.0 != Some(task));
+                clauses.retain(|(failed, _)| *failed != Some(task));
                 clauses.push((Some(task), format!("{} {verb}", own.name)));
             }
             Move::Choose { .. } | Move::Interrupt(_) => {
@@ -173,9 +192,10 @@ fn clauses(workflow: &Workflow, finding: &Finding) -> Vec<(Option<TaskId>, Strin
             }
         }
     }
+
     // The earliest choices only lead to the failure, and the report lists them all.
     while clauses.len() > MAX_CLAUSES {
-        clauses.remove(clauses.iter().position(|it| it.0.is_none()).unwrap_or_default());
+        clauses.remove(clauses.iter().position(|(failed, _)| failed.is_none()).unwrap_or_default());
     }
     clauses
 }

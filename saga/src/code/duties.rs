@@ -47,7 +47,7 @@ pub(super) struct Duties {
 
 impl Tree<'_> {
     fn steps(&self) -> TaskSet {
-        self.tasks.select(|it| it.role() == Some(Role::Step))
+        self.tasks.select(|task| task.role() == Some(Role::Step))
     }
 
     /// Returns whether an event is a sample result other than the first.
@@ -61,24 +61,37 @@ impl Tree<'_> {
         for index in (0..self.nodes.len()).rev() {
             let node = &self.nodes[index];
             let own = node.tasks() & steps;
-            let usual = node.edges.iter().filter(|it| !it.is_fault);
-            let first = usual.clone().filter(|it| !self.is_alternative(it.event));
+
+            let usual = node.edges.iter().filter(|edge| !edge.is_fault);
+            let first = usual.clone().filter(|edge| !self.is_alternative(edge.event));
             let ordinary = first
-                .filter_map(|it| self.child(it.to))
-                .fold(own, |all, it| all | it.tally.ordinary);
-            let children = usual.filter_map(|it| self.child(it.to));
-            let reachable = children.clone().fold(own, |all, it| all | it.tally.reachable);
-            let join = |one: (TaskSet, TaskSet), other: (TaskSet, TaskSet)| {
-                (one.0 & other.0, if node.is_choice() { one.1 | other.1 } else { one.1 & other.1 })
+                .filter_map(|edge| self.child(edge.to))
+                .fold(own, |all, child| all | child.tally.ordinary);
+            let children = usual.filter_map(|edge| self.child(edge.to));
+            let reachable = children.clone().fold(own, |all, child| all | child.tally.reachable);
+
+            let join = |(ahead, possible): (TaskSet, TaskSet),
+                        (other_ahead, other_possible): (TaskSet, TaskSet)| {
+                let possible = if node.is_choice() {
+                    possible | other_possible
+                } else {
+                    possible & other_possible
+                };
+                (ahead & other_ahead, possible)
             };
             let later = match node.end {
                 Some(End::Succeeded {}) => Some((TaskSet::EMPTY, TaskSet::EMPTY)),
-                _ => children.filter_map(|it| Some((it.ahead?, it.tally.possible))).reduce(join),
+                _ => children
+                    .filter_map(|child| Some((child.ahead?, child.tally.possible)))
+                    .reduce(join),
             };
+
             let node = &mut self.nodes[index];
-            (node.tally.reachable, node.tally.ordinary) = (reachable, ordinary);
+            node.tally.reachable = reachable;
+            node.tally.ordinary = ordinary;
             if let Some((ahead, possible)) = later {
-                (node.ahead, node.tally.possible) = (Some(ahead | own), possible | own);
+                node.ahead = Some(ahead | own);
+                node.tally.possible = possible | own;
             }
         }
     }
@@ -86,43 +99,53 @@ impl Tree<'_> {
     /// Derives the facts about the run to each node. Call this after [`Self::look_ahead`].
     pub(super) fn look_back(&mut self) {
         let steps = self.steps();
-        let handovers = self.tasks.select(|it| it.role() == Some(Role::Handover));
+        let handovers = self.tasks.select(|task| task.role() == Some(Role::Handover));
         for index in 0..self.nodes.len() {
             let redone = self.redone(&self.nodes[index]);
+
             let node = &mut self.nodes[index];
-            node.tally.has_handover |= meet(node.tasks(), handovers);
+            node.tally.has_handover |= intersects(node.tasks(), handovers);
             node.called = node.called | (node.tasks() & steps);
             node.tally.owed = node.tally.owed | node.called;
             node.tally.redone = node.tally.redone | redone;
+
             let Node { called, tally, has_fault, .. } = *node;
             let ahead = node.ahead.unwrap_or_default();
             let conditional = tally.possible - ahead;
-            let begun =
-                self.groups.iter().filter(|it| meet(**it, called) && !meet(**it, tally.planned));
+            let begun = self
+                .groups
+                .iter()
+                .filter(|group| intersects(**group, called) && !intersects(**group, tally.planned));
             let planned =
-                begun.fold(tally.planned, |all, it| all | (*it & (called | tally.reachable)));
+                begun.fold(tally.planned, |all, group| all | (*group & (called | tally.reachable)));
+
             for Edge { to, is_fault, event } in node.edges.clone() {
                 let To::Node(child) = to else { continue };
                 let unclaimed = match event {
                     Event::Failure(task, _) => {
-                        let group = self.groups.iter().find(|it| it.contains(task));
+                        let group = self.groups.iter().find(|group| group.contains(task));
                         let spare = planned - tally.planned - called - tally.ordinary;
                         tally.unclaimed | (spare & group.copied().unwrap_or_default())
                     }
                     _ if self.is_alternative(event) => TaskSet::EMPTY,
                     _ => tally.unclaimed,
                 };
+
                 let enough = self.enough(&self.nodes[index], event);
                 let child = &mut self.nodes[child];
                 let Tally { possible, reachable, ordinary, .. } = child.tally;
-                (child.called, child.has_fault) = (called, has_fault || is_fault);
+                child.called = called;
+                child.has_fault = has_fault || is_fault;
                 child.tally = Tally { possible, reachable, ordinary, unclaimed, enough, ..tally };
                 child.tally.has_items |= matches!(event, Event::Choice(_, Chosen::Items(2..)));
+
                 if is_fault {
                     // A fault that skips a choice skips its steps too, unless it leads to one side of it.
-                    let takes_a_side = child.ahead.is_some_and(|it| meet(it, conditional));
+                    let takes_a_side =
+                        child.ahead.is_some_and(|later| intersects(later, conditional));
                     let lost = if takes_a_side { TaskSet::EMPTY } else { conditional - possible };
-                    (child.tally.owed, child.tally.planned) = (tally.owed | ahead | lost, planned);
+                    child.tally.owed = tally.owed | ahead | lost;
+                    child.tally.planned = planned;
                 }
             }
         }
@@ -133,49 +156,55 @@ impl Tree<'_> {
         let later = |group: TaskSet| match event {
             // A step that only other results lead to may be needed once for each of them.
             Event::Result(task, _) if self.is_alternative(event) => (group.contains(task)
-                || meet(group, self.nodes[0].tally.ordinary))
+                || intersects(group, self.nodes[0].tally.ordinary))
             .then_some(node.tally.ordinary),
             Event::Choice(_, Chosen::Test(_)) => node.ahead,
             _ => None,
         };
-        let begun = self
-            .groups
-            .iter()
-            .filter(|it| meet(**it, node.called) && !meet(**it, node.tally.enough));
+
+        let begun = self.groups.iter().filter(|group| {
+            intersects(**group, node.called) && !intersects(**group, node.tally.enough)
+        });
         begun
-            .filter_map(|it| Some(*it & (node.called | later(*it)?)))
-            .fold(node.tally.enough, |all, it| all | it)
+            .filter_map(|group| Some(*group & (node.called | later(*group)?)))
+            .fold(node.tally.enough, |all, group| all | group)
     }
 
     /// Returns the number of requests among the tasks of one step.
     fn count(&self, tasks: TaskSet) -> usize {
-        tasks.iter().map(|it| self.tasks.get(it).number).collect::<BTreeSet<_>>().len()
+        tasks.iter().map(|task| self.tasks.get(task).number).collect::<BTreeSet<_>>().len()
     }
 
     /// Returns the steps whose loop a test can end in success after a request, as that of a retry does.
     ///
     /// A test that only skips an item differs in that it also comes before the first request.
     pub(super) fn retried_by_test(&self) -> TaskSet {
-        let tests = self.nodes.iter().filter(|it| !it.has_fault).filter_map(|node| {
-            match node.edges.first()?.event {
-                Event::Choice(line, Chosen::Test(_)) => Some((line, node)),
-                _ => None,
-            }
-        });
+        let tests =
+            self.nodes.iter().filter(|node| !node.has_fault).filter_map(|node| {
+                match node.edges.first()?.event {
+                    Event::Choice(line, Chosen::Test(_)) => Some((line, node)),
+                    _ => None,
+                }
+            });
+
         let is_retried = |group: &&TaskSet| {
-            let early: BTreeSet<u32> =
-                tests.clone().filter(|it| !meet(**group, it.1.called)).map(|it| it.0).collect();
-            tests.clone().filter(|it| !early.contains(&it.0)).any(|(_, node)| {
+            let early: BTreeSet<u32> = tests
+                .clone()
+                .filter(|(_, node)| !intersects(**group, node.called))
+                .map(|(line, _)| line)
+                .collect();
+            tests.clone().filter(|(line, _)| !early.contains(line)).any(|(_, node)| {
                 let sides = node
                     .edges
                     .iter()
-                    .filter_map(|it| self.child(it.to))
-                    .filter(|it| it.ahead.is_some());
-                let mut go_on = sides.map(|it| meet(**group, it.tally.reachable));
-                go_on.next().is_some_and(|first| go_on.any(|it| it != first))
+                    .filter_map(|edge| self.child(edge.to))
+                    .filter(|side| side.ahead.is_some());
+                let mut continues = sides.map(|side| intersects(**group, side.tally.reachable));
+                continues.next().is_some_and(|first| continues.any(|other| other != first))
             })
         };
-        self.groups.iter().filter(is_retried).fold(TaskSet::EMPTY, |all, it| all | *it)
+
+        self.groups.iter().filter(is_retried).fold(TaskSet::EMPTY, |all, group| all | *group)
     }
 
     /// Returns a request that stays in effect at an ending, and may either repeat another or have a purpose of its own.
@@ -185,11 +214,12 @@ impl Tree<'_> {
         if !may_keep {
             return None;
         }
+
         let wanted = if node.has_fault { planned } else { enough };
         let group = self.groups.iter().copied().find(|&group| {
-            (!has_items || node.has_fault || meet(group, retried))
+            (!has_items || node.has_fault || intersects(group, retried))
                 && (1..self.count(group & node.held)).contains(&self.count(group & wanted))
-                && !self.duties(node).limits.iter().any(|it| group.contains(it.0))
+                && !self.duties(node).limits.iter().any(|&(step, _)| group.contains(step))
         })?;
         ((group & node.held) - wanted).iter().next()
     }
@@ -197,12 +227,13 @@ impl Tree<'_> {
     /// Returns the calls that a node adds to [`Tally::redone`], given the steps that were called before it.
     fn redone(&self, node: &Node<'_>) -> TaskSet {
         let is_redone = |(task, line): &&(TaskId, u32)| {
-            let group = self.groups.iter().find(|it| it.contains(*task));
-            let group = group.filter(|it| meet(**it, node.tally.planned));
+            let group = self.groups.iter().find(|group| group.contains(*task));
+            let group = group.filter(|group| intersects(**group, node.tally.planned));
             let earlier = group.copied().unwrap_or_default() & node.called;
-            earlier.iter().any(|it| self.tasks.get(it).line == *line)
+            earlier.iter().any(|other| self.tasks.get(other).line == *line)
         };
-        node.calls.iter().filter(is_redone).map(|it| it.0).collect::<TaskSet>() - node.tally.planned
+        node.calls.iter().filter(is_redone).map(|&(task, _)| task).collect::<TaskSet>()
+            - node.tally.planned
     }
 
     /// Returns the tasks whose request has succeeded as another task, because it had other options.
@@ -212,35 +243,45 @@ impl Tree<'_> {
     fn superseded(&self, node: &Node<'_>) -> TaskSet {
         let is_repeated = |task: &TaskId| {
             let group =
-                self.groups.iter().find(|it| it.contains(*task)).copied().unwrap_or_default();
-            (group & node.held).iter().map(|it| self.tasks.get(it)).any(|it| {
-                it.number == self.tasks.get(*task).number
-                    && (it.retrier().is_some()
-                        || it.declared.is_some_and(|it| it.idempotent == Some(true)))
+                self.groups.iter().find(|group| group.contains(*task)).copied().unwrap_or_default();
+            (group & node.held).iter().map(|held| self.tasks.get(held)).any(|request| {
+                request.number == self.tasks.get(*task).number
+                    && (request.retrier().is_some()
+                        || request
+                            .declared
+                            .is_some_and(|declared| declared.idempotent == Some(true)))
             })
         };
-        (node.called - node.held).iter().filter(|it| !node.has_undone && is_repeated(it)).collect()
+        (node.called - node.held)
+            .iter()
+            .filter(|task| !node.has_undone && is_repeated(task))
+            .collect()
     }
 
     /// Returns the duties of a run that ends at a node.
     pub(super) fn duties(&self, node: &Node<'_>) -> Duties {
         let tasks = &self.tasks;
         let count = |set| self.count(set);
-        let replaced = node.called.iter().map(|it| tasks.linked(it, |it| &it.fallback));
+        let replaced =
+            node.called.iter().map(|task| tasks.linked(task, |declared| &declared.fallback));
         let mut replaced = replaced.fold(TaskSet::EMPTY, |all, steps| all | steps);
-        let (mut owed, mut limits) = (node.tally.owed, Vec::new());
+        let mut owed = node.tally.owed;
+        let mut limits = Vec::new();
+
         for &group in &self.groups {
-            let (made, planned) =
-                (group & node.called, count(group & (node.tally.planned - node.tally.unclaimed)));
+            let made = group & node.called;
+            let planned = count(group & (node.tally.planned - node.tally.unclaimed));
             // A handler may also use a step for a purpose of its own, as when it saves another status.
             let is_retry =
-                meet(made, ((made & node.tally.planned) - node.held) | node.tally.redone);
+                intersects(made, ((made & node.tally.planned) - node.held) | node.tally.redone);
             if planned == 0 || count(made) <= planned || !is_retry {
                 continue;
             }
+
             let wanted = planned.saturating_sub(count(group & replaced));
+            // Requests that are in effect are kept first, and then the latest.
             let mut kept: Vec<TaskId> = (made - replaced).iter().collect();
-            kept.sort_by_key(|it| Reverse((node.held.contains(*it), *it)));
+            kept.sort_by_key(|task| Reverse((node.held.contains(*task), *task)));
             kept.truncate(wanted);
             match (kept.first(), u8::try_from(wanted)) {
                 (Some(step), Ok(limit)) => limits.push((*step, limit)),
@@ -248,11 +289,12 @@ impl Tree<'_> {
             }
             owed = (owed - group) | kept.into_iter().collect();
         }
-        let optional = tasks.select(|it| it.declared.is_some_and(|it| it.optional));
+
+        let optional = tasks.select(|task| task.declared.is_some_and(|declared| declared.optional));
         Duties { required: owed - optional - replaced - self.superseded(node), replaced, limits }
     }
 }
 
-fn meet(one: TaskSet, other: TaskSet) -> bool {
+fn intersects(one: TaskSet, other: TaskSet) -> bool {
     !(one & other).is_empty()
 }

@@ -49,16 +49,19 @@ impl<'a, 'b> Picture<'a, 'b> {
                 is_check: false,
             });
         }
+
         let state = |(id, task): (u8, &Task)| {
             let request = tree.tasks.all.get(usize::from(id));
             let retry = request.and_then(super::tasks::Request::retrier).into_iter().collect();
             let kind = Kind::Task { task: TaskId(id), retry, catch: Vec::new(), next: None };
-            State { name: task.name.clone(), line: request.map_or(0, |it| it.line), kind }
+            State { name: task.name.clone(), line: request.map_or(0, |request| request.line), kind }
         };
         let states = (0..=u8::MAX).zip(&tasks).map(state).collect();
         let entries = (0..).map(StateId).take(tasks.len()).collect();
+
         // The search takes an ending without a line for one that the caller cannot see.
-        let (name, line) = (recording.name.clone(), recording.line.max(1));
+        let name = recording.name.clone();
+        let line = recording.line.max(1);
         Self { tree, name, line, tasks, states, named: BTreeMap::new(), entries }
     }
 
@@ -105,7 +108,8 @@ impl<'a, 'b> Picture<'a, 'b> {
         let (start, chained) = self.chain();
         let mut cancellation = None;
         let mut seen: Vec<Event<'_>> = Vec::new();
-        for edge in self.tree.nodes.iter().flat_map(|it| &it.edges) {
+
+        for edge in self.tree.nodes.iter().flat_map(|node| &node.edges) {
             let To::Node(child) = edge.to else { continue };
             let task = match edge.event {
                 _ if seen.contains(&edge.event) => continue,
@@ -116,53 +120,57 @@ impl<'a, 'b> Picture<'a, 'b> {
                 Event::Cancellation => None,
                 Event::Result(..) | Event::Signal(..) | Event::Choice(..) => continue,
             };
+
             let Some(next) = self.following(child, task) else { continue };
             match edge.event {
-                Event::Result(task, _) => self.lead(task, next),
+                Event::Result(task, _) => self.set_successor(task, next),
                 Event::Failure(task, failure) => self.catch(task, failure, next),
                 _ => cancellation = Some(Interrupt { line: self.line, handler: Some(next) }),
             }
             seen.push(edge.event);
         }
+
         let Self { name, tasks, states, .. } = self;
         Definition { name, tasks, states, start, deadline: None, cancellation }
     }
 
     /// Links the forward tasks of the usual run, and returns its first state and those tasks.
     fn chain(&mut self) -> (StateId, TaskSet) {
-        let (tree, mut chained) = (self.tree, TaskSet::EMPTY);
+        let tree = self.tree;
+        let mut chained = TaskSet::EMPTY;
         let is_call = |task: &TaskId| tree.tasks.get(*task).declared.is_some();
+
         // A group lasts for as long as some call is in progress.
-        let (mut groups, mut finished): (Vec<Vec<Member>>, _) = (Vec::new(), None);
+        let mut groups: Vec<Vec<Member>> = Vec::new();
+        let mut finished = None;
         for node in tree.usual_run(0) {
             let is_busy = node.pending.iter().any(is_call);
-            let new = node.calls.iter().map(|it| it.0);
-            if node
-                .pending
-                .iter()
-                .filter(|it| is_call(it))
-                .all(|task| new.clone().any(|it| it == *task))
-            {
+            let new = node.calls.iter().map(|&(task, _)| task);
+            let mut in_progress = node.pending.iter().filter(|task| is_call(task));
+            if in_progress.all(|task| new.clone().any(|started| started == *task)) {
                 groups.push(Vec::new());
             }
+
             let is_shown =
                 |task: &TaskId| !tree.tasks.get(*task).is_recovery && (is_call(task) || !is_busy);
             let shown = new.filter(is_shown).filter(|task| chained.insert(*task));
             if let Some(group) = groups.last_mut() {
                 group.extend(shown.map(|task| (task, finished)));
             }
-            finished = match tree.usual_edge(node).map(|it| it.event) {
+
+            finished = match tree.usual_edge(node).map(|edge| edge.event) {
                 Some(Event::Result(task, _)) => Some(task),
                 Some(Event::Choice(..)) => finished,
                 _ => None,
             };
         }
+
         let mut next = self.label("Succeeded", self.line);
         for group in groups.iter().rev() {
             next = match group[..] {
                 [] => next,
                 [(task, _)] => {
-                    self.lead(task, next);
+                    self.set_successor(task, next);
                     state_of(task)
                 }
                 _ => self.parallel(group, next),
@@ -174,13 +182,15 @@ impl<'a, 'b> Picture<'a, 'b> {
     /// Adds a state for tasks that overlap.
     fn parallel(&mut self, group: &[Member], next: StateId) -> StateId {
         let to_lane = |(index, (task, after)): (usize, &Member)| {
-            let earlier = (0..=u8::MAX).zip(&group[..index]).filter(|(_, it)| Some(it.0) == *after);
-            Lane { start: state_of(*task), after: earlier.map(|it| it.0).collect() }
+            let earlier =
+                (0..=u8::MAX).zip(&group[..index]).filter(|(_, (other, _))| Some(*other) == *after);
+            Lane { start: state_of(*task), after: earlier.map(|(lane, _)| lane).collect() }
         };
         let lanes = group.iter().enumerate().map(to_lane).collect();
         let line = self.tree.tasks.get(group[0].0).line;
         let kind = Kind::Parallel { lanes, retry: Vec::new(), catch: Vec::new(), next: Some(next) };
         let state = self.add("Concurrent calls", line, kind);
+
         for (task, _) in group {
             self.entries[usize::from(task.0)] = state;
         }
@@ -190,14 +200,16 @@ impl<'a, 'b> Picture<'a, 'b> {
     /// Returns the first state after a node in a run without further faults, other than that of `own`.
     fn following(&mut self, node: usize, own: Option<TaskId>) -> Option<StateId> {
         let tree = self.tree;
-        let own = own.map(|it| self.entries[usize::from(it.0)]);
+        let own = own.map(|task| self.entries[usize::from(task.0)]);
+
         for node in tree.usual_run(node) {
             let is_shown = |task: &&TaskId| {
                 tree.tasks.get(**task).declared.is_some() || node.pending.len() <= 1
             };
-            let entries = node.calls.iter().map(|it| &it.0).filter(is_shown);
-            let other =
-                entries.map(|it| self.entries[usize::from(it.0)]).find(|it| Some(*it) != own);
+            let shown = node.calls.iter().map(|(task, _)| task).filter(is_shown);
+            let other = shown
+                .map(|task| self.entries[usize::from(task.0)])
+                .find(|entry| Some(*entry) != own);
             if let Some(state) = other.or_else(|| self.ending(node.end?)) {
                 return Some(state);
             }
@@ -207,14 +219,18 @@ impl<'a, 'b> Picture<'a, 'b> {
 
     /// Returns whether the next call from a node on repeats a task.
     fn is_retried(&self, node: usize, task: TaskId) -> bool {
-        let mut calls = self.tree.usual_run(node).flat_map(|it| &it.calls);
-        calls.find(|it| self.tree.tasks.get(it.0).declared.is_some()).is_some_and(|it| it.0 == task)
+        let mut calls = self.tree.usual_run(node).flat_map(|node| &node.calls);
+        calls
+            .find(|(called, _)| self.tree.tasks.get(*called).declared.is_some())
+            .is_some_and(|(called, _)| *called == task)
     }
 
     /// Sets the successor of a task, unless it has one or that would close a loop.
-    fn lead(&mut self, task: TaskId, target: StateId) {
-        let successor = |it: &StateId| self.states.get(usize::from(it.0))?.kind.successors().pop();
-        let is_loop = std::iter::successors(Some(target), successor).any(|it| it == state_of(task));
+    fn set_successor(&mut self, task: TaskId, target: StateId) {
+        let successor =
+            |state: &StateId| self.states.get(usize::from(state.0))?.kind.successors().pop();
+        let is_loop =
+            std::iter::successors(Some(target), successor).any(|state| state == state_of(task));
         if let (Kind::Task { next: next @ None, .. }, false) =
             (&mut self.states[usize::from(task.0)].kind, is_loop)
         {
@@ -228,16 +244,18 @@ impl<'a, 'b> Picture<'a, 'b> {
         else {
             return;
         };
+
         let entry = self.states.get_mut(usize::from(self.entries[usize::from(task.0)].0));
         let Some(State { kind: Kind::Task { catch, .. } | Kind::Parallel { catch, .. }, .. }) =
             entry
         else {
             return;
         };
-        if catch.iter().any(|it| it.errors.contains(&error)) {
+
+        if catch.iter().any(|catcher| catcher.errors.contains(&error)) {
             return;
         }
-        match catch.iter_mut().find(|it| it.next == next) {
+        match catch.iter_mut().find(|catcher| catcher.next == next) {
             Some(Catcher { errors: Errors::Only(errors), .. }) => errors.push(error),
             _ => catch.push(Catcher { errors: Errors::Only(vec![error]), next }),
         }
