@@ -14,20 +14,28 @@ const MAX_ITEMS: usize = 2 * Workflow::MAX_STATES;
 
 pub(super) fn detect(root: &Node) -> bool {
     let nodes = root.get("nodes").and_then(Node::as_sequence).unwrap_or_default();
-    root.get("edges").is_some() && nodes.iter().any(|it| it.get("stateType").is_some())
+    root.get("edges").is_some() && nodes.iter().any(|node| node.get("stateType").is_some())
 }
 
 pub(super) fn convert(root: &Node) -> Result<Node, Error> {
-    let (nodes, edges) = (items(root, "nodes")?, items(root, "edges")?);
-    let (mut machine, mut states) = (mapping(root, None), mapping(root, None));
+    let nodes = items(root, "nodes")?;
+    let edges = items(root, "edges")?;
+
+    let mut machine = mapping(root, None);
+    let mut states = mapping(root, None);
+
     for node in nodes {
-        let (kind, properties) = (node.require("stateType", "a node")?, node.get("stateProps"));
+        let kind = node.require("stateType", "a node")?;
+        let properties = node.get("stateProps");
         match kind.name("`stateType`")? {
-            "Start" => machine = mapping(root, properties.and_then(|it| it.get("StateMachine"))),
+            "Start" => {
+                machine = mapping(root, properties.and_then(|props| props.get("StateMachine")));
+            }
             "Catch" => {}
             name => {
                 let id = node.require("stateId", "a node")?;
-                let (key, mut state) = (id.name("`stateId`")?, mapping(id, properties));
+                let key = id.name("`stateId`")?;
+                let mut state = mapping(id, properties);
                 if let Some(first) = states.entry(key) {
                     return Err(id.error(format!(
                         "duplicate state {}: it is already on line {}",
@@ -35,6 +43,7 @@ pub(super) fn convert(root: &Node) -> Result<Node, Error> {
                         first.line
                     )));
                 }
+
                 let kind = if name == "Compensation" {
                     kind.with_text("ServiceTask")
                 } else {
@@ -45,16 +54,18 @@ pub(super) fn convert(root: &Node) -> Result<Node, Error> {
             }
         }
     }
+
     for edge in edges {
         connect(edge, nodes, &mut machine, &mut states)?;
     }
+
     set(&mut machine, "States", states);
     Ok(machine)
 }
 
 fn items<'a>(root: &'a Node, key: &str) -> Result<&'a [Node], Error> {
     let node = root.require(key, "the diagram")?;
-    let items = Some(node.sequence(&quoted(key))?).filter(|it| it.len() <= MAX_ITEMS);
+    let items = Some(node.sequence(&quoted(key))?).filter(|items| items.len() <= MAX_ITEMS);
     items.ok_or_else(|| {
         node.error(format!("the diagram has more than {MAX_ITEMS} {key}: check a part of it"))
     })
@@ -72,20 +83,23 @@ fn connect(
 ) -> Result<(), Error> {
     let end = |key: &str| {
         let id = edge.require(key, "an edge")?;
-        let node = nodes.iter().find(|it| Some(text(it, "id")) == id.as_str());
+        let node = nodes.iter().find(|node| Some(text(node, "id")) == id.as_str());
         node.ok_or_else(|| id.error(format!("the `{key}` of this edge is not a node")))
     };
-    let (mut source, target) = (end("source")?, end("target")?);
+    let mut source = end("source")?;
+    let target = end("target")?;
+
     let next = edge.require("target", "an edge")?.with_text(text(target, "stateId"));
     let properties = edge.get("stateProps");
-    let is_default = properties.and_then(|it| it.get("Default")?.as_bool()) == Some(true);
+    let is_default = properties.and_then(|props| props.get("Default")?.as_bool()) == Some(true);
+
     let key = match text(source, "stateType") {
         "Start" => {
             set(machine, "StartState", next);
             return Ok(());
         }
         "Catch" => {
-            source = attached(source, nodes)?;
+            source = attached_task(source, nodes)?;
             "Catch"
         }
         "Choice" if is_default => "Default",
@@ -95,12 +109,15 @@ fn connect(
         }
         _ => "Next",
     };
+
     let state = child(states, text(source, "stateId"))
         .ok_or_else(|| source.error("this node is not a state"))?;
     if !["Catch", "Choices"].contains(&key) {
         set(state, key, next);
         return Ok(());
     }
+
+    // A state can have several catches or choices, so each edge adds a rule to a list.
     let mut rule = mapping(edge, properties);
     set(&mut rule, "Next", next);
     match child(state, key) {
@@ -111,13 +128,7 @@ fn connect(
 }
 
 /// Returns the first task that a `Catch` node overlaps in the drawing.
-fn attached<'a>(catch: &Node, nodes: &'a [Node]) -> Result<&'a Node, Error> {
-    let extent = |node: &Node| -> Option<[(f64, f64); 2]> {
-        let (width, height) = text(node, "size").split_once('*')?;
-        let axis =
-            |centre, size: &str| Some((text(node, centre).parse().ok()?, size.parse().ok()?));
-        Some([axis("x", width)?, axis("y", height)?])
-    };
+fn attached_task<'a>(catch: &Node, nodes: &'a [Node]) -> Result<&'a Node, Error> {
     let own = extent(catch);
     let overlaps = |node: &&Node| {
         let Some((own, other)) = own.zip(extent(node)) else { return false };
@@ -125,11 +136,20 @@ fn attached<'a>(catch: &Node, nodes: &'a [Node]) -> Result<&'a Node, Error> {
             .zip(other)
             .all(|(one, other)| (one.0 - other.0).abs() < f64::midpoint(one.1, other.1))
     };
-    let mut tasks =
-        nodes.iter().filter(|it| ["ServiceTask", "ScriptTask"].contains(&text(it, "stateType")));
+
+    let mut tasks = nodes
+        .iter()
+        .filter(|node| ["ServiceTask", "ScriptTask"].contains(&text(node, "stateType")));
     tasks.find(overlaps).ok_or_else(|| {
         catch.error("this `Catch` node touches no `ServiceTask` or `ScriptTask`: move it onto one")
     })
+}
+
+/// Returns the centre and the size of a node in the drawing, along each axis.
+fn extent(node: &Node) -> Option<[(f64, f64); 2]> {
+    let (width, height) = text(node, "size").split_once('*')?;
+    let axis = |centre, size: &str| Some((text(node, centre).parse().ok()?, size.parse().ok()?));
+    Some([axis("x", width)?, axis("y", height)?])
 }
 
 /// Creates a mapping at the position of a node, with the entries of another.
@@ -140,7 +160,7 @@ fn mapping(place: &Node, content: Option<&Node>) -> Node {
 
 fn child<'a>(node: &'a mut Node, key: &str) -> Option<&'a mut Node> {
     let Value::Mapping(entries) = &mut node.value else { return None };
-    entries.iter_mut().find(|it| it.key == key).map(|it| &mut it.value)
+    entries.iter_mut().find(|entry| entry.key == key).map(|entry| &mut entry.value)
 }
 
 fn set(node: &mut Node, key: &str, value: Node) {

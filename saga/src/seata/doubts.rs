@@ -22,13 +22,16 @@ fn exits(state: &State) -> Vec<usize> {
 /// Asks whether a `CompensateState` undoes its step, if it repeats the step's call or belongs to another step's service.
 pub(super) fn settle_compensations(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>) {
     let routed = chart.routed();
-    let tasks =
-        || routed.iter().map(|it| &chart.states[*it]).filter_map(|it| Some((it, it.task()?)));
+    let tasks = || {
+        routed.iter().map(|id| &chart.states[*id]).filter_map(|state| Some((state, state.task()?)))
+    };
+
     for (state, step) in tasks() {
         let Some(id) = step.compensation else { continue };
         let (Some(task), Some(row)) = (chart.states[id].task(), rows.get_mut(&id)) else {
             continue;
         };
+
         let reason = if task.service == step.service {
             let is_same = !task.method.is_empty()
                 && (&task.method, &task.input) == (&step.method, &step.input);
@@ -38,10 +41,11 @@ pub(super) fn settle_compensations(chart: &Chart, rows: &mut Rows, reading: &Rea
                 .any(|(_, other)| other.compensation.is_some() && other.service == task.service);
             is_other.then_some("It calls the service of another step")
         };
+
         let doubt =
             |reason| Doubt::undoes((&row.task, row.line), &state.name, true).because(reason);
-        if row.is_inferred && reason.is_some_and(|it| !reading.ask(doubt(it))) {
-            row.assumption.undoes.retain(|it| *it != state.name);
+        if row.is_inferred && reason.is_some_and(|reason| !reading.ask(doubt(reason))) {
+            row.assumption.undoes.retain(|undone| *undone != state.name);
             row.reason = ANSWERED.into();
             if row.assumption.undoes.is_empty() {
                 row.assumption.role = TaskRole::NoEffect;
@@ -55,45 +59,56 @@ pub(super) fn settle_compensations(chart: &Chart, rows: &mut Rows, reading: &Rea
 pub(super) fn settle_roles(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>) {
     let routed = chart.routed();
     let forward = roles::forward(chart, &routed);
-    let service = |id: &usize| chart.states[*id].task().filter(|it| it.kind == TaskType::Service);
+    let service =
+        |id: &usize| chart.states[*id].task().filter(|task| task.kind == TaskType::Service);
     let place = |id: usize| (&*chart.states[id].name, chart.states[id].line);
+
     let may_undo = |id: &usize| {
-        let name = service(id).map(|it| Name::new(&it.method));
-        name.is_some_and(|it| !it.is_query() && !it.only_reports())
+        let name = service(id).map(|task| Name::new(&task.method));
+        name.is_some_and(|name| !name.is_query() && !name.only_reports())
             && !forward.contains(id)
             && rows[id].is_inferred
             && rows[id].assumption.role == TaskRole::NoEffect
     };
     let candidates: Vec<usize> = routed.iter().copied().filter(may_undo).collect();
+
     for &step in &routed {
-        let Some(task) = service(&step).filter(|it| it.compensation.is_none()) else { continue };
+        let Some(task) = service(&step).filter(|task| task.compensation.is_none()) else {
+            continue;
+        };
         let name = &chart.states[step].name;
         if rows[&step].assumption.role != TaskRole::Step
-            || rows.values().any(|it| it.assumption.undoes.contains(name))
+            || rows.values().any(|row| row.assumption.undoes.contains(name))
         {
             continue;
         }
+
         let is_certain = task.is_for_update
             || !rows[&step].is_inferred
-            || [&task.method, name].into_iter().any(|it| Name::new(it).writes());
+            || [&task.method, name].into_iter().any(|text| Name::new(text).writes());
+
+        // The first candidate that is confirmed wins, so the most similar name is asked about first.
         let later = chart.reach([step], exits);
         let mut candidates: Vec<usize> =
-            candidates.iter().copied().filter(|it| later.contains(it)).collect();
-        candidates.sort_by_key(|it| {
-            std::cmp::Reverse(Name::new(place(*it).0).shared_words(&Name::new(name)))
+            candidates.iter().copied().filter(|id| later.contains(id)).collect();
+        candidates.sort_by_key(|id| {
+            std::cmp::Reverse(Name::new(place(*id).0).shared_words(&Name::new(name)))
         });
+
         let undoes = |id: &usize| {
             let reason = "It runs only after a failure, but is not the step's `CompensateState`";
             reading.ask(Doubt::undoes(place(*id), name, is_certain).because(reason))
         };
         let doubt = Doubt::effect(place(step))
             .because("It has neither `CompensateState` nor `IsForUpdate`");
-        if let Some(row) = candidates.into_iter().find(undoes).and_then(|it| rows.get_mut(&it)) {
-            (row.assumption.role, row.reason) = (TaskRole::Compensation, ANSWERED.into());
+        if let Some(row) = candidates.into_iter().find(undoes).and_then(|id| rows.get_mut(&id)) {
+            row.assumption.role = TaskRole::Compensation;
+            row.reason = ANSWERED.into();
             row.assumption.undoes.push(name.clone());
         } else if let Some(row) = rows.get_mut(&step).filter(|_| !is_certain && !reading.ask(doubt))
         {
-            (row.assumption.role, row.reason) = (TaskRole::NoEffect, ANSWERED.into());
+            row.assumption.role = TaskRole::NoEffect;
+            row.reason = ANSWERED.into();
         }
     }
 }
@@ -105,17 +120,19 @@ pub(super) fn abandoning(
     reading: &Reading<'_>,
 ) -> BTreeSet<(usize, usize)> {
     let routed = chart.routed();
-    let (forward, correlations) =
-        (roles::forward(chart, &routed), choices::correlations(chart, &routed));
+    let forward = roles::forward(chart, &routed);
+    let correlations = choices::correlations(chart, &routed);
     let steps: BTreeSet<usize> =
-        rows.iter().filter(|it| it.1.assumption.role.is_step()).map(|it| *it.0).collect();
+        rows.iter().filter(|(_, row)| row.assumption.role.is_step()).map(|(id, _)| *id).collect();
     let after_step = chart.reach(steps.iter().copied(), State::successors);
+
     // A choice that tests the status of a step is followed exactly.
     let is_open = |id: &&usize| {
         matches!(chart.states[**id].body, Body::Choice { .. })
             && after_step.contains(id)
-            && correlations.get(id).is_none_or(|it| !steps.contains(&it.task))
+            && correlations.get(id).is_none_or(|correlation| !steps.contains(&correlation.task))
     };
+
     let mut exits = BTreeSet::new();
     for &id in forward.iter().filter(is_open) {
         let state = &chart.states[id];
@@ -123,8 +140,9 @@ pub(super) fn abandoning(
         let targets = state
             .successors()
             .into_iter()
-            .filter(|it| forward.contains(it) && !later(*it).contains(&id));
-        let branches = targets.map(|it| (it, &later(it) & &steps)).collect();
+            .filter(|target| forward.contains(target) && !later(*target).contains(&id));
+        let branches = targets.map(|target| (target, &later(target) & &steps)).collect();
+
         for target in skipping(&branches) {
             let name = &chart.states[target].name;
             let doubt = Doubt::gives_up((&state.name, state.line), name).because(SKIPS);

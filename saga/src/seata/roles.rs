@@ -34,15 +34,17 @@ pub(super) type Rows = BTreeMap<usize, AssumptionRow>;
 pub(super) fn rows<'a>(chart: &Chart, saved: impl Fn(&str) -> Option<&'a Assumption>) -> Rows {
     let routed = chart.routed();
     let mut undone: BTreeMap<usize, Vec<String>> = BTreeMap::new();
-    for state in routed.iter().map(|it| &chart.states[*it]) {
-        if let Some(compensation) = state.task().and_then(|it| it.compensation) {
+    for state in routed.iter().map(|index| &chart.states[*index]) {
+        if let Some(compensation) = state.task().and_then(|task| task.compensation) {
             undone.entry(compensation).or_default().push(state.name.clone());
         }
     }
+
     let forward = forward(chart, &routed);
     let row = |&index: &usize| {
         let state = &chart.states[index];
-        let (task, own) = (state.task()?, saved(&state.name));
+        let task = state.task()?;
+        let own = saved(&state.name);
         let (inferred, reason) = match undone.get(&index) {
             Some(steps) if task.compensation.is_none() || !routed.contains(&index) => {
                 let assumption =
@@ -54,6 +56,7 @@ pub(super) fn rows<'a>(chart: &Chart, saved: impl Fn(&str) -> Option<&'a Assumpt
                 (role.into(), reason)
             }
         };
+
         let row = AssumptionRow {
             task: state.name.clone(),
             line: state.line,
@@ -67,11 +70,12 @@ pub(super) fn rows<'a>(chart: &Chart, saved: impl Fn(&str) -> Option<&'a Assumpt
 }
 
 fn infer(task: &Task, is_forward: bool) -> (TaskRole, &'static str) {
-    let mut words = task.method.split(|it: char| !it.is_lowercase());
+    let mut words = task.method.split(|c: char| !c.is_lowercase());
     let does_more = ["And", "OrCreate", "OrAdd", "checkIn", "checkOut"]
         .iter()
-        .any(|it| has_words(&task.method, it));
-    let is_harmless = !does_more && words.next().is_some_and(|it| HARMLESS.contains(&it));
+        .any(|phrase| has_words(&task.method, phrase));
+    let is_harmless = !does_more && words.next().is_some_and(|verb| HARMLESS.contains(&verb));
+
     match task.kind {
         TaskType::Script => (TaskRole::NoEffect, "a script"),
         TaskType::SubMachine => (TaskRole::Step, "calls another state machine"),
@@ -92,19 +96,21 @@ fn has_words(name: &str, words: &str) -> bool {
 
 /// Returns the states from which the machine can succeed, except those that only an exception or a rollback leads to.
 pub(super) fn forward(chart: &Chart, routed: &[usize]) -> BTreeSet<usize> {
-    let is_open = |it: &usize| !matches!(chart.states[*it].body, Body::Trigger | Body::Fail);
-    let (mut reached, mut pending) = (BTreeSet::new(), vec![chart.start]);
+    let is_open = |index: &usize| !matches!(chart.states[*index].body, Body::Trigger | Body::Fail);
+    let mut reached = BTreeSet::new();
+    let mut pending = vec![chart.start];
     while let Some(index) = pending.pop() {
         if is_open(&index) && reached.insert(index) {
             pending.extend(chart.states[index].successors());
         }
     }
+
     let mut succeeding = BTreeSet::new();
     loop {
         let before = succeeding.len();
-        for index in routed.iter().rev().filter(|it| reached.contains(it)) {
+        for index in routed.iter().rev().filter(|index| reached.contains(index)) {
             let next = chart.states[*index].successors();
-            if next.is_empty() || next.iter().any(|it| succeeding.contains(it)) {
+            if next.is_empty() || next.iter().any(|successor| succeeding.contains(successor)) {
                 succeeding.insert(*index);
             }
         }
@@ -121,7 +127,7 @@ pub(super) fn rolled_back(chart: &Chart, rows: &Rows) -> BTreeSet<usize> {
         Body::Trigger => Vec::new(),
         _ => state.successors().into_iter().chain(state.handlers()).collect(),
     });
-    chart.routed().into_iter().filter(|it| !active.contains(it)).collect()
+    chart.routed().into_iter().filter(|index| !active.contains(index)).collect()
 }
 
 /// Returns a note on each branch that succeeds with fewer steps than another.
@@ -132,25 +138,27 @@ pub(super) fn early_endings(
 ) -> Vec<String> {
     let forward = forward(chart, &chart.routed());
     let name = |index: usize| quoted(&chart.states[index].name);
-    let is_step = |index: &usize| rows.get(index).is_some_and(|it| it.assumption.role.is_step());
+    let is_step = |index: &usize| rows.get(index).is_some_and(|row| row.assumption.role.is_step());
+
     let mut notes = Vec::new();
     for &choice in
-        forward.iter().filter(|it| matches!(chart.states[**it].body, Body::Choice { .. }))
+        forward.iter().filter(|index| matches!(chart.states[**index].body, Body::Choice { .. }))
     {
         let onward = |state: &State| -> Vec<usize> {
             state
                 .successors()
                 .into_iter()
-                .filter(|it| *it != choice && forward.contains(it))
+                .filter(|next| *next != choice && forward.contains(next))
                 .collect()
         };
         let steps = |target| chart.reach([target], onward).into_iter().filter(is_step).collect();
+
         let targets = onward(&chart.states[choice]).into_iter();
         let branches = targets
-            .filter(|it| !abandoned.contains(&(choice, *it)))
-            .map(|it| (it, steps(it)))
+            .filter(|target| !abandoned.contains(&(choice, *target)))
+            .map(|target| (target, steps(target)))
             .collect();
-        notes.extend(skipping(&branches).map(|it| skip_note(&name(choice), &name(it))));
+        notes.extend(skipping(&branches).map(|target| skip_note(&name(choice), &name(target))));
     }
     notes
 }
@@ -158,7 +166,7 @@ pub(super) fn early_endings(
 /// Rejects assumptions that contradict what the engine does.
 pub(super) fn validate(chart: &Chart, rows: &Rows) -> Result<(), Error> {
     let routed = chart.routed();
-    let steps = || rows.values().filter(|it| it.assumption.role.is_step()).map(|it| &*it.task);
+    let steps = || rows.values().filter(|row| row.assumption.role.is_step()).map(|row| &*row.task);
     for (index, AssumptionRow { task: name, line, assumption, .. }) in rows {
         let fail = |problem: String| {
             Err(Error::new(
@@ -167,14 +175,18 @@ pub(super) fn validate(chart: &Chart, rows: &Rows) -> Result<(), Error> {
                 format!("{} {problem}: correct the assumptions", quoted(name)),
             ))
         };
+
         let Some(task) = chart.states[*index].task() else { continue };
-        if let Some(step) = assumption.undoes.iter().find(|step| steps().all(|it| it != *step)) {
+        if let Some(step) =
+            assumption.undoes.iter().find(|step| steps().all(|known| known != *step))
+        {
             return fail(format!(
                 "undoes {}, which is not a step{}",
                 quoted(step),
                 suggestion(step, steps())
             ));
         }
+
         if !routed.contains(index) {
             continue;
         }
@@ -182,7 +194,8 @@ pub(super) fn validate(chart: &Chart, rows: &Rows) -> Result<(), Error> {
         if is_update && !assumption.role.is_step() && assumption.role != TaskRole::Compensation {
             return fail("has `CompensateState` or `IsForUpdate`, so it has an effect".into());
         }
-        if let Some(other) = task.compensation.and_then(|it| rows.get(&it))
+
+        if let Some(other) = task.compensation.and_then(|id| rows.get(&id))
             && !other.is_inferred
             && !other.assumption.undoes.contains(name)
         {
