@@ -12,29 +12,35 @@ impl Survey {
     /// Returns the calls in the order of their lines, and then the other decisions. `source` is the pasted text.
     pub fn rows(&self, source: &str, saved: &Roles) -> Vec<Row> {
         let calls: Vec<_> = self.calls.iter().zip(proposal::roles(&self.calls, saved)).collect();
-        let steps: Vec<&Call> = calls.iter().filter(|it| it.1.0.is_step()).map(|it| it.0).collect();
+        let steps: Vec<&Call> = calls
+            .iter()
+            .filter(|(_, (answer, _))| answer.is_step())
+            .map(|(call, _)| *call)
+            .collect();
         let mut rows: Vec<Row> =
-            calls.iter().map(|(it, role)| call_row(it, role, &steps)).collect();
-        rows.sort_by_key(|it| it.line);
+            calls.iter().map(|(call, role)| call_row(call, role, &steps)).collect();
+        rows.sort_by_key(|row| row.line);
+
         let mut add = |subject: Subject, line, answers: Vec<Answer>, proposal: Proposal| {
             let is_minor = proposal.1 == Basis::Evidence;
-            let own = saved.answer(&subject).filter(|it| answers.contains(it));
-            let chosen = own.map_or(proposal, |it| (it.clone(), Basis::User));
-            if rows.iter().all(|it| it.subject != subject) {
+            let own = saved.answer(&subject).filter(|answer| answers.contains(answer));
+            let chosen = own.map_or(proposal, |answer| (answer.clone(), Basis::User));
+            if rows.iter().all(|row| row.subject != subject) {
                 rows.push(Row { is_minor, ..Row::new(subject, line, answers, &chosen) });
             }
         };
+
         for refusal in &self.refusals {
             // One answer covers every call that the line tests, and a wrong refusal hides only the defects of a step.
             let mut tested = self
                 .refusals
                 .iter()
-                .filter(|it| {
-                    it.line == refusal.line && steps.iter().any(|step| step.name == it.call)
+                .filter(|other| {
+                    other.line == refusal.line && steps.iter().any(|step| step.name == other.call)
                 })
                 .peekable();
             let basis = Basis::of(tested.peek().is_none());
-            let is_likely = refusal.likely && tested.all(|it| it.likely);
+            let is_likely = refusal.likely && tested.all(|other| other.likely);
             let answer = if is_likely { Answer::Refused } else { Answer::MaybeApplied };
             let subject = Subject::Refusal(Place::new(source, refusal.line));
             add(
@@ -44,46 +50,51 @@ impl Survey {
                 (answer, basis),
             );
         }
+
         // One ending usually reports success. Of several, some may have given up.
-        let successes = self.endings.iter().filter(|it| !it.failed).count();
+        let successes = self.endings.iter().filter(|ending| !ending.failed).count();
         for ending in &self.endings {
             let answer = if ending.failed { Answer::Failure } else { Answer::Success };
             let basis = Basis::of(successes == 1 || (ending.failed && successes > 0));
             let subject = Subject::Ending(Place::new(source, ending.line));
             add(subject, ending.line, vec![Answer::Success, Answer::Failure], (answer, basis));
         }
-        for (call, _) in calls.iter().filter(|it| !it.1.0.undone().is_empty()) {
+
+        for (call, _) in calls.iter().filter(|(_, (answer, _))| !answer.undone().is_empty()) {
             let answers = [(false, false), (true, false), (false, true), (true, true)].map(
                 |(other_amount, after_refusal)| Answer::Intended { other_amount, after_refusal },
             );
             let proposal = (answers[0].clone(), Basis::Evidence);
             add(Subject::Differences(call.name.clone()), call.line, answers.into(), proposal);
         }
+
         rows
     }
 }
 
 fn call_row(call: &Call, role: &Proposal, steps: &[&Call]) -> Row {
-    let others = || steps.iter().filter(|it| it.name != call.name);
-    let groups = others().map(|it| vec![it.name.clone()]).chain([
-        others().filter(|it| it.shares_object(call)).map(|it| it.name.clone()).collect(),
-        others().map(|it| it.name.clone()).collect(),
+    let others = || steps.iter().filter(|step| step.name != call.name);
+    let groups = others().map(|step| vec![step.name.clone()]).chain([
+        others().filter(|step| step.shares_object(call)).map(|step| step.name.clone()).collect(),
+        others().map(|step| step.name.clone()).collect(),
         role.0.undone().into(),
     ]);
+
     let mut answers =
         vec![Answer::Step, Answer::Optional, Answer::NoEffect, Answer::Handover, Answer::Local];
-    for answer in groups.filter(|it| !it.is_empty()).map(Answer::Undoes) {
+    for answer in groups.filter(|group| !group.is_empty()).map(Answer::Undoes) {
         if !answers.contains(&answer) {
             answers.push(answer);
         }
     }
+
     let row = Row::new(Subject::Call(call.name.clone()), call.line, answers, role);
     Row { is_minor: call.local && role.0 == Answer::Local && !row.is_doubtful, ..row }
 }
 
 impl Row {
     fn new(subject: Subject, line: u32, answers: Vec<Answer>, (answer, basis): &Proposal) -> Self {
-        let selected = answers.iter().position(|it| it == answer);
+        let selected = answers.iter().position(|option| option == answer);
         Self {
             label: match &subject {
                 Subject::Call(name) | Subject::Differences(name) => name.clone(),
@@ -103,11 +114,12 @@ impl Row {
 
 impl Place {
     fn new(source: &str, line: u32) -> Self {
-        let shortened = |it: &str| it.trim().chars().take(MAX_TEXT).collect::<String>();
+        let shortened = |text: &str| text.trim().chars().take(MAX_TEXT).collect::<String>();
         let lines: Vec<String> = source.lines().map(shortened).collect();
+
         let (before, rest) = lines.split_at((line.saturating_sub(1) as usize).min(lines.len()));
         let text = rest.first().cloned().unwrap_or_default();
-        let count = |lines: &[String]| lines.iter().filter(|it| **it == text).count();
+        let count = |lines: &[String]| lines.iter().filter(|other| **other == text).count();
         Self { equals: (count(before), count(rest).saturating_sub(1)), text }
     }
 }
