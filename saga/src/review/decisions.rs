@@ -39,14 +39,15 @@ impl Decisions {
         saved: &Assumptions,
         (answers, claims): Asked,
     ) -> Self {
-        let names = || document.machines.iter().map(|it| &*it.name);
+        let names = || document.machines.iter().map(|machine| &*machine.name);
         let keys: BTreeSet<_> = saved.answers.keys().chain(saved.accepted.keys()).collect();
-        let unknown = keys.into_iter().filter(|name| names().all(|it| it != *name));
+        let unknown = keys.into_iter().filter(|name| names().all(|known| known != *name));
         let warnings = unknown.take(MAX_WARNINGS).map(|name| {
             let hint = suggestion(name, names());
             let name = quoted(name);
             format!("The answers and acceptances for {name} are not used: the file has no such state machine{hint}")
         });
+
         let accepted = saved.acceptances(&machine.name).into();
         let mut decisions =
             Self { answers, accepted, warnings: warnings.collect(), ..Self::default() };
@@ -75,20 +76,28 @@ impl Decisions {
         if self.accepted.is_empty() {
             return result;
         }
+
         let importer = formats::importer(format, workflow);
-        let refine = |it: &Finding| {
-            importer.refine(workflow, std::slice::from_ref(it)).pop().unwrap_or_else(|| it.clone())
+        let refine = |finding: &Finding| {
+            importer
+                .refine(workflow, std::slice::from_ref(finding))
+                .pop()
+                .unwrap_or_else(|| finding.clone())
         };
         let mut listed: Vec<_> = result.findings.iter().map(refine).collect();
+
         let open = result.findings.iter().zip(&listed);
-        let open: Vec<_> =
-            open.filter(|it| covering(&self.accepted, workflow, it.1).is_none()).collect();
+        let open: Vec<_> = open
+            .filter(|(_, refined)| covering(&self.accepted, workflow, refined).is_none())
+            .collect();
         if open.len() == listed.len() {
             return result;
         }
+
         let mut variants = search.variants();
-        variants.retain(|variant| !open.iter().any(|it| stands_for(it.0, variant)));
-        variants.sort_by_key(|it| (!it.kind.is_defect(), Reverse(steps(it).len())));
+        variants.retain(|variant| !open.iter().any(|(shown, _)| stands_for(shown, variant)));
+        // A variant is dropped if earlier ones cover its steps, so defects and larger variants come first.
+        variants.sort_by_key(|variant| (!variant.kind.is_defect(), Reverse(steps(variant).len())));
         for variant in variants {
             let refined = refine(&variant);
             if !is_repetition(workflow, &refined, &listed) {
@@ -109,21 +118,28 @@ impl Decisions {
         if review.stopped_early {
             return;
         }
-        let alerts = requirements.iter().filter(|it| it.kind == FindingKind::MustAlert);
-        let strict = alerts.filter_map(|it| covering(&self.accepted, workflow, it));
-        let used: Vec<_> = review.accepted.iter().map(|it| &it.acceptance).chain(strict).collect();
+
+        let alerts = requirements.iter().filter(|finding| finding.kind == FindingKind::MustAlert);
+        let strict = alerts.filter_map(|finding| covering(&self.accepted, workflow, finding));
+        let used: Vec<_> =
+            review.accepted.iter().map(|accepted| &accepted.acceptance).chain(strict).collect();
         let unused = self
             .accepted
             .iter()
-            .filter(|own| !used.iter().any(|it| it.covers(own.kind, &own.tasks)));
-        let warning = |it| format!("The acceptance `{it}` matches no defect: correct or remove it");
-        review.warnings.extend(unused.map(|it| printable(&warning(it.identity()))));
+            .filter(|own| !used.iter().any(|acceptance| acceptance.covers(own.kind, &own.tasks)));
+
+        let warning = |identity| {
+            format!("The acceptance `{identity}` matches no defect: correct or remove it")
+        };
+        review.warnings.extend(unused.map(|acceptance| printable(&warning(acceptance.identity()))));
     }
 
     fn compare(&mut self, machine: &Machine, saved: &Assumptions, claims: &BTreeSet<String>) {
         let facts = facts(machine);
         let mut unused = Vec::new();
-        for (claim, answer) in saved.answers(&machine.name).filter(|it| !claims.contains(it.0)) {
+        for (claim, answer) in
+            saved.answers(&machine.name).filter(|&(claim, _)| !claims.contains(claim))
+        {
             match facts.get(claim) {
                 None => unused.push(claim),
                 Some(fact) if *fact == answer => {}
@@ -133,11 +149,16 @@ impl Decisions {
                 }
             }
         }
+
         for claim in unused.into_iter().take(MAX_WARNINGS).map(quoted) {
-            let known = claims.iter().chain(facts.iter().filter(|it| *it.1).map(|it| it.0));
-            let nearest =
-                known.map(|it| quoted(it)).min_by_key(|it| strsim::osa_distance(it, &claim));
-            let hint = nearest.map(|it| format!("; the nearest claim is {it}")).unwrap_or_default();
+            let known = claims
+                .iter()
+                .chain(facts.iter().filter(|(_, is_true)| **is_true).map(|(fact, _)| fact));
+            let nearest = known
+                .map(|other| quoted(other))
+                .min_by_key(|other| strsim::osa_distance(other, &claim));
+            let hint =
+                nearest.map(|other| format!("; the nearest claim is {other}")).unwrap_or_default();
             self.warnings.push(format!("The answer to {claim} matches no question{hint}"));
         }
     }
@@ -157,12 +178,16 @@ fn stands_for(shown: &Finding, variant: &Finding) -> bool {
 /// Returns whether a variant adds nothing to the listed findings.
 fn is_repetition(workflow: &Workflow, variant: &Finding, listed: &[Finding]) -> bool {
     let own = tasks(workflow, variant);
-    let alike = listed.iter().filter(|it| match variant.kind {
-        FindingKind::MustAlert => stands_for(it, variant),
-        kind => (it.kind, it.state, it.handler) == (kind, variant.state, variant.handler),
+    let alike = listed.iter().filter(|finding| match variant.kind {
+        FindingKind::MustAlert => stands_for(finding, variant),
+        kind => {
+            (finding.kind, finding.state, finding.handler) == (kind, variant.state, variant.handler)
+        }
     });
-    alike.fold(steps(variant), |rest, it| rest - steps(it)).is_empty()
-        || listed.iter().any(|it| it.kind == variant.kind && tasks(workflow, it) == own)
+    alike.fold(steps(variant), |rest, finding| rest - steps(finding)).is_empty()
+        || listed
+            .iter()
+            .any(|finding| finding.kind == variant.kind && tasks(workflow, finding) == own)
 }
 
 /// Returns the steps that a saga completes without, or else those that stay applied.
@@ -175,16 +200,18 @@ fn facts(machine: &Machine) -> BTreeMap<String, bool> {
     let mut facts = BTreeMap::new();
     let undoes = |task: &str, step: &str| Doubt::undoes((task, 0), step, true).claim;
     let Some(workflow) = machine.workflow() else { return facts };
+
     if machine.assumptions.is_empty() {
-        let name = |it| &*workflow.task(it).name;
+        let name = |task| &*workflow.task(task).name;
         for step in workflow.steps().iter() {
             facts.insert(Doubt::effect((name(step), 0)).claim, true);
             facts.extend(
-                workflow.opposites(step).iter().map(|it| (undoes(name(it), name(step)), true)),
+                workflow.opposites(step).iter().map(|task| (undoes(name(task), name(step)), true)),
             );
         }
     }
-    let rows = || machine.assumptions.iter().filter(|it| !it.is_uncertain());
+
+    let rows = || machine.assumptions.iter().filter(|row| !row.is_uncertain());
     for row in rows() {
         let role = row.assumption.role;
         if role == TaskRole::Handover {
@@ -192,7 +219,7 @@ fn facts(machine: &Machine) -> BTreeMap<String, bool> {
         } else if role != TaskRole::Compensation {
             facts.insert(Doubt::effect((&row.task, 0)).claim, role.is_step());
         }
-        for step in rows().filter(|it| it.assumption.role.is_step()) {
+        for step in rows().filter(|step| step.assumption.role.is_step()) {
             facts.insert(undoes(&row.task, &step.task), row.assumption.undoes.contains(&step.task));
         }
     }
@@ -201,11 +228,11 @@ fn facts(machine: &Machine) -> BTreeMap<String, bool> {
 
 /// Returns the [tasks](Acceptance::tasks) that identify a defect.
 pub(super) fn tasks(workflow: &Workflow, finding: &Finding) -> Vec<String> {
-    let blamed = finding.state.map(|it| source_name(workflow, it));
+    let blamed = finding.state.map(|state| source_name(workflow, state));
     let others: BTreeSet<_> = steps(finding)
         .iter()
-        .map(|it| source_name(workflow, workflow.caller(it)))
-        .filter(|it| Some(*it) != blamed || finding.kind != FindingKind::NoCompensation)
+        .map(|step| source_name(workflow, workflow.caller(step)))
+        .filter(|name| Some(*name) != blamed || finding.kind != FindingKind::NoCompensation)
         .collect();
     blamed.into_iter().chain(others).map(String::from).collect()
 }
@@ -217,5 +244,6 @@ pub(super) fn covering<'a>(
     finding: &Finding,
 ) -> Option<&'a Acceptance> {
     let tasks = tasks(workflow, finding);
-    all.iter().find(|it| it.is_specific() && it.covers(finding.kind, &tasks))
+    all.iter()
+        .find(|acceptance| acceptance.is_specific() && acceptance.covers(finding.kind, &tasks))
 }
