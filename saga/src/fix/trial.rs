@@ -69,13 +69,19 @@ impl Version {
         if questions.len() > MAX_QUESTIONS {
             return None;
         }
+
         let rows = |(claim, answer): (&String, bool)| {
             let mut saved = saved.clone();
             saved.set_answer(&self.machine.name, claim, Some(answer));
             let machines = crate::read(&self.source, &saved).ok()?.machines;
-            Some(machines.into_iter().find(|it| it.name == self.machine.name)?.assumptions)
+            let machine = machines.into_iter().find(|other| other.name == self.machine.name)?;
+            Some(machine.assumptions)
         };
-        questions.iter().flat_map(|it| [(&it.claim, true), (&it.claim, false)]).map(rows).collect()
+        questions
+            .iter()
+            .flat_map(|question| [(&question.claim, true), (&question.claim, false)])
+            .map(rows)
+            .collect()
     }
 
     /// Returns the edit for some findings, unless the answer to an open question would change it.
@@ -88,17 +94,19 @@ impl Version {
         let edit = self.edit(blames, attempt, &self.machine.assumptions, saved)?;
         let mut others = self.answered.get_or_init(|| self.answered(saved)).as_ref()?.iter();
         others
-            .all(|rows| self.edit(blames, attempt, rows, saved).is_some_and(|it| it.0 == edit.0))
+            .all(|rows| {
+                self.edit(blames, attempt, rows, saved).is_some_and(|(source, _)| source == edit.0)
+            })
             .then_some(edit)
     }
 
     /// Returns whether a task that is not idempotent is repeated or misdirected in a new way.
     fn adds_hazard(&self, earlier: &Self) -> bool {
-        let hazards = |it: &Self| {
-            let importer = formats::importer(it.format, it.machine.workflow()?);
+        let hazards = |version: &Self| {
+            let importer = formats::importer(version.format, version.machine.workflow()?);
             let (definition, _) =
-                importer.definition(&yaml::parse(&it.source).ok()?, &it.machine)?;
-            importer.hazards(&definition, &it.machine)
+                importer.definition(&yaml::parse(&version.source).ok()?, &version.machine)?;
+            importer.hazards(&definition, &version.machine)
         };
         hazards(self).zip(hazards(earlier)).is_none_or(|(new, old)| !new.is_subset(&old))
     }
@@ -111,14 +119,20 @@ impl Version {
         rows: &[AssumptionRow],
         saved: &Assumptions,
     ) -> Option<(String, Vec<Change>)> {
-        let (roots, workflow) = (yaml::parse(&self.source).ok()?, self.machine.workflow()?);
+        let roots = yaml::parse(&self.source).ok()?;
+        let workflow = self.machine.workflow()?;
         let importer = formats::importer(self.format, workflow);
         let (old, is_express) = importer.definition(&roots, &self.machine)?;
         let is_express = if saved.express_in.is_empty() { is_express } else { Some(true) };
+
         let findings =
             || self.review.evidence.findings().filter(|(blame, _)| blames.contains(blame));
-        let is_one_of_many = findings().filter(|(_, it)| blame::needs_handover(it)).count() > 1;
-        let (mut new, mut changes, mut untouched) = (old.clone(), Vec::new(), blames.clone());
+        let is_one_of_many =
+            findings().filter(|(_, finding)| blame::needs_handover(finding)).count() > 1;
+
+        let mut new = old.clone();
+        let mut changes = Vec::new();
+        let mut untouched = blames.clone();
         for (blame, finding) in findings() {
             let case = Case {
                 workflow,
@@ -136,6 +150,7 @@ impl Version {
                 new = draft;
             }
         }
+
         if changes.is_empty() || !untouched.is_empty() || adds_loop(&old, &new) {
             return None;
         }
@@ -144,25 +159,45 @@ impl Version {
 
     /// Returns the defects that an earlier version did not have, or had only in some readings.
     fn gained(&self, earlier: &Self) -> Blames {
-        let (old, new) = (&earlier.review.evidence, &self.review.evidence);
+        let old = &earlier.review.evidence;
+        let new = &self.review.evidence;
         let certain = new.defects.iter().map(|(blame, _)| blame);
-        let certain = certain.filter(|it| old.defects.iter().all(|(known, _)| known != *it));
+        let certain = certain.filter(|blame| old.defects.iter().all(|(known, _)| known != *blame));
         new.possible.difference(&old.possible).chain(certain).cloned().collect()
+    }
+
+    /// Returns whether the wanted findings of an earlier version are gone, and nothing else has become worse.
+    fn improves_on(&self, earlier: &Self, wanted: &Blames) -> bool {
+        let old = &earlier.review.evidence;
+        let new = &self.review.evidence;
+        let remains = |blame| {
+            if old.possible.contains(blame) { &new.possible } else { &new.unresolved }
+                .contains(blame)
+        };
+
+        !wanted.iter().any(remains)
+            && self.gained(earlier).is_empty()
+            && self.is_read_like(earlier)
+            && !self.adds_hazard(earlier)
     }
 
     /// Returns whether the tasks still have their roles, and no new question is open. Otherwise a defect may have
     /// disappeared only because the definition is now read differently.
     fn is_read_like(&self, earlier: &Self) -> bool {
-        let has_more = |it: &Self| it.machine.workflow().map(Workflow::has_more_alternatives);
-        let is_known = |claim: &str| earlier.review.questions.iter().any(|it| it.claim == claim);
+        let has_more =
+            |version: &Self| version.machine.workflow().map(Workflow::has_more_alternatives);
+        let is_known =
+            |claim: &str| earlier.review.questions.iter().any(|question| question.claim == claim);
         let keeps_role = |old: &AssumptionRow| {
-            let new = self.machine.assumptions.iter().find(|it| it.task == old.task);
-            let (old, new) = (old.assumption.role, new.map(|it| it.assumption.role));
+            let new = self.machine.assumptions.iter().find(|row| row.task == old.task);
+            let old = old.assumption.role;
+            let new = new.map(|row| row.assumption.role);
             // A task that the edit has put into a rollback can turn out to undo a step.
             new == Some(old) || (old, new) == (TaskRole::NoEffect, Some(TaskRole::Compensation))
         };
+
         has_more(self) <= has_more(earlier)
-            && self.review.questions.iter().all(|it| is_known(&it.claim))
+            && self.review.questions.iter().all(|question| is_known(&question.claim))
             && earlier.machine.assumptions.iter().all(keeps_role)
     }
 }
@@ -179,14 +214,16 @@ impl Trials<'_> {
         self.budget.checks = self.budget.checks.checked_sub(1)?;
         let mut checker = Checker::new(source, self.saved, self.settings).ok()?;
         checker.select(name);
+
         while !checker.advance(MOVES) {
             if checker.states() > self.budget.states {
                 self.budget.states = 0;
                 return None;
             }
         }
-        let (format, machine) =
-            (checker.document().format, checker.document().machines.first()?.clone());
+
+        let format = checker.document().format;
+        let machine = checker.document().machines.first()?.clone();
         let review = checker.finish().machines.pop()?;
         self.budget.states = self.budget.states.saturating_sub(review.report.states);
         review.evidence.is_complete.then(|| Version {
@@ -208,8 +245,10 @@ impl Trials<'_> {
     ) -> Option<(Fix, Version)> {
         let mut tried = BTreeSet::new();
         let (last, changes) =
-            (0..ATTEMPTS).find_map(|it| self.attempt(first, wanted, it, &mut tried))?;
-        let (old, new) = (&first.review.evidence, &last.review.evidence);
+            (0..ATTEMPTS).find_map(|attempt| self.attempt(first, wanted, attempt, &mut tried))?;
+
+        let old = &first.review.evidence;
+        let new = &last.review.evidence;
         let mut fix = Fix::new(&first.source, &last.source, &changes);
         for (index, (blame, _)) in old.defects.iter().enumerate() {
             fix.defects.extend(
@@ -221,6 +260,7 @@ impl Trials<'_> {
                 (!new.unresolved.contains(blame) && !removed.contains(blame)).then_some(index),
             );
         }
+
         removed.extend(old.possible.difference(&new.possible).cloned());
         removed.extend(old.unresolved.difference(&new.unresolved).cloned());
         Some((fix, last))
@@ -236,19 +276,25 @@ impl Trials<'_> {
         attempt: usize,
         tried: &mut BTreeSet<String>,
     ) -> Option<(Version, Vec<Change>)> {
-        let (mut versions, mut changes, mut open) = (Vec::new(), Vec::new(), wanted.clone());
+        let mut versions = Vec::new();
+        let mut changes = Vec::new();
+        let mut open = wanted.clone();
         while !open.is_empty() && versions.len() <= MAX_EXTENSIONS {
-            let (current, mut attempts) =
-                versions.last().map_or((first, attempt..attempt + 1), |(it, _)| (it, 0..ATTEMPTS));
+            // The first edit is the given alternative, whereas an extension may be any.
+            let (current, mut attempts) = versions
+                .last()
+                .map_or((first, attempt..attempt + 1), |(last, _)| (last, 0..ATTEMPTS));
             if !self.budget.allows(&current.source, &current.review) {
                 break;
             }
             self.budget.bytes -= current.source.len();
-            let edit = attempts.find_map(|it| current.certain_edit(&open, it, self.saved));
+
+            let edit = attempts.find_map(|number| current.certain_edit(&open, number, self.saved));
             let Some((source, more)) = edit.filter(|(source, _)| tried.insert(source.clone()))
             else {
                 break;
             };
+
             let Some(next) = self.check(&source, &first.machine.name) else { break };
             let gained = next.gained(first);
             // Removing a deadline is too large a side effect of another fix.
@@ -257,21 +303,15 @@ impl Trials<'_> {
             {
                 break;
             }
+
             open = &gained | &(wanted & &next.review.evidence.unresolved);
             changes.extend(more);
             versions.push((next, changes.len()));
         }
-        let is_better = |(version, _): &(Version, usize)| {
-            let (old, new) = (&first.review.evidence, &version.review.evidence);
-            let remains = |it| {
-                if old.possible.contains(it) { &new.possible } else { &new.unresolved }.contains(it)
-            };
-            !wanted.iter().any(remains)
-                && version.gained(first).is_empty()
-                && version.is_read_like(first)
-                && !version.adds_hazard(first)
-        };
-        let (version, count) = versions.into_iter().rfind(is_better)?;
+
+        let (version, count) =
+            versions.into_iter().rfind(|(version, _)| version.improves_on(first, wanted))?;
+
         changes.truncate(count);
         Some((version, changes))
     }
@@ -283,17 +323,22 @@ impl Trials<'_> {
         applied: &mut Vec<Fix>,
     ) -> Version {
         // A group that has failed is tried again only after all the others, and only if one of those was fixed.
-        let (mut failed, mut has_changed) = (BTreeSet::new(), false);
+        let mut failed = BTreeSet::new();
+        let mut has_changed = false;
         loop {
-            match blame::groups(&version.review).into_iter().find(|it| !failed.contains(it)) {
+            match blame::groups(&version.review).into_iter().find(|group| !failed.contains(group)) {
                 Some(group) => match self.fix(&version, &group, &mut Blames::new()) {
                     Some((fix, next)) => {
                         applied.push(fix);
-                        (version, has_changed) = (next, !failed.is_empty());
+                        version = next;
+                        has_changed = !failed.is_empty();
                     }
                     None => _ = failed.insert(group),
                 },
-                None if has_changed => (failed, has_changed) = (BTreeSet::new(), false),
+                None if has_changed => {
+                    failed = BTreeSet::new();
+                    has_changed = false;
+                }
                 None => return version,
             }
         }
