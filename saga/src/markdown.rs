@@ -13,7 +13,8 @@ use crate::{
 /// Each state machine starts with its conclusion. Findings are numbered as `coordinator saga check` numbers them. Names
 /// from the definition are escaped, so they cannot add links, HTML or formatting.
 pub fn markdown(file: &str, review: &Review) -> String {
-    let blocks: Vec<String> = review.machines.iter().flat_map(|it| machine(file, it)).collect();
+    let blocks: Vec<String> =
+        review.machines.iter().flat_map(|checked| machine(file, checked)).collect();
     blocks.join("\n\n") + "\n"
 }
 
@@ -29,20 +30,22 @@ fn machine(file: &str, review: &MachineReview) -> Vec<String> {
         format!("## {}", text(&review.headline)),
         format!("{}{place}: {}.", text(&report.name), prose(&report.summary)),
     ];
+
     let mut add = |title: &str, section: Vec<String>| {
         blocks.extend((!section.is_empty()).then(|| format!("### {title}")));
         blocks.extend(section);
     };
     add("Defects", defects(review));
     add("Accepted defects", list(review.accepted.iter().map(accepted)));
-    add("Warnings", list(review.warnings.iter().map(|it| format!("{}.", prose(it)))));
-    let gap = |it: &Error| format!("Not checked{}: {}.", line(it.line), prose(&it.message));
+    add("Warnings", list(review.warnings.iter().map(|warning| format!("{}.", prose(warning)))));
+    let gap = |gap: &Error| format!("Not checked{}: {}.", line(gap.line), prose(&gap.message));
     add("Gaps", list(review.gaps.iter().map(gap)));
     add("Questions", list(review.questions.iter().map(question)));
     add("Requirements on the services", requirements(review));
     add("Assumptions", assumptions(&report.assumptions));
-    let bounds = report.bounds.iter().map(|it| format!("{}.", prose(it)));
+    let bounds = report.bounds.iter().map(|bound| format!("{}.", prose(bound)));
     add(if report.states == 0 { "Notes" } else { "Bounds" }, list(bounds));
+
     blocks
 }
 
@@ -56,7 +59,7 @@ fn defects(review: &MachineReview) -> Vec<String> {
             details.extend(edit.is_none().then(|| format!("Fix: {}.", prose(&defect.fix))));
             blocks.extend(list(details));
         }
-        blocks.extend(edit.into_iter().flat_map(|it| fix(review, it)));
+        blocks.extend(edit.into_iter().flat_map(|edit| fix(review, edit)));
     }
     blocks
 }
@@ -83,23 +86,27 @@ fn run(defect: &FindingReport) -> Vec<String> {
         let choices = text(&defect.depends_on.join(", "));
         details.push(format!("Depends on conditions that are not evaluated: {choices}."));
     }
+
     // A link that is relative to the site leads nowhere from another page.
-    let is_url = |it: &&String| {
-        (it.starts_with("https://") || it.starts_with("http://"))
-            && !it.contains(|it: char| it.is_whitespace() || "<>\\".contains(it))
+    let is_url = |link: &&String| {
+        (link.starts_with("https://") || link.starts_with("http://"))
+            && !link.contains(|c: char| c.is_whitespace() || "<>\\".contains(c))
     };
-    details.extend(defect.link.iter().filter(is_url).map(|it| format!("[Watch this run](<{it}>)")));
+    details.extend(
+        defect.link.iter().filter(is_url).map(|link| format!("[Watch this run](<{link}>)")),
+    );
     details
 }
 
 fn fix(review: &MachineReview, fix: &Fix) -> Vec<String> {
     let title = format!("**Fix for {}:** {}.", review.fixed_by(fix), prose(&fix.title));
-    let remaining = fix.remaining.iter().map(|it| format!("Left to do: {}.", prose(it)));
+    let remaining = fix.remaining.iter().map(|step| format!("Left to do: {}.", prose(step)));
     [title, code_block("diff", &fix.diff)].into_iter().chain(remaining).collect()
 }
 
 fn question(question: &Question) -> String {
-    let consequence = question.consequence.as_ref().map(|it| format!(" {}.", prose(it)));
+    let consequence =
+        question.consequence.as_ref().map(|sentence| format!(" {}.", prose(sentence)));
     format!(
         "{}{} Reason: {}.{}",
         prose(&question.text),
@@ -114,18 +121,20 @@ fn requirements(review: &MachineReview) -> Vec<String> {
     let item = |index: &usize| {
         let requirement = report.requirements.get(*index)?;
         let mut item = finding("Requirement", report.defects.len() + index + 1, requirement);
-        if review.fixes.iter().all(|it| !it.requirements.contains(index)) {
+        if review.fixes.iter().all(|edit| !edit.requirements.contains(index)) {
             item = format!("{item} {}.", prose(&requirement.fix));
         }
         Some(item)
     };
+
     let mut blocks = Vec::new();
     for group in &review.services {
         blocks.push(format!("#### {}", text(&group.service)));
         blocks.extend(list(group.requirements.iter().filter_map(item)));
     }
-    let others = review.fixes.iter().filter(|it| it.defects.is_empty());
-    blocks.extend(others.flat_map(|it| fix(review, it)));
+
+    let others = review.fixes.iter().filter(|edit| edit.defects.is_empty());
+    blocks.extend(others.flat_map(|edit| fix(review, edit)));
     blocks
 }
 
@@ -133,6 +142,7 @@ fn assumptions(rows: &[AssumptionRow]) -> Vec<String> {
     if rows.is_empty() {
         return Vec::new();
     }
+
     let row = |row: &AssumptionRow| {
         let source = if row.is_inferred { &*row.reason } else { "saved" };
         let cells = [&*row.task, &row.assumption.to_string(), source].map(text);
@@ -144,6 +154,6 @@ fn assumptions(rows: &[AssumptionRow]) -> Vec<String> {
 
 /// Returns a bulleted list as one block, or no block if there are no items.
 fn list(items: impl IntoIterator<Item = String>) -> Vec<String> {
-    let lines: Vec<String> = items.into_iter().map(|it| format!("- {it}")).collect();
+    let lines: Vec<String> = items.into_iter().map(|item| format!("- {item}")).collect();
     if lines.is_empty() { lines } else { vec![lines.join("\n")] }
 }
