@@ -17,7 +17,7 @@ pub(super) use reversal::may_undo;
 
 use super::{
     choices::{self, Exits},
-    syntax::{Loss, LossAt, Origin, StateMachine, States},
+    syntax::{Loss, LossAt, Origin, State, StateMachine, States},
 };
 use crate::{
     Assumption, AssumptionRow, Error, TaskRole,
@@ -47,21 +47,25 @@ pub(super) struct Roles {
 
 /// Returns the name that describes each state. That is its function's name if only that is clear.
 pub(super) fn names(machine: &StateMachine) -> Vec<Name> {
-    let name = |state: &super::syntax::State| {
-        let own = Name::new(if state.origin == Origin::LostInput { "" } else { &state.name });
-        let is_alone = |function: &Option<String>| {
-            let mut callers = machine.states.iter().filter(|it| it.name != state.name);
-            !callers.any(|it| it.task().is_some_and(|it| it.resource.function == *function))
-        };
-        let is_silent = !own.has_verb() && !own.is_for_operator() && !own.is_negative();
-        let Some(resource) = state.task().map(|it| &it.resource) else { return own };
-        let label = resource.label();
-        // `ReleaseStockFailed` may report a failed release, or be the release after a failure.
-        let is_settled = !own.undoes() && label.undoes() && label.has_verb_of(&own);
-        let is_described = is_silent && label.has_verb() && is_alone(&resource.function);
-        if is_settled || is_described { label } else { own }
+    machine.states.iter().map(|state| descriptive_name(machine, state)).collect()
+}
+
+fn descriptive_name(machine: &StateMachine, state: &State) -> Name {
+    let own = Name::new(if state.origin == Origin::LostInput { "" } else { &state.name });
+    let Some(resource) = state.task().map(|task| &task.resource) else { return own };
+    let label = resource.label();
+
+    // `ReleaseStockFailed` may report a failed release, or be the release after a failure.
+    let is_settled = !own.undoes() && label.undoes() && label.has_verb_of(&own);
+
+    let is_only_caller = |function: &Option<String>| {
+        let mut others = machine.states.iter().filter(|other| other.name != state.name);
+        !others.any(|other| other.task().is_some_and(|task| task.resource.function == *function))
     };
-    machine.states.iter().map(name).collect()
+    let is_silent = !own.has_verb() && !own.is_for_operator() && !own.is_negative();
+    let is_described = is_silent && label.has_verb() && is_only_caller(&resource.function);
+
+    if is_settled || is_described { label } else { own }
 }
 
 impl Roles {
@@ -74,27 +78,29 @@ impl Roles {
         let own = |(id, _): (usize, _)| Some((id, saved(&machine.states[id].name)?));
         let declared = machine.tasks().filter_map(own).collect();
         let roles = Inference::run(machine, names, declared, reading);
+
         let starved = roles.starved(machine, reading);
         Self { abandoned: choices::abandoning(machine, &roles, reading), starved, ..roles }
     }
 
     fn starved(&self, machine: &StateMachine, reading: &Reading<'_>) -> Exits {
         // A task still runs with the wrong value. That matters only for a compensation, which then undoes nothing.
-        let matters = |it: &&LossAt| {
-            let state = &machine.states[it.task];
+        let matters = |lost: &&LossAt| {
+            let state = &machine.states[lost.task];
             let doubt = Doubt::needs_input(state.place())
                 .because("A catcher replaces the input that it passes on");
             // A definition without parameters says nothing about data, so its report describes the control flow.
-            let guess = state.task().is_some_and(|it| !it.resource.is_bare());
-            self.role(it.task) == Some(TaskRole::Compensation)
-                && it.loss != Loss::Result
-                && (it.loss == Loss::Field
+            let guess = state.task().is_some_and(|task| !task.resource.is_bare());
+            self.role(lost.task) == Some(TaskRole::Compensation)
+                && lost.loss != Loss::Result
+                && (lost.loss == Loss::Field
                     || reading.ask(Doubt { guess, hides_defects: !guess, ..doubt }))
         };
+
         let states = machine.states.iter().enumerate();
         states
             .flat_map(|(id, state)| {
-                state.losses.iter().filter(matters).map(move |it| (id, Some(it.next)))
+                state.losses.iter().filter(matters).map(move |lost| (id, Some(lost.next)))
             })
             .collect()
     }
@@ -121,10 +127,11 @@ impl Roles {
     /// Checks that each compensation undoes steps.
     pub(super) fn validate(&self) -> Result<(), Error> {
         let steps =
-            || self.rows.values().filter(|it| it.assumption.role.is_step()).map(|it| &*it.task);
-        for row in self.rows.values().filter(|it| it.assumption.role == TaskRole::Compensation) {
+            || self.rows.values().filter(|row| row.assumption.role.is_step()).map(|row| &*row.task);
+
+        for row in self.rows.values().filter(|row| row.assumption.role == TaskRole::Compensation) {
             let undoes = &row.assumption.undoes;
-            let problem = match undoes.iter().find(|name| steps().all(|it| it != *name)) {
+            let problem = match undoes.iter().find(|name| steps().all(|step| step != *name)) {
                 Some(name) => format!(
                     "undoes {}, which is not a step{}",
                     quoted(name),
@@ -135,6 +142,7 @@ impl Roles {
                 }
                 None => continue,
             };
+
             let message = format!("the assumptions say that {} {problem}", quoted(&row.task));
             return Err(Error::new(row.line, 0, message));
         }
@@ -148,6 +156,7 @@ impl Roles {
                 && row.is_inferred
                 && Name::new(&row.task).undoes()
         };
+
         let unpaired = self.rows.values().filter(is_unpaired).map(|row| {
             format!(
                 "{} is named like a compensation, but matches no step. If it undoes one, say so in the assumptions",
@@ -159,13 +168,14 @@ impl Roles {
 
     pub(super) fn why_not_a_saga(&self) -> Option<&'static str> {
         let is_declared =
-            |it: &AssumptionRow| !it.is_inferred && it.assumption.role == TaskRole::Handover;
+            |row: &AssumptionRow| !row.is_inferred && row.assumption.role == TaskRole::Handover;
+
         if self.rows.is_empty() {
             Some("It has no Task states")
-        } else if self.forward.is_empty() && self.rows.values().all(|it| it.is_inferred) {
+        } else if self.forward.is_empty() && self.rows.values().all(|row| row.is_inferred) {
             Some("No path succeeds without an error")
         } else if self.with(&[TaskRole::Compensation]).is_empty()
-            && !self.rows.values().any(|it| it.assumption.role.is_step() || is_declared(it))
+            && !self.rows.values().any(|row| row.assumption.role.is_step() || is_declared(row))
         {
             Some(single_write::REASON)
         } else {

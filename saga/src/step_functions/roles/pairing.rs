@@ -37,13 +37,15 @@ impl<'a> Steps<'a> {
 
     /// Returns the steps that a task undoes, with the main one first, and the evidence.
     pub(super) fn undone_by(&self, task: usize) -> Option<(Vec<usize>, &'static str)> {
-        let (name, proven) = (&self.names[task], self.proven(task));
+        let name = &self.names[task];
+        let proven = self.proven(task);
         let (step, reason) = match proven.first() {
             Some(step) => {
                 (*step, "It runs only after a failure, and its resource reverses that of the step")
             }
             None => self.named_by(task).filter(|(step, _)| self.may_undo(task, *step))?,
         };
+
         // Cancelling a booking also cancels its confirmation.
         let is_sequel = |other: usize| {
             let sequel = &self.names[other];
@@ -54,24 +56,26 @@ impl<'a> Steps<'a> {
                 && self.precedes(step, other)
                 && self.fit(task, other) >= Fit::Possible
         };
-        let others = self.ids().filter(|it| *it != step && (proven.contains(it) || is_sequel(*it)));
+        let others = self.ids().filter(|id| *id != step && (proven.contains(id) || is_sequel(*id)));
         Some(([step].into_iter().chain(others).collect(), reason))
     }
 
     /// Returns the steps that the resources alone show a task to undo. Only a table's key tells several apart.
     fn proven(&self, task: usize) -> Vec<usize> {
-        let resource = self.machine.states[task].task().map(|it| &it.resource);
+        let resource = self.machine.states[task].task().map(|task| &task.resource);
         if resource.is_none_or(Resource::is_opaque) {
             return Vec::new();
         }
-        let all: Vec<usize> = self.ids().filter(|it| self.fit(task, *it) == Fit::Proven).collect();
-        let is_clear = all.len() == 1 || resource.is_some_and(|it| it.table.is_some());
-        if is_clear && all.iter().any(|it| self.precedes(*it, task)) { all } else { Vec::new() }
+
+        let all: Vec<usize> =
+            self.ids().filter(|step| self.fit(task, *step) == Fit::Proven).collect();
+        let is_clear = all.len() == 1 || resource.is_some_and(|resource| resource.table.is_some());
+        if is_clear && all.iter().any(|step| self.precedes(*step, task)) { all } else { Vec::new() }
     }
 
     fn named_by(&self, task: usize) -> Option<(usize, &'static str)> {
         let name = &self.names[task];
-        if let Some(step) = only(self.ids().filter(|it| name.mirrors(&self.names[*it]))) {
+        if let Some(step) = only(self.ids().filter(|id| name.mirrors(&self.names[*id]))) {
             Some((
                 step,
                 "It runs only after a failure, and its name is the opposite of the step's name",
@@ -111,24 +115,26 @@ impl<'a> Steps<'a> {
         let name = &self.names[task];
         let related: Vec<usize> = self
             .ids()
-            .filter(|it| name.extends(&self.names[*it]) || is_related(name, &self.names[*it]))
+            .filter(|step| name.extends(&self.names[*step]) || is_related(name, &self.names[*step]))
             .collect();
         if !related.is_empty() {
             let reason = "It runs only after a failure, and its name reverses the step's name";
             return Some((self.best(task, &related)?, reason));
         }
+
         let earlier = || self.ids().filter(|step| name.is_vague() && self.precedes(*step, task));
         let opposite = earlier().filter(|step| name.is_opposite_of(&self.names[*step]));
         // `CancelApprove` names `ApproveOrder`, although its verb reverses that of `PlaceOrder`.
         let shared = |step: usize| name.shared_words(&self.names[step]);
         if let Some(step) =
-            only(opposite).filter(|it| earlier().all(|other| shared(other) <= shared(*it)))
+            only(opposite).filter(|step| earlier().all(|other| shared(other) <= shared(*step)))
         {
             return Some((
                 step,
                 "It runs only after a failure, and its verb reverses only this step",
             ));
         }
+
         let step = only(earlier()).filter(|_| name.subject().is_empty())?;
         Some((step, "Its name says that it undoes something, and only this step can precede it"))
     }
@@ -147,12 +153,15 @@ impl<'a> Steps<'a> {
                 other.is_generic(),
             )
         };
+
         let most = candidates.iter().map(|step| merit(*step)).max()?;
         let tied = || candidates.iter().copied().filter(|step| merit(*step) == most);
+
         // A catcher may lead to the compensation of its own step, or to that of any earlier one.
-        let catching =
-            tied().filter(|step| self.machine.states[*step].handlers().any(|it| it == task));
-        let is_first = |step: &usize| tied().all(|it| it == *step || !self.precedes(it, *step));
+        let catching = tied()
+            .filter(|step| self.machine.states[*step].handlers().any(|handler| handler == task));
+        let is_first =
+            |step: &usize| tied().all(|other| other == *step || !self.precedes(other, *step));
         only(tied()).or_else(|| only(catching).filter(is_first))
     }
 }
@@ -172,6 +181,7 @@ pub(super) fn is_related(one: &Name, other: &Name) -> bool {
 }
 
 fn is_contradictory(one: &Name, other: &Name) -> bool {
-    let (one, other) = (one.subject(), other.subject());
+    let one = one.subject();
+    let other = other.subject();
     !includes(one, other) && !includes(other, one)
 }
