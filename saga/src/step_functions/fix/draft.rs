@@ -41,8 +41,9 @@ pub(super) fn states_with<'a>(branch: &'a mut Node, name: &str) -> Option<&'a mu
     if states.get(name).is_some() {
         return Some(states);
     }
-    let mut inner = states.entries_mut()?.iter_mut().flat_map(|it| branches(&mut it.value));
-    inner.find_map(|it| states_with(it, name))
+
+    let mut inner = states.entries_mut()?.iter_mut().flat_map(|entry| branches(&mut entry.value));
+    inner.find_map(|nested| states_with(nested, name))
 }
 
 fn branches(state: &mut Node) -> impl Iterator<Item = &mut Node> {
@@ -56,22 +57,25 @@ fn branches(state: &mut Node) -> impl Iterator<Item = &mut Node> {
 /// Removes the states that nothing leads to, which AWS rejects. Returns `None` if one of them does any work, or is
 /// a Fail state, on whose error a caller may rely.
 fn prune(branch: &mut Node) -> Option<()> {
-    let (mut reached, mut pending) = (BTreeSet::new(), vec![branch.str("StartAt")?]);
+    let mut reached = BTreeSet::new();
+    let mut pending = vec![branch.str("StartAt")?];
     while let Some(name) = pending.pop() {
         let state = branch.get("States")?.get(name)?;
         if reached.insert(name.to_owned()) {
             let rules =
                 [state].into_iter().chain(state.items("Choices")).chain(state.items("Catch"));
-            pending.extend(rules.filter_map(|it| it.str("Next")).chain(state.str("Default")));
+            pending.extend(rules.filter_map(|rule| rule.str("Next")).chain(state.str("Default")));
         }
     }
+
     let states = branch.get_mut("States")?.entries_mut()?;
     let is_idle = |state: &Node| matches!(state.str("Type"), Some("Succeed" | "Pass"));
-    states.retain(|it| reached.contains(&it.key) || !is_idle(&it.value));
+    states.retain(|entry| reached.contains(&entry.key) || !is_idle(&entry.value));
     if states.len() > reached.len() {
         return None;
     }
-    states.iter_mut().flat_map(|it| branches(&mut it.value)).try_for_each(prune)
+
+    states.iter_mut().flat_map(|entry| branches(&mut entry.value)).try_for_each(prune)
 }
 
 pub(super) fn error_names(rule: &Node) -> Vec<String> {
@@ -79,7 +83,7 @@ pub(super) fn error_names(rule: &Node) -> Vec<String> {
 }
 
 fn has_wildcard(rules: &[Node]) -> bool {
-    rules.iter().any(|it| error_names(it) == [ALL])
+    rules.iter().any(|rule| error_names(rule) == [ALL])
 }
 
 /// Returns a retrier for every error.
@@ -89,9 +93,9 @@ pub(super) fn retrier() -> Node {
 
 /// Returns whether a catcher passes on the error and nothing else.
 pub(super) fn drops_input(rule: &Node) -> bool {
-    let is_error = |it: &Node| canonical(it).replace(' ', "") == "{%$states.errorOutput%}";
+    let is_error = |output: &Node| canonical(output).replace(' ', "") == "{%$states.errorOutput%}";
     rule.get("Output").is_none_or(is_error)
-        && rule.get("ResultPath").is_none_or(|it| it.as_str() == Some("$"))
+        && rule.get("ResultPath").is_none_or(|path| path.as_str() == Some("$"))
 }
 
 /// Adds the field that keeps the input to a catcher, unless that builds an output of its own.
@@ -124,12 +128,14 @@ impl<'a> Draft<'a> {
         let mut all = BTreeSet::new();
         for step in self.steps() {
             let state = &self.machine.states[step];
-            let named = state.catch.iter().flat_map(|it| &it.errors);
-            let is_doubtful =
-                |it: &&String| self.case.doubts.contains(&Doubt::refuses(state.place(), it).claim);
+            let named = state.catch.iter().flat_map(|catcher| &catcher.errors);
+            let is_doubtful = |error: &&String| {
+                self.case.doubts.contains(&Doubt::refuses(state.place(), error).claim)
+            };
             for error in self.refusals(step).into_iter().chain(named.filter(is_doubtful).cloned()) {
-                let handlers = self.machine.scopes(step).filter_map(|it| self.handler(it, &error));
-                if handlers.take(1).any(|it| self.may_undo(it).contains(&step)) {
+                let handlers =
+                    self.machine.scopes(step).filter_map(|scope| self.handler(scope, &error));
+                if handlers.take(1).any(|handler| self.may_undo(handler).contains(&step)) {
                     all.insert((self.name(step), error));
                 }
             }
@@ -138,7 +144,7 @@ impl<'a> Draft<'a> {
     }
 
     pub(super) fn id(&self, name: &str) -> Option<usize> {
-        self.machine.states.iter().position(|it| it.name == name)
+        self.machine.states.iter().position(|state| state.name == name)
     }
 
     pub(super) fn name(&self, id: usize) -> String {
@@ -149,12 +155,12 @@ impl<'a> Draft<'a> {
         self.case
             .rows
             .iter()
-            .find(|it| it.task == self.machine.states[id].name)
-            .map(|it| &it.assumption)
+            .find(|row| row.task == self.machine.states[id].name)
+            .map(|row| &row.assumption)
     }
 
     pub(super) fn role(&self, id: usize) -> Option<TaskRole> {
-        self.assumption(id).map(|it| it.role)
+        self.assumption(id).map(|assumption| assumption.role)
     }
 
     pub(super) fn is_step(&self, id: usize) -> bool {
@@ -162,24 +168,26 @@ impl<'a> Draft<'a> {
     }
 
     pub(super) fn steps(&self) -> impl Iterator<Item = usize> {
-        (0..self.machine.states.len()).filter(|it| self.is_step(*it))
+        (0..self.machine.states.len()).filter(|id| self.is_step(*id))
     }
 
     /// Returns the errors that mean that a step has had no effect.
     pub(super) fn refusals(&self, step: usize) -> BTreeSet<String> {
-        let resource = self.machine.states[step].task().map(|it| &it.resource);
-        let assumed = self.assumption(step).into_iter().flat_map(|it| it.refusals.clone());
+        let resource = self.machine.states[step].task().map(|task| &task.resource);
+        let assumed =
+            self.assumption(step).into_iter().flat_map(|assumption| assumption.refusals.clone());
         let mut all: BTreeSet<String> =
             assumed.chain(resource.and_then(Resource::refusal)).collect();
+
         // DynamoDB's errors arrive with a prefix, which definitions often leave out.
         let is_bare = all.iter().eq([CONDITION_FAILED])
-            && resource.is_some_and(|it| it.service == "dynamodb");
+            && resource.is_some_and(|resource| resource.service == "dynamodb");
         all.extend(is_bare.then(|| format!("DynamoDB.{CONDITION_FAILED}")));
         all
     }
 
     pub(super) fn is_jsonata(&self, id: Option<usize>) -> bool {
-        let own = id.and_then(|it| self.nodes[it].str("QueryLanguage"));
+        let own = id.and_then(|id| self.nodes[id].str("QueryLanguage"));
         own.or_else(|| self.root.str("QueryLanguage")) == Some("JSONata")
     }
 
@@ -188,11 +196,11 @@ impl<'a> Draft<'a> {
         self.machine.states[id]
             .catch
             .iter()
-            .position(|it| errors::matched(&it.errors).contains(error))
+            .position(|catcher| errors::matched(&catcher.errors).contains(error))
     }
 
     pub(super) fn handler(&self, id: usize, error: &str) -> Option<usize> {
-        self.catcher(id, error).map(|it| self.machine.states[id].catch[it].next)
+        self.catcher(id, error).map(|index| self.machine.states[id].catch[index].next)
     }
 
     pub(super) fn state_mut(&mut self, id: usize) -> Option<&mut Node> {
@@ -205,8 +213,9 @@ impl<'a> Draft<'a> {
 
     /// Adds a state to the branch of another, and returns its name, which is `stem` with a number if that is taken.
     pub(super) fn add(&mut self, sibling: usize, stem: &str, state: Node) -> Option<String> {
-        let names = (1..).map(|it| if it == 1 { stem.into() } else { format!("{stem}{it}") });
-        let name = names.into_iter().find(|it| states_with(&mut self.root, it).is_none())?;
+        let names =
+            (1..).map(|number| if number == 1 { stem.into() } else { format!("{stem}{number}") });
+        let name = names.into_iter().find(|name| states_with(&mut self.root, name).is_none())?;
         states_with(&mut self.root, &self.machine.states[sibling].name)?.set(&name, state);
         Some(name)
     }
@@ -216,6 +225,7 @@ impl<'a> Draft<'a> {
         if super::hazards::is_unrepeatable(self.nodes[id], self.assumption(id)) {
             return Some(());
         }
+
         let rules = self.state_mut(id)?.get_or_set("Retry", list([]), &LAST_KEYS)?.items_mut()?;
         if !has_wildcard(rules) {
             rules.push(retrier());
@@ -233,12 +243,14 @@ impl<'a> Draft<'a> {
     pub(super) fn redirect(&mut self, id: usize, error: &str, next: &str) -> Option<()> {
         let keeper = self.input_keeper(id, next);
         let rules = self.state_mut(id)?.get_or_set("Catch", list([]), &LAST_KEYS)?.items_mut()?;
+
         let matches = |rule: &&mut Node| errors::matched(&error_names(rule)).contains(error);
         let Some(rule) = rules.iter_mut().find(matches) else {
             // No wildcard matches an error such as `States.DataLimitExceeded`.
             let name = if errors::matched(&[ALL.into()]).contains(error) { ALL } else { error };
             return self.single_out(id, &[name.into()], next);
         };
+
         rule.set("Next", string(next));
         add_keeper(rule, keeper);
         Some(())
@@ -258,29 +270,31 @@ impl<'a> Draft<'a> {
         old: Option<usize>,
         next: &str,
     ) -> Option<()> {
-        let old = old.map(|it| self.name(it));
+        let old = old.map(|target| self.name(target));
         let state = self.state_mut(id)?;
         if state.str("Default") == old.as_deref() {
             state.set("Default", string(next));
         }
+
         let rules = state.get_mut("Choices")?.items_mut()?.iter_mut();
         rules
-            .filter(|it| it.str("Next") == old.as_deref())
-            .for_each(|it| it.set("Next", string(next)));
+            .filter(|rule| rule.str("Next") == old.as_deref())
+            .for_each(|rule| rule.set("Next", string(next)));
         Some(())
     }
 
     /// Adds a catcher for some errors, before any other that matches them.
     pub(super) fn single_out(&mut self, id: usize, names: &[String], next: &str) -> Option<()> {
-        let errors = ("ErrorEquals", list(names.iter().map(|it| string(it))));
+        let errors = ("ErrorEquals", list(names.iter().map(|name| string(name))));
         let rule = map([errors]
             .into_iter()
             .chain(self.input_keeper(id, next))
             .chain([("Next", string(next))]));
+
         let rules = self.state_mut(id)?.get_or_set("Catch", list([]), &LAST_KEYS)?.items_mut()?;
         let comes_later = |rule: &Node| {
             let own = error_names(rule);
-            let is_matched = names.iter().any(|it| errors::matched(&own).contains(it));
+            let is_matched = names.iter().any(|name| errors::matched(&own).contains(name));
             own == [ALL] || (is_matched && names != [ALL])
         };
         rules.insert(rules.iter().position(comes_later).unwrap_or(rules.len()), rule);

@@ -33,7 +33,7 @@ impl Draft<'_> {
 
     /// Returns the step of naming the topic, if the changes have added the first alert task with a placeholder.
     pub(super) fn topic_step(&self, before: &Node) -> Option<String> {
-        let has_topic = |it| resource::text(it).contains(TOPIC);
+        let has_topic = |definition| resource::text(definition).contains(TOPIC);
         (has_topic(&self.root) && !has_topic(before)).then(|| {
             format!(
                 "Replace `{TOPIC}` with the ARN of an SNS topic that reaches an operator, \
@@ -48,19 +48,21 @@ impl Draft<'_> {
         let mut alerts: Vec<(Option<usize>, String)> = Vec::new();
         for error in errors {
             let handler = self.handler(place, error);
-            if handler.is_some_and(|it| {
-                self.machine.onward(it).into_iter().any(|it| self.is_handover(it))
-            }) {
+            let reaches_handover =
+                |start| self.machine.onward(start).into_iter().any(|id| self.is_handover(id));
+            if handler.is_some_and(reaches_handover) {
                 continue;
             }
-            let then = handler.filter(|it| self.must_follow_alert(*it));
+
+            let then = handler.filter(|id| self.must_follow_alert(*id));
             if alerts.iter().all(|(known, _)| *known != then) {
                 alerts.push((then, self.alert(place, then)?));
             }
             self.redirect(place, error, &alerts.iter().find(|(known, _)| *known == then)?.1)?;
         }
+
         for (then, alert) in alerts {
-            self.describe(&alert, then.is_some_and(|it| !self.may_undo(it).is_empty()))?;
+            self.describe(&alert, then.is_some_and(|id| !self.may_undo(id).is_empty()))?;
         }
         Some(())
     }
@@ -69,9 +71,9 @@ impl Draft<'_> {
     fn must_follow_alert(&self, handler: usize) -> bool {
         let machine = &self.machine;
         let later = machine.onward(handler);
-        let is_routine = machine.states.iter().any(|it| it.successors().contains(&handler));
-        later.iter().any(|it| machine.states[*it].task().is_some())
-            || (!is_routine && later.iter().any(|it| self.is_fail(*it)))
+        let is_routine = machine.states.iter().any(|state| state.successors().contains(&handler));
+        later.iter().any(|id| machine.states[*id].task().is_some())
+            || (!is_routine && later.iter().any(|id| self.is_fail(*id)))
     }
 
     /// Returns a handover that continues at `then` or else ends the saga, and adds one if there is none.
@@ -83,7 +85,7 @@ impl Draft<'_> {
             None => self.may_undo(*id).is_empty(),
         };
         let mut handovers =
-            self.siblings(place).into_iter().filter(|it| *it != place && self.is_handover(*it));
+            self.siblings(place).into_iter().filter(|id| *id != place && self.is_handover(*id));
         if let Some(id) = handovers.find(fits) {
             let name = self.name(id);
             if !has_own_message(self.nodes[id]) {
@@ -93,6 +95,7 @@ impl Draft<'_> {
             }
             return Some(name);
         }
+
         let name = self.add(place, ALERT, literal("null"))?;
         let (mut task, is_jsonata) = self.alert_task(&name);
         let next = match then {
@@ -103,6 +106,7 @@ impl Draft<'_> {
                 map([("Type", string("Fail")), ("Error", string("NeedsOperator"))]),
             )?,
         };
+
         if then.is_some() {
             let (key, value) = if is_jsonata {
                 ("Output", string("{% $states.input %}"))
@@ -116,6 +120,7 @@ impl Draft<'_> {
             let catcher = map([errors, (key, value), ("Next", string(&next))]);
             task.set_before("Catch", list([catcher]), &["Next", "End"]);
         }
+
         set_next(&mut task, &next);
         *self.named_mut(&name)? = task;
         Some(name)
@@ -123,10 +128,10 @@ impl Draft<'_> {
 
     /// Returns a new alert task, modelled on an existing handover if there is one, and whether it uses JSONata.
     fn alert_task(&mut self, name: &str) -> (Node, bool) {
-        let handovers = || (0..self.machine.states.len()).filter(|it| self.is_handover(*it));
-        let publisher = handovers().find(|it| self.topic(*it).is_some());
+        let handovers = || (0..self.machine.states.len()).filter(|id| self.is_handover(*id));
+        let publisher = handovers().find(|id| self.topic(*id).is_some());
         if publisher.is_none()
-            && let Some(id) = handovers().find(|it| self.nodes[*it].get("Catch").is_none())
+            && let Some(id) = handovers().find(|id| self.nodes[*id].get("Catch").is_none())
         {
             self.remaining.push(format!(
                 "Review the payload of {name}, which is a copy of {}",
@@ -134,9 +139,10 @@ impl Draft<'_> {
             ));
             return (self.nodes[id].clone(), self.is_jsonata(Some(id)));
         }
+
         let is_jsonata = self.is_jsonata(publisher);
         let topic =
-            publisher.and_then(|it| self.topic(it)).unwrap_or_else(|| ("TopicArn", string(TOPIC)));
+            publisher.and_then(|id| self.topic(id)).unwrap_or_else(|| ("TopicArn", string(TOPIC)));
         let (key, message) =
             if is_jsonata { ("Arguments", "Message") } else { ("Parameters", "Message.$") };
         let mut task = map([
@@ -145,8 +151,9 @@ impl Draft<'_> {
             (key, map([topic, (message, string(HALF_DONE))])),
             ("Retry", list([retrier()])),
         ]);
+
         for field in ["QueryLanguage", "Credentials"] {
-            if let Some(value) = publisher.and_then(|it| self.nodes[it].get(field)) {
+            if let Some(value) = publisher.and_then(|id| self.nodes[id].get(field)) {
                 task.set_before(field, value.clone(), &[key]);
             }
         }
@@ -155,40 +162,46 @@ impl Draft<'_> {
 
     /// Returns the field that names the topic of a task, if that is all that another task needs to publish there.
     fn topic(&self, id: usize) -> Option<(&'static str, Node)> {
-        let (node, task) = (self.nodes[id], self.machine.states[id].task()?);
+        let node = self.nodes[id];
+        let task = self.machine.states[id].task()?;
         let arguments = node.get("Parameters").or_else(|| node.get("Arguments"))?;
+
         let is_plain = task.resource.service == "sns"
             && node.get("InputPath").is_none()
             && ["MessageGroupId", "MessageAttributes"]
                 .iter()
-                .all(|it| !resource::canonical(arguments).contains(it));
+                .all(|key| !resource::canonical(arguments).contains(key));
         let mut keys = ["TopicArn", "TopicArn.$"].into_iter().filter(|_| is_plain);
         keys.find_map(|key| Some((key, arguments.get(key)?.clone())))
     }
 
     /// Writes the message of an alert that a fix has added, from the catchers that now lead to it.
     fn describe(&mut self, alert: &str, continues: bool) -> Option<()> {
-        let (mut names, mut has_error) = (Vec::new(), true);
+        let mut names = Vec::new();
+        let mut has_error = true;
         for entry in states_with(&mut self.root, alert)?.as_mapping()? {
-            let leads_there = |it: &&Node| it.str("Next") == Some(alert);
+            let leads_there = |rule: &&Node| rule.str("Next") == Some(alert);
             let mut catchers = entry.value.items("Catch").iter().filter(leads_there).peekable();
             if catchers.peek().is_some() {
                 // Quotes and braces would end the string or start a substitution.
                 names.push(
-                    entry.key.replace(|it: char| !it.is_alphanumeric() && !" -.".contains(it), "_"),
+                    entry.key.replace(|c: char| !c.is_alphanumeric() && !" -.".contains(c), "_"),
                 );
             }
+
             let mut rules = [&entry.value].into_iter().chain(entry.value.items("Choices"));
-            has_error &= catchers.all(|it| it.str("ResultPath") == Some(ERROR_PATH))
-                && !rules.any(|it| leads_there(&it) || it.str("Default") == Some(alert));
+            has_error &= catchers.all(|catcher| catcher.str("ResultPath") == Some(ERROR_PATH))
+                && !rules.any(|rule| leads_there(&rule) || rule.str("Default") == Some(alert));
         }
+
         let rest = if continues {
             "The rollback continues"
         } else {
             "Any later compensations have not run"
         };
         let text = format!("{HALF_DONE}{} failed. {rest}. Execution: ", names.join(" or "));
-        let Some(task) = self.named_mut(alert).filter(|it| has_own_message(it)) else {
+
+        let Some(task) = self.named_mut(alert).filter(|task| has_own_message(task)) else {
             return Some(());
         };
         if let Some(arguments) = task.get_mut("Arguments") {
@@ -198,6 +211,7 @@ impl Draft<'_> {
             );
             return Some(());
         }
+
         let message = if has_error {
             format!(
                 "States.Format('{text}{{}}. Error: {{}}', $$.Execution.Id, States.JsonToString({ERROR_PATH}))"
@@ -214,5 +228,5 @@ impl Draft<'_> {
 fn has_own_message(task: &Node) -> bool {
     let message = || task.get("Parameters")?.str("Message.$");
     let message = message().or_else(|| task.get("Arguments")?.str("Message"));
-    message.is_some_and(|it| it.contains(HALF_DONE))
+    message.is_some_and(|text| text.contains(HALF_DONE))
 }

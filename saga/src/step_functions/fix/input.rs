@@ -17,7 +17,7 @@ pub(super) const ERROR_PATH: &str = "$.error";
 
 /// Returns whether a path field is absent or selects the whole value.
 fn is_whole(node: &Node, key: &str) -> bool {
-    node.get(key).is_none_or(|it| it.as_str() == Some("$"))
+    node.get(key).is_none_or(|path| path.as_str() == Some("$"))
 }
 
 fn discards_result(node: &Node) -> bool {
@@ -27,50 +27,60 @@ fn discards_result(node: &Node) -> bool {
 /// Returns whether the output of a state is its input.
 fn passes_input(node: &Node) -> bool {
     let has_result = matches!(node.str("Type"), Some("Task" | "Parallel" | "Map"))
-        || ["Result", "Parameters"].iter().any(|it| node.get(it).is_some());
+        || ["Result", "Parameters"].iter().any(|key| node.get(key).is_some());
     is_whole(node, "OutputPath")
         && (discards_result(node)
             || (!has_result && is_whole(node, "InputPath") && is_whole(node, "ResultPath")))
+}
+
+/// Returns whether a text reads a field of the error that a catcher passes on.
+fn reads_error(text: &str) -> bool {
+    let fields = ["$.Error", "$.Cause", "input.Error", "input.Cause"];
+    let mut rests = fields.iter().flat_map(|field| text.split(field).skip(1));
+    // A longer name, such as `$.ErrorCount`, is another field.
+    rests.any(|rest| !rest.starts_with(char::is_alphanumeric))
 }
 
 impl Draft<'_> {
     /// Returns the field with which a catcher of a state passes its input on to `next`, unless that expects only the
     /// error or reads nothing.
     pub(super) fn input_keeper(&self, id: usize, next: &str) -> Option<(&'static str, Node)> {
-        let (machine, is_jsonata) = (&self.machine, self.is_jsonata(Some(id)));
-        let later = self.id(next).map(|it| machine.onward(it)).unwrap_or_default();
+        let machine = &self.machine;
+        let is_jsonata = self.is_jsonata(Some(id));
+        let later = self.id(next).map(|start| machine.onward(start)).unwrap_or_default();
         let key = if is_jsonata { "Output" } else { "ResultPath" };
+
         // AWS fails an execution that sets a path in anything but an object.
         let is_object = !self.may_lack_object(id);
-        let is_usable = |it: &&Node| {
+        let is_usable = |value: &&Node| {
             if is_jsonata {
-                canonical(it).contains("$states.input")
+                canonical(value).contains("$states.input")
             } else {
-                it.is_null() || (is_object && it.as_str() != Some("$"))
+                value.is_null() || (is_object && value.as_str() != Some("$"))
             }
         };
+
         // The states after a catcher may read the error from the place where the others put it.
-        let rules = self.nodes.iter().flat_map(|it| it.items("Catch"));
-        let mut similar = rules.filter(|it| {
-            it.str("Next").and_then(|it| self.id(it)).is_some_and(|it| later.contains(&it))
+        let rules = self.nodes.iter().flat_map(|node| node.items("Catch"));
+        let mut similar = rules.filter(|rule| {
+            rule.str("Next")
+                .and_then(|name| self.id(name))
+                .is_some_and(|target| later.contains(&target))
         });
-        if let Some(value) = similar.find_map(|it| it.get(key).filter(is_usable)) {
+        if let Some(value) = similar.find_map(|rule| rule.get(key).filter(is_usable)) {
             return Some((key, value.clone()));
         }
-        let reads_error = |text: &str| {
-            let fields = ["$.Error", "$.Cause", "input.Error", "input.Cause"];
-            let mut rests = fields.iter().flat_map(|field| text.split(field).skip(1));
-            rests.any(|it| !it.starts_with(char::is_alphanumeric))
-        };
+
         let is_silent = |id: usize| {
             matches!(machine.states[id].body, Body::Fail(..))
                 && !canonical(self.nodes[id]).contains('$')
         };
         if self.id(next).is_some_and(is_silent)
-            || later.iter().any(|it| reads_error(&canonical(self.nodes[*it])))
+            || later.iter().any(|reader| reads_error(&canonical(self.nodes[*reader])))
         {
             return None;
         }
+
         // A later task may return the list that it was given.
         let returns_list = |other: usize| {
             is_whole(self.nodes[other], "ResultPath")
@@ -93,8 +103,10 @@ impl Draft<'_> {
         self.machine.reach(start, |id, state| {
             let node = self.nodes[id];
             let catchers = node.items("Catch").iter().zip(state.handlers());
-            let mut next: Vec<usize> =
-                catchers.filter(|(it, _)| discards_result(it)).map(|(_, it)| it).collect();
+            let mut next: Vec<usize> = catchers
+                .filter(|(rule, _)| discards_result(rule))
+                .map(|(_, handler)| handler)
+                .collect();
             if passes_input(node) {
                 next.extend(state.successors());
             }
@@ -118,13 +130,15 @@ impl Draft<'_> {
         };
         let maps: States = states()
             .filter(|(_, (state, node))| iterates_input(state, node))
-            .map(|it| it.0)
+            .map(|(map, _)| map)
             .collect();
+
         let mut start = Vec::new();
         for (other, (state, node)) in states() {
             let has = |key: &str| node.get(key).is_some();
-            let is_other_value = node.get("Result").is_some_and(|it| it.as_mapping().is_none())
-                || (!state.branches().is_empty() && !has("ResultSelector"));
+            let is_other_value =
+                node.get("Result").is_some_and(|result| result.as_mapping().is_none())
+                    || (!state.branches().is_empty() && !has("ResultSelector"));
             if is_other_value && is_whole(node, "ResultPath") && is_whole(node, "OutputPath") {
                 start.extend(state.next);
             }
@@ -135,27 +149,32 @@ impl Draft<'_> {
                 start.push(other);
             }
         }
+
         self.with_same_input(start).contains(&id)
     }
 
     /// Returns whether the definition sets or reads the field `error` for anything but a caught error.
     fn uses_error_field(&self) -> bool {
         let normal = self.machine.onward(self.machine.start);
-        let mut catchers = self.nodes.iter().flat_map(|it| it.items("Catch"));
-        let is_caught = catchers.any(|it| it.str("ResultPath") == Some(ERROR_PATH));
+        let mut catchers = self.nodes.iter().flat_map(|node| node.items("Catch"));
+        let is_caught = catchers.any(|rule| rule.str("ResultPath") == Some(ERROR_PATH));
+
         self.nodes.iter().enumerate().any(|(id, node)| {
             let outputs = match node.str("Type") {
                 Some("Pass") => ["Result", "Parameters"],
                 _ => ["ResultSelector", "ItemSelector"],
             };
-            let mut outputs = outputs.iter().filter_map(|it| node.get(it));
-            let own = node.as_mapping().unwrap_or_default().iter().filter(|it| {
-                !["Catch", "Branches", "ItemProcessor", "Iterator", "Comment"].contains(&&*it.key)
+            let mut outputs = outputs.iter().filter_map(|key| node.get(key));
+
+            let own = node.as_mapping().unwrap_or_default().iter().filter(|entry| {
+                !["Catch", "Branches", "ItemProcessor", "Iterator", "Comment"]
+                    .contains(&&*entry.key)
             });
-            let text = own.map(|it| canonical(&it.value)).collect::<Vec<_>>().join(" ");
+            let text = own.map(|entry| canonical(&entry.value)).collect::<Vec<_>>().join(" ");
             let foreign = text.replace("$.error.Error", "").replace("$.error.Cause", "");
-            outputs.any(|it| it.get("error").or_else(|| it.get("error.$")).is_some())
-                || node.str("ResultPath").is_some_and(|it| mentions(it, ERROR_PATH))
+
+            outputs.any(|output| output.get("error").or_else(|| output.get("error.$")).is_some())
+                || node.str("ResultPath").is_some_and(|path| mentions(path, ERROR_PATH))
                 || foreign.contains("$.error.")
                 || (mentions(&foreign, ERROR_PATH) && (normal.contains(&id) || !is_caught))
         })

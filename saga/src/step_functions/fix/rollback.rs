@@ -28,24 +28,26 @@ impl Draft<'_> {
         let machine = &self.machine;
         let starts = machine.states[id].parent.map_or_else(
             || std::slice::from_ref(&machine.start),
-            |it| machine.states[it].branches(),
+            |parent| machine.states[parent].branches(),
         );
+
         let members = |start: &usize| {
-            machine.reach([*start], |_, it| {
-                it.successors().iter().copied().chain(it.handlers()).collect()
+            machine.reach([*start], |_, state| {
+                state.successors().iter().copied().chain(state.handlers()).collect()
             })
         };
-        starts.iter().map(members).find(|it| it.contains(&id)).unwrap_or_default()
+        starts.iter().map(members).find(|branch| branch.contains(&id)).unwrap_or_default()
     }
 
     /// Returns the steps that a task undoes.
     fn undoes(&self, id: usize) -> impl Iterator<Item = usize> {
-        self.assumption(id).into_iter().flat_map(|it| &it.undoes).filter_map(|it| self.id(it))
+        let names = self.assumption(id).into_iter().flat_map(|assumption| &assumption.undoes);
+        names.filter_map(|name| self.id(name))
     }
 
     /// Returns the steps that some path from a state undoes.
     pub(super) fn may_undo(&self, start: usize) -> States {
-        self.machine.onward(start).into_iter().flat_map(|it| self.undoes(it)).collect()
+        self.machine.onward(start).into_iter().flat_map(|id| self.undoes(id)).collect()
     }
 
     /// Returns the steps that every path from a state undoes, unless a task fails. Returns `None` if a step can run.
@@ -55,18 +57,21 @@ impl Draft<'_> {
             Body::Choice(_) => Vec::new(),
             _ => state.onward().collect(),
         });
-        let continues = machine.onward(start).into_iter().any(|it| self.is_step(it));
-        (!continues).then(|| certain.into_iter().flat_map(|it| self.undoes(it)).collect())
+
+        let continues = machine.onward(start).into_iter().any(|id| self.is_step(id));
+        (!continues).then(|| certain.into_iter().flat_map(|id| self.undoes(id)).collect())
     }
 
     /// Returns the steps that can be in effect at a state, or that are `applied`, and that its branch can undo.
     pub(super) fn exposed(&self, place: usize, applied: &States) -> States {
-        let (machine, siblings) = (&self.machine, self.siblings(place));
-        let undoable: States = siblings.iter().flat_map(|it| self.may_undo(*it)).collect();
+        let machine = &self.machine;
+        let siblings = self.siblings(place);
+        let undoable: States = siblings.iter().flat_map(|id| self.may_undo(*id)).collect();
+
         let precedes = |step: &usize| {
-            let later = |it| machine.reach([it], |_, state| state.successors().to_vec());
-            let own = machine.scopes(*step).find(|it| siblings.contains(it));
-            applied.contains(step) || own.is_some_and(|it| later(it).contains(&place))
+            let later = |start| machine.reach([start], |_, state| state.successors().to_vec());
+            let own = machine.scopes(*step).find(|scope| siblings.contains(scope));
+            applied.contains(step) || own.is_some_and(|scope| later(scope).contains(&place))
         };
         undoable.into_iter().filter(precedes).collect()
     }
@@ -77,18 +82,20 @@ impl Draft<'_> {
 
     /// Returns whether exactly one transition leads to a state.
     fn has_one_entry(&self, id: usize) -> bool {
-        let targets = self.machine.states.iter().flat_map(|it| it.onward().chain(it.handlers()));
-        targets.filter(|it| *it == id).count() == 1
+        let targets =
+            self.machine.states.iter().flat_map(|state| state.onward().chain(state.handlers()));
+        targets.filter(|target| *target == id).count() == 1
     }
 
     /// Returns whether the states from `start` on reach a goal as they are.
     fn meets(&self, start: usize, goal: &Goal) -> bool {
         let later = self.machine.onward(start);
-        let mut ends = later.iter().filter(|it| self.machine.states[**it].successors().is_empty());
-        self.undone(start).is_some_and(|it| it.is_superset(&goal.needed))
+        let mut ends = later.iter().filter(|id| self.machine.states[**id].successors().is_empty());
+
+        self.undone(start).is_some_and(|undone| undone.is_superset(&goal.needed))
             && self.may_undo(start).is_disjoint(&goal.spared)
             && !later.contains(&goal.place)
-            && (!goal.needed.is_empty() || ends.all(|it| self.is_fail(*it)))
+            && (!goal.needed.is_empty() || ends.all(|end| self.is_fail(*end)))
     }
 
     /// Returns the state that starts the shortest existing rollback.
@@ -97,46 +104,56 @@ impl Draft<'_> {
             let state = &self.machine.states[*id];
             self.role(*id) == Some(TaskRole::Compensation) || !state.branches().is_empty()
         };
-        let starts =
-            self.siblings(goal.place).into_iter().filter(acts).filter(|it| self.meets(*it, goal));
-        starts.min_by_key(|it| (self.may_undo(*it).len(), self.machine.onward(*it).len()))
+        let starts = self
+            .siblings(goal.place)
+            .into_iter()
+            .filter(acts)
+            .filter(|start| self.meets(*start, goal));
+        starts.min_by_key(|start| (self.may_undo(*start).len(), self.machine.onward(*start).len()))
     }
 
     /// Returns the state that a transition must lead to instead of `current`, after building the rollback if need be.
     pub(super) fn rollback(&mut self, goal: &Goal, current: Option<usize>) -> Option<String> {
-        if let Some(current) = current.filter(|it| self.meets(*it, goal)) {
+        if let Some(current) = current.filter(|id| self.meets(*id, goal)) {
             return Some(self.name(current));
         }
-        if current.is_some_and(|it| self.has_unexplained_work(it)) {
+        if current.is_some_and(|id| self.has_unexplained_work(id)) {
             return None;
         }
         if let Some(end) =
-            current.filter(|it| goal.copies && self.is_fail(*it) && self.has_one_entry(*it))
+            current.filter(|id| goal.copies && self.is_fail(*id) && self.has_one_entry(*id))
         {
             return self.copies_before(end, goal);
         }
+
         // A task that only this transition leads to stays, and the rollback continues after it.
-        let is_bypassed = |id: &usize| {
-            let is_passed =
-                self.existing(goal).is_some_and(|it| self.machine.onward(it).contains(id));
-            let mut own = std::iter::successors(Some(*id), |it| self.machine.states[*it].next)
-                .take(self.machine.states.len())
-                .take_while(|it| self.has_one_entry(*it));
-            !is_passed && own.any(|it| self.machine.states[it].task().is_some())
-        };
-        match current.filter(is_bypassed) {
+        match current.filter(|id| self.would_bypass_task(*id, goal)) {
             Some(head) => self.extend(head, goal),
             None => self.build(goal),
         }
+    }
+
+    /// Returns whether the rollback for a goal would skip a task that only the transition to `head` leads to.
+    fn would_bypass_task(&self, head: usize, goal: &Goal) -> bool {
+        let machine = &self.machine;
+        let is_passed =
+            self.existing(goal).is_some_and(|start| machine.onward(start).contains(&head));
+
+        // The limit ends the walk if the states form a loop.
+        let mut own = std::iter::successors(Some(head), |id| machine.states[*id].next)
+            .take(machine.states.len())
+            .take_while(|id| self.has_one_entry(*id));
+        !is_passed && own.any(|id| machine.states[id].task().is_some())
     }
 
     /// Returns whether nothing undoes a step after a handler, nor one before it. The later step may really be the
     /// missing compensation, so no edit may bypass it.
     fn has_unexplained_work(&self, handler: usize) -> bool {
         let later = self.machine.onward(handler);
-        let mut unpaired = self.steps().filter(|it| self.compensation(*it).is_none());
-        later.iter().any(|it| self.is_step(*it) && self.compensation(*it).is_none())
-            && unpaired.any(|it| !later.contains(&it) && self.machine.after(it).contains(&handler))
+        let mut unpaired = self.steps().filter(|step| self.compensation(*step).is_none());
+        later.iter().any(|id| self.is_step(*id) && self.compensation(*id).is_none())
+            && unpaired
+                .any(|step| !later.contains(&step) && self.machine.after(step).contains(&handler))
     }
 
     /// Builds a rollback from copies, so that it ends in a Fail state that nothing else leads to.
@@ -149,13 +166,14 @@ impl Draft<'_> {
 
     /// Returns the step to undo first.
     fn last_step(&self, goal: &Goal) -> Option<usize> {
-        goal.needed.iter().copied().min_by_key(|it| {
-            self.machine.after(*it).into_iter().filter(|it| self.is_step(*it)).count()
+        goal.needed.iter().copied().min_by_key(|step| {
+            self.machine.after(*step).into_iter().filter(|id| self.is_step(*id)).count()
         })
     }
 
     fn build(&mut self, goal: &Goal) -> Option<String> {
         let Some(last) = self.last_step(goal) else { return self.ending(goal.place) };
+
         if let Some(start) = self.existing(goal) {
             Some(self.name(start))
         } else if goal.copies {
@@ -175,13 +193,15 @@ impl Draft<'_> {
     /// Continues the chain from `head` with the compensations that it lacks, and returns the name of `head`.
     fn extend(&mut self, head: usize, goal: &Goal) -> Option<String> {
         let states = &self.machine.states;
-        let chain = std::iter::successors(Some(head), |it| states[*it].next).take(states.len());
-        let chain: Vec<usize> = chain.take_while(|it| !self.is_ending(*it)).collect();
+        let chain = std::iter::successors(Some(head), |id| states[*id].next).take(states.len());
+        let chain: Vec<usize> = chain.take_while(|id| !self.is_ending(*id)).collect();
+
         let is_undoing =
             |id: &usize| self.undoes(*id).next().is_some() || !states[*id].branches().is_empty();
         let first = chain.iter().rposition(is_undoing).unwrap_or(0);
-        let own = chain.get(first + 1..)?.iter().take_while(|it| self.has_one_entry(**it));
+        let own = chain.get(first + 1..)?.iter().take_while(|id| self.has_one_entry(**id));
         let tail = *own.last().or_else(|| chain.get(first))?;
+
         let next = self.build(&goal.without(&self.undone(head)?))?;
         set_next(self.state_mut(tail)?, &next);
         Some(self.name(head))
@@ -194,7 +214,7 @@ impl Draft<'_> {
 
     /// Returns the first task that undoes a step.
     fn compensation(&self, step: usize) -> Option<usize> {
-        (0..self.machine.states.len()).find(|it| self.undoes(*it).any(|it| it == step))
+        (0..self.machine.states.len()).find(|task| self.undoes(*task).any(|undone| undone == step))
     }
 
     /// Adds a copy of a step's compensation that continues at `next`, and returns its name.
@@ -214,17 +234,20 @@ impl Draft<'_> {
     pub(super) fn discard_results(&mut self, place: usize) -> Option<()> {
         for id in self.machine.after(place) {
             let state = &self.machine.states[id];
-            let later = state.next.map(|it| self.machine.onward(it)).unwrap_or_default();
+            let later = state.next.map(|next| self.machine.onward(next)).unwrap_or_default();
             let is_read = |field: &str| {
-                later.iter().any(|it| canonical(self.nodes[*it]).contains(&format!(".{field}")))
+                later
+                    .iter()
+                    .any(|reader| canonical(self.nodes[*reader]).contains(&format!(".{field}")))
             };
             let fields: Option<Vec<_>> =
-                state.task().and_then(|it| Some(it.resource.result_fields()?.collect()));
+                state.task().and_then(|task| Some(task.resource.result_fields()?.collect()));
             let keys = ["ResultPath", "OutputPath", "ResultSelector", "Output"];
             let is_discarded = self.role(id) == Some(TaskRole::Compensation)
-                && later.iter().any(|it| self.machine.states[*it].task().is_some())
-                && fields.is_some_and(|it| !it.into_iter().any(is_read))
-                && keys.iter().all(|it| self.nodes[id].get(it).is_none());
+                && later.iter().any(|other| self.machine.states[*other].task().is_some())
+                && fields.is_some_and(|fields| !fields.into_iter().any(is_read))
+                && keys.iter().all(|key| self.nodes[id].get(key).is_none());
+
             if is_discarded && self.is_jsonata(Some(id)) {
                 self.set(id, "Output", string("{% $states.input %}"))?;
             } else if is_discarded {
@@ -238,13 +261,15 @@ impl Draft<'_> {
     fn ending(&mut self, place: usize) -> Option<String> {
         let siblings = self.siblings(place);
         let after = |role| -> States {
-            let tasks = siblings.iter().filter(|it| self.role(**it) == Some(role));
-            tasks.flat_map(|it| self.machine.onward(*it)).collect()
+            let tasks = siblings.iter().filter(|id| self.role(**id) == Some(role));
+            tasks.flat_map(|id| self.machine.onward(*id)).collect()
         };
-        let (rolled_back, handed_over) = (after(TaskRole::Compensation), after(TaskRole::Handover));
-        let fails = || siblings.iter().copied().filter(|it| self.is_fail(*it));
-        let usual = fails().find(|it| rolled_back.contains(it));
-        match usual.or_else(|| fails().find(|it| !handed_over.contains(it))) {
+        let rolled_back = after(TaskRole::Compensation);
+        let handed_over = after(TaskRole::Handover);
+
+        let fails = || siblings.iter().copied().filter(|id| self.is_fail(*id));
+        let usual = fails().find(|id| rolled_back.contains(id));
+        match usual.or_else(|| fails().find(|id| !handed_over.contains(id))) {
             Some(id) => Some(self.name(id)),
             None => self.add(
                 place,
