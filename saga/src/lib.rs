@@ -48,6 +48,7 @@ mod skips;
 mod step_functions;
 mod templates;
 mod unsupported;
+mod words;
 mod yaml;
 
 pub use account::{Account, Fate};

@@ -1,7 +1,10 @@
 //! States what a recording has and has not tried.
 
 use super::recording::Recording;
-use crate::error::{printable, quoted};
+use crate::{
+    error::{printable, quoted},
+    words::listed,
+};
 
 /// The number of ranges of lines that a note lists.
 const MAX_RANGES: usize = 20;
@@ -27,10 +30,11 @@ pub(super) fn waivers(recording: &Recording) -> Option<String> {
     }
     let calls = recording.declared.iter().filter(|it| it.timeout_removed);
     let names: Vec<String> = calls.map(|it| quoted(&it.name)).collect();
-    Some(match names.split_last()? {
-        (only, []) => format!("{only} never times out"),
-        (last, rest) => format!("{} and {last} never time out", rest.join(", ")),
-    })
+    match names.as_slice() {
+        [] => None,
+        [only] => Some(format!("{only} never times out")),
+        _ => Some(format!("{} never time out", listed(&names, "and"))),
+    }
 }
 
 fn unreached(lines: &[u32]) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Groups the findings of a state machine by the edit that fixes them.
 
 use super::MachineReview;
-use crate::Fix;
+use crate::{Fix, words::listed};
 
 impl MachineReview {
     /// Returns the indices of the defects that one edit fixes, with that edit, in the order of their first defects. A
@@ -25,10 +25,11 @@ impl MachineReview {
             let mut indices = indices.to_vec();
             indices.sort_unstable();
             let numbers: Vec<String> = indices.iter().map(|it| (it + first).to_string()).collect();
-            Some(match numbers.split_last()? {
-                (only, []) => format!("{noun} {only}"),
-                (last, others) => format!("{noun}s {} and {last}", others.join(", ")),
-            })
+            match numbers.as_slice() {
+                [] => None,
+                [only] => Some(format!("{noun} {only}")),
+                _ => Some(format!("{noun}s {}", listed(&numbers, "and"))),
+            }
         };
         let defects = phrase("defect", &fix.defects, 1);
         let requirements = phrase("requirement", &fix.requirements, self.report.defects.len() + 1);

@@ -14,6 +14,7 @@ use crate::{
     encoding::EngineFailure,
     error, privacy,
     step_functions::errors::{ALL, TASK_FAILED},
+    words::listed,
 };
 
 const KEEP_INPUT: &str = "`\"ResultPath\": \"$.error\"` in JSONPath, or `\"Output\": \"{% $states.input %}\"` in JSONata";
@@ -108,11 +109,7 @@ fn errors(finding: &Finding) -> String {
     let name =
         |it: &String| if it == TASK_FAILED { "an unlisted error".into() } else { it.clone() };
     let names: Vec<String> = finding.errors.iter().map(name).collect();
-    match names.split_last() {
-        None => "its errors".into(),
-        Some((only, [])) => only.clone(),
-        Some((last, rest)) => format!("{} or {last}", rest.join(", ")),
-    }
+    if names.is_empty() { "its errors".into() } else { listed(&names, "or") }
 }
 
 fn quoted(name: &str) -> String {
