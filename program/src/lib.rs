@@ -10,6 +10,7 @@ mod rules;
 mod saga_kit;
 mod session;
 mod task;
+mod words;
 
 pub use job::{
     CheckOutcome, CheckResult, CrashMapReply, CrashMapRequest, Job, JobProgress, JsonJob, Outcome,

@@ -1,7 +1,5 @@
 //! Describes a broken rule: its sentence, the handler, and what the handler did instead.
 
-use std::borrow::Borrow;
-
 use coordinator_core::{protocol::wire::canonical, scenario::Link};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -12,7 +10,7 @@ use super::{
     process::effects_of,
     sentences,
 };
-use crate::Session;
+use crate::{Session, words::listed};
 
 /// The maximum number of effects and of functions that are described for one reaction, and of earlier reactions.
 const MAX_EFFECTS: usize = 8;
@@ -49,16 +47,6 @@ fn line_of(value: &Value) -> Option<u32> {
 
 fn is_name(text: &str) -> bool {
     !text.is_empty() && text.chars().all(|it| it.is_alphanumeric() || it == '_')
-}
-
-/// Joins phrases with commas and a final "and".
-fn listed<T: Borrow<str>>(phrases: &[T]) -> String {
-    match phrases {
-        [first @ .., last] if !first.is_empty() => {
-            format!("{} and {}", first.join(", "), last.borrow())
-        }
-        _ => phrases.concat(),
-    }
 }
 
 /// Returns the name of the Python function or JavaScript method that contains a line.
@@ -115,7 +103,9 @@ impl Writer<'_> {
             return Some(format!("{verb} `{}`", label(kind_of(record), record)));
         }
         if effect.get("dest").is_some() {
-            let to = listed(&group.iter().filter_map(|it| it["dest"].as_str()).collect::<Vec<_>>());
+            let recipients: Vec<_> =
+                group.iter().filter_map(|effect| effect["dest"].as_str()).collect();
+            let to = listed(&recipients, "and");
             return Some(format!(
                 "sent {} to {to}",
                 label(kind_of(&effect["body"]), &effect["body"])
@@ -155,7 +145,7 @@ impl Writer<'_> {
                 format!("raised the error “{}”", error.chars().take(200).collect::<String>())
             }
             None if effects.is_empty() => "sent and wrote nothing".into(),
-            None => listed(&effects),
+            None => listed(&effects, "and"),
         };
         let subject = handler.map_or_else(|| "its handler".into(), |it| format!("`{it}`"));
         format!("When {} {}, {subject} {did}.", self.name, Self::input(input))
@@ -204,7 +194,7 @@ impl Finding {
         let mut helpers = self.helpers(session, source);
         helpers.retain(|it| !what.contains(&format!("in {it}")));
         if !helpers.is_empty() {
-            what = format!("{what} The handler also called {}.", listed(&helpers));
+            what = format!("{what} The handler also called {}.", listed(&helpers, "and"));
         }
         if let Some(silent) = silent_step(earlier, last) {
             what = format!("{} {what}", writer.reaction(silent, false));

@@ -7,7 +7,7 @@ use coordinator_core::{
 };
 
 use super::{Task, TaskCheck};
-use crate::{Error, job::sentence, rules::MAX_SIZE};
+use crate::{Error, job::sentence, rules::MAX_SIZE, words::listed};
 
 /// The maximum number of random runs in one check.
 const MAX_RUNS: u32 = 1_000_000;
@@ -115,8 +115,8 @@ impl Widest {
         parts.extend(self.is_asynchronous.then(|| "early timeouts".into()));
         match parts.as_slice() {
             [size] => format!("up to {size} and no faults"),
-            [first @ .., last] => format!("up to {} or {last}", first.join(", ")),
             [] => String::new(),
+            _ => format!("up to {}", listed(&parts, "or")),
         }
     }
 }
