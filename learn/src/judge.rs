@@ -15,6 +15,7 @@ use crate::{
     blocks::{Break, Choice, Fix, Hint, Hunt, Predict, Repair, Suspect},
     edit::{Edited, with_lines},
     run::{self, RunError},
+    words::alternatives,
 };
 
 /// The entry in [`Break::may`] that allows changing votes.
@@ -146,9 +147,7 @@ fn indifferent(goal: &str) -> Option<String> {
         [("faults", "faults"), ("messages", "messages"), ("forced_writes", "forced writes")];
     let left: Vec<&str> =
         costs.iter().filter(|(name, _)| !goal.contains(name)).map(|(_, words)| *words).collect();
-    let (last, rest) = left.split_last()?;
-    let rest = if rest.is_empty() { String::new() } else { format!("{} or ", rest.join(", ")) };
-    Some(format!("You can use any number of {rest}{last}."))
+    Some(format!("You can use any number of {}.", alternatives(&left)?))
 }
 
 /// The cost of a solution, for comparison with other solutions.
@@ -240,10 +239,7 @@ impl Break {
     /// Describes the allowed interventions, or returns `None` if all are allowed.
     pub fn offers(&self) -> Option<String> {
         let words: Vec<&str> = self.may.as_ref()?.iter().filter_map(|id| offer(id)).collect();
-        Some(match words.split_last()? {
-            (only, []) => format!("You may {only}."),
-            (last, rest) => format!("You may {} or {last}.", rest.join(", ")),
-        })
+        Some(format!("You may {}.", alternatives(&words)?))
     }
 
     /// Returns the entries of `may` that are not known fault kinds.

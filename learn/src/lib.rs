@@ -34,4 +34,5 @@ pub mod solution;
 pub mod stage;
 pub mod submissions;
 pub mod task_link;
+mod words;
 mod wrong_guess;
