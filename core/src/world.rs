@@ -56,6 +56,7 @@ impl<P: Machine> World<P> {
                 rival: Rival::Absent,
             }
         };
+
         Self { nodes: setup.ids().map(boot).collect(), network: Network::default(), begun: false }
     }
 
@@ -78,7 +79,7 @@ impl<P: Machine> World<P> {
     pub(crate) fn is_idle(&self) -> bool {
         let mut running = self.nodes.iter().filter_map(|node| node.running.as_ref());
         self.network.flights().is_empty()
-            && running.all(|it| it.work.is_empty() && it.queue.is_empty())
+            && running.all(|process| process.work.is_empty() && process.queue.is_empty())
     }
 
     /// Returns a snapshot that contains only the status of each process.
@@ -122,9 +123,11 @@ impl<P: Machine> World<P> {
         let Some(running) = &mut self.nodes[id.index()].running else {
             return;
         };
+
         let mut outbox = Outbox::default();
         P::step(Context::new(setup, id), &mut running.state, input, &mut outbox);
         running.queue.extend(outbox.drain());
+
         self.plan(setup, id, out);
         self.settle(setup, id, out);
     }
@@ -138,6 +141,7 @@ impl<P: Machine> World<P> {
         let node = &mut self.nodes[id.index()];
         let running = node.running.as_mut().ok_or(ActionError::Down(id))?;
         let effect = running.queue.pop_front().ok_or(ActionError::Idle(id))?;
+
         match effect {
             Effect::Send { to, message, again } => {
                 self.send(setup, (id, to), message, again, out);
@@ -158,6 +162,7 @@ impl<P: Machine> World<P> {
                 unreachable!("settle leaves nothing in front that takes no time")
             }
         }
+
         self.settle(setup, id, out);
         Ok(())
     }
@@ -171,8 +176,11 @@ impl<P: Machine> World<P> {
         again: bool,
         out: &mut dyn Observer,
     ) -> MessageId {
-        let (name, phase, vote) = (message.name_in(setup), message.phase(), message.vote());
+        let name = message.name_in(setup);
+        let phase = message.phase();
+        let vote = message.vote();
         let local = setup.is_local(from, to);
+
         let message = self.network.send(from, to, message);
         out.see(Event::Sent { message, from, to, name, phase, vote, again, local });
         message
@@ -189,6 +197,7 @@ impl<P: Machine> World<P> {
         if !setup.share_host(from, to) && !self.network.connects(from, to) {
             return self.lose(id, Loss::Cut, out);
         }
+
         let node = self.node(to);
         if node.running.is_none() {
             return self.lose(id, Loss::ReceiverDown, out);
@@ -196,6 +205,7 @@ impl<P: Machine> World<P> {
         if !node.is_idle() {
             return Err(ActionError::Busy(to));
         }
+
         let flight = self.network.take(id).ok_or(ActionError::NotInFlight)?;
         out.see(Event::Received { message: id, process: to });
         self.input(setup, to, Input::Message { from, message: flight.message }, out);
@@ -224,6 +234,7 @@ impl<P: Machine> World<P> {
         let running = self.idle(id)?;
         let place = running.work.iter().position(|other| *other == work);
         running.work.remove(place.ok_or(ActionError::OtherWork(id))?);
+
         out.see(Event::WorkEnded { process: id, work, outcome });
         self.input(setup, id, Input::Finished { work, outcome }, out);
         Ok(())
@@ -239,6 +250,7 @@ impl<P: Machine> World<P> {
         let running = self.idle(id)?;
         let place = running.timers.iter().position(|timer| timer.kind == kind);
         let timer = running.timers.remove(place.ok_or(ActionError::NotArmed(id))?);
+
         out.see(Event::TimedOut { process: id, timer });
         self.input(setup, id, Input::Timeout(timer.typed()), out);
         Ok(())
@@ -257,8 +269,9 @@ impl<P: Machine> World<P> {
         if !out.watches() || running.queue.is_empty() {
             return;
         }
+
         let plan: Vec<Planned> =
-            running.queue.iter().filter_map(|it| planned::<P>(setup, it)).collect();
+            running.queue.iter().filter_map(|effect| planned::<P>(setup, effect)).collect();
         if !plan.is_empty() {
             out.see(Event::Planned { process: id, plan });
         }
@@ -270,6 +283,7 @@ impl<P: Machine> World<P> {
         let Some(running) = &mut node.running else {
             return;
         };
+
         while let Some(Effect::Arm(_) | Effect::Disarm(_) | Effect::Note(_)) = running.queue.front()
         {
             match running.queue.pop_front() {
@@ -285,10 +299,12 @@ impl<P: Machine> World<P> {
                         out.see(Event::Disarmed { process: id, kind });
                     }
                 }
-                Some(Effect::Note(what)) => out.see(Event::Noted { process: id, note: what }),
+                Some(Effect::Note(note)) => out.see(Event::Noted { process: id, note }),
                 _ => {}
             }
         }
+
+        // Observers see a new state only once the records that it depends on are written.
         if !running.has_unwritten() {
             let status = P::status(Context::new(setup, id), &running.state);
             if status != node.status {
@@ -299,6 +315,7 @@ impl<P: Machine> World<P> {
                 node.status = status;
             }
         }
+
         self.grant(id, out);
     }
 
@@ -325,6 +342,7 @@ impl World<Erased> {
         let mut outbox = Outbox::default();
         let result = running.state.with(&mut outbox, code);
         running.queue.extend(outbox.drain());
+
         while self.advance(setup, id, out).is_ok() {}
         self.settle(setup, id, out);
         result

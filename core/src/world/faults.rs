@@ -22,11 +22,11 @@ impl<P: Machine> World<P> {
     ) -> Result<(), ActionError> {
         match *fault {
             Fault::Drop(id) => {
-                self.crosses(setup, id)?;
+                self.check_remote(setup, id)?;
                 self.lose(id, Loss::Dropped, out)
             }
             Fault::Duplicate(id) => {
-                self.crosses(setup, id)?;
+                self.check_remote(setup, id)?;
                 let copy = self.network.duplicate(id).ok_or(ActionError::NotInFlight)?;
                 out.see(Event::Duplicated { message: id, copy });
                 Ok(())
@@ -34,9 +34,8 @@ impl<P: Machine> World<P> {
             Fault::Crash(id) => self.crash(setup, id, out),
             Fault::Recover(id) => self.recover(setup, id, out),
             Fault::Cut { from, to, both_ways } => {
-                for (from, to) in
-                    [(from, to), (to, from)].into_iter().take(1 + usize::from(both_ways))
-                {
+                let links = [(from, to), (to, from)];
+                for (from, to) in links.into_iter().take(1 + usize::from(both_ways)) {
                     self.network.cut(from, to);
                     out.see(Event::Cut { from, to });
                 }
@@ -83,21 +82,23 @@ impl<P: Machine> World<P> {
                 self.set_back(process, records.into(), fault, out)
             }
             Fault::FailWrite(process) => {
-                self.forces(process)?;
+                self.next_forced_record(process)?;
                 out.see(Event::Fault { process, fault: *fault });
                 self.crash(setup, process, out)
             }
             Fault::UncertainWrite(process) => {
-                let record = self.forces(process)?.clone();
+                let record = self.next_forced_record(process)?.clone();
                 out.see(wrote(process, &record, true));
                 let node = &mut self.nodes[process.index()];
                 node.log.force(record);
+
                 // The record is durable, so the notes that follow it take effect even though the writer sees an error.
                 let after = node.running.iter().flat_map(|running| running.queue.iter().skip(1));
                 for effect in after {
-                    let Effect::Note(seen) = effect else { break };
-                    out.see(Event::Noted { process, note: *seen });
+                    let Effect::Note(note) = effect else { break };
+                    out.see(Event::Noted { process, note: *note });
                 }
+
                 out.see(Event::Fault { process, fault: *fault });
                 self.crash(setup, process, out)
             }
@@ -106,7 +107,7 @@ impl<P: Machine> World<P> {
     }
 
     /// Checks that a message is in flight between two machines, where faults can affect it.
-    fn crosses(&self, setup: &Setup, id: MessageId) -> Result<(), ActionError> {
+    fn check_remote(&self, setup: &Setup, id: MessageId) -> Result<(), ActionError> {
         let flight = self.network.flight(id).ok_or(ActionError::NotInFlight)?;
         if setup.is_local(flight.from, flight.to) {
             return Err(ActionError::Local);
@@ -124,6 +125,7 @@ impl<P: Machine> World<P> {
         if machine.all(|process| self.node(process).running.is_none()) {
             return Err(ActionError::DownAlready(id));
         }
+
         for process in setup.on_host_of(id) {
             let node = &mut self.nodes[process.index()];
             if node.running.take().is_some() {
@@ -144,15 +146,19 @@ impl<P: Machine> World<P> {
         if machine.all(|process| self.node(process).running.is_some()) {
             return Err(ActionError::Up(id));
         }
+
         for process in setup.on_host_of(id) {
             let node = &mut self.nodes[process.index()];
             if node.running.is_none() {
                 let cx = Context::new(setup, process);
                 node.running = Some(Running::boot(cx, node.log.records()));
-                let (status, was) = (unobserved(Status::RECOVERING), node.status.outcome_status);
+
+                let status = unobserved(Status::RECOVERING);
+                let was = node.status.outcome_status;
                 node.status = status.clone();
                 out.see(Event::Recovered { process });
                 out.see(Event::Changed { process, status, was });
+
                 self.plan(setup, process, out);
                 self.settle(setup, process, out);
             }
@@ -161,7 +167,7 @@ impl<P: Machine> World<P> {
     }
 
     /// Returns the record that a process is about to force.
-    fn forces(&self, process: ProcessId) -> Result<&P::Record, ActionError> {
+    fn next_forced_record(&self, process: ProcessId) -> Result<&P::Record, ActionError> {
         match self.node(process).next_effect() {
             Some(Effect::Force(record)) => Ok(record),
             _ => Err(ActionError::NoForce(process)),
@@ -183,6 +189,7 @@ impl<P: Machine> World<P> {
         if records >= node.log.records().len() {
             return Err(ActionError::ShortLog(process));
         }
+
         node.log.set_back(records);
         out.see(Event::Fault { process, fault: *fault });
         Ok(())
@@ -196,6 +203,7 @@ impl<P: Machine> World<P> {
         if node.rival != Rival::Absent {
             return Err(ActionError::Wanted(id));
         }
+
         node.rival = Rival::Waiting;
         out.see(Event::RivalWaits { process: id });
         self.grant(id, out);

@@ -74,9 +74,9 @@ impl<M: Clone> Network<M> {
 
     /// Heals all cuts, and returns whether there were any.
     pub fn heal(&mut self) -> bool {
-        let cut = !self.cuts.is_empty();
+        let was_cut = !self.cuts.is_empty();
         self.cuts.clear();
-        cut
+        was_cut
     }
 
     /// Returns whether a message would get through.

@@ -63,7 +63,9 @@ impl<P: Protocol> Node<P> {
                 }
             }
         }
+
         self.log.for_each(|record| P::rename_record(record, names));
+
         for fact in &mut self.status.facts {
             if let FactValue::Processes(set) = &mut fact.value {
                 *set = names.of_all(*set);

@@ -61,15 +61,18 @@ impl<R> StableLog<R> {
     where
         R: PartialEq,
     {
+        // A crash may keep any prefix of the lazy records, so only adjacent copies among them are merged.
         let mut lazy = self.records.split_off(self.stable);
         let repeat = lazy.windows(2).position(|pair| pair[0] == pair[1]);
         let mut removed = repeat.map(|place| lazy.remove(place));
         lazy.dedup();
+
         for place in (0..self.stable).rev() {
             if self.records[place + 1..].contains(&self.records[place]) {
                 removed = Some(self.records.remove(place));
             }
         }
+
         self.stable = self.records.len();
         self.records.append(&mut lazy);
         removed
@@ -85,9 +88,11 @@ impl<R> StableLog<R> {
             let is_stable = place < self.stable;
             let (start, end) =
                 if is_stable { (0, self.stable) } else { (self.stable, self.records.len()) };
-            let copies = |part: &[R]| part.iter().filter(|it| **it == self.records[place]).count();
-            let (older, newer) =
-                (copies(&self.records[start..place]), copies(&self.records[place + 1..end]));
+            let record = &self.records[place];
+            let copies = |part: &[R]| part.iter().filter(|other| *other == record).count();
+            let older = copies(&self.records[start..place]);
+            let newer = copies(&self.records[place + 1..end]);
+
             if older >= OLDEST_COPIES && OLDEST_COPIES + newer >= most {
                 self.records.remove(place);
                 self.stable -= usize::from(is_stable);
