@@ -52,6 +52,7 @@ pub fn edited(scenario: &Scenario, change: impl FnOnce(&mut Draft)) -> Edited {
     let anchored = anchored(scenario);
     let mut draft = anchored.draft();
     change(&mut draft);
+
     let same = Draft { interventions: scenario.interventions.clone(), ..draft.clone() };
     if same == **scenario {
         return Edited { draft: anchored.draft(), left_out: vec![] };
@@ -64,7 +65,8 @@ pub fn edited(scenario: &Scenario, change: impl FnOnce(&mut Draft)) -> Edited {
 fn carried(scenario: &Scenario, mut draft: Draft) -> Edited {
     let participants = draft.votes.len();
     let slow = &mut draft.environment.slow;
-    *slow = slow.filter(|it| usize::from(it.participant) <= participants);
+    *slow = slow.filter(|slow| usize::from(slow.participant) <= participants);
+
     // Notes that the edit itself supplied already refer to the new scenario, so only unchanged notes are converted.
     let notes = (draft.notes == scenario.notes).then(|| core::mem::take(&mut draft.notes));
     let Ok(calm) = (Draft { interventions: vec![], ..draft.clone() }).build() else {
@@ -73,9 +75,12 @@ fn carried(scenario: &Scenario, mut draft: Draft) -> Edited {
         let notes = notes.unwrap_or(draft.notes);
         return Edited { draft: Draft { interventions, notes, ..draft }, left_out: vec![] };
     };
-    let (before, mut after) = (played(scenario), played(&calm));
+
+    let before = played(scenario);
+    let mut after = played(&calm);
     let mut places: Vec<usize> = (0..scenario.interventions.len()).collect();
     places.sort_by_key(|place| step_of(&before, *place).unwrap_or(u32::MAX));
+
     let mut carried = vec![None; places.len()];
     let mut left_out = Vec::new();
     let mut left = MAX_REPLAYED_STEPS;
@@ -87,22 +92,27 @@ fn carried(scenario: &Scenario, mut draft: Draft) -> Edited {
                 left_out.push((place, LeftOut { intervention, why }));
             }
         }
+
         // Simulate again, because this fault changes later messages: a lost vote turns the decision into ABORT.
         let interventions = carried.iter().flatten().cloned().collect();
         let so_far = Draft { interventions, ..calm.draft() }.build();
         if let (Ok(so_far), Some(fewer)) = (so_far, left.checked_sub(cost(&after))) {
-            (after, left) = (played(&so_far), fewer);
+            after = played(&so_far);
+            left = fewer;
         }
     }
+
     left_out.sort_by_key(|(place, _)| *place);
     let interventions = carried.into_iter().flatten().collect();
-    let left_out = left_out.into_iter().map(|(_, it)| it).collect();
+    let left_out = left_out.into_iter().map(|(_, omitted)| omitted).collect();
+
     if let Some(mut notes) = notes {
         for note in &mut notes.list {
             note.trigger = carried_trigger(&note.trigger, &calm, (&before, &after));
         }
         draft.notes = notes;
     }
+
     Edited { draft: Draft { interventions, ..draft }, left_out }
 }
 
@@ -119,6 +129,7 @@ fn moved(
     let name = |original: &_, carried, named| {
         counterpart(before, after, *original, carried, named).unwrap_or(carried)
     };
+
     let there = scenario.carry(intervention, calm, &name).or_else(|why| {
         // The fault may still apply if only the process named by its trigger is missing.
         let alone = Intervention { trigger: Trigger::Step(0), fault: intervention.fault };
@@ -127,6 +138,7 @@ fn moved(
         let trigger = after_vote_elsewhere((before, after), place, process).ok_or(why)?;
         Ok(Intervention { trigger, ..there })
     })?;
+
     let trigger = trigger_instead(before, after, place, &there, left);
     Ok(Intervention { trigger: trigger.unwrap_or(there.trigger), fault: there.fault })
 }
@@ -137,6 +149,7 @@ fn carried_trigger(trigger: &Trigger, calm: &Draft, (before, after): (&Trace, &T
     let name = |original: &_, carried, named| {
         counterpart(before, after, *original, carried, named).unwrap_or(carried)
     };
+
     // `Heal` is a placeholder: it names no process or message, so it always converts.
     let alone = Intervention { trigger: trigger.clone(), fault: Fault::Heal };
     match before.scenario.carry(&alone, calm, &name) {
@@ -172,8 +185,8 @@ impl Anchoring {
 
     fn anchor(mut self, places: &[usize]) -> Scenario {
         for place in places {
-            let trigger = self.trace.scenario.interventions.get(*place).map(|it| &it.trigger);
-            if let Some(Trigger::Step(_)) = trigger
+            let intervention = self.trace.scenario.interventions.get(*place);
+            if let Some(Intervention { trigger: Trigger::Step(_), .. }) = intervention
                 && let Some(better) = self.anchored_at(*place)
             {
                 self.trace = better;
@@ -187,14 +200,16 @@ impl Anchoring {
         let step = step_of(&self.trace, place)?;
         let fault = labelled(&self.trace, &self.trace.scenario.interventions[place].fault);
         let candidates: Vec<Trigger> = candidates(&self.trace, step, &fault).collect();
+
         candidates.into_iter().find_map(|trigger| {
             self.left = self.left.checked_sub(cost(&self.trace))?;
             let mut draft = self.trace.scenario.draft();
             draft.interventions[place] = Intervention { trigger, fault };
             let again = played(&draft.build().ok()?);
+
             let at = |trace: &Trace, step: u32| trace.steps[step as usize].at;
-            let is_then = at(&again, step_of(&again, place)?) == at(&self.trace, step);
-            (is_then && comes_to_the_same(&self.trace, &again, step + 1)).then_some(again)
+            let is_same_tick = at(&again, step_of(&again, place)?) == at(&self.trace, step);
+            (is_same_tick && is_equivalent(&self.trace, &again, step + 1)).then_some(again)
         })
     }
 }
@@ -205,7 +220,8 @@ pub(super) fn step_of(trace: &Trace, place: usize) -> Option<u32> {
     trace.steps.iter().position(is_at).map(bounded)
 }
 
-fn comes_to_the_same(one: &Trace, other: &Trace, cursor: u32) -> bool {
+/// Returns whether two runs end alike, give each message the same fate, and agree at `cursor`.
+fn is_equivalent(one: &Trace, other: &Trace, cursor: u32) -> bool {
     (one.len(), &one.refused, one.end) == (other.len(), &other.refused, other.end)
         && fates(one).eq(fates(other))
         && one.snapshot(cursor) == other.snapshot(cursor)
@@ -214,7 +230,7 @@ fn comes_to_the_same(one: &Trace, other: &Trace, cursor: u32) -> bool {
 
 /// Returns the fate of each message, ignoring timing.
 fn fates(trace: &Trace) -> impl Iterator<Item = (ProcessId, ProcessId, Discriminant<Fate>)> {
-    trace.messages.iter().map(|it| (it.from, it.to, discriminant(&it.fate)))
+    trace.messages.iter().map(|message| (message.from, message.to, discriminant(&message.fate)))
 }
 
 /// Returns the fault with its message identified by label.
@@ -260,20 +276,26 @@ pub(super) fn own_event(trace: &Trace, step: u32, fault: &Fault) -> Option<Trigg
 /// message to its process, and the latest event overall.
 fn candidates(trace: &Trace, step: u32, fault: &Fault) -> impl Iterator<Item = Trigger> {
     let at = trace.at(step + 1);
-    let earlier = trace.steps[..step as usize].iter().rev().take_while(|it| it.at == at);
+    let earlier = trace.steps[..step as usize].iter().rev().take_while(|other| other.at == at);
     let at_this_tick: u32 = bounded(earlier.clone().count());
+
     // A fault whose event precedes other interventions at the same tick is applied after them, so the latest event may
     // be in the step before those interventions.
-    let injected = earlier.take_while(|it| it.intervention.is_some()).count();
+    let injected = earlier.take_while(|other| other.intervention.is_some()).count();
     let latest = at_this_tick.min(bounded::<u32>(injected).saturating_add(1));
+
     let first_of = |steps: u32| trace.events_until(step - steps).len();
-    let (tick, latest, last) = (first_of(at_this_tick), first_of(latest), first_of(0));
+    let tick_start = first_of(at_this_tick);
+    let latest_start = first_of(latest);
+    let end = first_of(0);
+
     let process = fault.process().copied();
     let is_concerned =
-        |place: &usize| process.is_some_and(|it| concerns(&trace.events[*place], it));
-    let there = (tick..last).rev().filter(is_concerned).find_map(|place| after(trace, place));
-    let latest = (latest..last).rev().find_map(|place| after(trace, place));
-    [own_event(trace, step, fault), there, latest].into_iter().flatten()
+        |place: &usize| process.is_some_and(|id| concerns(&trace.events[*place], id));
+    let at_process =
+        (tick_start..end).rev().filter(is_concerned).find_map(|place| after(trace, place));
+    let overall = (latest_start..end).rev().find_map(|place| after(trace, place));
+    [own_event(trace, step, fault), at_process, overall].into_iter().flatten()
 }
 
 /// Returns whether an event occurs at a process or sends a message to it.
@@ -296,22 +318,26 @@ fn counterpart(
     if after.message(MessageRef { copy: 0, ..carried }).is_some() {
         return None;
     }
+
     let id = before.message(MessageRef { copy: 0, ..original })?;
     let message = &before.messages[id.index()];
-    let alike = |it: &&MessageView, from, to| {
-        (it.from, it.to, it.copy, it.phase) == (from, to, 0, message.phase)
+    let alike = |other: &&MessageView, from, to| {
+        (other.from, other.to, other.copy, other.phase) == (from, to, 0, message.phase)
     };
     let number = before.messages[..id.index()]
         .iter()
-        .filter(|it| alike(it, message.from, message.to))
+        .filter(|other| alike(other, message.from, message.to))
         .count();
+
     let there =
-        |to| after.messages.iter().filter(move |it| alike(it, carried.from, to)).nth(number);
+        |to| after.messages.iter().filter(move |other| alike(other, carried.from, to)).nth(number);
     let found = there(carried.to).or_else(|| {
         let mut sent = after.messages.iter();
-        let first = sent.find(|it| named == Named::ByTrigger && alike(it, carried.from, it.to));
+        let first =
+            sent.find(|other| named == Named::ByTrigger && alike(other, carried.from, other.to));
         first.and_then(|first| there(first.to))
     });
+
     let found = after.message(found?.named())?;
     Some(MessageRef { copy: original.copy, ..after.labelled(found) })
 }

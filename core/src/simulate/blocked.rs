@@ -44,11 +44,14 @@ pub(super) fn over_time(
 ) -> (Vec<(u32, ProcessSet)>, u32) {
     let mut stretches = stretches(trace);
     if scope == Scope::End {
-        stretches = Vec::from_iter(stretches.pop().map(|it| Stretch { first: it.last, ..it }));
+        stretches = Vec::from_iter(
+            stretches.pop().map(|stretch| Stretch { first: stretch.last, ..stretch }),
+        );
     }
     if stretches.iter().all(|stretch| stretch.in_doubt.is_empty()) {
         return (Vec::new(), trace.len());
     }
+
     let spent = Cell::new(0);
     let idle_rounds = u32::from(setup.attempt_horizons().greatest()) + 1;
     let search = Search { scenario, setup, actions, stretches, idle_rounds, spent };
@@ -60,12 +63,12 @@ pub(super) fn over_time(
 /// Tracks which participants in a Lab program are in doubt. A participant is in doubt from its YES vote until it
 /// decides, regardless of what its state declares.
 #[derive(Clone, Copy)]
-struct Promises {
+struct Votes {
     undecided: ProcessSet,
     yes: ProcessSet,
 }
 
-impl Promises {
+impl Votes {
     fn new(setup: &Setup) -> Self {
         // A store's shard votes on several transactions, and never enters a decided state.
         let applies = !setup.is_built_in() && setup.script.transactions.is_empty();
@@ -85,7 +88,7 @@ impl Promises {
         }
     }
 
-    const fn open(self) -> ProcessSet {
+    const fn in_doubt(self) -> ProcessSet {
         self.undecided.intersection(self.yes)
     }
 }
@@ -101,19 +104,21 @@ struct Stretch {
 fn stretches(trace: &Trace) -> Vec<Stretch> {
     let mut stretches = Vec::new();
     let mut in_doubt = ProcessSet::EMPTY;
-    let mut promises = Promises::new(&trace.setup);
+    let mut votes = Votes::new(&trace.setup);
     let mut first = 0;
+
     for (step, cursor) in trace.steps.iter().zip(0..) {
         if step.intervention.is_some() {
             stretches.push(Stretch {
                 first,
                 last: cursor,
-                in_doubt: in_doubt.union(promises.open()),
+                in_doubt: in_doubt.union(votes.in_doubt()),
             });
             first = cursor + 1;
         }
+
         for event in trace.events_of(cursor) {
-            promises.observe(event);
+            votes.observe(event);
             match event {
                 Event::Changed { process, status, .. } => {
                     in_doubt.set(*process, status.outcome_status == OutcomeStatus::InDoubt);
@@ -123,7 +128,12 @@ fn stretches(trace: &Trace) -> Vec<Stretch> {
             }
         }
     }
-    stretches.push(Stretch { first, last: trace.len(), in_doubt: in_doubt.union(promises.open()) });
+
+    stretches.push(Stretch {
+        first,
+        last: trace.len(),
+        in_doubt: in_doubt.union(votes.in_doubt()),
+    });
     stretches
 }
 
@@ -132,7 +142,7 @@ struct Search<'a> {
     setup: &'a Setup,
     actions: &'a [(u32, Action)],
     stretches: Vec<Stretch>,
-    /// The number of times that every timer may fire without a change before the world counts as stuck.
+    /// The number of times that every timer may fire without a change before the world counts as settled.
     idle_rounds: u32,
     /// The number of actions taken so far.
     spent: Cell<u64>,
@@ -147,33 +157,38 @@ impl Search<'_> {
                 found.push((cursor, blocked));
             }
         };
+
         let mut run = Replay {
             setup: self.setup,
             world: World::new(self.setup),
             work: LocalWork::new(self.scenario, self.setup),
-            promises: Promises::new(self.setup),
+            votes: Votes::new(self.setup),
         };
         let mut cursor = 0;
+
         for stretch in &self.stretches {
             if self.spent.get() > MAX_SEARCH {
                 return (found, stretch.first.saturating_sub(1));
             }
+
             self.replay(&mut run, cursor..stretch.first);
             cursor = stretch.first;
             if stretch.in_doubt.is_empty() {
                 note(stretch.first, ProcessSet::EMPTY);
                 continue;
             }
-            let at = |cursor: u32| {
+
+            let blocked_at = |cursor: u32| {
                 let mut run = run.clone();
                 self.replay(&mut run, stretch.first..cursor);
-                stuck(self, &run)
+                blocked(self, &run)
             };
-            let low = at(stretch.first);
-            let high = if stretch.first == stretch.last { low } else { at(stretch.last) };
+            let low = blocked_at(stretch.first);
+            let high = if stretch.first == stretch.last { low } else { blocked_at(stretch.last) };
             note(stretch.first, low);
-            bisect(&at, (stretch.first, low), (stretch.last, high), &mut note);
+            bisect(&blocked_at, (stretch.first, low), (stretch.last, high), &mut note);
         }
+
         (found, self.stretches.last().map_or(0, |stretch| stretch.last))
     }
 
@@ -187,6 +202,7 @@ impl Search<'_> {
             if *step >= steps.end {
                 break;
             }
+
             self.spend(1);
             let done = run.apply(action);
             debug_assert!(done.is_ok(), "what happened once happens again");
@@ -196,7 +212,7 @@ impl Search<'_> {
 
 /// Records every change between two cursors whose blocked sets are known.
 fn bisect(
-    at: &impl Fn(u32) -> ProcessSet,
+    blocked_at: &impl Fn(u32) -> ProcessSet,
     low: (u32, ProcessSet),
     high: (u32, ProcessSet),
     note: &mut impl FnMut(u32, ProcessSet),
@@ -207,10 +223,11 @@ fn bisect(
     if high.0 - low.0 <= 1 {
         return note(high.0, high.1);
     }
+
     let middle = low.0 + (high.0 - low.0) / 2;
-    let middle = (middle, at(middle));
-    bisect(at, low, middle, note);
-    bisect(at, middle, high, note);
+    let middle = (middle, blocked_at(middle));
+    bisect(blocked_at, low, middle, note);
+    bisect(blocked_at, middle, high, note);
 }
 
 /// A replay of the run so far.
@@ -219,15 +236,17 @@ struct Replay<'a> {
     setup: &'a Setup,
     world: World<Erased>,
     work: LocalWork,
-    promises: Promises,
+    votes: Votes,
 }
 
 /// Returns the processes that would remain in doubt without further interventions.
-fn stuck(search: &Search<'_>, run: &Replay<'_>) -> ProcessSet {
+fn blocked(search: &Search<'_>, run: &Replay<'_>) -> ProcessSet {
     let now = run.in_doubt_of(run.setup.ids().collect());
     if now.is_empty() {
         return now;
     }
+
+    // A process that decides in either continuation is not blocked.
     let left = run.left_alone(search, false).in_doubt_of(now);
     if left.is_empty() {
         return left;
@@ -237,48 +256,52 @@ fn stuck(search: &Search<'_>, run: &Replay<'_>) -> ProcessSet {
 
 impl Replay<'_> {
     fn apply(&mut self, action: &Action) -> Result<(), ActionError> {
-        if self.promises.undecided.is_empty() {
+        if self.votes.undecided.is_empty() {
             return self.world.apply(self.setup, action, &mut self.work);
         }
+
         let mut events = Vec::new();
         self.world.apply(self.setup, action, &mut events)?;
         for event in &events {
             self.work.observe(event);
-            self.promises.observe(event);
+            self.votes.observe(event);
         }
         Ok(())
     }
 
     fn in_doubt_of(&self, among: ProcessSet) -> ProcessSet {
-        let doubts = |id: &ProcessId| {
+        let is_in_doubt = |id: &ProcessId| {
             let node = self.world.node(*id);
             let is_declared = node.status.outcome_status == OutcomeStatus::InDoubt;
-            node.running.is_some() && (is_declared || self.promises.open().contains(*id))
+            node.running.is_some() && (is_declared || self.votes.in_doubt().contains(*id))
         };
-        among.into_iter().filter(doubts).collect()
+        among.into_iter().filter(is_in_doubt).collect()
     }
 
     /// Runs without faults or repairs until nothing changes.
     fn left_alone(&self, search: &Search<'_>, timers_first: bool) -> Self {
         let mut run = self.clone();
         let mut budget = MAX_ACTIONS;
-        let mut idle = 0;
+        let mut idle_rounds = 0;
         if timers_first {
             run.advance(&mut budget);
             run.fire();
         }
-        while idle < search.idle_rounds && budget > 0 {
+
+        while idle_rounds < search.idle_rounds && budget > 0 {
             let before: Vec<_> = run.world.nodes().iter().map(|node| node.status.clone()).collect();
             run.drain(&mut budget);
             run.fire();
             run.drain(&mut budget);
+
             let nodes = run.world.nodes().iter();
-            let same = nodes.zip(&before).all(|(node, before)| node.status == *before);
-            idle = if same { idle + 1 } else { 0 };
+            let is_unchanged = nodes.zip(&before).all(|(node, before)| node.status == *before);
+            idle_rounds = if is_unchanged { idle_rounds + 1 } else { 0 };
             if run.in_doubt_of(run.setup.ids().collect()).is_empty() {
                 break;
             }
         }
+
         search.spend(MAX_ACTIONS - budget);
         run
     }
@@ -287,6 +310,7 @@ impl Replay<'_> {
     fn drain(&mut self, budget: &mut u32) {
         loop {
             self.advance(budget);
+
             let arrival = self.world.network().flights().front().map(|flight| flight.id);
             let action = match arrival {
                 Some(id) => Action::Deliver(id),
@@ -295,6 +319,7 @@ impl Replay<'_> {
                     None => return,
                 },
             };
+
             if *budget == 0 || self.apply(&action).is_err() {
                 return;
             }

@@ -50,13 +50,14 @@ impl Interventions {
         if self.pending.is_empty() {
             return None;
         }
-        let come =
-            (0..self.pending.len()).filter(|pending| self.has_come(*pending, step, next, world));
-        let due = come.fold(None, |first, second| Some(self.earlier(first, second)))?;
+
+        let triggered = (0..self.pending.len())
+            .filter(|pending| self.is_triggered(*pending, step, next, world));
+        let due = triggered.fold(None, |first, second| Some(self.earlier(first, second)))?;
         Some(self.pending.remove(due).place)
     }
 
-    fn has_come(
+    fn is_triggered(
         &self,
         pending: usize,
         step: u32,
@@ -89,6 +90,7 @@ impl Interventions {
             Trigger::Tick(at) => Some(*at),
             _ => None,
         };
+
         match first.map(|first| (first, tick(first), tick(second))) {
             None => second,
             Some((_, Some(one), Some(other))) if other < one => second,
@@ -123,8 +125,10 @@ impl Interventions {
     fn lose(&mut self, message: MessageRef) {
         if self.list.len() < MAX_INTERVENTIONS {
             self.pending.push(Pending { place: bounded(self.list.len()), seen: message.nth });
-            let (trigger, fault) = (Trigger::Sent(message), Fault::Drop(message));
-            self.list.push(Intervention { trigger, fault });
+            self.list.push(Intervention {
+                trigger: Trigger::Sent(message),
+                fault: Fault::Drop(message),
+            });
         }
     }
 
@@ -154,11 +158,13 @@ impl Simulation<'_> {
         let Some(is_lost) = self.is_lost else {
             return;
         };
+
         for place in from..self.trace.messages.len() {
             let message = MessageId(bounded(place));
             if self.trace.messages[place].local || !is_lost(message) {
                 continue;
             }
+
             let named = self.trace.labelled(message);
             if self.trace.is_named(message, named) {
                 self.interventions.lose(named);
@@ -208,6 +214,7 @@ impl Simulation<'_> {
                 Action::Fault(fault.try_map_message(|message| self.find(*message))?)
             }
         };
+
         self.step(Some(place), &action)
     }
 
@@ -216,9 +223,11 @@ impl Simulation<'_> {
         if self.world.network().flight(message).is_none() {
             return Err(ActionError::NotInFlight);
         }
+
         self.trace.open_step(self.scheduler.now, Some(place));
         self.trace.events.push(Event::Delayed { message });
         self.trace.close_step(&mut self.last_of, None);
+
         self.scheduler.delay(message, ticks);
         Ok(())
     }

@@ -36,7 +36,8 @@ impl LocalWork {
     pub(super) fn outcome_of(&self, process: ProcessId, work: Work) -> WorkOutcome {
         let under_way = &self.under_way[process.index()];
         let known = under_way.iter().find(|(other, _)| *other == work);
-        let planned = known.map_or_else(|| self.outcomes.of(process, work), |(_, it)| *it);
+        let planned =
+            known.map_or_else(|| self.outcomes.of(process, work), |(_, outcome)| *outcome);
         self.outcome_now(process, planned)
     }
 
@@ -58,6 +59,8 @@ impl LocalWork {
         let Some(times) = *failing else {
             return self.outcomes.of(process, work);
         };
+
+        // A count of 0 is unlimited, and stays 0.
         *failing = if times == 1 { None } else { Some(times.saturating_sub(1)) };
         WorkOutcome::Failed
     }

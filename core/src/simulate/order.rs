@@ -34,28 +34,31 @@ impl Order {
     pub(super) fn new(script: &Script, order: &[u8]) -> Self {
         let mut turns = order.to_vec();
         for (transaction, operations) in (0..).zip(&script.transactions) {
-            let listed: usize = order.iter().map(|it| usize::from(*it == transaction)).sum();
-            turns
-                .extend(iter::repeat_n(transaction, (operations.len() + 1).saturating_sub(listed)));
+            let listed: usize = order.iter().map(|turn| usize::from(*turn == transaction)).sum();
+            // The commit is one more statement.
+            let omitted = (operations.len() + 1).saturating_sub(listed);
+            turns.extend(iter::repeat_n(transaction, omitted));
         }
         Self { turns, ready: ProcessSet::EMPTY, ended: ProcessSet::EMPTY }
     }
 
     /// Returns the client that runs the next statement, once the system is quiet.
     pub(super) fn next(&self) -> Option<ProcessId> {
-        self.turns.iter().map(|it| ProcessId(*it)).find(|client| self.ready.contains(*client))
+        self.turns.iter().map(|turn| ProcessId(*turn)).find(|client| self.ready.contains(*client))
     }
 
     /// Observes a step, and returns the first message of the statement that it begins, if any.
     pub(super) fn observe(&mut self, trace: &Trace, step: u32) -> Option<MessageId> {
-        let (mut is_prompted, mut begun) = (false, None);
+        let mut is_prompted = false;
+        let mut begun = None;
+
         for event in trace.events_of(step) {
             match event {
                 Event::Began => is_prompted = true,
                 // Only a shard's reply completes a statement. A timestamp is part of one.
                 Event::Received { message, .. } => {
-                    is_prompted =
-                        trace.setup.workers().contains(trace.messages[message.index()].from);
+                    let sender = trace.messages[message.index()].from;
+                    is_prompted = trace.setup.workers().contains(sender);
                 }
                 Event::Planned { process, plan }
                     if is_prompted
@@ -84,7 +87,7 @@ impl Order {
     /// Removes a client's first turn.
     pub(super) fn take_turn(&mut self, client: ProcessId) {
         self.ready.remove(client);
-        if let Some(place) = self.turns.iter().position(|it| *it == client.0) {
+        if let Some(place) = self.turns.iter().position(|turn| *turn == client.0) {
             self.turns.remove(place);
         }
     }

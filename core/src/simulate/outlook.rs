@@ -29,11 +29,12 @@ pub(super) fn outlook(
     if world.network().flights().len() > MAX_REACTIONS as usize {
         return None;
     }
+
     let mut closure = Closure {
         setup,
         work,
         horizons: setup.attempt_horizons(),
-        bench: world.clone(),
+        scratch: world.clone(),
         states: vec![],
         inputs: vec![vec![]; setup.processes.len()],
         events: vec![],
@@ -44,6 +45,7 @@ pub(super) fn outlook(
         }
         closure.complete(id, vec![]);
     }
+
     for _ in 0..MAX_REACTIONS {
         *spent += 1;
         if !closure.react() {
@@ -64,7 +66,8 @@ struct Closure<'a> {
     setup: &'a Setup,
     work: &'a LocalWork,
     horizons: AttemptHorizons,
-    bench: World<Erased>,
+    /// The world in which each reaction is tried.
+    scratch: World<Erased>,
     /// Each state found, with the number of its process's inputs that it has been given.
     states: Vec<(ProcessId, Node<Erased>, usize)>,
     /// The possible inputs of each process.
@@ -81,8 +84,11 @@ impl Closure<'_> {
             Some((*id, node.clone(), input.clone()))
         });
         let Some((id, mut node, input)) = next else { return false };
+
         let action = match input {
-            Input::Message(from, it) => Action::Deliver(self.bench.put_in_flight(from, id, it)),
+            Input::Message(from, message) => {
+                Action::Deliver(self.scratch.put_in_flight(from, id, message))
+            }
             Input::Timeout(kind) => Action::Fire(id, kind),
             Input::Work(work, outcome) => {
                 if outcome == WorkOutcome::Refused && RefusalsLeft::new(self.setup).get().is_some()
@@ -95,10 +101,11 @@ impl Closure<'_> {
                 Action::Finish(id, work, outcome)
             }
         };
-        self.bench.put(id, node);
+
+        self.scratch.put(id, node);
         let mut events = vec![];
         // The world refuses a timer that is not armed in this state.
-        if self.bench.apply(self.setup, &action, &mut events).is_ok() {
+        if self.scratch.apply(self.setup, &action, &mut events).is_ok() {
             self.complete(id, events);
         }
         true
@@ -106,10 +113,11 @@ impl Closure<'_> {
 
     /// Carries out the effects of a process, and records its new state and the inputs that it has made possible.
     fn complete(&mut self, id: ProcessId, mut events: Vec<Event>) {
-        while self.bench.apply(self.setup, &Action::Advance(id), &mut events).is_ok() {}
-        while let Some(it) = self.bench.take_flight() {
-            add(&mut self.inputs[it.to.index()], Input::Message(it.from, it.message));
+        while self.scratch.apply(self.setup, &Action::Advance(id), &mut events).is_ok() {}
+        while let Some(flight) = self.scratch.take_flight() {
+            add(&mut self.inputs[flight.to.index()], Input::Message(flight.from, flight.message));
         }
+
         let inputs = &mut self.inputs[id.index()];
         for event in events {
             match event {
@@ -123,14 +131,16 @@ impl Closure<'_> {
                 _ => {}
             }
         }
+
         // Without another crash the log is never read.
-        let mut node = Node { log: StableLog::default(), ..self.bench.node(id).clone() };
+        let mut node = Node { log: StableLog::default(), ..self.scratch.node(id).clone() };
         let Some(running) = &mut node.running else { return };
         running.work.clear();
         running.cap_attempts(&self.horizons);
         for timer in &running.timers {
             add(inputs, Input::Timeout(timer.kind));
         }
+
         if !self.states.iter().any(|(other, known, _)| *other == id && *known == node) {
             self.states.push((id, node, 0));
         }

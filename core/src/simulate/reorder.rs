@@ -30,6 +30,7 @@ struct Statement {
 fn statements(trace: &Trace) -> Vec<Statement> {
     let setup = &trace.setup;
     let mut order = Order::of(setup).unwrap_or_else(|| Order::new(&setup.script, &[]));
+
     let mut found = Vec::new();
     for step in 0..trace.len() {
         let before = order.clone();
@@ -52,11 +53,12 @@ impl Statement {
             }
             // A lost request is sent again under the same name.
             Event::Received { message, .. } if !self.is_commit && *message >= self.message => {
-                let it = &trace.messages[message.index()];
-                (it.from, it.to, &it.name) == (first.from, first.to, &first.name)
+                let received = &trace.messages[message.index()];
+                (received.from, received.to, &received.name) == (first.from, first.to, &first.name)
             }
             _ => false,
         };
+
         let mut later = self.step..trace.len();
         later.find(|step| trace.events_of(*step).iter().any(is_arrival)).unwrap_or(self.step)
     }
@@ -68,8 +70,8 @@ impl Statement {
 /// first ends at a shard. Statements that never began are omitted.
 fn statement_order(trace: &Trace) -> Vec<u8> {
     let mut all = statements(trace);
-    all.sort_by_cached_key(|it| it.ran_in(trace));
-    all.iter().map(|it| it.client.0).collect()
+    all.sort_by_cached_key(|statement| statement.ran_in(trace));
+    all.iter().map(|statement| statement.client.0).collect()
 }
 
 /// Returns a scenario in which the statements of a run keep their order at any level, or `None` unless the run is one
@@ -79,18 +81,23 @@ fn statement_order(trace: &Trace) -> Vec<u8> {
 /// order in which they ran replaces the interventions that only reorder events.
 pub fn in_order(trace: &Trace) -> Option<Scenario> {
     Level::of(&trace.setup)?;
-    let is_reordering = |it: &Intervention| {
-        matches!(it.fault, Fault::Deliver(_) | Fault::Advance(_) | Fault::Finish(_))
+
+    let is_reordering = |intervention: &Intervention| {
+        matches!(intervention.fault, Fault::Deliver(_) | Fault::Advance(_) | Fault::Finish(_))
     };
     let is_ordered = Order::of(&trace.setup).is_some();
     if is_ordered && !trace.scenario.interventions.iter().any(is_reordering) {
         return Some(trace.scenario.clone());
     }
+
     let mut draft = anchored(&trace.scenario).draft();
-    draft.interventions.retain(|it| !is_reordering(it) && !only_delays_a_statement(trace, it));
+    draft.interventions.retain(|intervention| {
+        !is_reordering(intervention) && !only_delays_a_statement(trace, intervention)
+    });
     draft.notes = Notes::default();
-    let scenario =
-        with_order(draft, &Order::new(&trace.setup.script, &statement_order(trace)).turns)?;
+
+    let order = Order::new(&trace.setup.script, &statement_order(trace));
+    let scenario = with_order(draft, &order.turns)?;
     with_timely_repairs(scenario.draft(), trace).build().ok()
 }
 
@@ -107,10 +114,12 @@ fn only_delays_a_statement(trace: &Trace, intervention: &Intervention) -> bool {
         return false;
     };
     let Fate::Received(arrival) = message.fate else { return false };
+
     let client = message.from.min(message.to);
     let mut meanwhile = (message.sent_in..arrival).flat_map(|step| trace.events_of(step));
     message.phase == Phase::Forward
-        && !meanwhile.any(|it| matches!(it, Event::TimedOut { process, .. } if *process == client))
+        && !meanwhile
+            .any(|event| matches!(event, Event::TimedOut { process, .. } if *process == client))
 }
 
 fn with_order(draft: Draft, order: &[u8]) -> Option<Scenario> {
@@ -126,24 +135,28 @@ fn with_timely_repairs(mut draft: Draft, original: &Trace) -> Draft {
             continue;
         };
         let Ok(scenario) = draft.clone().build() else { break };
-        let times = |trace: &Trace| -> Vec<u32> {
-            let is_repaired = |event: &Event| match (event, fault) {
-                (Event::Crashed { process, .. }, Fault::Recover(other)) => *process == other,
-                (Event::Cut { .. }, Fault::Heal) => true,
-                _ => false,
-            };
-            let steps = (0..trace.len()).filter(|it| trace.events_of(*it).iter().any(is_repaired));
-            steps.map(|step| trace.at(step + 1).0).collect()
-        };
-        let before = times(original);
-        if let Some(nth) = before.iter().rposition(|it| *it <= tick)
-            && let Some(now) = times(&played(&scenario)).get(nth).filter(|it| **it >= tick)
+
+        let before = fault_ticks(original, fault);
+        if let Some(nth) = before.iter().rposition(|at| *at <= tick)
+            && let Some(now) =
+                fault_ticks(&played(&scenario), fault).get(nth).filter(|at| **at >= tick)
         {
             let later = now.saturating_add((tick - before[nth]).max(1));
             draft.interventions[place].trigger = Trigger::Tick(later.min(MAX_TICK));
         }
     }
     draft
+}
+
+/// Returns the tick of each step with a fault that `repair` would undo.
+fn fault_ticks(trace: &Trace, repair: Fault) -> Vec<u32> {
+    let is_repaired = |event: &Event| match (event, repair) {
+        (Event::Crashed { process, .. }, Fault::Recover(other)) => *process == other,
+        (Event::Cut { .. }, Fault::Heal) => true,
+        _ => false,
+    };
+    let steps = (0..trace.len()).filter(|step| trace.events_of(*step).iter().any(is_repaired));
+    steps.map(|step| trace.at(step + 1).0).collect()
 }
 
 /// Converts a run to another isolation level. Returns `None` unless the run is one of a built-in store.
@@ -154,10 +167,14 @@ pub fn at_level(trace: &Trace, level: Level) -> Option<Edited> {
     if Level::of(&trace.setup)? == level {
         return Some(Edited { draft: trace.scenario.draft(), left_out: Vec::new() });
     }
+
     let (protocol, variant) = ProtocolId::variant(level.variant())?;
-    let (ordered, options) = (in_order(trace)?, protocol.info().options_of(variant));
+    let ordered = in_order(trace)?;
+    let options = protocol.info().options_of(variant);
     let Edited { draft, left_out } = edited(&ordered, |draft| {
-        (draft.protocol, draft.options, draft.notes) = (protocol, options, Notes::default());
+        draft.protocol = protocol;
+        draft.options = options;
+        draft.notes = Notes::default();
     });
     Some(Edited { draft: with_timely_repairs(draft, &played(&ordered)), left_out })
 }
@@ -188,7 +205,7 @@ impl Turns {
     /// Finds the turns of a run. Returns `None` unless the run is one of a built-in store.
     pub fn of(trace: &Trace) -> Option<Self> {
         let ordered = played(&in_order(trace)?);
-        let begun = statements(trace).iter().map(|it| it.step).collect();
+        let begun = statements(trace).iter().map(|statement| statement.step).collect();
         Some(Self { statements: statements(&ordered), ordered, begun })
     }
 
@@ -198,28 +215,34 @@ impl Turns {
 
     /// Returns the clients that could run the first statement that has not begun at a cursor.
     pub fn clients_at(&self, cursor: u32) -> ProcessSet {
-        self.statements.get(self.place(cursor)).map_or(ProcessSet::EMPTY, |it| it.before.ready)
+        self.statements
+            .get(self.place(cursor))
+            .map_or(ProcessSet::EMPTY, |statement| statement.before.ready)
     }
 
     /// Returns the run in which `client` runs that statement, or `None` if it is not among [`Self::clients_at`]. The other
     /// statements keep their order.
     pub fn given_to(&self, client: ProcessId, cursor: u32) -> Option<Turn> {
         let place = self.place(cursor);
-        let usual = self.statements.get(place).filter(|it| it.before.ready.contains(client))?;
+        let usual = self
+            .statements
+            .get(place)
+            .filter(|statement| statement.before.ready.contains(client))?;
+
         let mut scenario = self.ordered.scenario.clone();
         if usual.client != client {
             let mut rest = usual.before.clone();
             rest.take_turn(client);
-            let earlier = self.statements[..place].iter().map(|it| it.client.0);
+            let earlier = self.statements[..place].iter().map(|statement| statement.client.0);
             let order: Vec<u8> = earlier.chain([client.0]).chain(rest.turns).collect();
-            scenario = with_order(
-                Draft { notes: Notes::default(), ..anchored(&scenario).draft() },
-                &order,
-            )?;
+            let draft = Draft { notes: Notes::default(), ..anchored(&scenario).draft() };
+            scenario = with_order(draft, &order)?;
         }
+
         let trace = played(&scenario);
         let statements = statements(&trace);
-        let start = |place: usize| statements.get(place).map_or(trace.len(), |it| it.step);
+        let start =
+            |place: usize| statements.get(place).map_or(trace.len(), |statement| statement.step);
         Some(Turn { from: start(place), to: start(place + 1), scenario })
     }
 }

@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// The maximum number of repairs to try. A longer list would not help the user.
-const MOST_REPAIRS: usize = 16;
+const MAX_REPAIRS: usize = 16;
 
 /// A repair after which blocked processes learn the outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,28 +39,35 @@ pub fn repairs(trace: &Trace, cursor: u32) -> Vec<Repair> {
     if blocked.is_empty() {
         return Vec::new();
     }
+
     let now = trace.snapshot(cursor);
     let down = trace.setup.ids().zip(&now.processes).filter(|(_, process)| !process.up);
     let restarts = down.map(|(id, _)| Fault::Recover(id));
     let candidates = restarts.chain((!now.cuts.is_empty()).then_some(Fault::Heal));
+
     candidates
-        .take(MOST_REPAIRS)
-        .filter_map(|fault| {
-            let after = with_repair(trace, cursor, fault)?;
-            let end = after.snapshot(after.len());
-            let is_free = |id: &ProcessId| {
-                let process = &end.processes[id.index()];
-                process.up && !process.in_doubt()
-            };
-            let frees: ProcessSet = blocked.into_iter().filter(is_free).collect();
-            (!frees.is_empty()).then_some(Repair { fault, frees })
-        })
+        .take(MAX_REPAIRS)
+        .filter_map(|fault| try_repair(trace, cursor, fault, blocked))
         .collect()
+}
+
+/// Returns the repair that `fault` makes at the cursor, if it frees any of the `blocked` processes.
+fn try_repair(trace: &Trace, cursor: u32, fault: Fault, blocked: ProcessSet) -> Option<Repair> {
+    let after = with_repair(trace, cursor, fault)?;
+    let end = after.snapshot(after.len());
+
+    let is_free = |id: &ProcessId| {
+        let process = &end.processes[id.index()];
+        process.up && !process.in_doubt()
+    };
+    let frees: ProcessSet = blocked.into_iter().filter(is_free).collect();
+    (!frees.is_empty()).then_some(Repair { fault, frees })
 }
 
 /// Simulates the run up to the cursor, applies the repair, and continues without further interventions.
 fn with_repair(trace: &Trace, cursor: u32, fault: Fault) -> Option<Trace> {
     let mut draft = Draft { notes: Notes::default(), ..trace.scenario.draft() };
+
     let happened: Vec<u16> =
         trace.steps[..cursor as usize].iter().filter_map(|step| step.intervention).collect();
     let mut place = 0;
@@ -69,6 +76,7 @@ fn with_repair(trace: &Trace, cursor: u32, fault: Fault) -> Option<Trace> {
         happened.contains(&(place - 1))
     });
     draft.interventions.push(Intervention { trigger: Trigger::Step(cursor), fault });
+
     // Building fails if the scenario already has the maximum number of interventions.
     Some(simulate(&draft.build().ok()?))
 }

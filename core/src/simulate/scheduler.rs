@@ -119,7 +119,7 @@ struct Clock {
 
 impl Scheduler {
     pub(super) fn new(scenario: &Scenario, setup: &Setup) -> Self {
-        let timeouts: Vec<u8> = scenario.info().timers.iter().map(|it| it.timeouts).collect();
+        let timeouts: Vec<u8> = scenario.info().timers.iter().map(|timer| timer.timeouts).collect();
         let kinds = timeouts.len();
         let clock = |_: &Process| Clock {
             epoch: 0,
@@ -127,12 +127,15 @@ impl Scheduler {
             timers: vec![0; kinds],
             waiting: vec![],
         };
+
         let mut agenda = Agenda::default();
         agenda.add(Tick(0), Due::Begin, 0);
+
         let slow = scenario.environment.slow.and_then(|Slow { participant, times }| {
             let nth = usize::from(participant).checked_sub(1)?;
             Some((setup.workers().into_iter().nth(nth)?, times.into()))
         });
+
         Self {
             now: Tick(0),
             agenda,
@@ -149,18 +152,24 @@ impl Scheduler {
 
     /// Returns the next valid entry without removing it.
     pub(super) fn next(&mut self) -> Option<Entry> {
-        while self.agenda.peek().is_some_and(|entry| !self.counts(entry)) {
+        while self.agenda.peek().is_some_and(|entry| !self.is_valid(entry)) {
             self.agenda.pop();
         }
         let first = self.agenda.peek().copied();
         let Some(order) = &self.order else { return first };
-        let events =
-            self.agenda.entries().filter(|it| self.counts(it) && !matches!(it.due, Due::Fire(..)));
-        let is_delayed =
-            |it: &Entry| matches!(it.due, Due::Arrive(_)) && it.version > 0 && it.at > self.now;
+
+        // Timers and delayed messages do not keep the run from being quiet.
+        let events = self
+            .agenda
+            .entries()
+            .filter(|entry| self.is_valid(entry) && !matches!(entry.due, Due::Fire(..)));
+        let is_delayed = |entry: &Entry| {
+            matches!(entry.due, Due::Arrive(_)) && entry.version > 0 && entry.at > self.now
+        };
         if !events.clone().all(is_delayed) {
             return events.min().copied();
         }
+
         let turn = |client| {
             let due = Due::Advance(client);
             Entry { at: self.now, sequence: TURN, due, version: self.version(due) }
@@ -176,6 +185,7 @@ impl Scheduler {
         } else {
             self.agenda.remove(&entry);
         }
+
         self.now = self.now.max(entry.at);
         if let Due::Advance(process) = entry.due {
             self.processes[process.index()].advancing = false;
@@ -209,7 +219,7 @@ impl Scheduler {
     pub(super) fn only_retries(&self) -> bool {
         let retry = |entry: &Entry| matches!(entry.due, Due::Fire(_, timer) if timer.attempt > 0);
         self.held().is_empty()
-            && self.agenda.entries().all(|entry| retry(entry) || !self.counts(entry))
+            && self.agenda.entries().all(|entry| retry(entry) || !self.is_valid(entry))
     }
 
     /// Returns the longest time for which any timer runs, in ticks.
@@ -236,13 +246,15 @@ impl Scheduler {
         if self.held().contains(process) {
             return;
         }
+
         let clock = &mut self.processes[process.index()];
         if mem::replace(&mut clock.advancing, true) {
             return;
         }
+
         let ticks = if forced { u32::from(self.environment.force_ticks) } else { 0 };
         let epoch = clock.epoch;
-        let ticks = ticks * self.times(&[process]);
+        let ticks = ticks * self.slowdown(&[process]);
         self.agenda.add(self.later(ticks), Due::Advance(process), epoch);
     }
 
@@ -272,13 +284,14 @@ impl Scheduler {
     /// Schedules the consequences of an event.
     pub(super) fn observe(&mut self, event: &Event) {
         self.work.observe(event);
+
         match event {
-            Event::Sent { from, to, local, .. } => self.send(self.times(&[*from, *to]), *local),
+            Event::Sent { from, to, local, .. } => self.send(self.slowdown(&[*from, *to]), *local),
             Event::Duplicated { message, .. } => {
                 self.send(self.arrivals[message.index()].times, false);
             }
             Event::WorkBegan { process, work } => {
-                let ticks = u32::from(self.environment.work_ticks) * self.times(&[*process]);
+                let ticks = u32::from(self.environment.work_ticks) * self.slowdown(&[*process]);
                 let at = self.later(ticks);
                 let epoch = self.processes[process.index()].epoch;
                 let outcome = self.work.outcome_of(*process, *work);
@@ -300,6 +313,7 @@ impl Scheduler {
                 clock.epoch += 1;
                 clock.advancing = false;
                 clock.timers.iter_mut().for_each(|version| *version += 1);
+
                 self.release(*process);
             }
             _ => {}
@@ -309,13 +323,14 @@ impl Scheduler {
     fn send(&mut self, times: u32, local: bool) {
         let ticks = if local { 0 } else { self.random.latency(self.environment.latency) };
         let at = self.later(ticks * times);
+
         let message = MessageId(bounded(self.arrivals.len()));
         self.arrivals.push(Arrival { at, version: 0, times });
         self.agenda.add(at, Due::Arrive(message), 0);
     }
 
     /// Returns the slowdown factor for an activity that involves these processes.
-    fn times(&self, processes: &[ProcessId]) -> u32 {
+    fn slowdown(&self, processes: &[ProcessId]) -> u32 {
         let slow = self.slow.filter(|(slow, _)| processes.contains(slow));
         slow.map_or(1, |(_, times)| times)
     }
@@ -330,7 +345,8 @@ impl Scheduler {
         *version
     }
 
-    fn counts(&self, entry: &Entry) -> bool {
+    /// Returns whether an entry has not become stale.
+    fn is_valid(&self, entry: &Entry) -> bool {
         entry.version == self.version(entry.due)
     }
 

@@ -43,9 +43,14 @@ struct State {
 
 impl PartialEq for State {
     fn eq(&self, other: &Self) -> bool {
-        let count = |state: &Self, frame| state.frames.iter().filter(|it| *it == frame).count();
+        let count =
+            |state: &Self, frame| state.frames.iter().filter(|other| *other == frame).count();
         (&self.values, &self.events) == (&other.values, &other.events)
-            && self.frames.iter().chain(&other.frames).all(|it| count(self, it) == count(other, it))
+            && self
+                .frames
+                .iter()
+                .chain(&other.frames)
+                .all(|frame| count(self, frame) == count(other, frame))
     }
 }
 
@@ -61,8 +66,8 @@ pub(super) struct Rounds<'a> {
 
 impl<'a> Rounds<'a> {
     pub(super) fn new(program: &'a Scheduled) -> Self {
-        let turns = program.schedule.iter().flat_map(|it| &it.turns).collect();
-        let cycle = program.schedule.as_ref().map_or(0, |it| it.cycle);
+        let turns = program.schedule.iter().flat_map(|schedule| &schedule.turns).collect();
+        let cycle = program.schedule.as_ref().map_or(0, |schedule| schedule.cycle);
         Self { turns, cycle, cycle_start: None, seen: Vec::new() }
     }
 
@@ -85,25 +90,23 @@ impl<'a> Rounds<'a> {
         if let Some(next) = driver.automatic() {
             return Ok(Next::Move(next, None));
         }
+
         let mut moves = driver.moves()?;
         if driver.runs.len().max(driver.parcels.len()) > MAX_PENDING || self.seen.len() > MAX_STARTS
         {
             return Ok(Next::Stop(End::StepLimit));
         }
-        moves.retain(|it| !matches!(it, Move::Arrive(at) if driver.is_held(&driver.parcels[*at])));
+        moves.retain(
+            |next| !matches!(next, Move::Arrive(at) if driver.is_held(&driver.parcels[*at])),
+        );
         driver.budget.spend(moves.len() * (8 + driver.started.len() + driver.runs.len()) / 8);
-        let offers: Vec<_> = moves.iter().map(|it| driver.turn_of(it)).collect();
-        for (place, turn) in self.turns.iter().enumerate() {
-            driver.budget.spend(1 + offers.len() / 8);
-            driver.budget.check()?;
-            let wanted = (turn.handler, turn.run, &turn.label);
-            if let Some(at) = offers.iter().position(|it| (it.handler, it.run, &it.label) == wanted)
-            {
-                return Ok(Next::Move(moves.swap_remove(at), Some(place)));
-            }
+
+        if let Some((at, turn)) = self.first_possible_turn(driver, &moves)? {
+            return Ok(Next::Move(moves.swap_remove(at), Some(turn)));
         }
-        let held = driver.parcels.iter().filter(|it| driver.is_held(it));
-        let wait = held.map(|it| driver.arrival(it)).min().map(Next::Wait);
+
+        let held = driver.parcels.iter().filter(|parcel| driver.is_held(parcel));
+        let wait = held.map(|parcel| driver.arrival(parcel)).min().map(Next::Wait);
         let state = driver.state();
         if let Some((step, start)) = self.cycle_start.take()
             && start == state
@@ -112,43 +115,79 @@ impl<'a> Rounds<'a> {
         {
             return Ok(Next::Settled(Some(step)));
         }
-        moves.retain(|it| driver.is_owed(it));
-        let last_start = |message| driver.started.iter().position(|it| it == message);
-        let rank = |it| match driver.subject(it) {
+
+        // Handlers in progress come first, then messages that have never started, then the least recently started.
+        moves.retain(|next| driver.is_owed(next));
+        let last_start = |message| driver.started.iter().position(|other| other == message);
+        let rank = |next| match driver.subject(next) {
             (_, Some(_)) => None,
             (message, None) => Some(last_start(message)),
         };
         let mut moves: Vec<_> = moves.iter().collect();
-        moves.sort_by_cached_key(|it| rank(it));
+        moves.sort_by_cached_key(|next| rank(next));
         let Some(&next) = moves.first() else { return Ok(wait.unwrap_or(Next::Settled(None))) };
+
         let record = &driver.record;
-        let is_decided = record.rule().is_none_or(|it| record.broken_at(it).is_some());
-        if record.rules.iter().any(|it| it.change.is_some())
+        let is_decided = record.rule().is_none_or(|rule| record.broken_at(rule).is_some());
+        if record.rules.iter().any(|rule| rule.change.is_some())
             && (is_decided || self.seen.len() > GRACE_STARTS)
         {
             return Ok(Next::Stop(End::Quiet));
         }
+
+        // A start from a known state, with the same candidates in the same order, closes a cycle.
         if rank(next).is_some() {
-            let order: Vec<_> = moves.iter().map(|it| driver.subject(it).0.clone()).collect();
-            if let Some((step, ..)) = self.seen.iter().find(|it| it.1 == state && it.2 == order) {
+            let order: Vec<_> =
+                moves.iter().map(|candidate| driver.subject(candidate).0.clone()).collect();
+            let earlier = self
+                .seen
+                .iter()
+                .find(|(_, known, candidates)| *known == state && *candidates == order);
+            if let Some((step, ..)) = earlier {
                 return Ok(wait.unwrap_or(Next::Settled(Some(*step))));
             }
             self.seen.push((driver.simulation.trace.len(), state, order));
         }
+
         Ok(Next::Move(next.clone(), None))
+    }
+
+    /// Finds the first turn that asks for one of `moves`. Returns the index of the move, and that of the turn.
+    fn first_possible_turn(
+        &self,
+        driver: &Driver<'_, '_>,
+        moves: &[Move],
+    ) -> Result<Option<(usize, usize)>, Halt> {
+        let offers: Vec<_> = moves.iter().map(|next| driver.turn_of(next)).collect();
+        for (place, turn) in self.turns.iter().enumerate() {
+            driver.budget.spend(1 + offers.len() / 8);
+            driver.budget.check()?;
+
+            let wanted = (turn.handler, turn.run, &turn.label);
+            let is_wanted = |offer: &Turn| (offer.handler, offer.run, &offer.label) == wanted;
+            if let Some(at) = offers.iter().position(is_wanted) {
+                return Ok(Some((at, place)));
+            }
+        }
+        Ok(None)
     }
 }
 
 impl Driver<'_, '_> {
     fn state(&self) -> State {
-        let free =
-            self.parcels.iter().filter(|it| self.reaches(it.from, it.to) && !self.is_held(it));
+        let free = self
+            .parcels
+            .iter()
+            .filter(|parcel| self.reaches(parcel.from, parcel.to) && !self.is_held(parcel));
         let mut events: Vec<_> = free.filter_map(Parcel::event).cloned().collect();
-        events.sort_by_key(|it| {
-            let role = self.role_of(it);
-            (role, (!self.assumes(role, Assumption::InOrder)).then(|| it.clone()))
+
+        // The sort is stable, so the events of a role that receives them in order keep that order.
+        events.sort_by_key(|event| {
+            let role = self.role_of(event);
+            (role, (!self.assumes(role, Assumption::InOrder)).then(|| event.clone()))
         });
-        let frames = self.runs.iter().map(|it| it.frame.clone()).collect();
+
+        let frames = self.runs.iter().map(|run| run.frame.clone()).collect();
         State { values: self.values.clone(), frames, events }
     }
 
@@ -160,11 +199,13 @@ impl Driver<'_, '_> {
                 return (is_lost && self.reaches(parcel.from, parcel.to))
                     .then_some(Move::Resend(at));
             };
+
             let timeout = self.simulation.scenario.environment.timeout_ticks;
             let is_late = self.delay(parcel) >= timeout.into() && !self.is_reliable(parcel);
             if (is_lost || is_late) && self.caller_of(callee).is_some() {
                 return Some(Move::TimeOut(at));
             }
+
             let is_reply = parcel.content != Content::Request(callee);
             (is_reply && self.can_arrive(at) && !self.is_held(parcel)).then_some(Move::Arrive(at))
         })
@@ -174,6 +215,7 @@ impl Driver<'_, '_> {
     pub(super) fn moves(&self) -> Result<Vec<Move>, Halt> {
         let is_ready = |at: &usize| self.runs[*at].has_arrived && self.runs[*at].awaits.is_none();
         let mut moves: Vec<_> = (0..self.runs.len()).filter(is_ready).map(Move::Continue).collect();
+
         for (at, parcel) in self.parcels.iter().enumerate() {
             if matches!(parcel.content, Content::Event(_) | Content::Request(_))
                 && self.can_arrive(at)
@@ -181,22 +223,25 @@ impl Driver<'_, '_> {
                 moves.push(Move::Arrive(at));
             }
         }
-        let begun = self.runs.iter().filter(|it| it.frame.has_begun());
-        let running: Vec<_> = begun.map(|it| it.frame.message().handler).collect();
+
+        let begun = self.runs.iter().filter(|run| run.frame.has_begun());
+        let running: Vec<_> = begun.map(|run| run.frame.message().handler).collect();
         for (index, job) in self.design.handlers().iter().enumerate() {
             let role = ProcessId(bounded(job.role));
             if job.trigger == Trigger::On || !self.reaches(role, role) || self.lacks_worker(role) {
                 continue;
             }
+
             for message in
                 self.budget.instances(self.design, index, &self.values[job.role], &running)?
             {
                 let is_spent = job.trigger.is_once() && self.started.contains(&message);
-                if !is_spent && self.runs.iter().all(|it| *it.frame.message() != message) {
+                if !is_spent && self.runs.iter().all(|run| *run.frame.message() != message) {
                     moves.push(Move::Start(message));
                 }
             }
         }
+
         Ok(moves)
     }
 
@@ -209,7 +254,10 @@ impl Driver<'_, '_> {
 
     fn lacks_worker(&self, role: ProcessId) -> bool {
         self.assumes(role, Assumption::OneWorker)
-            && self.runs.iter().any(|it| it.role == role && !matches!(it.source, Source::Call(_)))
+            && self
+                .runs
+                .iter()
+                .any(|run| run.role == role && !matches!(run.source, Source::Call(_)))
     }
 
     /// Returns whether a parcel waits out a crash or a cut: it is an event, or its call cannot time out.
@@ -224,25 +272,32 @@ impl Driver<'_, '_> {
             return false;
         }
         let Some(event) = parcel.event() else { return true };
-        let mut handlers =
-            self.runs.iter().filter(|it| it.role == *to && matches!(it.source, Source::Event(_)));
+
+        let mut handlers = self
+            .runs
+            .iter()
+            .filter(|run| run.role == *to && matches!(run.source, Source::Event(_)));
         let is_next = if self.assumes(*to, Assumption::InOrder) {
-            let is_ahead = |it: &Parcel| it.to == *to && it.event().is_some();
+            let is_ahead = |other: &Parcel| other.to == *to && other.event().is_some();
             handlers.next().is_none() && !self.parcels[..at].iter().any(is_ahead)
         } else {
-            handlers.filter(|it| it.frame.message() == event).count() < COPIES
+            handlers.filter(|run| run.frame.message() == event).count() < COPIES
         };
         is_next && !self.lacks_worker(*to)
     }
 
     fn delay(&self, parcel: &Parcel) -> u32 {
-        let own = self.delays.iter().filter(|it| parcel.flights.contains(&it.0));
-        own.fold(0, |sum, it| sum.saturating_add(it.1))
+        let own = self.delays.iter().filter(|(flight, _)| parcel.flights.contains(flight));
+        own.fold(0, |sum, (_, ticks)| sum.saturating_add(*ticks))
     }
 
     fn arrival(&self, parcel: &Parcel) -> Tick {
-        let clock = &self.simulation.scheduler;
-        parcel.flights.iter().map(|it| clock.arrival(*it)).fold(clock.now, Tick::max)
+        let scheduler = &self.simulation.scheduler;
+        parcel
+            .flights
+            .iter()
+            .map(|flight| scheduler.arrival(*flight))
+            .fold(scheduler.now, Tick::max)
     }
 
     /// Returns whether other steps overtake a parcel because it is delayed.
@@ -251,9 +306,10 @@ impl Driver<'_, '_> {
     }
 
     pub(super) fn time_of(&self, next: &Move) -> Tick {
-        let (now, environment) =
-            (self.simulation.scheduler.now, self.simulation.scenario.environment);
+        let now = self.simulation.scheduler.now;
+        let environment = self.simulation.scenario.environment;
         let after = |start: Tick, ticks: u16| Tick(start.0.saturating_add(ticks.into())).max(now);
+
         match *next {
             Move::Arrive(at) => self.arrival(&self.parcels[at]),
             Move::TimeOut(at) => after(self.parcels[at].due, environment.timeout_ticks),
@@ -281,8 +337,8 @@ impl Driver<'_, '_> {
 
     pub(super) fn turn_of(&self, next: &Move) -> Turn {
         let (message, at) = self.subject(next);
-        let run =
-            at.map(|at| self.runs[..at].iter().filter(|it| it.frame.message() == message).count());
+        let run = at
+            .map(|at| self.runs[..at].iter().filter(|run| run.frame.message() == message).count());
         Turn {
             handler: message.handler,
             label: self.design.label(message),
