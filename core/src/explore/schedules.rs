@@ -167,11 +167,11 @@ impl<L> ScheduleStep<L> {
     pub(super) fn map_message<N>(&self, message: impl Fn(&L) -> N) -> ScheduleStep<N> {
         match self {
             Self::Advance(id) => ScheduleStep::Advance(*id),
-            Self::Deliver(it) => ScheduleStep::Deliver(message(it)),
+            Self::Deliver(id) => ScheduleStep::Deliver(message(id)),
             Self::Finish(id, work) => ScheduleStep::Finish(*id, *work),
             Self::Fire(id, kind) => ScheduleStep::Fire(*id, *kind),
             Self::Fault(fault) => {
-                let Ok(fault) = fault.try_map_message(|it| Ok::<_, Infallible>(message(it)));
+                let Ok(fault) = fault.try_map_message(|id| Ok::<_, Infallible>(message(id)));
                 ScheduleStep::Fault(fault)
             }
             Self::FlushAndCrash(id) => ScheduleStep::FlushAndCrash(*id),
@@ -195,6 +195,7 @@ impl Schedules {
             Reduction::Undeliverable => make(Detail::Relevant),
             Reduction::Tables(tables) => tables.processes.clone(),
         };
+
         let outcomes = query.scenario.work_outcomes(&setup);
         let mut schedules = Self {
             symmetry: if query.symmetry {
@@ -222,6 +223,7 @@ impl Schedules {
             target,
             setup,
         };
+
         schedules.begin();
         schedules
     }
@@ -236,6 +238,7 @@ impl Schedules {
         );
         self.initial[REST] = self.environments.begin(&self.setup, start, &events);
         self.initial[FIRST..FIRST + nodes.len()].copy_from_slice(&nodes);
+
         let settled = self.settled(self.initial);
         let marked = self.with_overdue_timers(settled);
         self.initial = self.reduced(marked);
@@ -276,6 +279,7 @@ impl Schedules {
         if self.busy(&state).is_none() || !self.is_fused(&state) {
             return state;
         }
+
         while let Some(id) = self.busy(&state) {
             state = self.reacted(state, id, Stimulus::Advance, None, EnvironmentStep::None);
         }
@@ -310,6 +314,7 @@ impl Schedules {
         if taken.is_some() || !sent.is_empty() {
             self.exchange(&mut state, taken, place);
         }
+
         let seen = (happening, self.transitions.happening(happening));
         state[REST] = self.environments.after(&self.setup, state[REST], turn, seen);
         self.forget_repeats(&mut state, ProcessSet::one(id));

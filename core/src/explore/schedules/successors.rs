@@ -30,10 +30,12 @@ impl Schedules {
             self.is_truncated = true;
             return;
         }
+
         let is_plain = matches!(self.recipe.reduction, Reduction::None) && !self.recipe.is_calm;
         if is_plain && !self.tracks_overdue_timers() {
             return self.steps(state, found);
         }
+
         let mut steps = Vec::new();
         let rules = if self.recipe.is_calm { Self::calm_steps } else { Self::steps };
         rules(self, state, &mut |step, after| steps.push((step, after)));
@@ -46,20 +48,25 @@ impl Schedules {
     pub(super) fn steps(&mut self, state: Row, found: Found<'_>) {
         if let Some(id) = self.busy(&state) {
             self.advance(state, id, found);
+
+            // A process that is alone on its machine finishes its effects, or crashes, before any other acts.
             if self.machine(id).len() == 1 {
                 self.crash(state, id, found);
                 self.flush(state, id, found);
                 return self.disk(state, id, true, found);
             }
         }
+
         let flights: Vec<u32> = self.networks.value(state[NETWORK]).to_vec();
         for (place, envelope) in flights.iter().enumerate() {
+            // Copies of a message are adjacent, and have the same successors.
             if place == 0 || flights[place - 1] != *envelope {
                 for (state, taken) in self.removals(state, &flights, *envelope) {
                     self.deliver(state, *envelope, taken, found);
                 }
             }
         }
+
         for id in self.setup.ids() {
             if self.node(&state, id).activity == Activity::Paused {
                 self.advance(state, id, found);
@@ -67,9 +74,11 @@ impl Schedules {
             self.work(state, id, found);
             self.fire(state, id, &flights, found);
         }
+
         if self.rest(&state).left.rivals > 0 {
             self.compete(state, found);
         }
+
         for id in self.setup.ids() {
             if self.leads(id) {
                 self.crash(state, id, found);
@@ -78,7 +87,8 @@ impl Schedules {
             self.flush(state, id, found);
             self.disk(state, id, false, found);
         }
-        self.disturb(state, &flights, found);
+
+        self.network_faults(state, &flights, found);
     }
 
     fn advance(&mut self, state: Row, id: ProcessId, found: Found<'_>) {
@@ -112,6 +122,7 @@ impl Schedules {
         let activity = self.node(&state, to).activity;
         let rest = self.rest(&state);
         let arrives = rest.connects(from, to);
+
         let after = if !arrives || activity == Activity::Down {
             let why = if arrives { Loss::ReceiverDown } else { Loss::Cut };
             let network = self.without(&state, taken);
@@ -133,6 +144,7 @@ impl Schedules {
         if node.activity != Activity::Idle {
             return;
         }
+
         let works: Vec<Work> = node.work.clone();
         for (place, work) in works.iter().enumerate() {
             if works[..place].contains(work) {
@@ -148,6 +160,7 @@ impl Schedules {
             );
             found(ScheduleStep::Finish(id, *work), self.settled(after));
         }
+
         if let Some(oldest) = works.first()
             && self.rest(&state).left.work_failures > 0
             && self.setup.workers().contains(id)
@@ -165,6 +178,7 @@ impl Schedules {
         if node.activity != Activity::Idle || left == Some(0) {
             return;
         }
+
         for kind in node.timers.clone() {
             if self.may_fire(&state, id, kind, flights) {
                 let turn = EnvironmentStep::Timeout { is_idle: self.is_idle(&state) };
@@ -177,12 +191,14 @@ impl Schedules {
     /// Lets the lazy records of a process reach the disk before it writes more. A crash keeps all lazy records or none, so
     /// together with this step it keeps any prefix of them.
     fn flush(&mut self, state: Row, id: ProcessId, found: Found<'_>) {
-        let (node, left) = (self.node(&state, id), &self.rest(&state).left);
+        let node = self.node(&state, id);
+        let left = &self.rest(&state).left;
         let matters = || match node.next_write_is_forced {
             Some(true) => left.failed_writes > 0,
             Some(false) => left.halts(),
             None => self.query.grain == Grain::Step && !self.setup.is_built_in() && left.halts(),
         };
+
         if node.lazy && matters() {
             let after = self.reacted(state, id, Stimulus::Flush, None, EnvironmentStep::None);
             found(ScheduleStep::Fault(Fault::Flush(id)), after);
@@ -194,6 +210,7 @@ impl Schedules {
         if self.rest(&state).left.crashes == 0 {
             return;
         }
+
         let up: Vec<ProcessId> = machine.into_iter().filter(|id| self.is_up(&state, *id)).collect();
         if up.is_empty()
             || (self.query.grain == Grain::Step
@@ -202,13 +219,17 @@ impl Schedules {
         {
             return;
         }
+
         let lazy = up.iter().any(|id| self.node(&state, *id).lazy);
         for kept in [false, true].into_iter().take(1 + usize::from(lazy)) {
-            let (mut after, mut turn) = (state, EnvironmentStep::Halt(FaultKind::Crash, machine));
+            // The environment takes its step only once, with the first process of the machine.
+            let mut after = state;
+            let mut turn = EnvironmentStep::Halt(FaultKind::Crash, machine);
             for id in &up {
                 after = self.reacted(after, *id, Stimulus::Stop { kept }, None, turn);
                 turn = EnvironmentStep::None;
             }
+
             let crash = ScheduleStep::Fault(Fault::Crash(id));
             found(if kept { ScheduleStep::FlushAndCrash(id) } else { crash }, self.settled(after));
         }
@@ -219,12 +240,14 @@ impl Schedules {
         if !self.environments.facts(state[REST]).harms_disks {
             return;
         }
+
         let left = self.rest(&state).left;
         for info in FAULTS.iter().filter(|info| left.count(info.kind) > 0) {
             if (busy && !info.halts) || (info.halts && !self.is_survived(&state, self.machine(id)))
             {
                 continue;
             }
+
             let records = self.node(&state, id).records;
             for fault in info.at_disk(id, records) {
                 let stimulus = Stimulus::Disk(fault);
@@ -233,6 +256,7 @@ impl Schedules {
                 else {
                     continue;
                 };
+
                 let machine = self.machine(id);
                 let turn = EnvironmentStep::of_a_process(info.kind, machine);
                 let mut after = self.changed(state, id, place, None, turn);
@@ -242,6 +266,7 @@ impl Schedules {
                         after = self.reacted(after, other, stop, None, EnvironmentStep::None);
                     }
                 }
+
                 found(ScheduleStep::Fault(fault.widened()), self.settled(after));
             }
         }
@@ -272,7 +297,10 @@ impl Schedules {
         if self.rest(&state).left.recoveries == 0 || down.is_empty() {
             return;
         }
-        let (mut after, mut turn) = (state, EnvironmentStep::Fault(FaultKind::Recover));
+
+        // The environment takes its step only once, with the first process of the machine.
+        let mut after = state;
+        let mut turn = EnvironmentStep::Fault(FaultKind::Recover);
         for id in down {
             if let Some(log) = self.node(&state, id).capped_log {
                 log.observe_restart(&self.setup);
@@ -280,19 +308,21 @@ impl Schedules {
             after = self.reacted(after, id, Stimulus::Restart, None, turn);
             turn = EnvironmentStep::None;
         }
+
         self.forget_repeats(&mut after, self.setup.ids().collect());
         found(ScheduleStep::Fault(Fault::Recover(id)), self.settled(after));
     }
 
     /// Enumerates network faults.
-    fn disturb(&mut self, state: Row, flights: &[u32], found: Found<'_>) {
+    fn network_faults(&mut self, state: Row, flights: &[u32], found: Found<'_>) {
         let left = self.rest(&state).left;
         for (place, envelope) in flights.iter().enumerate() {
             let (from, to) = self.transitions.ends(*envelope);
-            let twin = place > 0 && flights[place - 1] == *envelope;
-            if twin || self.setup.share_host(from, to) {
+            let is_copy = place > 0 && flights[place - 1] == *envelope;
+            if is_copy || self.setup.share_host(from, to) {
                 continue;
             }
+
             for (state, taken) in
                 self.removals(state, flights, *envelope).filter(|_| left.losses > 0)
             {
@@ -301,6 +331,7 @@ impl Schedules {
                 let after = self.turned(state, turn, Some(network));
                 found(ScheduleStep::Fault(Fault::Drop(*envelope)), after);
             }
+
             if left.duplicates > 0 {
                 let mut network = flights.to_vec();
                 network.insert(place, *envelope);
@@ -309,15 +340,17 @@ impl Schedules {
                 found(ScheduleStep::Fault(Fault::Duplicate(*envelope)), after);
             }
         }
-        let cut = !self.rest(&state).cuts.is_empty();
-        if left.cuts > 0 && (!cut || left.partial_cuts) {
+
+        let is_cut = !self.rest(&state).cuts.is_empty();
+        if left.cuts > 0 && (!is_cut || left.partial_cuts) {
             for place in 0..self.cuts.len() {
                 let cut @ Cut { from, to, both_ways } = self.cuts[place];
                 let after = self.turned(state, EnvironmentStep::Cut(cut), None);
                 found(ScheduleStep::Fault(Fault::Cut { from, to, both_ways }), after);
             }
         }
-        if left.heals > 0 && cut {
+
+        if left.heals > 0 && is_cut {
             let after = self.turned(state, EnvironmentStep::Heal, None);
             found(ScheduleStep::Fault(Fault::Heal), after);
         }
