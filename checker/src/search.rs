@@ -106,16 +106,21 @@ impl<M: Model> Search<M> {
     /// Applies `change` to the model and restarts the search, preserving the model's caches.
     pub fn restart(&mut self, change: impl FnOnce(&mut M)) {
         change(&mut self.model);
+
         self.store = StateStore::new(self.limits);
-        (self.next, self.level, self.level_end, self.transitions) = (0, 0, 0, 0);
+        self.next = 0;
+        self.level = 0;
+        self.level_end = 0;
+        self.transitions = 0;
         self.outcome = SearchOutcome::Unfinished;
+
         self.begin();
     }
 
     fn begin(&mut self) {
         let candidates = &mut self.candidates;
         self.model.initial(|state| candidates.push(Candidate::new(state, None)));
-        self.take_in();
+        self.store_candidates();
         self.descend();
     }
 
@@ -132,14 +137,17 @@ impl<M: Model> Search<M> {
                     break;
                 }
             }
+
+            // A batch stays within one level, so that `descend` sees where each level ends.
             let batch = left.min(BATCH).min(self.level_end - self.next);
             for _ in 0..batch {
                 self.expand();
             }
-            self.take_in();
+            self.store_candidates();
             self.descend();
             left -= batch;
         }
+
         self.progress()
     }
 
@@ -177,19 +185,24 @@ impl<M: Model> Search<M> {
     pub fn path_to(&mut self, number: u32) -> Option<Path<M::State, M::Action>> {
         let stored = self.parents_of(number);
         let (first, later) = stored.split_first()?;
+
+        // The store has only representatives and no actions, so the path is replayed in the model.
         let mut initial = Vec::new();
         self.model.initial(|state| initial.push(state));
         let model = &mut self.model;
         let initial = initial.into_iter().find(|state| model.canonical(*state) == *first)?;
+
         let mut steps: Vec<(M::Action, M::State)> = Vec::new();
         for stored in later {
             let before = steps.last().map_or(initial, |(_, state)| *state);
             let mut after = Vec::new();
             self.model.successors(before, |action, state| after.push((action, state)));
+
             let mut after = after.into_iter();
             let model = &mut self.model;
             steps.push(after.find(|(_, state)| model.canonical(*state) == *stored)?);
         }
+
         Some(Path { initial, steps })
     }
 
@@ -218,6 +231,7 @@ impl<M: Model> Search<M> {
         let state = self.store.state(number);
         let mut after = Vec::new();
         self.model.successors(state, |action, state| after.push((action, state)));
+
         for (action, state) in after {
             let state = self.model.canonical(state);
             found(action, self.store.number(state));
@@ -231,9 +245,12 @@ impl<M: Model> Search<M> {
 
     /// Adds the successors of the next state to the candidates.
     fn expand(&mut self) {
-        let (number, state) = (self.next, self.store.state(self.next));
+        let number = self.next;
+        let state = self.store.state(number);
         self.next += 1;
-        let (candidates, mut transitions) = (&mut self.candidates, 0);
+
+        let candidates = &mut self.candidates;
+        let mut transitions = 0;
         self.model.successors(state, |_, successor| {
             transitions += 1;
             if successor != state {
@@ -247,7 +264,7 @@ impl<M: Model> Search<M> {
     ///
     /// Memory latency dominates a search, so this makes three passes: the first loads every candidate's slot, the
     /// second loads the states in those slots, and the third looks up the remaining candidates individually.
-    fn take_in(&mut self) {
+    fn store_candidates(&mut self) {
         let others = self.other_bytes();
         if self.store.bytes() + others > self.limits.bytes {
             self.candidates.clear();
@@ -255,18 +272,24 @@ impl<M: Model> Search<M> {
             return;
         }
         self.store.allow(self.limits.bytes - others);
+
         let Self { model, store, candidates, .. } = self;
         for candidate in &mut *candidates {
             candidate.state = model.canonical(candidate.state);
             candidate.hash = candidate.state.hash64();
             candidate.home = store.home(candidate.hash);
         }
-        candidates.retain(|it| !store.is_known_at_home(it.home, it.state, it.hash));
+
+        candidates.retain(|candidate| {
+            !store.is_known_at_home(candidate.home, candidate.state, candidate.hash)
+        });
+
         for Candidate { state, parent, hash, .. } in candidates.drain(..) {
             match store.insert(state, hash, parent) {
                 Ok(false) => {}
                 Ok(true) => {
-                    let broken = self.invariants.iter().find(|it| !(it.holds)(model, state));
+                    let broken =
+                        self.invariants.iter().find(|invariant| !(invariant.holds)(model, state));
                     if let Some(invariant) = broken {
                         self.outcome = SearchOutcome::Violated(invariant.name);
                         return;
@@ -285,6 +308,7 @@ impl<M: Model> Search<M> {
         if self.outcome != SearchOutcome::Unfinished || self.next < self.level_end {
             return;
         }
+
         if self.store.len() == self.level_end {
             self.outcome = SearchOutcome::Holds;
         } else {

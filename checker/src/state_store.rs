@@ -15,7 +15,7 @@ use crate::{Limit, Limits, State};
 
 /// The number of states in a segment, a power of two.
 const SEGMENT: usize = 1 << 15;
-const FEWEST_SLOTS: usize = 1 << 10;
+const MIN_SLOTS: usize = 1 << 10;
 const SLOT_BYTES: u64 = size_of::<u64>() as u64;
 /// A free slot.
 const FREE: u64 = 0;
@@ -104,13 +104,16 @@ impl<S: State> StateStore<S> {
         if self.len == self.limits.states {
             return Err(Limit::States);
         }
+
         if (self.len as usize).is_multiple_of(SEGMENT) {
             self.add_segment()?;
         }
         if self.len as usize >= self.slots.len() / 8 * 7 {
+            // Rehashing invalidates the slot that was found.
             self.make_room(u32::MAX)?;
             place = self.free_slot(hash);
         }
+
         let segment = &mut self.segments[self.len as usize / SEGMENT];
         segment.states.push(state);
         segment.parents.push(parent.unwrap_or(NONE));
@@ -127,6 +130,7 @@ impl<S: State> StateStore<S> {
         if self.placed == self.len && self.len as usize >= self.slots.len() / 4 * 3 {
             self.double_slots()?;
         }
+
         let end = self.len.min(self.placed.saturating_add(states));
         for number in self.placed..end {
             let hash = self.state(number).hash64();
@@ -150,6 +154,7 @@ impl<S: State> StateStore<S> {
         if self.slots.is_empty() {
             return Place::Free(0);
         }
+
         let mut place = self.home_of(hash);
         loop {
             let slot = self.slots[place];
@@ -183,7 +188,8 @@ impl<S: State> StateStore<S> {
     const SEGMENT_BYTES: u64 = (SEGMENT * (size_of::<S>() + size_of::<u32>())) as u64;
 
     fn add_segment(&mut self) -> Result<(), Limit> {
-        self.may_take(Self::SEGMENT_BYTES)?;
+        self.check_memory(Self::SEGMENT_BYTES)?;
+
         let mut segment = Segment { states: Vec::new(), parents: Vec::new() };
         segment.states.try_reserve_exact(SEGMENT).map_err(|_| Limit::Memory)?;
         segment.parents.try_reserve_exact(SEGMENT).map_err(|_| Limit::Memory)?;
@@ -192,17 +198,21 @@ impl<S: State> StateStore<S> {
     }
 
     fn double_slots(&mut self) -> Result<(), Limit> {
-        let slots = (self.slots.len() * 2).max(FEWEST_SLOTS);
-        self.may_take((slots - self.slots.len()) as u64 * SLOT_BYTES)?;
+        let slots = (self.slots.len() * 2).max(MIN_SLOTS);
+        self.check_memory((slots - self.slots.len()) as u64 * SLOT_BYTES)?;
+
+        // The old table is freed first, so that both are never held at once.
         self.slots = Vec::new();
         self.slots.try_reserve_exact(slots).map_err(|_| Limit::Memory)?;
         self.slots.resize(slots, FREE);
+
         self.shift = 64 - slots.trailing_zeros();
         self.placed = 0;
         Ok(())
     }
 
-    const fn may_take(&self, bytes: u64) -> Result<(), Limit> {
+    /// Checks that `bytes` more fit within the memory limit.
+    const fn check_memory(&self, bytes: u64) -> Result<(), Limit> {
         if self.bytes() + bytes <= self.limits.bytes { Ok(()) } else { Err(Limit::Memory) }
     }
 }
