@@ -14,11 +14,12 @@ use crate::{
     run::model::job::{Job, News},
 };
 
-type Line = RefCell<Option<(WorkerHandle, Ticket)>>;
+/// The worker of the current job, if any, and the ticket of its request.
+type WorkerSlot = RefCell<Option<(WorkerHandle, Ticket)>>;
 
 /// A runner for one job at a time. Each job gets a new worker, because workers never release memory.
 #[derive(Clone, Default)]
-pub struct LongJob(Rc<Line>);
+pub struct LongJob(Rc<WorkerSlot>);
 
 /// Each handle has only one runner.
 impl PartialEq for LongJob {
@@ -30,16 +31,18 @@ impl PartialEq for LongJob {
 impl LongJob {
     /// Starts a job, cancelling any job in progress.
     pub fn start(&self, request: &Request, answered: Callback<Answer>) {
-        let home = Rc::downgrade(&self.0);
-        let heard = Callback::from(move |answer: Answer| {
+        let slot = Rc::downgrade(&self.0);
+        let on_answer = Callback::from(move |answer: Answer| {
             answered.emit(answer);
+
             // Deferred, because this runs inside the worker's own message handler.
-            let home = home.clone();
-            Timeout::new(0, move || terminate_if_idle(&home)).forget();
+            let slot = slot.clone();
+            Timeout::new(0, move || terminate_if_idle(&slot)).forget();
         });
-        let helper = WorkerHandle::default();
-        let ticket = helper.ask(request, heard);
-        *self.0.borrow_mut() = Some((helper, ticket));
+
+        let worker = WorkerHandle::default();
+        let ticket = worker.ask(request, on_answer);
+        *self.0.borrow_mut() = Some((worker, ticket));
     }
 
     /// Ends any job in progress without a reply.
@@ -49,20 +52,21 @@ impl LongJob {
 
     /// Asks the job to stop and reply with its partial result. Returns `false`, and discards it, if it has not started.
     pub fn stop(&self) -> bool {
-        let heard = self.0.borrow().as_ref().is_none_or(|(helper, ticket)| helper.stop(*ticket));
-        if !heard {
+        let has_started =
+            self.0.borrow().as_ref().is_none_or(|(worker, ticket)| worker.stop(*ticket));
+        if !has_started {
             drop(self.0.borrow_mut().take());
         }
-        heard
+        has_started
     }
 }
 
 /// Terminates a worker after its final reply, to release its memory.
-fn terminate_if_idle(line: &Weak<Line>) {
-    let Some(line) = line.upgrade() else { return };
-    let is_through = line.borrow().as_ref().is_some_and(|(helper, _)| helper.is_idle());
-    if is_through {
-        drop(line.borrow_mut().take());
+fn terminate_if_idle(slot: &Weak<WorkerSlot>) {
+    let Some(slot) = slot.upgrade() else { return };
+    let is_idle = slot.borrow().as_ref().is_some_and(|(worker, _)| worker.is_idle());
+    if is_idle {
+        drop(slot.borrow_mut().take());
     }
 }
 
@@ -71,15 +75,15 @@ fn terminate_if_idle(line: &Weak<Line>) {
 pub struct JobHandle {
     /// The state of the job.
     pub job: UseReducerHandle<Job>,
-    line: LongJob,
+    runner: LongJob,
 }
 
 /// Creates a job handle.
 #[hook]
 pub fn use_job() -> JobHandle {
     let job = use_reducer(Job::default);
-    let line = (*use_memo((), |()| LongJob::default())).clone();
-    JobHandle { job, line }
+    let runner = (*use_memo((), |()| LongJob::default())).clone();
+    JobHandle { job, runner }
 }
 
 impl JobHandle {
@@ -87,8 +91,9 @@ impl JobHandle {
     pub fn start(&self, request: &Request) {
         let dispatcher = self.job.dispatcher();
         dispatcher.dispatch(News::Asked(request.clone()));
-        let heard = Callback::from(move |answer| dispatcher.dispatch(News::Heard(answer)));
-        self.line.start(request, heard);
+
+        let on_answer = Callback::from(move |answer| dispatcher.dispatch(News::Heard(answer)));
+        self.runner.start(request, on_answer);
     }
 
     /// Discards the result.
@@ -98,7 +103,7 @@ impl JobHandle {
 
     /// Stops the job, which replies with its partial result.
     pub fn stop(&self) {
-        if !self.line.stop() {
+        if !self.runner.stop() {
             self.job.dispatch(News::Withdrawn);
         }
     }

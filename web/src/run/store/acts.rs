@@ -29,7 +29,8 @@ impl Acts {
 fn address(state: &State) -> String {
     let run = state.link().address_as(state.run.entry);
     let query = if state.screen.has_query() {
-        state.options.added_to(&state.settings.clone().fitting(state.run.scenario().info()).query())
+        let settings = state.settings.clone().fitting(state.run.scenario().info());
+        state.options.added_to(&settings.query())
     } else {
         String::new()
     };

@@ -47,6 +47,7 @@ impl State {
             );
             return Some(Notice::that_stays(words));
         }
+
         let check = link.check?;
         (check != self.run.digest).then(|| {
             Notice::that_stays(

@@ -13,6 +13,7 @@ impl Reducible for State {
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut next = (*self).clone();
         next.apply(action);
+
         // The same `Rc` means that nothing changed, and so nothing is rendered.
         if next == *self { self } else { Rc::new(next) }
     }

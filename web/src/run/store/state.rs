@@ -83,6 +83,7 @@ impl State {
     pub fn new(link: &Link) -> Self {
         let run = Run::of(&link.scenario);
         let cursor = link.cursor.unwrap_or(0).min(run.end());
+
         let mut state = Self { view: link.view, acts: Some(Acts::ALL), ..Self::at(run, cursor) };
         state.notice = state.mismatch(link);
         state
@@ -103,6 +104,7 @@ impl State {
         let history = History::new(run.scenario().clone(), cursor);
         let mut settings = SearchSettings::default();
         settings.budget.all_votes = true;
+
         Self {
             screen: Screen::default(),
             settings,

@@ -14,10 +14,10 @@ impl State {
             Action::NextMarker => self.go(self.next_marker()),
             Action::PrevMarker => self.go(self.previous_marker()),
             Action::NextPhase => {
-                self.go(self.run.beat_at(self.cursor + 1).map_or(u32::MAX, |it| it.last_step));
+                self.go(self.run.beat_at(self.cursor + 1).map_or(u32::MAX, |beat| beat.last_step));
             }
             Action::PrevPhase => {
-                self.go(self.run.beat_at(self.cursor).map_or(0, |it| it.first_step - 1));
+                self.go(self.run.beat_at(self.cursor).map_or(0, |beat| beat.first_step - 1));
             }
             Action::NextNote => self.go(self.run.next_note(self.cursor).unwrap_or(u32::MAX)),
             Action::PrevNote => self.go(self.run.note_before(self.cursor).unwrap_or(0)),
@@ -43,12 +43,13 @@ impl State {
         self.pause_at = None;
         self.menu = None;
         self.notice = None;
-        self.stand(cursor);
+        self.set_cursor(cursor);
     }
 
     pub(super) fn play(&mut self) {
         self.pause_at = None;
         self.menu = None;
+
         if self.cursor >= self.run.end() {
             self.cursor = 0;
         }
@@ -59,14 +60,15 @@ impl State {
         if !self.playing {
             return;
         }
+
         // Pause at the next note, so that the user can read it.
         let note = self.run.next_note(self.cursor).unwrap_or(u32::MAX);
         let pause = note.min(self.pause_at.unwrap_or(u32::MAX));
-        self.stand(self.cursor.saturating_add(steps).min(pause));
+        self.set_cursor(self.cursor.saturating_add(steps).min(pause));
         self.playing = self.cursor != pause && self.cursor < self.run.end();
     }
 
-    fn stand(&mut self, cursor: u32) {
+    fn set_cursor(&mut self, cursor: u32) {
         self.cursor = cursor.min(self.run.end());
         self.furthest = self.furthest.max(self.cursor);
     }
@@ -88,9 +90,11 @@ impl State {
         else {
             return;
         };
+
         let sent = message.sent_in + 1;
         let ended = message.fate.step().map(|step| step + 1);
         let to = ended.filter(|ended| (sent..*ended).contains(&self.cursor)).unwrap_or(sent);
+
         self.selection = Selection::Message(id);
         self.go(to);
     }
