@@ -5,7 +5,7 @@ use std::fmt::{self, Display, Formatter};
 /// An error in a page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Complaint {
-    /// The path, relative to `docs`.
+    /// The path, relative to the project root.
     pub(crate) path: String,
     /// The line number, starting at 1.
     pub(crate) line: usize,
@@ -15,11 +15,6 @@ pub(crate) struct Complaint {
 
 impl Display for Complaint {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}: {}", file(&self.path), self.line, self.what)
+        write!(f, "{}:{}: {}", self.path, self.line, self.what)
     }
-}
-
-/// Converts a path that is relative to `docs` to one that is relative to the project root.
-pub(crate) fn file(path: &str) -> String {
-    path.strip_prefix("../").map_or_else(|| format!("docs/{path}"), str::to_owned)
 }

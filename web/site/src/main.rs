@@ -47,7 +47,7 @@ use crate::{
 };
 
 #[derive(Parser)]
-#[command(about = "Generates Learn and the manual from the Markdown in docs/")]
+#[command(about = "Generates Learn from learn/course, and the manual from docs")]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -101,7 +101,7 @@ struct Site {
 impl Site {
     /// Reads all pages. `searches` selects those whose claims are verified by an exhaustive search.
     fn read(root: &Path, runs: &Runs, searches: impl Fn(&Page) -> bool) -> Self {
-        let (pages, mut complaints) = page::read_all(&root.join("docs"));
+        let (pages, mut complaints) = page::read_all(root);
         let (mut read, mut tasks) = (Vec::new(), Vec::new());
         for page in &pages {
             let references = References { pages: &pages, runs, root, searches: searches(page) };
@@ -154,7 +154,7 @@ fn listed(complaints: &[Complaint]) -> String {
 }
 
 fn check(files: &[PathBuf], search: bool) -> Result<String> {
-    let is_of = |path: &str, file: &Path| Path::new(&complaint::file(path)).starts_with(file);
+    let is_of = |path: &str, file: &Path| Path::new(path).starts_with(file);
     let is_asked = |path: &str| files.is_empty() || files.iter().any(|file| is_of(path, file));
     let searches = |page: &Page| search && is_asked(&page.path);
     let Site { pages, mut complaints, .. } = Site::read(&root()?, &Runs::default(), searches);

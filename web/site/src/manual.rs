@@ -28,8 +28,10 @@ use links::Links;
 
 /// The folder of the published pages, relative to Learn.
 const FOLDER: &str = "manual";
-/// The table of contents, relative to `docs`.
-const CONTENTS: &str = "README.md";
+/// The folder of the manuals, relative to the project root.
+const DOCS: &str = "docs";
+/// The table of contents, relative to the project root.
+const CONTENTS: &str = "docs/README.md";
 /// The archive of the repository, at the root of the site. The build adds it after the generator has run.
 pub(crate) const ARCHIVE: &str = "coordinator-source.tar.gz";
 
@@ -51,8 +53,8 @@ impl Manual {
         pages: &[(Page, Body)],
         complaints: &mut Vec<Complaint>,
     ) -> Self {
-        let docs = root.join("docs");
-        let contents = match Document::read(&docs, CONTENTS, complaints) {
+        let docs = root.join(DOCS);
+        let contents = match Document::read(root, CONTENTS, complaints) {
             Ok(contents) => contents,
             Err(what) => {
                 complaints.push(Complaint { path: CONTENTS.into(), line: 1, what });
@@ -63,16 +65,16 @@ impl Manual {
         let mut documents = vec![contents];
         let items = groups.iter().flat_map(|group| &group.items);
         for item in items.filter(|item| item.in_learn.is_none()) {
-            match Document::read(&docs, &item.path, complaints) {
+            match Document::read(root, &item.path, complaints) {
                 Ok(document) => documents.push(document),
                 Err(what) => complaints.push(documents[0].complaint(item.line, what)),
             }
         }
+        // Subfolders are left out: `docs/reference` only forwards paths that releases have printed.
         for file in page::files(&docs) {
-            let path = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
+            let path = format!("{DOCS}/{}", file.file_name().unwrap_or_default().display());
             if !documents.iter().any(|document| document.path == path) {
-                let what =
-                    format!("the manual's contents omit this file: add it to docs/{CONTENTS}");
+                let what = format!("the manual's contents omit this file: add it to {CONTENTS}");
                 complaints.push(Complaint { path, line: 1, what });
             }
         }
@@ -93,7 +95,7 @@ impl Manual {
         self.items().find(|item| item.path == document.path)
     }
 
-    /// Returns the paths of the documents, relative to `docs`.
+    /// Returns the paths of the documents, relative to the project root.
     pub(crate) fn paths(&self) -> impl Iterator<Item = &str> {
         self.documents.iter().map(|document| document.path.as_str())
     }
@@ -121,7 +123,7 @@ impl Manual {
     }
 }
 
-/// Returns the name under which a Markdown file is published. `path` is relative to `docs`.
+/// Returns the name under which a Markdown file is published. `path` is relative to the project root.
 fn file_name(path: &str) -> String {
     if path == CONTENTS {
         return "index.html".into();
@@ -138,10 +140,10 @@ fn address(path: &str) -> String {
 /// Resolves the link `manual:NAME` or `manual:NAME#ANCHOR` in a page of Learn.
 pub(crate) fn link(root: &Path, reference: &str) -> Result<String, String> {
     let (name, anchor) = links::split(reference);
-    let path = format!("{name}.md");
+    let path = format!("{DOCS}/{name}.md");
     // Only the files directly in `docs` are certain to be published.
-    if name.contains('/') || !root.join("docs").join(&path).is_file() {
-        return Err(format!("there is no manual `docs/{path}`"));
+    if name.contains('/') || !root.join(&path).is_file() {
+        return Err(format!("there is no manual `{path}`"));
     }
     let fragment = links::fragment_in_file(root, &path, anchor)?;
     Ok(format!("{TO_LEARN}{}{fragment}", address(&path)))

@@ -33,7 +33,7 @@ impl Kind {
         Self::Reference,
     ];
 
-    /// Returns the folder name used under `docs` and in URLs.
+    /// Returns the folder name used under `learn/course` and in URLs.
     pub(crate) const fn folder(self) -> &'static str {
         match self {
             Self::Task => "tasks",
@@ -146,7 +146,7 @@ pub(crate) struct Page {
     pub(crate) kind: Kind,
     /// The file name without its extension.
     pub(crate) slug: String,
-    /// The path, relative to `docs`.
+    /// The path, relative to the project root.
     pub(crate) path: String,
     pub(crate) front: FrontMatter,
     /// The Markdown after the front matter.
@@ -199,13 +199,16 @@ pub(crate) fn parse(kind: Kind, slug: &str, path: &str, text: &str) -> Result<Pa
     })
 }
 
-/// Returns all pages under `docs` in index order, and errors for invalid files.
-pub(crate) fn read_all(docs: &Path) -> (Vec<Page>, Vec<Complaint>) {
+/// The folder of the pages, relative to the project root.
+const COURSE: &str = "learn/course";
+
+/// Returns all pages of the project at `root` in index order, and errors for invalid files.
+pub(crate) fn read_all(root: &Path) -> (Vec<Page>, Vec<Complaint>) {
     let (mut pages, mut complaints) = (Vec::new(), Vec::new());
     for kind in Kind::ALL {
-        for file in files(&docs.join(kind.folder())) {
+        for file in files(&root.join(COURSE).join(kind.folder())) {
             let slug = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            let path = format!("{}/{slug}.md", kind.folder());
+            let path = format!("{COURSE}/{}/{slug}.md", kind.folder());
             let page = match fs::read_to_string(&file) {
                 Ok(text) => parse(kind, &slug, &path, &text),
                 Err(error) => {

@@ -20,7 +20,9 @@ pub(crate) fn read(root: &Path, name: &str) -> Result<Program, String> {
     let text = match TEMPLATES.iter().find(|template| template.id == name) {
         Some(template) => template.source.into(),
         None => fs::read_to_string(file).map_err(|_| {
-            format!("there is no `learn/course/stages/{name}.lab` and no Lab template with that name")
+            format!(
+                "there is no `learn/course/stages/{name}.lab` and no Lab template with that name"
+            )
         })?,
     };
     parse(&text).map_err(|why| format!("`{name}`, {why}"))

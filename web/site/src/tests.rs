@@ -8,7 +8,8 @@ mod scope;
 
 /// The folder of the project.
 fn project() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crate lies in the project").into()
+    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
+    package.ancestors().nth(2).expect("the crate is in the project's `web`").into()
 }
 
 #[test]
@@ -28,7 +29,7 @@ fn the_checker_bears_out_every_claim() {
 
 #[test]
 fn prerequisites_come_first_and_the_fast_track_includes_its_own() {
-    let (pages, _) = page::read_all(&project().join("docs"));
+    let (pages, _) = page::read_all(&project());
     let tasks: Vec<&Page> = pages.iter().filter(|page| page.kind == Kind::Task).collect();
     assert!(tasks[0].front.fast);
     for (index, task) in tasks.iter().enumerate() {
@@ -47,7 +48,7 @@ fn the_aliases_of_a_mistake_find_its_run_in_the_library() {
     };
 
     let index = TextIndex::new(LIBRARY.iter().map(Entry::parts));
-    let (pages, _) = page::read_all(&project().join("docs"));
+    let (pages, _) = page::read_all(&project());
     for page in pages.iter().filter(|page| page.kind == Kind::Mistake) {
         for alias in page.front.aliases.iter().filter(|alias| entry(alias).is_none()) {
             let mut found = index.find(alias).texts.into_iter().take(5);
@@ -62,7 +63,7 @@ fn the_aliases_of_a_mistake_find_its_run_in_the_library() {
 
 #[test]
 fn questions_find_their_answers_among_the_first() {
-    let (pages, _) = page::read_all(&project().join("docs"));
+    let (pages, _) = page::read_all(&project());
     let pages: Vec<(Page, Body)> = pages.into_iter().map(|page| (page, Body::default())).collect();
     let manual = Manual::read(&project(), &pages, &mut Vec::new());
     let directory = directory::of(&pages, &manual);
@@ -121,7 +122,7 @@ fn questions_find_their_answers_among_the_first() {
 
 #[test]
 fn every_pattern_is_listed_by_name_and_every_bug_by_symptom() {
-    let page = include_str!("../../learn/course/reference/service-patterns.md");
+    let page = include_str!("../../../learn/course/reference/service-patterns.md");
     for pattern in coordinator_design::PATTERNS {
         let bugs = pattern.bugs.iter().map(|bug| (bug.symptom, bug.id));
         for (text, id) in bugs.chain([(pattern.name, pattern.id)]) {
@@ -161,7 +162,10 @@ fn numbers_conditions_and_cells_are_held_against_the_runs() {
         ("[x](<cell: 2pc F1 = S NB>)", "6: the cell 2pc F1 is S B, not S NB"),
         ("[x](<cell: 2pc F9 = S>)", "6: the fault matrix has no column `F9`; it has F0 to F6"),
         ("[x](concept:blocking)", "6: there is no concept `blocking`"),
-        ("[x](test:web/site/src/tests.rs#nothing)", "6: `web/site/src/tests.rs` has no test `nothing`"),
+        (
+            "[x](test:web/site/src/tests.rs#nothing)",
+            "6: `web/site/src/tests.rs` has no test `nothing`",
+        ),
         ("[x](manual:nothing)", "6: there is no manual `docs/nothing.md`"),
         ("[x](manual:cli#nothing)", "6: `docs/cli.md` has no heading with the anchor `#nothing`"),
         ("[x](lab:design/outbx)", "6: there is no pattern or bug `outbx`"),
@@ -276,7 +280,7 @@ fn every_wrong_answer_can_say_why_it_fails() {
 
 #[test]
 fn the_short_interview_path_has_all_its_questions() {
-    let (pages, _) = page::read_all(&project().join("docs"));
+    let (pages, _) = page::read_all(&project());
     for slug in html::interview::QUESTIONS {
         assert!(pages.iter().any(|it| it.kind == Kind::Interview && it.slug == slug), "{slug}");
     }
@@ -326,8 +330,8 @@ fn front_matter_is_read_or_its_line_is_named() {
 
 #[test]
 fn a_protocol_to_write_is_tried_from_three_sides() {
-    let page =
-        fs::read_to_string(project().join("learn/course/stages/collect-votes.md")).expect("it is there");
+    let page = fs::read_to_string(project().join("learn/course/stages/collect-votes.md"))
+        .expect("it is there");
     let block = page.find("```write").map(|start| &page[start..]).expect("it has one");
     assert_eq!(complaints(block), [""; 0]);
     for (part, instead, wrong) in [

@@ -21,7 +21,7 @@ pub(crate) struct Group {
 pub(crate) struct Item {
     pub(crate) title: String,
     pub(crate) description: String,
-    /// The listed file, relative to `docs`.
+    /// The listed file, relative to the project root.
     pub(crate) path: String,
     /// The URL relative to Learn, if the file is a page of Learn.
     pub(super) in_learn: Option<String>,

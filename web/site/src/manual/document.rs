@@ -4,16 +4,12 @@ use std::{fs, path::Path};
 
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
-use crate::{
-    body::escaped,
-    complaint::{self, Complaint},
-    html::manual::RESERVED_IDS,
-};
+use crate::{body::escaped, complaint::Complaint, html::manual::RESERVED_IDS};
 
 /// A Markdown file.
 #[derive(Debug, Default)]
 pub(crate) struct Document {
-    /// The path, relative to `docs`.
+    /// The path, relative to the project root.
     pub(crate) path: String,
     /// The Markdown, with the line on which each event starts.
     pub(crate) events: Vec<(Event<'static>, usize)>,
@@ -38,14 +34,14 @@ pub(crate) struct Section {
 }
 
 impl Document {
-    /// Reads the file at `path` in the folder `docs`. Returns an error only if the file cannot be read.
+    /// Reads the file at `path` in the project at `root`. Returns an error only if the file cannot be read.
     pub(super) fn read(
-        docs: &Path,
+        root: &Path,
         path: &str,
         complaints: &mut Vec<Complaint>,
     ) -> Result<Self, String> {
-        let text = fs::read_to_string(docs.join(path))
-            .map_err(|error| format!("cannot read `{}`: {error}", complaint::file(path)))?;
+        let text = fs::read_to_string(root.join(path))
+            .map_err(|error| format!("cannot read `{path}`: {error}"))?;
         let mut document = Self { path: path.into(), ..Self::default() };
         document.parse(&text, complaints);
         document.find_sections(complaints);

@@ -9,13 +9,13 @@ use std::{
 use pulldown_cmark::{Event, LinkType, Tag, TagEnd};
 
 use super::{
-    ARCHIVE,
+    ARCHIVE, DOCS,
     document::{Document, anchor, plain_text},
     file_name,
 };
 use crate::{
     body::{Body, escaped},
-    complaint::{self, Complaint},
+    complaint::Complaint,
     page::Page,
     references::{TO_LEARN, TO_ROOT},
 };
@@ -112,19 +112,20 @@ impl<'a> Links<'a> {
             let fragment = fragment_in_learn(&path, anchor, body)?;
             return Ok(Target::Site(format!("{TO_LEARN}{}{fragment}", page.address())));
         }
-        let file = complaint::file(&path);
-        let on_disk = self.root.join(&file);
-        if file == ARCHIVE {
+
+        let on_disk = self.root.join(&path);
+        let in_docs = path.strip_prefix(DOCS).and_then(|rest| rest.strip_prefix('/'));
+        if path == ARCHIVE {
             Ok(Target::Site(format!("{TO_ROOT}{ARCHIVE}")))
         } else if !on_disk.exists() {
-            Err(format!("broken link `{link}`: there is no file `{file}`"))
+            Err(format!("broken link `{link}`: there is no file `{path}`"))
         } else if is_markdown(&path) {
-            fragment_in_file(self.root, &path, anchor).map(|_| Target::Source(file))
-        } else if on_disk.is_file() && !path.starts_with("../") {
-            self.attachments.insert(path.clone());
-            Ok(Target::Site(path))
+            fragment_in_file(self.root, &path, anchor).map(|_| Target::Source(path))
+        } else if let Some(attachment) = in_docs.filter(|_| on_disk.is_file()) {
+            self.attachments.insert(attachment.into());
+            Ok(Target::Site(attachment.into()))
         } else {
-            Ok(Target::Source(file))
+            Ok(Target::Source(path))
         }
     }
 }
@@ -146,8 +147,8 @@ pub(super) fn is_markdown(path: &str) -> bool {
     Path::new(path).extension().is_some_and(|extension| extension == "md")
 }
 
-/// Returns the path that a link in the document at `from` refers to. Both paths are relative to `docs`. Returns `None`
-/// if the link is not relative, or leaves the repository.
+/// Returns the path that a link in the document at `from` refers to. Both paths are relative to the project root.
+/// Returns `None` if the link is not relative, or leaves the repository.
 pub(super) fn resolved(from: &str, link: &str) -> Option<String> {
     if link.is_empty() {
         return Some(from.into());
@@ -155,7 +156,6 @@ pub(super) fn resolved(from: &str, link: &str) -> Option<String> {
     if link.starts_with('/') || link.contains(':') {
         return None;
     }
-    let from = complaint::file(from);
     let mut parts: Vec<&str> = from.split('/').collect();
     parts.pop();
     for part in link.split('/') {
@@ -165,8 +165,7 @@ pub(super) fn resolved(from: &str, link: &str) -> Option<String> {
             part => parts.push(part),
         }
     }
-    let file = parts.join("/");
-    Some(file.strip_prefix("docs/").map_or_else(|| format!("../{file}"), str::to_owned))
+    Some(parts.join("/"))
 }
 
 /// Returns `#anchor`, or an empty string for an empty anchor. Fails if the file at `path` does not have it.
@@ -176,7 +175,7 @@ fn fragment(path: &str, anchor: &str, anchors: &[String]) -> Result<String, Stri
     } else if anchors.iter().any(|it| it == anchor) {
         Ok(format!("#{anchor}"))
     } else {
-        Err(format!("`{}` has no heading with the anchor `#{anchor}`", complaint::file(path)))
+        Err(format!("`{path}` has no heading with the anchor `#{anchor}`"))
     }
 }
 
@@ -185,7 +184,7 @@ pub(super) fn fragment_in_file(root: &Path, path: &str, anchor: &str) -> Result<
     if anchor.is_empty() {
         return Ok(String::new());
     }
-    let document = Document::read(&root.join("docs"), path, &mut Vec::new())?;
+    let document = Document::read(root, path, &mut Vec::new())?;
     fragment(path, anchor, &document.anchors)
 }
 

@@ -7,7 +7,7 @@ use super::*;
 #[test]
 fn every_task_page_has_its_programming_task_before_the_recap() {
     let root = project();
-    let (pages, _) = page::read_all(&root.join("docs"));
+    let (pages, _) = page::read_all(&root);
     let runs = Runs::default();
     let references = References { pages: &pages, runs: &runs, root: &root, searches: false };
     for page in pages.iter().filter(|page| page.kind == Kind::Task) {
@@ -39,7 +39,7 @@ fn every_task_page_has_its_programming_task_before_the_recap() {
 
 #[test]
 fn the_outline_of_the_course_matches_its_pages() {
-    let (pages, _) = page::read_all(&project().join("docs"));
+    let (pages, _) = page::read_all(&project());
     let of_kind = |kind| pages.iter().filter(move |page| page.kind == kind);
     let tasks: Vec<_> =
         of_kind(Kind::Task).map(|it| (it.front.number, &*it.slug, it.front.fast)).collect();

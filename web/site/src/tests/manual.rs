@@ -3,7 +3,7 @@
 use super::*;
 
 const CONTENTS: &str = "# Manual\n\n## Guides\n\n- [First](a.md): The first.\n- [Outer](../OUTER.md): The second.\n\
-                        - [Lab](reference/lab.md): A page of Learn.\n";
+                        - [Lab](../learn/course/reference/lab.md): A page of Learn.\n";
 
 /// Publishes a small project in which `files` replace the defaults. Returns its folder and its errors.
 fn publish(files: &[(&str, &str)]) -> (tempfile::TempDir, Vec<String>) {
@@ -14,7 +14,11 @@ fn publish(files: &[(&str, &str)]) -> (tempfile::TempDir, Vec<String>) {
         ("docs/a.md", "# A\n"),
         ("docs/a.json", "{}"),
         ("docs/images/a.png", "picture"),
-        ("learn/course/reference/lab.md", "+++\ntitle = \"Lab\"\nsummary = \"\"\n+++\n## Read/write\n"),
+        ("docs/reference/lab.md", "# Moved\n"),
+        (
+            "learn/course/reference/lab.md",
+            "+++\ntitle = \"Lab\"\nsummary = \"\"\n+++\n## Read/write\n",
+        ),
         (
             "OUTER.md",
             "# Outer\n\n## `--flag`, v1.2 & é\n\n## Same\n\n## Same\n\n[back](docs/a.md#a)\n",
@@ -38,7 +42,10 @@ fn links_are_rewritten_and_attachments_are_copied() {
         ("[x](../OUTER.md#same-1)", r#"<a href="outer.html#same-1">x</a>"#),
         ("[x](./../OUTER.md#--flag-v12--é)", r#"href="outer.html#--flag-v12--%C3%A9""#),
         ("<a id=\"old\"></a>[x](#old)", r#"<span id="old"></span><a href="a.html#old">"#),
-        ("[x](reference/lab.md#readwrite)", r#"href="../reference/lab.html#read-write""#),
+        (
+            "[x](../learn/course/reference/lab.md#readwrite)",
+            r#"href="../reference/lab.html#read-write""#,
+        ),
         ("[x](a.json)", r#"<a href="a.json">"#),
         ("![x](images/a.png)", r#"<img src="images/a.png" alt="x""#),
         ("[x](../coordinator-source.tar.gz)", r#"<a href="../../coordinator-source.tar.gz">x"#),
@@ -73,7 +80,10 @@ fn an_error_in_a_manual_names_its_file_and_line() {
         ("[x](docs/b.md)", "broken link `docs/b.md`: there is no file `docs/b.md`"),
         ("[x](#nothing)", "`OUTER.md` has no heading with the anchor `#nothing`"),
         ("[x](docs/a.md#b)", "`docs/a.md` has no heading"),
-        ("[x](learn/course/reference/lab.md#read-write)", "`learn/course/reference/lab.md` has no heading"),
+        (
+            "[x](learn/course/reference/lab.md#read-write)",
+            "`learn/course/reference/lab.md` has no heading",
+        ),
         ("[x](core/README.md#b)", "`core/README.md` has no heading"),
         ("[x](../OUTER.md)", "unsupported link"),
         ("[x](/OUTER.md)", "unsupported link"),
@@ -120,7 +130,7 @@ fn the_contents_list_every_manual_once() {
 
 /// Returns the pages of Learn, with their Markdown in place of their words, which saves simulating their runs.
 fn course() -> Vec<(Page, Body)> {
-    let (pages, _) = page::read_all(&project().join("docs"));
+    let (pages, _) = page::read_all(&project());
     let with_body = |page: Page| {
         let body = Body { words: page.text.clone(), ..Body::default() };
         (page, body)

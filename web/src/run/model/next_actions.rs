@@ -173,7 +173,7 @@ mod tests {
             let run = Run::of(&entry.scenario());
             if run.scenario().user_program().is_none() {
                 let url = lesson(&run).unwrap_or_else(|| panic!("{}", run.scenario().info().id));
-                let file = url.replace("learn/", "/../docs/").replace(".html", ".md");
+                let file = url.replace("learn/", "/../learn/course/").replace(".html", ".md");
                 assert!(
                     std::fs::exists(env!("CARGO_MANIFEST_DIR").to_owned() + &file).unwrap(),
                     "{url}"
