@@ -1,6 +1,7 @@
 //! The house rules, as a test: what a reviewer would otherwise have to notice. Each failure names the file
 //! and the line, and says what to do.
 
+mod crates;
 mod docs;
 mod edges;
 mod layers;
@@ -79,6 +80,11 @@ fn docs_use_the_words_of_the_field() {
 #[test]
 fn printed_paths_of_manuals_still_resolve() {
     show(&printed::broken(&sources::all()));
+}
+
+#[test]
+fn crates_stay_in_the_folders_that_users_depend_on() {
+    show(&crates::moved(&sources::all()));
 }
 
 #[test]
