@@ -40,7 +40,7 @@ jobs:
             ~/.cargo/registry/cache
             ~/.cargo/registry/index
             ~/.npm
-          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', '*/*/requirements.txt') }}
+          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', 'tests/*/*/package-lock.json', '*/*/requirements.txt', 'tests/*/*/requirements.txt') }}
           restore-keys: tools-${{ runner.os }}-
       # GitHub sets CI, so a step that would be skipped fails instead.
       - run: .ci/run --yes
@@ -66,7 +66,7 @@ jobs:
             ~/.cargo/registry/cache
             ~/.cargo/registry/index
             ~/.npm
-          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', '*/*/requirements.txt') }}
+          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', 'tests/*/*/package-lock.json', '*/*/requirements.txt', 'tests/*/*/requirements.txt') }}
           restore-keys: tools-${{ runner.os }}-
       - run: cargo xtask setup --for test --yes && cargo xtask setup --for trunk --yes
       - run: eval "$(cargo xtask env)" && node --test --test-concurrency=1 tests/e2e/smoke/*.test.mjs

@@ -1,9 +1,9 @@
 //! How long exhaustive searches take in the browser. Not a test: `cargo xtask bench checker` runs it in release
 //! mode.
 
-#[path = "../checker_speed/measure.rs"]
+#[path = "../bench/checker_speed/measure.rs"]
 mod measure;
-#[path = "../checker_speed/targets.rs"]
+#[path = "../bench/checker_speed/targets.rs"]
 mod targets;
 
 use js_sys::{ArrayBuffer, Reflect, WebAssembly::Memory};

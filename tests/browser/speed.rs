@@ -1,6 +1,6 @@
 //! How fast the core computes in the browser. Not a test: `cargo xtask bench` runs it in release mode.
 
-#[path = "../speed/measure.rs"]
+#[path = "../bench/speed/measure.rs"]
 mod measure;
 
 use wasm_bindgen_test::{console_log, wasm_bindgen_test, wasm_bindgen_test_configure};

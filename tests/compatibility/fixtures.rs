@@ -24,7 +24,9 @@ fn root() -> PathBuf {
 pub(crate) fn releases_with(name: &str) -> Vec<Release> {
     let entries = fs::read_dir(root()).expect("the fixtures exist").flatten();
     let all = entries.map(|entry| Release(entry.file_name().to_string_lossy().into_owned().into()));
-    let found: Vec<_> = all.filter(|release| release.path(name).exists()).collect();
+    let is_commit = |release: &Release| release.0.chars().all(|digit| digit.is_ascii_hexdigit());
+    let found: Vec<_> =
+        all.filter(is_commit).filter(|release| release.path(name).exists()).collect();
     assert!(!found.is_empty(), "no release has {name}");
     found
 }

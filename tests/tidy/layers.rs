@@ -15,7 +15,7 @@ const LAYERS: [(&str, &[&str]); 7] = [
     ("routes", &[]),
 ];
 /// Folders that use the web crate from outside.
-const CLIENTS: [&str; 3] = ["web/src/bin/", "prerender/", "tests/browser/"];
+const CLIENTS: [&str; 3] = ["web/src/bin/", "web/prerender/", "tests/browser/"];
 /// Text that indicates that a URL is being built or parsed.
 const URL_SYNTAX: [&str; 7] =
     ["#/", ".html#", ".route()", "_ROUTE", "_PAGE}{", "\"learn/", "}learn/"];

@@ -31,7 +31,7 @@ impl Source {
 
     /// Whether the rules themselves stand here, which must name what they forbid.
     pub(crate) fn is_tidy(&self) -> bool {
-        self.path.starts_with("tests/tidy/")
+        self.path.starts_with("tests/tidy/") && self.is("rs")
     }
 
     /// The lines with their numbers.

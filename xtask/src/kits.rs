@@ -50,7 +50,10 @@ pub(crate) fn lint_go(environment: &Environment) -> Result<()> {
 }
 
 fn lint_python(environment: &Environment) -> Result<()> {
-    ruff(environment, &["program", "tests/oracles/designs", "tests/sagas/saga_code", "xtask", BROWSER_HOST])?;
+    ruff(
+        environment,
+        &["program", "tests/oracles/designs", "tests/sagas/saga_code", "xtask", BROWSER_HOST],
+    )?;
     mypy(environment, &["tests/oracles/designs"])?;
     // Separate runs, because both folders have a module called `saga`.
     mypy(environment, &["program/tasks"])?;

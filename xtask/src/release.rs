@@ -135,8 +135,10 @@ fn document(environment: &Environment, checkout: &Path, target: &Path) -> Result
     let mut cargo = cargo(environment, checkout, target)?;
     cargo.args(["doc", "--locked", "--lib", "--no-deps"]);
     cargo.arg("--features=coordinator-core/reference-model");
-    // An earlier release lacks the newer crates.
-    let crates = CRATES.iter().filter(|name| checkout.join(name).is_dir());
+    // An earlier release lacks the newer crates, and has the worker outside `web`.
+    let parents = [checkout.to_owned(), checkout.join("web")];
+    let crates =
+        CRATES.iter().filter(|name| parents.iter().any(|parent| parent.join(name).is_dir()));
     cargo.args(crates.map(|name| format!("--package=coordinator-{name}")));
     // The JSON output is unstable.
     cargo.env("RUSTC_BOOTSTRAP", "1");

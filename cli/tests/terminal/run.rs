@@ -50,7 +50,8 @@ fn more_happens_with_a_line_of_a_scenario_file() {
 
 #[test]
 fn a_golden_run_is_played_from_its_file() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/protocols/scenarios/2pc-partition.txt");
+    let file =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/protocols/scenarios/2pc-partition.txt");
     let (file, named) = (say(&["run", file, "--json"]), say(&["run", "2pc-partition", "--json"]));
     assert_eq!((file.status, file.json()), (0, named.json()));
 }

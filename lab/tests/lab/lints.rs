@@ -13,8 +13,8 @@ fn warns(changes: &[(&str, &str)], expected: &[&str]) {
     for warning in program.warnings() {
         assert_eq!(warning.severity, Severity::Warning);
         let concept = warning.concept.expect("a warning says where it is explained");
-        let page =
-            Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../learn/course/concepts/{concept}.md"));
+        let page = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join(format!("../learn/course/concepts/{concept}.md"));
         assert!(page.exists(), "there is no page {concept}");
     }
 }

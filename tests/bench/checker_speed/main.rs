@@ -3,7 +3,7 @@
 #![expect(clippy::disallowed_types, reason = "time is what is measured")]
 
 mod measure;
-#[path = "../second_opinion/lib.rs"]
+#[path = "../../oracles/second_opinion/lib.rs"]
 mod second_opinion;
 mod targets;
 

@@ -22,7 +22,7 @@ fn median<T>(work: impl Fn() -> T) -> f64 {
 
 fn reference(source: &str) -> f64 {
     let mut python = Command::new("python3");
-    python.args(["-B", "designs/speed.py", &ROUNDS.to_string(), source]);
+    python.args(["-B", "oracles/designs/speed.py", &ROUNDS.to_string(), source]);
     let output = python.output().expect("Python is installed");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).trim().parse().expect("it prints a number")

@@ -16,7 +16,7 @@ from typing import Any
 from grader import Grader, Result
 from mutants import Mutant, mutants
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 
 CAUGHT, MISSED, EQUIVALENT, SURVIVED, INCONCLUSIVE = "caught", "MISSED", "equivalent", "survived", "inconclusive"
 

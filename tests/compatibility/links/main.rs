@@ -3,9 +3,9 @@
 mod designs;
 mod error_messages;
 /// What the export of a run as a Rust test writes is one.
-#[path = "../scenarios/exports/2pc-log-lost.rs"]
+#[path = "../../protocols/scenarios/exports/2pc-log-lost.rs"]
 mod exported_log_lost;
-#[path = "../scenarios/exports/2pc-partition.rs"]
+#[path = "../../protocols/scenarios/exports/2pc-partition.rs"]
 mod exported_partition;
 mod scenario_file;
 mod schema;

@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 
 use super::schema;
 
-const MANUAL: &str = include_str!("../../docs/scenario-file.md");
+const MANUAL: &str = include_str!("../../../docs/scenario-file.md");
 
 fn schema() -> Value {
-    serde_json::from_str(include_str!("../../docs/scenario.schema.json")).expect("it is JSON")
+    serde_json::from_str(include_str!("../../../docs/scenario.schema.json")).expect("it is JSON")
 }
 
 /// The files that the manual shows.

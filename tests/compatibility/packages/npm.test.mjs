@@ -5,8 +5,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { launch } from '../e2e/harness/browser.mjs';
-import { serve } from '../e2e/harness/server.mjs';
+import { launch } from '../../e2e/harness/browser.mjs';
+import { serve } from '../../e2e/harness/server.mjs';
 import { PACKAGES, ROOT, VERSION, run, scratch } from './harness.mjs';
 
 const client = scratch();

@@ -2,7 +2,7 @@
 // The `python3` in PYTHON_FOLDER must have Temporal's SDK.
 // Runs and templates that an earlier release has recorded are left out.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import process from 'node:process';
@@ -153,7 +153,9 @@ saveLines('commands.jsonl', commands);
 
 /** @type {{ id: string, aliases: string[] }[]} */
 const library = JSON.parse(run(['list', '--json']).stdout).scenarios;
-const golden = readdirSync(join(checkout, 'tests/protocols/scenarios')).filter((name) => name.endsWith('.txt'));
+// An earlier release has its golden runs directly in `tests`.
+const scenarios = existsSync(join(checkout, 'tests/protocols')) ? 'tests/protocols/scenarios' : 'tests/scenarios';
+const golden = readdirSync(join(checkout, scenarios)).filter((name) => name.endsWith('.txt'));
 const examples = [...read(checkout, 'docs/scenario-file.md').matchAll(/```json\n(.*?)```/gs)];
 // The scenario files that the commands wrote hold recordings, workflow models, designs and scripts.
 const files = commands.flatMap(({ args }) => args.filter((name, index) => args[index - 1] === '--output' && name.endsWith('.run.json')));
@@ -164,7 +166,7 @@ const identity = (/** @type {{ names?: string[], link: string }} */ { names, lin
 const known = new Set(earlier('runs.jsonl').flatMap(rowsOf).map(identity));
 const runs = [
   ...golden.map((name) => {
-    const text = read(checkout, 'tests/protocols/scenarios', name).split('\n----')[0].replace(/^#.*\n/gm, '');
+    const text = read(checkout, scenarios, name).split('\n----')[0].replace(/^#.*\n/gm, '');
     const entry = library.find(({ id }) => `${id}.txt` === name);
     return { names: entry && [entry.id, ...entry.aliases], text, ...scenario(name, '-', text) };
   }),

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
-import { startSearch } from '../e2e/harness/check.mjs';
-import { endsAs } from '../e2e/harness/play.mjs';
-import { sharedBrowser } from '../e2e/harness/shared-browser.mjs';
+import { startSearch } from '../harness/check.mjs';
+import { endsAs } from '../harness/play.mjs';
+import { sharedBrowser } from '../harness/shared-browser.mjs';
 import { startServer } from './server.mjs';
 
 const browser = sharedBrowser();
@@ -20,7 +20,7 @@ describe('cargo xtask serve', () => {
   let play;
   before(async () => {
     // Without its stamp, Learn is written again, so the Lab has to wait even if everything is compiled.
-    rmSync(new URL('../../target/preview-parts/learn.stamp', import.meta.url), { force: true });
+    rmSync(new URL('../../../target/preview-parts/learn.stamp', import.meta.url), { force: true });
     server = startServer('cargo', ['xtask', 'serve', '--port', '0']);
     const [, url] = await server.printed(/Coordinator is at (\S+) /);
     early = await (await browser.newContext()).newPage();

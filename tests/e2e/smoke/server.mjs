@@ -1,7 +1,7 @@
 // Starts a development server, and follows its output.
 import { spawn } from 'node:child_process';
 
-export const ROOT = new URL('../..', import.meta.url);
+export const ROOT = new URL('../../..', import.meta.url);
 
 /**
  * Starts a program in the checkout. `printed` resolves to the first match of a pattern in its output.

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { endsAs } from '../e2e/harness/play.mjs';
-import { sharedBrowser } from '../e2e/harness/shared-browser.mjs';
+import { endsAs } from '../harness/play.mjs';
+import { sharedBrowser } from '../harness/shared-browser.mjs';
 import { ROOT, startServer } from './server.mjs';
 
 const browser = sharedBrowser();

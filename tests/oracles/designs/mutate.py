@@ -181,7 +181,7 @@ def mutated(design: Outline, random: Random) -> Outline:
 
 def seeds() -> list[tuple[str, str]]:
     """Returns the name and source of each design that is mutated."""
-    paths = [*(HERE / "../../design/patterns").glob("*.design"), *(HERE / "seeds").glob("*.design")]
+    paths = [*(HERE / "../../../design/patterns").glob("*.design"), *(HERE / "seeds").glob("*.design")]
     return sorted((path.stem, path.read_text(encoding="utf-8")) for path in paths)
 
 

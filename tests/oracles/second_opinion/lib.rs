@@ -8,7 +8,7 @@ use stateright::Model;
 pub(crate) mod ours;
 pub(crate) mod paxos_commit;
 pub(crate) mod two_phase;
-#[path = "../../cli/src/worlds.rs"]
+#[path = "../../../cli/src/worlds.rs"]
 pub(crate) mod worlds;
 
 /// What stateright can search and show.

@@ -6,11 +6,11 @@ import { after, before, test } from 'node:test';
 import { checkExamples, examplesOf } from './examples.mjs';
 import { Server } from './server.mjs';
 
-const DOCS = new URL('../../docs/', import.meta.url);
-const pages = readdirSync(DOCS, { recursive: true })
+const COURSE = new URL('../../../learn/course/', import.meta.url);
+const pages = readdirSync(COURSE, { recursive: true })
   .filter((path) => /\/.*\.md$/.test(path))
   .sort()
-  .map((path) => ({ path, text: readFileSync(new URL(path, DOCS), 'utf8') }))
+  .map((path) => ({ path, text: readFileSync(new URL(path, COURSE), 'utf8') }))
   .filter(({ text }) => text.startsWith('+++') && text.includes('```sql'));
 
 let server;
@@ -24,7 +24,7 @@ after(() => server?.stop());
 const check = (...parts) => checkExamples(server, examplesOf(parts.join('\n')));
 const fence = (language, body) => ['```' + language, body, '```\n'].join('\n');
 
-for (const { path, text } of pages) test(`docs/${path}`, () => check(text));
+for (const { path, text } of pages) test(`learn/course/${path}`, () => check(text));
 
 test('the lessons contain SQL examples', () => assert.notEqual(pages.length, 0));
 

@@ -20,7 +20,7 @@ mod reductions;
 mod refinement;
 mod regressions;
 mod schedule;
-#[path = "../second_opinion/lib.rs"]
+#[path = "../../oracles/second_opinion/lib.rs"]
 mod second_opinion;
 mod story;
 mod templates;

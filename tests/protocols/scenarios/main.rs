@@ -62,7 +62,7 @@ fn main() -> ExitCode {
 }
 
 fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("protocols/scenarios")
 }
 
 /// Every file, and every run of the library: a missing file is a failure.

@@ -22,12 +22,12 @@ static SEARCHED: LazyLock<Vec<(String, Design, Report)>> = LazyLock::new(|| {
     let count = env::var("DESIGN_MUTANTS").unwrap_or_else(|_| "80".into());
     _ = fs::remove_dir_all(&mutants);
     let mut mutate = Command::new("python3");
-    mutate.arg("-B").arg(tests.join("designs/mutate.py")).arg(count).arg(&mutants);
+    mutate.arg("-B").arg(tests.join("oracles/designs/mutate.py")).arg(count).arg(&mutants);
     assert!(mutate.status().unwrap().success());
     let mut all = Vec::new();
     for (folder, states) in [
         (tests.join("../design/patterns"), 200_000),
-        (tests.join("designs/seeds"), 20_000),
+        (tests.join("oracles/designs/seeds"), 20_000),
         (mutants, 2_000),
     ] {
         all.extend(fs::read_dir(folder).unwrap().filter_map(|file| {

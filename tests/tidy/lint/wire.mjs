@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 
-const schema = JSON.parse(readFileSync(new URL('../../docs/wire.schema.json', import.meta.url), 'utf8'));
+const schema = JSON.parse(readFileSync(new URL('../../../docs/wire.schema.json', import.meta.url), 'utf8'));
 const ajv = new Ajv2020({ strict: true, schemas: { wire: schema } });
 
 for (const line of readFileSync(0, 'utf8').trimEnd().split('\n')) {

@@ -42,7 +42,11 @@ pub(super) fn write(environment: &Environment, site: &Path) -> Result<()> {
     compile(environment)?;
 
     environment.say("[2/3] splitting and optimising")?;
-    let chunks = write_modules(environment, site)?;
+    let chunks = thread::scope(|scope| {
+        let player = scope.spawn(|| write_player(environment, site));
+        let chunks = write_modules(environment, site);
+        player.join().expect("errors are returned").and(chunks)
+    })?;
     let assets = format!("assets-{}", hash(&read(&site.join("assets"))?));
     fs::rename(site.join("assets"), site.join(&assets))?;
 
@@ -68,7 +72,7 @@ fn compile(environment: &Environment) -> Result<()> {
 /// Writes the WebAssembly, the scripts and the style sheet. Only modules that have changed are processed again.
 fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     let (work, assets) = (wasm::work_folder("modules")?, site.join("assets"));
-    let chunks = Chunks::split(environment, &wasm::compiled("page", "app"), &work)?;
+    let chunks = Chunks::split(environment, "app", &wasm::compiled("page", "app"), &work)?;
     let bindgen = |name: &str, module: &Path, flags: &[&str]| {
         let mut command = wasm::bindgen(environment, module, &work)?;
         run_if_changed(command.args(flags), module, &work.join(format!("{name}_bg.wasm")))
@@ -76,10 +80,8 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     // The chunks import the main module's function table.
     bindgen("app", &work.join("app.wasm"), &["--keep-lld-exports"])?;
     bindgen(runner::MODULE, &wasm::compiled("worker", runner::MODULE), &[])?;
-    for (profile, name) in [("page", "embed"), ("worker", "worker")] {
-        bindgen(name, &wasm::compiled(profile, name), &[])?;
-        wasm::write_loader(name, name, &work)?;
-    }
+    bindgen("worker", &wasm::compiled("worker", "worker"), &[])?;
+    wasm::write_loader("worker", "worker", &work)?;
 
     fs::write(work.join("style.css"), html::styles()?)?;
     let entries = ["start=web/start.js", "first_paint=web/src/first_paint.js"];
@@ -89,16 +91,13 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     run(command.args(entries).arg("--format=esm"))?;
     editor::write(environment, &assets)?;
     runner::write(environment, &work, site)?;
-    // A run that is saved as one HTML file includes `embed.js`.
-    let entries = ["worker_loader.js", "embed_loader.js", "embed.js"];
-    run(esbuild(environment, site)?.arg("--format=esm").args(entries.map(|it| work.join(it))))?;
+    run(esbuild(environment, site)?.arg("--format=esm").arg(work.join("worker_loader.js")))?;
 
     // Higher levels make the worker neither faster nor smaller after compression.
     let runner = site.join(runner::FOLDER);
     let mut modules = vec![
         ("worker_bg.wasm", site, &["-O1"][..]),
         (runner::WASM, &runner, &["-O1"]),
-        ("embed_bg.wasm", site, FOR_SIZE),
     ];
     // Rebuilding the control flow and repeating the passes take seconds, which is worthwhile only for the first load.
     let for_first_load = [&["--flatten", "--rereloop", "-Oz"], FOR_SIZE, &["--converge"]].concat();
@@ -113,6 +112,28 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
         )
     })?;
     Ok(chunks)
+}
+
+/// Writes the embedded player and its chunk. Their work folder is separate, because every split has the same loader name.
+fn write_player(environment: &Environment, site: &Path) -> Result<()> {
+    let work = wasm::work_folder("player")?;
+    let chunks = Chunks::split(environment, "embed", &wasm::compiled("page", "embed"), &work)?;
+
+    let module = work.join("embed.wasm");
+    let mut bindgen = wasm::bindgen(environment, &module, &work)?;
+    run_if_changed(bindgen.arg("--keep-lld-exports"), &module, &work.join("embed_bg.wasm"))?;
+    wasm::write_loader("embed", "embed", &work)?;
+
+    run(esbuild(environment, site)?.arg("--format=esm").arg(work.join("embed_loader.js")))?;
+    // A run that is saved as one HTML file has this script as a `data:` URL, against which no other URL can be resolved.
+    let flags = ["--format=esm", "--define:import.meta.url=document.baseURI"];
+    run(esbuild(environment, site)?.args(flags).arg(work.join("embed.js")))?;
+
+    let flags = [FOR_SIZE, &["--strip-debug"]].concat();
+    for name in chunks.all().chain(["embed_bg.wasm"]) {
+        wasm::optimise(environment, &work.join(name), &flags, site)?;
+    }
+    Ok(())
 }
 
 fn write_pages(

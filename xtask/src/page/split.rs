@@ -1,4 +1,4 @@
-//! Splits the application at the split points of `web/src/bin/app.rs` into a main module and lazily loaded chunks.
+//! Splits a binary of `web/src/bin` at its split points into a main module and lazily loaded chunks.
 use std::fs;
 use std::path::Path;
 
@@ -7,19 +7,19 @@ use anyhow::{Result, ensure};
 use crate::environment::Environment;
 use crate::process::run_if_changed;
 
-/// The chunks of the application.
+/// The chunks of a binary.
 pub(super) struct Chunks {
     /// The script that `wasm-split-cli` generates to load them.
     loader: String,
 }
 
 impl Chunks {
-    /// Writes `app.wasm`, the chunks and their loader into a folder. This needs the linker's relocations, which
+    /// Writes `NAME.wasm`, the chunks and their loader into a folder. This needs the linker's relocations, which
     /// wasm-bindgen removes, so it has to run first.
-    pub(super) fn split(environment: &Environment, module: &Path, folder: &Path) -> Result<Self> {
+    pub(super) fn split(environment: &Environment, name: &str, module: &Path, folder: &Path) -> Result<Self> {
         let mut command = environment.command("wasm-split-cli")?;
-        command.arg(module).arg(folder).args(["--out-name", "app"]);
-        run_if_changed(&mut command, module, &folder.join("app.wasm"))?;
+        command.arg(module).arg(folder).args(["--out-name", name]);
+        run_if_changed(&mut command, module, &folder.join(name).with_extension("wasm"))?;
         Ok(Self { loader: fs::read_to_string(folder.join("__wasm_split.js"))? })
     }
 

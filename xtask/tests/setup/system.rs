@@ -52,7 +52,8 @@ impl System {
         }
 
         let locks = NPM_FOLDERS.map(|folder| format!("{folder}/package-lock.json"));
-        let others = ["Cargo.lock", "tests/tidy/lint/requirements.txt", "xtask/wheel/requirements.txt"];
+        let others =
+            ["Cargo.lock", "tests/tidy/lint/requirements.txt", "xtask/wheel/requirements.txt"];
         for file in locks.iter().map(String::as_str).chain(others) {
             let copy = folder.join("checkout").join(file);
             fs::create_dir_all(copy.parent().unwrap()).unwrap();

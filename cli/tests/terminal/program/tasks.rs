@@ -82,8 +82,10 @@ fn every_lesson_has_a_complete_task() {
     assert_eq!(numbers, TESTED, "list every task in `task_tests!`");
     assert!(numbers.iter().zip(1..).all(|(number, expected)| *number == expected), "{numbers:?}");
     for task in Task::all() {
-        let page = fs::read_to_string(Path::new("../learn/course/tasks").join(format!("{}.md", task.page)))
-            .unwrap();
+        let page = fs::read_to_string(
+            Path::new("../learn/course/tasks").join(format!("{}.md", task.page)),
+        )
+        .unwrap();
         assert!(page.contains(&format!("\nnumber = {}\n", task.number)), "{}", task.page);
         assert!(
             task.judge.is_some() && task.wrong.len() >= 3 && !task.hints.is_empty(),

@@ -53,7 +53,7 @@ pub(crate) fn scenarios() -> impl Iterator<Item = Scenario> {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let sources =
-        ["design/patterns", "tests/oracles/designs/seeds"].map(|path| samples::files(path, "design"));
+    let sources = ["design/patterns", "tests/oracles/designs/seeds"]
+        .map(|path| samples::files(path, "design"));
     sources.into_iter().flatten().map(Vec::from).collect()
 }

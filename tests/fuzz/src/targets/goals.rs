@@ -44,7 +44,7 @@ fn run(input: &[u8]) -> bool {
 
 /// Pairs each goal in the lessons with the first run that has its processes and states.
 fn seeds() -> Vec<Vec<u8>> {
-    let lessons = samples::files("docs", "md").concat();
+    let lessons = ["learn/course", "docs"].map(|path| samples::files(path, "md").concat()).concat();
     let seed = |goal: &str| {
         let fits = |trace: &Trace| Expression::parse(goal, &trace.scenario).is_ok();
         let choice = u8::try_from(TRACES.iter().position(fits)?).ok()?;

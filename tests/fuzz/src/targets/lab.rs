@@ -69,6 +69,7 @@ pub(crate) fn scenarios() -> impl Iterator<Item = Scenario> {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let sources = ["lab/templates", "tests/protocols/verdicts"].map(|path| samples::files(path, "lab"));
+    let sources =
+        ["lab/templates", "tests/protocols/verdicts"].map(|path| samples::files(path, "lab"));
     sources.into_iter().flatten().map(Vec::from).collect()
 }

@@ -75,7 +75,7 @@ pub(super) fn edited(text: &str, edits: &[Edit]) -> String {
 
 /// The schema of a scenario file, which a test of the core holds against the types that read it.
 static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
-    serde_json::from_str(include_str!("../../../docs/scenario.schema.json")).expect("it is JSON")
+    serde_json::from_str(include_str!("../../../../docs/scenario.schema.json")).expect("it is JSON")
 });
 
 /// The keys of all objects of a file, and the words that may stand in it.

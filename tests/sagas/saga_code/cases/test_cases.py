@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 PROGRAMS = Path(__file__).resolve().parent / "programs"
-KITS = PROGRAMS.parents[3] / "program" / "kits"
+KITS = PROGRAMS.parents[4] / "program" / "kits"
 CLI = os.path.abspath(os.environ["COORDINATOR"])
 sys.path.insert(0, str(KITS / "python"))
 

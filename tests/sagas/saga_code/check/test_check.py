@@ -10,7 +10,7 @@ import textwrap
 import unittest
 from pathlib import Path
 
-KITS = Path(__file__).resolve().parents[3] / "program" / "kits" / "python"
+KITS = Path(__file__).resolve().parents[4] / "program" / "kits" / "python"
 SHOP = """\
 from coordinator_saga import Saga
 REFUNDS = True

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const KITS = fileURLToPath(new URL('../../../program/kits', import.meta.url));
+export const KITS = fileURLToPath(new URL('../../../../program/kits', import.meta.url));
 export const folder = mkdtempSync(join(tmpdir(), 'saga-code-'));
 cpSync(join(KITS, 'javascript'), folder, { recursive: true });
 process.on('exit', () => rmSync(folder, { recursive: true }));

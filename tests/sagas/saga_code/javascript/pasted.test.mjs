@@ -1,7 +1,7 @@
 // Pasted JavaScript and TypeScript: the rewriting, the survey, and the verdicts.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withoutTypes } from '../../../web/runner/paste/survey.js';
+import { withoutTypes } from '../../../../web/runner/paste/survey.js';
 import { record } from './harness.mjs';
 import { check, programOf, surveyed } from './pasting.mjs';
 

@@ -1,5 +1,5 @@
 // Surveys and checks pasted code as the page does.
-import { survey } from '../../../web/runner/paste/survey.js';
+import { survey } from '../../../../web/runner/paste/survey.js';
 import { run } from './harness.mjs';
 
 /** Returns the survey. As in the sandbox, a rejection that the pasted code does not handle is ignored. */

@@ -13,7 +13,7 @@ import types
 from pathlib import Path
 from typing import Any
 
-KITS = Path(__file__).resolve().parents[3] / "program" / "kits" / "python"
+KITS = Path(__file__).resolve().parents[4] / "program" / "kits" / "python"
 sys.path.insert(0, str(KITS))
 
 PASS, DEFECT, ERROR, INCONCLUSIVE = range(4)

@@ -16,7 +16,7 @@ import unittest
 from collections.abc import Iterator
 from pathlib import Path
 
-FIXTURES = Path(__file__).resolve().parents[2] / "compatibility"
+FIXTURES = Path(__file__).resolve().parents[3] / "compatibility"
 CLI = os.path.abspath(os.environ["COORDINATOR"])
 ENVIRONMENT = {**os.environ, "COORDINATOR": CLI, "PYTHONDONTWRITEBYTECODE": "1"}
 

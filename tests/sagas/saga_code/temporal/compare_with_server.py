@@ -18,7 +18,7 @@ from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "program/kits/python"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "program/kits/python"))
 
 from coordinator_saga.runtime import failed  # noqa: E402
 from coordinator_saga.temporal_execution import describe  # noqa: E402

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-KITS = HERE.parents[2] / "program/kits/python"
+KITS = HERE.parents[3] / "program/kits/python"
 sys.path[:0] = [str(KITS), str(HERE)]
 
 import workflows  # noqa: E402

@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[3]
+ROOT = Path(__file__).resolve().parents[4]
 sys.path[:0] = [str(ROOT / "program/kits/python"), str(ROOT / "tests/sagas/saga_code/python")]
 
 from coordinator_saga.temporal_instance import RAISES_ON_LATE_CANCELLATION  # noqa: E402

@@ -67,6 +67,11 @@ fn tests_of_the_site_select_its_build() {
 }
 
 #[test]
+fn a_smoke_test_is_not_an_end_to_end_file() {
+    assert_eq!(steps(&["tests/e2e/smoke/serve.test.mjs"]), ["fmt", "js", "scripts", "tidy"]);
+}
+
+#[test]
 fn parts_add_up_and_a_whole_step_absorbs_them() {
     let (compare, embed) = ("web/src/pages/compare/a.css", "web/src/pages/embed/a.css");
     assert_eq!(
