@@ -95,7 +95,8 @@ mod tests {
 
     #[test]
     fn the_acceptors_of_a_program_show_neither() {
-        let source = include_str!("../../../../tests/protocols/verdicts/correct/write-once-register.lab");
+        let source =
+            include_str!("../../../../tests/protocols/verdicts/correct/write-once-register.lab");
         let program = Program::parse(source).expect("it has no errors");
         let scenario = Draft::of_program(&program, 2).build().expect("it takes two participants");
         assert_eq!(at_end(&scenario), (vec![], None));
