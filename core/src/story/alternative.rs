@@ -75,24 +75,27 @@ impl Alternatives {
         if run.history.transactions.len() < 2 || has_mistake && run.level != Level::NoIsolation {
             return None;
         }
+
         let plain = |level| match level {
             Level::ShardSnapshot if trace.setup.participants == 1 => Level::Snapshot,
             _ => level,
         };
-        let levels =
-            Level::ALL.into_iter().filter(|it| plain(*it) == *it && *it != plain(run.level));
-        let levels = levels.filter_map(|it| Some((Some(it), at_level(trace, it)?.draft)));
-        let drafts = with_locking_reads(&run).map(|it| (None, it)).into_iter().chain(levels);
+        let levels = Level::ALL
+            .into_iter()
+            .filter(|level| plain(*level) == *level && *level != plain(run.level));
+        let levels = levels.filter_map(|level| Some((Some(level), at_level(trace, level)?.draft)));
+        let drafts = with_locking_reads(&run).map(|draft| (None, draft)).into_iter().chain(levels);
         let mut rows: Vec<_> =
-            drafts.filter_map(|(level, it)| Alternative::of(&run, level, it)).collect();
+            drafts.filter_map(|(level, draft)| Alternative::of(&run, level, draft)).collect();
         if run.harm.is_none() {
             return Some(Self { heading: "The same order under other rules".into(), rows });
         }
-        rows.sort_by_key(|it| !it.is_fix);
-        let levels = || rows.iter().filter(|it| it.is_fix && it.level.is_some());
-        let retry = if levels().all(|it| it.needs_retry) { " and retry" } else { "" };
-        let locks = rows.iter().any(|it| it.is_fix && it.level.is_none());
-        let heading = match (locks, levels().any(|it| it.level > Some(run.level))) {
+
+        rows.sort_by_key(|row| !row.is_fix);
+        let levels = || rows.iter().filter(|row| row.is_fix && row.level.is_some());
+        let retry = if levels().all(|row| row.needs_retry) { " and retry" } else { "" };
+        let locks = rows.iter().any(|row| row.is_fix && row.level.is_none());
+        let heading = match (locks, levels().any(|row| row.level > Some(run.level))) {
             (true, true) => format!("The fix: lock the reads, or raise the level{retry}"),
             (true, false) => "The fix: lock the reads".into(),
             (false, true) => format!("The fix: raise the level{retry}"),
@@ -103,7 +106,7 @@ impl Alternatives {
 
     /// Returns the rows under the heading, and then those that are not the fix that it names.
     pub fn parts(&self) -> (&[Alternative], &[Alternative]) {
-        let fixes = self.rows.iter().take_while(|it| it.is_fix).count();
+        let fixes = self.rows.iter().take_while(|row| row.is_fix).count();
         self.rows.split_at(if fixes == 0 { self.rows.len() } else { fixes })
     }
 }
@@ -112,7 +115,8 @@ impl Alternatives {
 fn with_locking_reads(run: &Store<'_>) -> Option<Draft> {
     let ordered = in_order(run.trace).filter(|_| run.level != Level::NoIsolation)?;
     let plain = Workload::of(&ordered.setup())?;
-    let locking = Some(plain.with_reads_for_update(|_, _, _| true)).filter(|it| *it != plain)?;
+    let locking =
+        Some(plain.with_reads_for_update(|_, _, _| true)).filter(|locking| *locking != plain)?;
     Draft { notes: Notes::default(), ..ordered.draft() }.with_workload(locking).ok()
 }
 
@@ -121,22 +125,27 @@ impl Alternative {
         let trace = without_idle_interventions(simulate_to_end(&draft.build().ok()?).0)?
             .named_like(run.trace);
         let verdict = Verdict::at(&trace, trace.len());
-        let (replay, result) = (Store::of(&trace, &verdict)?, Ending::of(&trace, &verdict));
+        let replay = Store::of(&trace, &verdict)?;
+        let result = Ending::of(&trace, &verdict);
         let is_anomaly = replay.harm.is_some() && result != Ending::Violated;
         let result = if is_anomaly { Ending::Anomaly } else { result };
-        let (victims, shards) = (victims(run, &replay), trace.setup.participants);
+        let victims = victims(run, &replay);
+        let shards = trace.setup.participants;
+
         // One order that ends well does not show that a level is enough. Locking every read is as strong as any level.
         let is_enough = |harm: &Harm| match (level, harm.flaw.anomaly()) {
             (Some(level), Some(anomaly)) => anomaly.is_prevented_by(level, shards),
-            (level, _) => level.is_none_or(|it| it == Level::Serialisable),
+            (level, _) => level.is_none_or(|level| level == Level::Serialisable),
         };
-        let is_luck = result.is_settled() && run.harm.as_ref().is_some_and(|it| !is_enough(it));
+        let is_luck = result.is_settled() && run.harm.as_ref().is_some_and(|harm| !is_enough(harm));
+
         let summary = match (&replay.harm, result) {
             (Some(harm), _) => {
-                let anomaly = harm.flaw.anomaly().filter(|it| {
-                    run.harm.as_ref().is_some_and(|own| own.flaw.anomaly() == Some(*it))
+                let anomaly = harm.flaw.anomaly().filter(|anomaly| {
+                    run.harm.as_ref().is_some_and(|own| own.flaw.anomaly() == Some(*anomaly))
                 });
-                anomaly.map_or_else(|| harm.flaw.label(), |it| format!("Same {}", it.name()))
+                anomaly
+                    .map_or_else(|| harm.flaw.label(), |anomaly| format!("Same {}", anomaly.name()))
             }
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
             (_, Ending::Blocked) => "Blocks".into(),
@@ -145,9 +154,10 @@ impl Alternative {
             _ if result.is_settled() => retry(run, &replay, victims),
             _ => "Does not finish".into(),
         };
+
         let has_all_faults = faults(&trace) >= faults(run.trace);
         Some(Self {
-            name: level.map_or("Read FOR UPDATE", |it| it.name_with(shards)).into(),
+            name: level.map_or("Read FOR UPDATE", |level| level.name_with(shards)).into(),
             result,
             summary: if has_all_faults { summary } else { summary + " (fewer faults)" },
             link: link(&trace.scenario, &trace),
@@ -177,16 +187,17 @@ impl Alternative {
 fn faults(trace: &Trace) -> usize {
     (0..trace.len())
         .filter_map(|step| fault(trace, step))
-        .filter(|it| it.nature() == Nature::Fault)
+        .filter(|fault| fault.nature() == Nature::Fault)
         .count()
 }
 
 /// Returns the clients that abort in a replay, except those that a fault aborts in both runs.
 fn victims(run: &Store<'_>, replay: &Store<'_>) -> ProcessSet {
-    let is_fault = |it: Failure| matches!(it, Failure::Refused(_) | Failure::Crash(_));
+    let is_fault = |failure: Failure| matches!(failure, Failure::Refused(_) | Failure::Crash(_));
     let all = replay.history.transactions.iter();
-    let doomed = all.filter(|it| it.failure().is_some_and(|(_, why)| is_fault(why)));
-    let doomed: ProcessSet = doomed.map(|it| it.client).collect();
+    let doomed =
+        all.filter(|transaction| transaction.failure().is_some_and(|(_, why)| is_fault(why)));
+    let doomed: ProcessSet = doomed.map(|transaction| transaction.client).collect();
     replay.aborted().without(doomed.intersection(run.aborted()))
 }
 
@@ -194,19 +205,23 @@ fn victims(run: &Store<'_>, replay: &Store<'_>) -> ProcessSet {
 fn retry(run: &Store<'_>, replay: &Store<'_>, victims: ProcessSet) -> String {
     let retried: ProcessSet = replay.history.committed().into_iter().chain(victims).collect();
     let harm = run.harm.as_ref().filter(|_| retried == run.history.committed());
-    let right = harm.and_then(|it| it.measure.as_ref()?.expected_text(run));
-    let then = right.map(|it| format!("; then {it}")).unwrap_or_default();
+    let right = harm.and_then(|harm| harm.measure.as_ref()?.expected_text(run));
+    let then = right.map(|value| format!("; then {value}")).unwrap_or_default();
     format!("{} must retry{then}", replay.clients(victims))
 }
 
 /// Says who waits in a replay without harm, and gives the number that the original run is about.
 fn success(run: &Store<'_>, replay: &Store<'_>) -> String {
     let all = replay.history.transactions.iter();
-    let waiters = all.filter(|it| it.statements.iter().any(|it| !it.waited_for.is_empty()));
-    let waiters: ProcessSet = waiters.map(|it| it.client).collect();
-    let only_key = Some(replay.changed()).filter(|it| it.len() == 1).map(Measure::Final);
-    let measure = run.harm.as_ref().map_or(only_key, |it| it.measure.clone());
-    let value = measure.as_ref().and_then(|it| it.text(replay));
+    let waiters = all.filter(|transaction| {
+        transaction.statements.iter().any(|statement| !statement.waited_for.is_empty())
+    });
+    let waiters: ProcessSet = waiters.map(|transaction| transaction.client).collect();
+
+    let only_key = Some(replay.changed()).filter(|keys| keys.len() == 1).map(Measure::Final);
+    let measure = run.harm.as_ref().map_or(only_key, |harm| harm.measure.clone());
+    let value = measure.as_ref().and_then(|measure| measure.text(replay));
+
     let lead = match (&measure, &value) {
         _ if !waiters.is_empty() => {
             format!("{} wait{}", replay.clients(waiters), agree(waiters, "s", ""))
@@ -222,7 +237,7 @@ fn success(run: &Store<'_>, replay: &Store<'_>) -> String {
 /// Formats the heading, and each row with its link.
 impl fmt::Display for Alternatives {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let width = self.rows.iter().map(|it| it.name.len()).max().unwrap_or_default();
+        let width = self.rows.iter().map(|row| row.name.len()).max().unwrap_or_default();
         let (first, others) = self.parts();
         for (heading, rows) in [(&*self.heading, first), ("Not a fix", others)] {
             if !rows.is_empty() {

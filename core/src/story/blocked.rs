@@ -32,6 +32,7 @@ impl Blocked {
         replayer: &mut Replayer<'_>,
     ) -> Option<Self> {
         let Blocking::Blocked { processes: who, bound, .. } = verdict.blocking else { return None };
+
         let last = trace.snapshot(trace.len());
         let down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
         let heal = (!last.cuts.is_empty()).then_some(Fault::Heal);
@@ -39,12 +40,15 @@ impl Blocked {
         if bound.is_none() && (2..=MAX_REPAIRS).contains(&repairs.len()) {
             repairs = needed(who, &repairs, replayer).unwrap_or(repairs);
         }
+
         let down = repairs.iter().filter_map(Fault::process).copied().collect();
         Some(Self { who, down, is_partitioned: repairs.contains(&Fault::Heal), bound })
     }
 
     pub(super) fn words(self, trace: &Trace) -> String {
-        let (setup, Self { who, down, .. }) = (&trace.setup, self);
+        let setup = &trace.setup;
+        let Self { who, down, .. } = self;
+
         let are_down = || format!("{} {} down", group(setup, down), agree(down, "is", "are"));
         let obstacle = match (self.bound, down.is_empty(), self.is_partitioned) {
             (Some(Bound { process, option }), ..) => {
@@ -56,7 +60,9 @@ impl Blocked {
             (None, false, false) => format!("while {}", are_down()),
             (None, false, true) => format!("while {} and the network is partitioned", are_down()),
         };
-        let (they, who) = (agree(who, "it", "they"), subject(setup, who));
+
+        let they = agree(who, "it", "they");
+        let who = subject(setup, who);
         format!(
             "{who} must wait: {they} may not decide alone, and cannot learn the outcome {obstacle}"
         )
@@ -67,18 +73,21 @@ impl Blocked {
 /// if the replays do not show that.
 fn needed(who: ProcessSet, all: &[Fault], replayer: &mut Replayer<'_>) -> Option<Vec<Fault>> {
     let mut frees = |repairs: &[Fault]| {
-        let replay = replayer.with_repairs(repairs).filter(|it| it.end != End::StepLimit)?;
+        let replay =
+            replayer.with_repairs(repairs).filter(|replay| replay.end != End::StepLimit)?;
         let end = replay.snapshot(replay.len());
         Some(who.into_iter().all(|id: ProcessId| !end.processes[id.index()].in_doubt()))
     };
+
     let mut kept = Vec::new();
     for repair in all {
         kept.extend(frees(&[*repair])?.then_some(*repair));
     }
+
     if kept.is_empty() {
         kept = frees(all)?.then(|| all.to_vec())?;
         for repair in all {
-            let others: Vec<Fault> = kept.iter().copied().filter(|it| it != repair).collect();
+            let others: Vec<Fault> = kept.iter().copied().filter(|other| other != repair).collect();
             if others.len() > 1 && frees(&others)? {
                 kept = others;
             }

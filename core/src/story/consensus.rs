@@ -27,13 +27,18 @@ use crate::{
 pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
     let Run { trace, reactions, .. } = run;
     StoredVotes::applies(&trace.setup).then_some(())?;
+
     let concludes = |index: &usize| {
-        let it = &reactions[*index];
-        it.decision.is_some() && it.message(trace).is_some_and(|it| it.phase != Phase::Decision)
+        let reaction = &reactions[*index];
+        reaction.decision.is_some()
+            && reaction.message(trace).is_some_and(|message| message.phase != Phase::Decision)
     };
     let first = |decision| {
-        (0..reactions.len()).filter(concludes).find(|it| reactions[*it].decision == Some(decision))
+        (0..reactions.len())
+            .filter(concludes)
+            .find(|index| reactions[*index].decision == Some(decision))
     };
+
     let mut chain =
         Chain { essential: broken_promise(run).into_iter().collect(), optional: vec![] };
     // An abort needs more explanation, since a commit can only repeat the votes.
@@ -46,17 +51,22 @@ pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
             chain.essential.push(link(run, index, fact));
             continue;
         };
+
         chain.essential.extend(chosen(run, index, votes));
         if let Some((proposal, held)) = proposal(run, reactions[index].process, votes) {
             let is_first = rest.is_empty();
             if is_first { &mut chain.essential } else { &mut rest }.push(proposal);
             rest.extend(held);
         } else {
-            let no = reactions.iter().position(|it| it.has(is_no)).filter(|_| !votes.are_yes);
+            let no = reactions
+                .iter()
+                .position(|reaction| reaction.has(is_no))
+                .filter(|_| !votes.are_yes);
             rest.extend(no.map(Link::Reaction));
             chain.optional.extend(voted(run, reactions[index].step).filter(|_| votes.are_yes));
         }
     }
+
     chain.essential.extend(rest);
     (!chain.essential.is_empty()).then_some(chain)
 }
@@ -76,10 +86,10 @@ fn received(
     step: u32,
     kind: PaxosMessage,
 ) -> impl Iterator<Item = &MessageView> + Clone {
-    trace.messages.iter().filter(move |it| {
-        it.to == id
-            && matches!(it.fate, Fate::Received(at) if at <= step)
-            && trace.setup.paxos_message(&it.name) == Some(kind)
+    trace.messages.iter().filter(move |message| {
+        message.to == id
+            && matches!(message.fate, Fate::Received(at) if at <= step)
+            && trace.setup.paxos_message(&message.name) == Some(kind)
     })
 }
 
@@ -88,16 +98,19 @@ fn reported<'a>(
     trace: &Trace,
     messages: impl Iterator<Item = &'a MessageView>,
 ) -> Vec<(ProcessId, Vote, Custody)> {
-    let (mut all, mut senders) = (Vec::new(), ProcessSet::EMPTY);
+    let mut all = Vec::new();
+    let mut senders = ProcessSet::EMPTY;
     for message in messages {
         if !senders.contains(message.from)
             && let Some(state) = StoredVotes::at(trace, message.sent_in + 1)
-            && let Some((_, acceptor)) = state.acceptors().iter().find(|it| it.0 == message.from)
+            && let Some((_, acceptor)) =
+                state.acceptors().iter().find(|(id, _)| *id == message.from)
         {
             senders.insert(message.from);
             let own =
                 trace.setup.workers().into_iter().filter_map(|id| Some((id, acceptor.vote(id)?)));
-            let held = own.filter(|(_, (_, it))| matches!(it, Custody::Stored | Custody::Unsaved));
+            let held = own
+                .filter(|(_, (_, custody))| matches!(custody, Custody::Stored | Custody::Unsaved));
             all.extend(held.map(|(id, (vote, custody))| (id, vote, custody)));
         }
     }
@@ -106,64 +119,69 @@ fn reported<'a>(
 
 /// Describes the confirmations on which a process decided, and an older ballot that those acceptors rejected.
 fn chosen(run: Run<'_>, index: usize, votes: Votes) -> Option<Link<'_>> {
-    let (trace, it) = (run.trace, &run.reactions[index]);
-    let confirmations = received(trace, it.process, it.step, PaxosMessage::Stored(votes));
+    let trace = run.trace;
+    let reaction = &run.reactions[index];
+    let confirmations =
+        received(trace, reaction.process, reaction.step, PaxosMessage::Stored(votes));
     let held = reported(trace, confirmations.clone());
     let fact = Fact::Chosen {
-        by: confirmations.map(|it| it.from).collect(),
+        by: confirmations.map(|message| message.from).collect(),
         ballot: votes.ballot,
-        against: held.iter().filter(|it| !it.1.is_yes).map(|it| it.0).collect(),
-        is_saved: held.iter().all(|it| it.2 == Custody::Stored),
-        learner: it.process,
-        decision: it.decision?,
+        against: held.iter().filter(|(_, vote, _)| !vote.is_yes).map(|(id, ..)| *id).collect(),
+        is_saved: held.iter().all(|(.., custody)| *custody == Custody::Stored),
+        learner: reaction.process,
+        decision: reaction.decision?,
     };
-    let rejects = |message: &&MessageView| {
-        trace.setup.paxos_message(&message.name) == Some(PaxosMessage::Rejected(votes.ballot))
-    };
+
+    let parts = [fact].into_iter().chain(rejected(run, votes)).map(Statement::Consensus).collect();
+    Some(Link::Fact(index, reaction.main_step(), Statement::Several(parts)))
+}
+
+/// Describes the rejection of an older ballot that proposed the opposite of the chosen votes, unless the run has a violation.
+fn rejected(Run { trace, verdict, .. }: Run<'_>, chosen: Votes) -> Option<Fact> {
     let rival =
         trace.messages.iter().find_map(|sent| match trace.setup.paxos_message(&sent.name)? {
             PaxosMessage::Store(other)
-                if (1..votes.ballot).contains(&other.ballot) && other.are_yes != votes.are_yes =>
+                if (1..chosen.ballot).contains(&other.ballot)
+                    && other.are_yes != chosen.are_yes =>
             {
                 Some((sent.from, other))
             }
             _ => None,
         });
-    let rejected =
-        rival.filter(|_| run.verdict.violated().is_none()).and_then(|(leader, proposal)| {
-            let by: ProcessSet = trace
-                .messages
-                .iter()
-                .filter(rejects)
-                .filter(|it| it.to == leader)
-                .map(|it| it.from)
-                .collect();
-            (!by.is_empty()).then_some(Statement::Consensus(Fact::Rejected {
-                by,
-                leader,
-                proposal,
-            }))
-        });
-    let parts = [Statement::Consensus(fact)].into_iter().chain(rejected).collect();
-    Some(Link::Fact(index, it.main_step(), Statement::Several(parts)))
+    let (leader, proposal) = rival.filter(|_| verdict.violated().is_none())?;
+
+    let rejects = |message: &&MessageView| {
+        trace.setup.paxos_message(&message.name) == Some(PaxosMessage::Rejected(chosen.ballot))
+            && message.to == leader
+    };
+    let by: ProcessSet =
+        trace.messages.iter().filter(rejects).map(|message| message.from).collect();
+    (!by.is_empty()).then_some(Fact::Rejected { by, leader, proposal })
 }
 
 /// Describes what the leader of a ballot found and proposed, and where the votes were that it did not find.
 fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, Option<Link<'_>>)> {
     let Run { trace, reactions, .. } = run;
-    let proposes = |it: &Event| matches!(it, Event::Sent { name, .. } if trace.setup.paxos_message(name) == Some(PaxosMessage::Store(votes)));
-    let index = reactions
-        .iter()
-        .position(|it| votes.ballot > 0 && it.process == leader && it.has(proposes))?;
+    let proposes = |event: &Event| match event {
+        Event::Sent { name, .. } => {
+            trace.setup.paxos_message(name) == Some(PaxosMessage::Store(votes))
+        }
+        _ => false,
+    };
+    let index = reactions.iter().position(|reaction| {
+        votes.ballot > 0 && reaction.process == leader && reaction.has(proposes)
+    })?;
+
     let promises =
         received(trace, leader, reactions[index].step, PaxosMessage::Promise(votes.ballot));
     let reports = reported(trace, promises.clone());
-    let newest = reports.iter().map(|it| it.1.ballot).max();
+    let newest = reports.iter().map(|(_, vote, _)| vote.ballot).max();
     let with = |is_yes| -> ProcessSet {
         reports
             .iter()
-            .filter(|it| Some(it.1.ballot) == newest && it.1.is_yes == is_yes)
-            .map(|it| it.0)
+            .filter(|(_, vote, _)| Some(vote.ballot) == newest && vote.is_yes == is_yes)
+            .map(|(id, ..)| *id)
             .collect()
     };
     let missing = trace.setup.workers().without(with(true));
@@ -172,10 +190,11 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
         _ if missing.is_empty() => Found::AllYes,
         _ => Found::Missing { who: missing, proposes_yes: votes.are_yes },
     };
+
     let takes_over = trace.setup.leaders().into_iter().next() != Some(leader);
-    let asked = promises.clone().map(|it| it.from).collect();
+    let asked = promises.clone().map(|promise| promise.from).collect();
     let fact = Fact::Proposed { leader, takes_over, ballot: votes.ballot, asked, found };
-    let start = promises.map(|it| it.sent_in).min()?;
+    let start = promises.map(|promise| promise.sent_in).min()?;
     let held = matches!(found, Found::Missing { .. }).then(|| held(run, missing, start)).flatten();
     Some((link(run, index, fact), held))
 }
@@ -184,17 +203,19 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
 fn held(Run { trace, reactions, .. }: Run<'_>, missing: ProcessSet, step: u32) -> Option<Link<'_>> {
     let state = StoredVotes::at(trace, step)?;
     let status = |id| {
-        let holders = state.acceptors().iter().filter(|(_, it)| it.vote(id).is_some());
-        (state.cast_by(id), holders.map(|it| it.0).collect::<ProcessSet>())
+        let holders = state.acceptors().iter().filter(|(_, acceptor)| acceptor.vote(id).is_some());
+        (state.cast_by(id), holders.map(|(holder, _)| *holder).collect::<ProcessSet>())
     };
+
     let first = missing.into_iter().min_by_key(|id| state.cast_by(*id))?;
     let (vote, holders) = status(first);
     if vote == Some(false) {
         return reactions
             .iter()
-            .position(|it| it.process == first && it.has(is_no))
+            .position(|reaction| reaction.process == first && reaction.has(is_no))
             .map(Link::Reaction);
     }
+
     let who = missing.into_iter().filter(|id| status(*id) == (vote, holders)).collect();
     let fact = Statement::Consensus(Fact::Held { who, has_voted: vote.is_some(), holders });
     ((holders.len() as usize) < state.quorum()).then_some(Link::State(step, fact))
@@ -202,22 +223,28 @@ fn held(Run { trace, reactions, .. }: Run<'_>, missing: ProcessSet, step: u32) -
 
 /// Says that every participant had sent its YES to the acceptors before a step.
 fn voted(Run { trace, .. }: Run<'_>, step: u32) -> Option<Link<'_>> {
-    let votes = trace
-        .messages
-        .iter()
-        .filter(|it| it.vote == Some(WorkOutcome::Done) && !it.again && it.sent_in < step);
-    let last = votes.clone().map(|it| it.sent_in).max()?;
-    Some(Link::State(last, Statement::Consensus(Fact::Voted(votes.map(|it| it.from).collect()))))
+    let votes = trace.messages.iter().filter(|message| {
+        message.vote == Some(WorkOutcome::Done) && !message.again && message.sent_in < step
+    });
+    let last = votes.clone().map(|message| message.sent_in).max()?;
+    Some(Link::State(
+        last,
+        Statement::Consensus(Fact::Voted(votes.map(|message| message.from).collect())),
+    ))
 }
 
 /// Returns the first reaction before the violation in which an acceptor accepts a ballot below its promise.
 fn broken_promise(run: Run<'_>) -> Option<Link<'_>> {
-    let (trace, (end, _)) = (run.trace, violating_step(run.trace, run.verdict)?);
+    let trace = run.trace;
+    let (end, _) = violating_step(trace, run.verdict)?;
     let state = StoredVotes::at(trace, end + 1)?;
-    let (who, promised) =
-        state.acceptors().iter().find_map(|(id, it)| Some((*id, it.broken_promise?)))?;
-    let own = run.reactions.iter().enumerate().filter(|(_, it)| it.process == who);
-    let ballot = |it: &Event| match it {
+    let (who, promised) = state
+        .acceptors()
+        .iter()
+        .find_map(|(id, acceptor)| Some((*id, acceptor.broken_promise?)))?;
+
+    let own = run.reactions.iter().enumerate().filter(|(_, reaction)| reaction.process == who);
+    let ballot = |event: &Event| match event {
         Event::Sent { name, .. } => match trace.setup.paxos_message(name)? {
             PaxosMessage::Promise(ballot) | PaxosMessage::Stored(Votes { ballot, .. }) => {
                 Some(ballot)
@@ -226,9 +253,13 @@ fn broken_promise(run: Run<'_>) -> Option<Link<'_>> {
         },
         _ => None,
     };
-    let answers =
-        own.filter_map(|(index, it)| Some((index, it.effects().find_map(|(_, it)| ballot(it))?)));
-    let (index, accepted) = answers.skip_while(|it| it.1 < promised).find(|it| it.1 < promised)?;
+    let answers = own.filter_map(|(index, reaction)| {
+        Some((index, reaction.effects().find_map(|(_, event)| ballot(event))?))
+    });
+    let (index, accepted) = answers
+        .skip_while(|(_, ballot)| *ballot < promised)
+        .find(|(_, ballot)| *ballot < promised)?;
+
     let from = run.reactions[index].message(trace)?.from;
     Some(link(run, index, Fact::BrokePromise { who, promised, accepted, from }))
 }

@@ -43,8 +43,11 @@ impl Replays {
         if all.is_empty() {
             return Self::default();
         }
-        let (wanted, calm) = (Outcome::of(trace, verdict), replayer.without(all));
+
+        let wanted = Outcome::of(trace, verdict);
+        let calm = replayer.without(all);
         let is_known = wanted.ending != Ending::Unknown;
+
         let is_idle = |step: &u32| {
             is_known
                 && matches!(fault(trace, *step), Some(Fault::Cut { .. }))
@@ -52,20 +55,23 @@ impl Replays {
         };
         let idle: Vec<u32> = all.iter().copied().filter(is_idle).collect();
         let doomed =
-            all.iter().copied().filter(|it| is_known && is_doomed(trace, *it, &idle, replayer));
+            all.iter().copied().filter(|step| is_known && is_doomed(trace, *step, &idle, replayer));
         let futile: Vec<u32> = doomed.chain(idle.iter().copied()).collect();
+
         // If either of two faults is enough, the one that is tested last remains. That should be the one that acted first.
         let mut order = all.to_vec();
-        order.sort_by_key(|it| {
-            (is_repair(trace, *it), !idle.contains(it), !futile.contains(it), Reverse(*it))
+        order.sort_by_key(|step| {
+            (is_repair(trace, *step), !idle.contains(step), !futile.contains(step), Reverse(*step))
         });
-        let (mut removed, mut necessary) = (Vec::new(), Vec::new());
+
+        let mut removed = Vec::new();
+        let mut necessary = Vec::new();
         let mut never_finishes = false;
         for step in order {
             let without = [&removed[..], &[step]].concat();
             let run = is_known.then(|| replayer.without(&without)).flatten();
-            let is_stuck = run.as_ref().is_some_and(|it| wanted.is_stuck_in(trace, it));
-            if !is_stuck && run.is_none_or(|it| !wanted.recurs_in(&it)) {
+            let is_stuck = run.as_ref().is_some_and(|replay| wanted.is_stuck_in(trace, replay));
+            if !is_stuck && run.is_none_or(|replay| !wanted.recurs_in(&replay)) {
                 // A futile loss can still shift the order of events, which is no reason to blame it.
                 let is_loss = matches!(fault(trace, step), Some(Fault::Drop(_)));
                 necessary.extend((!is_loss || !futile.contains(&step)).then_some(step));
@@ -75,6 +81,7 @@ impl Replays {
                 never_finishes = is_stuck;
             }
         }
+
         necessary.sort_unstable();
         Self { necessary, futile, calm, never_finishes }
     }
@@ -98,19 +105,23 @@ impl Outcome {
         let ending = Ending::of(trace, verdict);
         let has_decisions = matches!(ending, Ending::Mixed | Ending::Undecided);
         let is_decided = matches!(ending, Ending::Committed | Ending::Aborted | Ending::Mixed);
+
         let last = trace.snapshot(trace.len());
         let is_unaware = |id: &ProcessId| {
             let is_missed =
                 is_decided || (ending == Ending::Undecided && !last.processes[id.index()].up);
             is_missed && has_part(trace, &last, *id) && verdict.decisions[id.index()].is_none()
         };
+
         Self {
             ending,
             violated: outcome::violation(verdict).map(|property| property.id),
             blocked: if ending == Ending::Blocked { verdict.blocked } else { ProcessSet::EMPTY },
             decisions: if has_decisions { outcome::decisions(trace, verdict) } else { vec![] },
             is_held: is_decided
-                && verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds),
+                && verdict
+                    .property("RELEASE")
+                    .is_some_and(|release| release.ruling != Ruling::Holds),
             unaware: trace.setup.ids().filter(is_unaware).collect(),
         }
     }
@@ -120,7 +131,7 @@ impl Outcome {
         let verdict = Verdict::asking(replay, replay.len(), self.violated.as_slice());
         self.violated.map_or_else(
             || Self::of(replay, &verdict) == *self,
-            |id| verdict.property(id).is_some_and(|it| it.ruling == Ruling::Violated),
+            |id| verdict.property(id).is_some_and(|property| property.ruling == Ruling::Violated),
         )
     }
 
@@ -129,9 +140,11 @@ impl Outcome {
         if self.ending != Ending::Undecided || !trace.scenario.info().family.info().has_steps {
             return false;
         }
+
         let verdict = Verdict::at(replay, replay.len());
-        let is_up = |it: &Trace| it.snapshot(it.len()).processes.into_iter().map(|it| it.up);
-        outcome::violation(&verdict).is_some_and(|it| it.reason.termination().is_some())
+        let is_up =
+            |run: &Trace| run.snapshot(run.len()).processes.into_iter().map(|process| process.up);
+        outcome::violation(&verdict).is_some_and(|property| property.reason.termination().is_some())
             && outcome::decisions(replay, &verdict) == self.decisions
             && effects(trace).eq(effects(replay))
             && is_up(trace).eq(is_up(replay))
@@ -149,14 +162,14 @@ fn effects(trace: &Trace) -> impl Iterator<Item = Note> {
 }
 
 pub(super) fn is_repair(trace: &Trace, step: u32) -> bool {
-    fault(trace, step).is_some_and(|it| it.kind().info().nature == Nature::Repair)
+    fault(trace, step).is_some_and(|fault| fault.kind().info().nature == Nature::Repair)
 }
 
 /// Returns whether a step drops a message that would have been lost anyway, even without the partitions in `idle`.
 fn is_doomed(trace: &Trace, step: u32, idle: &[u32], replayer: &mut Replayer<'_>) -> bool {
     let Some(Fault::Drop(message)) = fault(trace, step) else { return false };
-    let fate = |it: Trace| Some(it.messages[it.message(message)?.index()].fate);
-    trace.events.iter().any(|it| matches!(it, Event::Crashed { .. } | Event::Cut { .. }))
+    let fate = |replay: Trace| Some(replay.messages[replay.message(message)?.index()].fate);
+    trace.events.iter().any(|event| matches!(event, Event::Crashed { .. } | Event::Cut { .. }))
         && matches!(
             replayer.without(&[idle, &[step]].concat()).and_then(fate),
             Some(Fate::Lost(..))

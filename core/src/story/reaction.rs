@@ -34,29 +34,31 @@ impl<'a> Reaction<'a> {
     pub(super) fn all(trace: &'a Trace, lines: &SourceLines) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         let count = trace.setup.processes.len();
-        let (mut latest, mut decided) = (vec![None::<usize>; count], vec![None; count]);
+        let mut latest = vec![None::<usize>; count];
+        let mut decided = vec![None; count];
+        let mut senders = BTreeMap::new();
+        let mut workers = BTreeMap::new();
+
         let initial = |id: ProcessId| &*trace.initial().processes[id.index()].status.state;
-        let (mut senders, mut workers) = (BTreeMap::new(), BTreeMap::new());
         let events = |step| trace.events_of(step).iter().map(move |event| (step, event));
         for (step, event) in (0..trace.len()).flat_map(events) {
             let mut begin = |process: ProcessId, trigger: Option<&usize>| {
                 let state = latest[process.index()]
                     .replace(all.len())
-                    .map_or_else(|| initial(process), |it| all[it].states.1);
-                let handler = lines.handlers.get(&(step, process)).copied();
-                let (events, states, trigger) = (Vec::new(), (state, state), trigger.copied());
+                    .map_or_else(|| initial(process), |previous| all[previous].states.1);
                 all.push(Self {
                     process,
                     step,
                     input: event,
-                    events,
-                    states,
+                    events: Vec::new(),
+                    states: (state, state),
                     decision: None,
-                    trigger,
-                    handler,
+                    trigger: trigger.copied(),
+                    handler: lines.handlers.get(&(step, process)).copied(),
                     awaited: lines.awaited.get(&(step, process)).copied().unwrap_or_default(),
                 });
             };
+
             match *event {
                 Event::Began => trace.setup.ids().for_each(|id| begin(id, None)),
                 Event::Received { message, process } => begin(process, senders.get(&message)),
@@ -103,15 +105,15 @@ impl<'a> Reaction<'a> {
 
     /// Returns the sends, writes and starts of work.
     pub(super) fn effects(&self) -> impl DoubleEndedIterator<Item = (u32, &'a Event)> {
-        self.events.iter().copied().filter(|(_, it)| {
-            matches!(it, Event::Sent { .. } | Event::Wrote { .. } | Event::WorkBegan { .. })
+        self.events.iter().copied().filter(|(_, event)| {
+            matches!(event, Event::Sent { .. } | Event::Wrote { .. } | Event::WorkBegan { .. })
         })
     }
 
     /// Returns whether the process neither planned an effect nor entered another state.
     pub(super) fn is_idle(&self) -> bool {
         self.states.0 == self.states.1
-            && !self.has(|it| matches!(it, Event::Planned { .. } | Event::Noted { .. }))
+            && !self.has(|event| matches!(event, Event::Planned { .. } | Event::Noted { .. }))
     }
 
     /// Returns whether the input or a later event matches.
@@ -133,15 +135,15 @@ impl<'a> Reaction<'a> {
 
     /// Returns whether the process only adopts a decision that a message announces.
     pub(super) fn obeys(&self, trace: &Trace) -> bool {
-        self.message(trace).is_some_and(|it| it.phase == Phase::Decision)
+        self.message(trace).is_some_and(|message| message.phase == Phase::Decision)
             && (self.decision.is_some()
-                || self.has(|it| matches!(it, Event::Noted { note: Note::Ended { .. }, .. })))
+                || self.has(|event| matches!(event, Event::Noted { note: Note::Ended { .. }, .. })))
     }
 
     /// Returns the step that best shows the reaction: its decision, or else its last effect or its input.
     pub(super) fn main_step(&self) -> u32 {
         let decides =
-            |(_, it): &&(u32, &Event)| self.decision.is_some() && it.new_decision().is_some();
+            |(_, event): &&(u32, &Event)| self.decision.is_some() && event.new_decision().is_some();
         let step = self.events.iter().find(decides).copied().or_else(|| self.effects().next_back());
         step.map_or(self.step, |(step, _)| step)
     }
@@ -149,8 +151,9 @@ impl<'a> Reaction<'a> {
     /// Returns the line of the first effect in the handler's own text, or else that of the handler. An effect in a
     /// helper function does not show why it was chosen.
     pub(super) fn line(&self, trace: &Trace) -> Option<u32> {
-        let has_failed =
-            |(_, it): &&(u32, &Event)| matches!(it, Event::Noted { note: Note::Broken { .. }, .. });
+        let has_failed = |(_, event): &&(u32, &Event)| {
+            matches!(event, Event::Noted { note: Note::Broken { .. }, .. })
+        };
         let line = |(step, _): (u32, &Event)| trace.steps[step as usize].line;
         let failure = self.events.iter().find(has_failed).copied().and_then(line);
         let own = || self.effects().filter_map(line).find(|line| self.contains(trace, *line));
@@ -168,14 +171,17 @@ impl<'a> Reaction<'a> {
         let (Some(program), Some(first)) = (&trace.setup.program, self.handler) else {
             return false;
         };
+
         let source = if program.is_lab() {
             Some(program.text())
         } else {
-            program.source().map(|it| &*it.text)
+            program.source().map(|source| &*source.text)
         };
+
         let lines = source.unwrap_or_default().lines().take(line as usize).skip(first as usize - 1);
-        let mut indents =
-            lines.filter(|it| !it.trim().is_empty()).map(|it| it.len() - it.trim_start().len());
+        let mut indents = lines
+            .filter(|text| !text.trim().is_empty())
+            .map(|text| text.len() - text.trim_start().len());
         indents.next().is_some_and(|handler| indents.all(|indent| indent > handler))
     }
 }

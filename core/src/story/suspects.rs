@@ -46,24 +46,21 @@ impl Run<'_> {
             None => self.stalled(waiting),
         };
         let past = self.past(&ends, !waiting.is_empty());
+
         let of_past = |is_match: &dyn Fn(&Reaction<'_>) -> bool| -> Vec<usize> {
-            past.iter().rev().copied().filter(|it| is_match(&self.reactions[*it])).collect()
+            past.iter().rev().copied().filter(|index| is_match(&self.reactions[*index])).collect()
         };
-        let triggers =
-            |of: &[usize]| -> Vec<usize> { of.iter().filter_map(|it| self.trigger(*it)).collect() };
-        let decisive: Vec<usize> = ends.iter().map(|it| self.origin(*it)).collect();
+        let triggers = |of: &[usize]| -> Vec<usize> {
+            of.iter().filter_map(|index| self.trigger(*index)).collect()
+        };
+        let decisive: Vec<usize> = ends.iter().map(|index| self.origin(*index)).collect();
+
         let usual: Option<BTreeSet<_>> =
             calm.map(|calm| calm.events.iter().filter_map(key).collect());
         let is_new = |event: &Event| {
             key(event).zip(usual.as_ref()).is_some_and(|(key, all)| !all.contains(&key))
         };
-        let is_refusal = |event: &Event| {
-            matches!(
-                event,
-                Event::WorkEnded { outcome: WorkOutcome::Refused | WorkOutcome::Failed, .. }
-                    | Event::Noted { note: Note::Refused { .. }, .. }
-            )
-        };
+
         // A blocked run needs no account of how its processes were asked to vote.
         let is_blocked = !waiting.is_empty() && self.verdict.violated().is_none();
         let direct = if is_blocked {
@@ -73,38 +70,43 @@ impl Run<'_> {
         } else {
             triggers(&decisive)
         };
-        let mut near = [of_past(&|it| it.has(is_refusal)), direct.clone()].concat();
-        near.extend(of_past(&|it| it.is_timeout() && !it.is_idle()).first());
-        let silence = decisive.iter().flat_map(|it| self.before_timeout(*it)).collect();
-        let mut far = [ends, silence, triggers(&direct), of_past(&|it| it.has(is_new))].concat();
+        let mut near = [of_past(&|reaction| reaction.has(is_refusal)), direct.clone()].concat();
+        near.extend(of_past(&|reaction| reaction.is_timeout() && !reaction.is_idle()).first());
+
+        let silence = decisive.iter().flat_map(|index| self.before_timeout(*index)).collect();
+        let mut far =
+            [ends, silence, triggers(&direct), of_past(&|reaction| reaction.has(is_new))].concat();
         if self.trace.setup.has_source() {
             // An earlier handler may have left the process in the wrong state.
-            far.extend(decisive.iter().chain(&direct).filter_map(|it| self.entry(*it)));
+            far.extend(decisive.iter().chain(&direct).filter_map(|index| self.entry(*index)));
         }
-        Suspects { decisive, restarts: of_past(&|it| it.is_restart()), near, far, past }
+
+        Suspects { decisive, restarts: of_past(&|reaction| reaction.is_restart()), near, far, past }
     }
 
     /// Explains a reaction in which a program's process reverses a decision that it discarded without a crash. Returns
     /// the first decision, the reaction that discarded it, and the next one that changed the state.
     pub(super) fn reversal(self, last: usize) -> Vec<usize> {
         let Reaction { process, decision, .. } = self.reactions[last];
-        let own = (0..last).filter(|it| self.reactions[*it].process == process);
-        let first = own.clone().rfind(|it| self.reactions[*it].decision.is_some());
+        let own = (0..last).filter(|index| self.reactions[*index].process == process);
+        let first = own.clone().rfind(|index| self.reactions[*index].decision.is_some());
         let Some(first) = first.filter(|_| decision.is_some() && self.trace.setup.has_source())
         else {
             return Vec::new();
         };
-        let changes = own.filter(|it| {
-            let (before, after) = self.reactions[*it].states;
-            *it > first && before != after
+
+        let changes = own.filter(|index| {
+            let (before, after) = self.reactions[*index].states;
+            *index > first && before != after
         });
         let steps: Vec<usize> = [first].into_iter().chain(changes.take(2)).collect();
+
         let discards = |event: &Event| {
             matches!(event, Event::Changed { was: OutcomeStatus::Decided(_), status, .. }
                 if !matches!(status.outcome_status, OutcomeStatus::Decided(_)))
         };
-        let is_reversal = steps.get(1).is_some_and(|it| self.reactions[*it].has(discards))
-            && steps.iter().all(|it| !self.reactions[*it].is_restart());
+        let is_reversal = steps.get(1).is_some_and(|index| self.reactions[*index].has(discards))
+            && steps.iter().all(|index| !self.reactions[*index].is_restart());
         if is_reversal { steps } else { Vec::new() }
     }
 
@@ -134,15 +136,17 @@ impl Run<'_> {
     /// Returns the reaction that a step belongs to.
     pub(super) fn at(self, step: u32) -> Option<usize> {
         let process = self.trace.events_of(step).iter().find_map(Event::process)?;
-        self.reactions.iter().rposition(|it| it.process == process && it.step <= step)
+        self.reactions
+            .iter()
+            .rposition(|reaction| reaction.process == process && reaction.step <= step)
     }
 
     /// Returns the reaction that caused the input of another. The start of local work is skipped unless it has a line.
     fn trigger(self, index: usize) -> Option<usize> {
         let trigger = self.reactions[index].trigger?;
-        let it = &self.reactions[trigger];
-        let only_works = it.effects().all(|(_, event)| matches!(event, Event::WorkBegan { .. }));
-        if only_works && it.handler.is_none() { it.trigger } else { Some(trigger) }
+        let cause = &self.reactions[trigger];
+        let only_works = cause.effects().all(|(_, event)| matches!(event, Event::WorkBegan { .. }));
+        if only_works && cause.handler.is_none() { cause.trigger } else { Some(trigger) }
     }
 
     /// Returns the reaction that put a process in the state in which it takes an input.
@@ -150,7 +154,7 @@ impl Run<'_> {
         let id = self.reactions[index].process;
         self.reactions[..index]
             .iter()
-            .rposition(|it| it.process == id && it.states.0 != it.states.1)
+            .rposition(|reaction| reaction.process == id && reaction.states.0 != reaction.states.1)
     }
 
     /// Returns the reactions that may be why a program's timer fired: the last input that got no reply, and the request.
@@ -158,11 +162,13 @@ impl Run<'_> {
         if !self.reactions[index].is_timeout() || !self.trace.setup.has_source() {
             return Vec::new();
         }
-        let is_unanswered = |it: &Reaction<'_>| {
-            it.trigger.is_some() && !it.has(|event| matches!(event, Event::Planned { .. }))
+
+        let is_unanswered = |reaction: &Reaction<'_>| {
+            reaction.trigger.is_some()
+                && !reaction.has(|event| matches!(event, Event::Planned { .. }))
         };
         let unanswered = self.reactions[..index].iter().rposition(is_unanswered);
-        [unanswered, self.entry(index), unanswered.and_then(|it| self.entry(it))]
+        [unanswered, self.entry(index), unanswered.and_then(|input| self.entry(input))]
             .into_iter()
             .flatten()
             .collect()
@@ -170,9 +176,9 @@ impl Run<'_> {
 
     /// Follows an announced decision back to the reaction that made it.
     fn origin(self, mut index: usize) -> usize {
-        while let it = &self.reactions[index]
-            && it.obeys(self.trace)
-            && let Some(trigger) = it.trigger
+        while let reaction = &self.reactions[index]
+            && reaction.obeys(self.trace)
+            && let Some(trigger) = reaction.trigger
         {
             index = trigger;
         }
@@ -181,21 +187,23 @@ impl Run<'_> {
 
     /// Returns the reactions in the causal past of some others. What is missing from a stalled run has no such past.
     fn past(self, ends: &[usize], is_stalled: bool) -> Vec<usize> {
-        let mut past: BTreeSet<u32> = ends.iter().map(|it| self.reactions[*it].step).collect();
+        let mut past: BTreeSet<u32> = ends.iter().map(|end| self.reactions[*end].step).collect();
         for step in (0..self.trace.len()).rev() {
             if past.contains(&step) {
                 past.extend(&self.trace.steps[step as usize].causes);
             }
         }
-        let is_past =
-            |it: &Reaction<'_>| past.contains(&it.step) || (is_stalled && it.is_restart());
-        self.indices().filter(|it| is_past(&self.reactions[*it])).collect()
+
+        let is_past = |reaction: &Reaction<'_>| {
+            past.contains(&reaction.step) || (is_stalled && reaction.is_restart())
+        };
+        self.indices().filter(|index| is_past(&self.reactions[*index])).collect()
     }
 
     /// Returns the reaction that violates a safety property in `step`, and those that the evidence names.
     fn violating(self, step: u32) -> Vec<usize> {
         let last_note = |is_match: &dyn Fn(Note) -> bool| {
-            let has = |it: &Event| matches!(it, Event::Noted { note, .. } if is_match(*note));
+            let has = |event: &Event| matches!(event, Event::Noted { note, .. } if is_match(*note));
             (0..=step).rfind(|step| self.trace.events_of(*step).iter().any(has))
         };
         let access = |by: ProcessId, at: u8, writes: bool| {
@@ -207,17 +215,18 @@ impl Run<'_> {
                 _ => false,
             })
         };
-        let steps = match outcome::violation(self.verdict).map(|it| &it.reason) {
+
+        let steps = match outcome::violation(self.verdict).map(|property| &property.reason) {
             Some(
                 Reason::AtomicCommit(Commit::Diverged { commit, abort })
                 | Reason::Transactions(Store::Diverged { commit, abort, .. }),
             ) => vec![Some(step), Some(commit.1.min(abort.1))],
             Some(Reason::Transactions(Store::Cycle(cycle))) => cycle
                 .iter()
-                .flat_map(|it| {
+                .flat_map(|conflict| {
                     [
-                        access(it.before, it.key, it.wrote_before),
-                        access(it.after, it.key, it.wrote_after),
+                        access(conflict.before, conflict.key, conflict.wrote_before),
+                        access(conflict.after, conflict.key, conflict.wrote_after),
                     ]
                 })
                 .take(3)
@@ -225,21 +234,23 @@ impl Run<'_> {
             Some(Reason::Transactions(Store::DirtyRead { reader, key, writer, .. })) => {
                 vec![access(*reader, *key, false), access(*writer, *key, true)]
             }
-            Some(Reason::Saga(SagaReason::HalfDone(it))) => {
-                let Place { saga, step: at, .. } = it.place;
+            Some(Reason::Saga(SagaReason::HalfDone(half_done))) => {
+                let Place { saga, step: at, .. } = half_done.place;
                 vec![Some(step), last_note(&|note| note == Note::Applied { saga, step: at })]
             }
             Some(&Reason::Saga(SagaReason::OutOfOrder { place: Place { saga, .. }, later })) => {
-                let is_later = |it: &Event| matches!(it, Event::Noted { note, .. } if *note == Note::Applied { saga, step: later });
+                let effect = Note::Applied { saga, step: later };
+                let is_later =
+                    |event: &Event| matches!(event, Event::Noted { note, .. } if *note == effect);
                 // The mistake is to ask for the compensation, so begin with that request.
                 let request = self
                     .at(step)
-                    .and_then(|it| self.reactions[self.reactions[it].trigger?].trigger);
-                let applied = self.reactions.iter().find(|it| it.has(is_later));
+                    .and_then(|index| self.reactions[self.reactions[index].trigger?].trigger);
+                let applied = self.reactions.iter().find(|reaction| reaction.has(is_later));
                 vec![
-                    request.map(|it| self.reactions[it].step),
+                    request.map(|index| self.reactions[index].step),
                     Some(step),
-                    applied.map(|it| it.step),
+                    applied.map(|reaction| reaction.step),
                 ]
             }
             Some(&Reason::Saga(SagaReason::Late(Place { saga, step: at, .. }))) => {
@@ -249,33 +260,42 @@ impl Run<'_> {
             }
             _ => vec![Some(step)],
         };
+
         steps.into_iter().flatten().filter_map(|step| self.at(step)).collect()
     }
 
     /// Returns the reactions that decide each transaction or saga, or else the last one that has an effect.
     fn deciding(self) -> Vec<usize> {
-        let is_parked = |it: &Event| matches!(it, Event::Noted { note: Note::Parked { .. }, .. });
-        let ends = self.indices().filter(|it| {
-            self.reactions[*it].decision.is_some() || self.reactions[*it].has(is_parked)
+        let is_parked =
+            |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
+        let ends = self.indices().filter(|index| {
+            self.reactions[*index].decision.is_some() || self.reactions[*index].has(is_parked)
         });
         let leaders = self.trace.setup.leaders();
-        let of_leaders = ends.clone().filter(|it| leaders.contains(self.reactions[*it].process));
+        let of_leaders =
+            ends.clone().filter(|index| leaders.contains(self.reactions[*index].process));
+
         let count = outcome::decisions(self.trace, self.verdict).len();
         let mut found: Vec<usize> = of_leaders.take(count).chain(ends.take(1)).collect();
         if found.is_empty() {
-            found.extend(self.indices().rfind(|it| self.reactions[*it].effects().next().is_some()));
+            found.extend(
+                self.indices().rfind(|index| self.reactions[*index].effects().next().is_some()),
+            );
         }
         found
     }
 
     /// Returns the last input of a service that ignores it and never begins its step, which is where a saga stops.
-    fn idle_service(self, is_ignored: &dyn Fn(&Reaction<'_>) -> bool) -> Option<usize> {
+    fn idle_service(self) -> Option<usize> {
         self.trace.setup.with_role(Role::Service).into_iter().find_map(|id| {
-            let mut own = self.indices().filter(|it| self.reactions[*it].process == id);
-            let works = |it: usize| {
-                self.reactions[it].has(|event| matches!(event, Event::WorkBegan { .. }))
+            let mut own = self.indices().filter(|index| self.reactions[*index].process == id);
+            let works = |index: usize| {
+                self.reactions[index].has(|event| matches!(event, Event::WorkBegan { .. }))
             };
-            let last = own.clone().next_back().filter(|it| is_ignored(&self.reactions[*it]))?;
+            let last = own
+                .clone()
+                .next_back()
+                .filter(|index| is_ignored(self.trace, &self.reactions[*index]))?;
             (!own.any(works)).then_some(last)
         })
     }
@@ -291,40 +311,65 @@ impl Run<'_> {
             }
             _ => false,
         };
-        let vote = last(&|it| waiting.contains(it.process) && !it.is_restart() && it.has(doubts));
-        let is_ignored = |it: &Reaction<'_>| {
-            let is_input = it.is_timeout()
-                || matches!(
-                    it.input,
-                    Event::WorkEnded { outcome: WorkOutcome::Refused | WorkOutcome::Failed, .. }
-                )
-                || it.message(self.trace).is_some_and(|it| it.phase != Phase::Receipt);
-            is_input && it.is_idle() && !it.has(|event| matches!(event, Event::Changed { .. }))
-        };
+
+        let vote = last(&|reaction| {
+            waiting.contains(reaction.process) && !reaction.is_restart() && reaction.has(doubts)
+        });
+        let is_ignored = |reaction: &Reaction<'_>| is_ignored(self.trace, reaction);
         let ignored = last(&is_ignored);
         if self.trace.setup.is_built_in() && self.verdict.violated().is_none() {
             return [vote, ignored].into_iter().flatten().collect();
         }
-        if let Some(index) = self.idle_service(&is_ignored) {
+
+        if let Some(index) = self.idle_service() {
             let answer = self.trigger(index);
-            return [Some(index), answer, answer.and_then(|it| self.trigger(it))]
+            return [Some(index), answer, answer.and_then(|answer| self.trigger(answer))]
                 .into_iter()
                 .flatten()
                 .collect();
         }
-        let acts = |it: &Reaction<'_>| !it.is_idle() && !it.is_restart();
-        let own = last(&|it| waiting.contains(it.process) && acts(it));
-        let moves = |it: &Reaction<'_>| acts(it) && it.states.0 != it.states.1;
-        let other =
-            last(&|it| !waiting.contains(it.process) && moves(it) && *it.input != Event::Began);
+
+        let acts = |reaction: &Reaction<'_>| !reaction.is_idle() && !reaction.is_restart();
+        let own = last(&|reaction| waiting.contains(reaction.process) && acts(reaction));
+        let moves =
+            |reaction: &Reaction<'_>| acts(reaction) && reaction.states.0 != reaction.states.1;
+        let other = last(&|reaction| {
+            !waiting.contains(reaction.process)
+                && moves(reaction)
+                && *reaction.input != Event::Began
+        });
+
         // An input may be ignored because its process is in the wrong state.
-        let entered = ignored.and_then(|it| self.entry(it));
-        let timeout = last(&|it| it.is_timeout() && is_ignored(it));
-        let is_noted = |it: &Reaction<'_>| it.is_idle() && it.trigger.is_some() && !is_ignored(it);
-        let noted = last(&|it| waiting.contains(it.process) && is_noted(it));
-        let noted = noted.filter(|it| own.is_none_or(|own| self.entry(*it) >= self.entry(own)));
+        let entered = ignored.and_then(|index| self.entry(index));
+        let timeout = last(&|reaction| reaction.is_timeout() && is_ignored(reaction));
+        let is_noted = |reaction: &Reaction<'_>| {
+            reaction.is_idle() && reaction.trigger.is_some() && !is_ignored(reaction)
+        };
+        let noted = last(&|reaction| waiting.contains(reaction.process) && is_noted(reaction));
+        let noted =
+            noted.filter(|index| own.is_none_or(|own| self.entry(*index) >= self.entry(own)));
+
         [ignored, timeout, own, entered, noted, other].into_iter().flatten().collect()
     }
+}
+
+/// Returns whether a message, a timeout or unsuccessful work had no effect on its process. A receipt does not count.
+fn is_ignored(trace: &Trace, reaction: &Reaction<'_>) -> bool {
+    let is_input = reaction.is_timeout()
+        || matches!(
+            reaction.input,
+            Event::WorkEnded { outcome: WorkOutcome::Refused | WorkOutcome::Failed, .. }
+        )
+        || reaction.message(trace).is_some_and(|message| message.phase != Phase::Receipt);
+    is_input && reaction.is_idle() && !reaction.has(|event| matches!(event, Event::Changed { .. }))
+}
+
+const fn is_refusal(event: &Event) -> bool {
+    matches!(
+        event,
+        Event::WorkEnded { outcome: WorkOutcome::Refused | WorkOutcome::Failed, .. }
+            | Event::Noted { note: Note::Refused { .. }, .. }
+    )
 }
 
 /// Identifies a send or a decision across runs.

@@ -36,89 +36,120 @@ pub(super) fn chain<'a>(
     let voters: ProcessSet = trace
         .messages
         .iter()
-        .filter(|it| it.vote == Some(WorkOutcome::Done))
-        .map(|it| it.from)
+        .filter(|message| message.vote == Some(WorkOutcome::Done))
+        .map(|message| message.from)
         .collect();
     let is_three_phase =
         trace.setup.is_built_in() && ["3pc", "3pc-quorum"].contains(&trace.scenario.info().id);
     if !is_three_phase || voters != trace.setup.workers() {
         return None;
     }
+
     let first = |decision| {
-        reactions.iter().position(|it| it.decision == Some(decision) && !it.obeys(trace))
+        reactions
+            .iter()
+            .position(|reaction| reaction.decision == Some(decision) && !reaction.obeys(trace))
     };
     let mut deciding: Vec<usize> =
         [Decision::Commit, Decision::Abort].into_iter().filter_map(first).collect();
     deciding.sort_unstable();
-    let start = |index: usize| poll(run, index).unwrap_or(index);
-    let is_unusual = |index: &usize| {
-        start(*index) != *index
-            || reactions[*index].message(trace).is_none_or(|it| it.phase == Phase::Recovery)
-    };
-    // A coordinator that misses a vote aborts as in two-phase commit.
-    let misses_vote = |it: &usize| {
-        let it = &reactions[*it];
-        it.is_timeout()
-            && trace.setup.leaders().contains(it.process)
-            && !knew(trace, it.process, it.step)
-    };
-    let moment = match deciding.iter().copied().find(is_unusual) {
-        _ if deciding.len() == 1 && deciding.iter().any(misses_vote) => return None,
-        Some(index) => start(index),
-        None if deciding.is_empty() && !verdict.blocked.is_empty() => {
-            reactions.iter().rposition(Reaction::is_timeout)?
-        }
-        None => return None,
-    };
-    let step = reactions[moment].step;
+    let step = reactions[turning_point(run, &deciding)?].step;
+
+    let mut essential: Vec<_> =
+        deviation.iter().map(|wrong| Link::Reaction(wrong.reaction)).collect();
+    let others =
+        deciding.iter().filter(|index| deviation.is_none_or(|wrong| wrong.reaction != **index));
+    essential.extend(others.map(|index| terminated(run, *index).unwrap_or(Link::Reaction(*index))));
+
     let informed = trace.setup.workers().into_iter().filter(|id| knew(trace, *id, step)).collect();
-    let mut essential: Vec<_> = deviation.iter().map(|it| Link::Reaction(it.reaction)).collect();
-    let others = deciding.iter().filter(|it| deviation.is_none_or(|wrong| wrong.reaction != **it));
-    essential.extend(others.map(|it| terminated(run, *it).unwrap_or(Link::Reaction(*it))));
     let informed =
         Link::State(step.saturating_sub(1), Statement::ThreePhase(Fact::Informed(informed)));
     // A termination says who knew.
-    let is_told = essential.iter().any(|it| matches!(it, Link::Fact(..)));
+    let is_told = essential.iter().any(|link| matches!(link, Link::Fact(..)));
     let mut optional = Vec::new();
     if is_told { &mut optional } else { &mut essential }.push(informed);
+
     let last_vote = suspects.decisive.first().filter(|_| deciding.is_empty());
-    essential.extend(last_vote.map(|it| Link::Reaction(*it)));
+    essential.extend(last_vote.map(|index| Link::Reaction(*index)));
     let is_fine = verdict.violated().is_none() && unblocked(trace).is_none();
     essential.extend(recovery::learned(run).filter(|_| is_fine));
     Some(Chain { essential, optional })
 }
 
+/// Returns the reaction at which it began to matter who knew of PRE-COMMIT, if it ever did.
+fn turning_point(run: Run<'_>, deciding: &[usize]) -> Option<usize> {
+    let Run { trace, verdict, reactions } = run;
+    let start = |index: usize| poll(run, index).unwrap_or(index);
+    let is_unusual = |index: &usize| {
+        start(*index) != *index
+            || reactions[*index]
+                .message(trace)
+                .is_none_or(|message| message.phase == Phase::Recovery)
+    };
+    // A coordinator that misses a vote aborts as in two-phase commit.
+    let misses_vote = |index: &usize| {
+        let reaction = &reactions[*index];
+        reaction.is_timeout()
+            && trace.setup.leaders().contains(reaction.process)
+            && !knew(trace, reaction.process, reaction.step)
+    };
+
+    match deciding.iter().copied().find(is_unusual) {
+        _ if deciding.len() == 1 && deciding.iter().any(misses_vote) => None,
+        Some(index) => Some(start(index)),
+        None if deciding.is_empty() && !verdict.blocked.is_empty() => {
+            reactions.iter().rposition(Reaction::is_timeout)
+        }
+        None => None,
+    }
+}
+
 /// Returns whether a process had sent or received PRE-COMMIT before a step.
 fn knew(trace: &Trace, id: ProcessId, step: u32) -> bool {
-    let tells = |it: &MessageView| {
-        (it.from == id && it.sent_in < step)
-            || (it.to == id && matches!(it.fate, Fate::Received(at) if at < step))
+    let tells = |message: &MessageView| {
+        (message.from == id && message.sent_in < step)
+            || (message.to == id && matches!(message.fate, Fate::Received(at) if at < step))
     };
-    trace.messages.iter().any(|it| tells(it) && Keyword::of(&it.name) == Some(Keyword::PreCommit))
+    trace
+        .messages
+        .iter()
+        .any(|message| tells(message) && Keyword::of(&message.name) == Some(Keyword::PreCommit))
 }
 
 /// Returns the last reaction, up to this one and since its last restart, in which a process asked for the others' states.
 fn poll(Run { reactions, .. }: Run<'_>, index: usize) -> Option<usize> {
-    let asks = |it: &Event| matches!(it, Event::Sent { name, again: false, .. } if Keyword::of(name) == Some(Keyword::Poll));
-    let own = (0..=index).rev().filter(|it| reactions[*it].process == reactions[index].process);
-    own.take_while(|it| !reactions[*it].is_restart()).find(|it| reactions[*it].has(asks))
+    let asks = |event: &Event| match event {
+        Event::Sent { name, again: false, .. } => Keyword::of(name) == Some(Keyword::Poll),
+        _ => false,
+    };
+    let own =
+        (0..=index).rev().filter(|earlier| reactions[*earlier].process == reactions[index].process);
+    own.take_while(|earlier| !reactions[*earlier].is_restart())
+        .find(|earlier| reactions[*earlier].has(asks))
 }
 
 /// Describes a decision that follows from who knew of PRE-COMMIT. Under quorum rules, a newer PRE-ABORT can outweigh that.
 fn terminated(run: Run<'_>, index: usize) -> Option<Link<'_>> {
-    let (trace, it, start) = (run.trace, &run.reactions[index], poll(run, index)?);
-    let (who, decision) = (it.process, it.decision?);
-    let own = run.reactions[start..=index].iter().filter(|it| it.process == who);
-    let answers = own
-        .filter_map(|it| it.message(trace))
-        .filter(|it| matches!(Keyword::of(&it.name), Some(Keyword::Uncertain | Keyword::State)));
-    let heard = answers.clone().map(|it| it.from).collect();
-    let mut informed: ProcessSet =
-        answers.filter(|it| knew(trace, it.from, it.sent_in)).map(|it| it.from).collect();
+    let trace = run.trace;
+    let reaction = &run.reactions[index];
+    let start = poll(run, index)?;
+    let who = reaction.process;
+    let decision = reaction.decision?;
+
+    let own = run.reactions[start..=index].iter().filter(|other| other.process == who);
+    let answers = own.filter_map(|own| own.message(trace)).filter(|answer| {
+        matches!(Keyword::of(&answer.name), Some(Keyword::Uncertain | Keyword::State))
+    });
+    let heard = answers.clone().map(|answer| answer.from).collect();
+    let mut informed: ProcessSet = answers
+        .filter(|answer| knew(trace, answer.from, answer.sent_in))
+        .map(|answer| answer.from)
+        .collect();
     informed.set(who, knew(trace, who, run.reactions[start].step));
+
     let fact = Fact::Terminated { who, heard, knew: informed, decision };
     (informed.is_empty() == (decision == Decision::Abort))
-        .then(|| Link::Fact(index, it.main_step(), Statement::ThreePhase(fact)))
+        .then(|| Link::Fact(index, reaction.main_step(), Statement::ThreePhase(fact)))
 }
 
 impl Fact {
@@ -136,13 +167,15 @@ impl Fact {
                 )
             }
             Self::Informed(who) => {
-                let (who, others) = (group(setup, who), group(setup, setup.workers().without(who)));
+                let others = group(setup, setup.workers().without(who));
+                let who = group(setup, who);
                 format!(
                     "PRE-COMMIT, which says that every vote was YES, had reached {who}, but not {others}"
                 )
             }
             Self::Terminated { who, heard, knew, decision } => {
-                let (name, verb) = (setup.display_name(who), decision.name());
+                let name = setup.display_name(who);
+                let verb = decision.name();
                 let asked = if heard.is_empty() {
                     "nobody answered it".into()
                 } else {

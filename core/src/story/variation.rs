@@ -54,9 +54,11 @@ impl Variation {
     /// The right rules may be slower, so a crash at a given time is tied to the event before it where that is possible.
     pub(super) fn without_mistakes(trace: &Trace) -> Option<Self> {
         mistake::enabled(&trace.scenario).next()?;
-        let (faults, choices) = (Faults::of(trace)?, mistake::without_any(&trace.scenario));
-        let aligned = faults.with_anchored_crashes().and_then(|it| it.under(&choices));
-        aligned.filter(|it| it.has_all_faults).or_else(|| faults.under(&choices))
+        let faults = Faults::of(trace)?;
+        let choices = mistake::without_any(&trace.scenario);
+
+        let aligned = faults.with_anchored_crashes().and_then(|anchored| anchored.under(&choices));
+        aligned.filter(|replay| replay.has_all_faults).or_else(|| faults.under(&choices))
     }
 }
 
@@ -79,18 +81,22 @@ impl<'a> Faults<'a> {
     /// Returns the same faults with each crash at a given time tied to an event, or `None` if there is no such crash.
     fn with_anchored_crashes(&self) -> Option<Self> {
         let mut draft = self.scenario.draft();
-        for (it, step) in draft.interventions.iter_mut().zip(&self.steps) {
-            if matches!((&it.trigger, it.fault), (Trigger::Tick(_), Fault::Crash(_))) {
-                it.trigger = Trigger::Step(*step);
+        for (intervention, step) in draft.interventions.iter_mut().zip(&self.steps) {
+            if matches!(
+                (&intervention.trigger, intervention.fault),
+                (Trigger::Tick(_), Fault::Crash(_))
+            ) {
+                intervention.trigger = Trigger::Step(*step);
             }
         }
-        let scenario = draft.build().ok().filter(|it| *it != self.scenario)?;
+
+        let scenario = draft.build().ok().filter(|scenario| *scenario != self.scenario)?;
         Some(Self { trace: self.trace, scenario: anchored(&scenario), steps: self.steps.clone() })
     }
 
     /// Returns the faults and repairs, each with its step in the original run.
     pub(super) fn iter(&self) -> impl Iterator<Item = (u32, Fault)> {
-        let faults = self.scenario.interventions.iter().map(|it| it.fault);
+        let faults = self.scenario.interventions.iter().map(|intervention| intervention.fault);
         self.steps.iter().copied().zip(faults).filter(|(_, fault)| !is_scheduling(fault))
     }
 
@@ -98,11 +104,13 @@ impl<'a> Faults<'a> {
     pub(super) fn under(&self, choices: &Draft) -> Option<Variation> {
         let choices = Draft { notes: Notes::default(), ..choices.clone() };
         let carried = edited(&self.scenario, |draft| *draft = choices);
-        let mut left_out = carried.left_out.iter().map(|it| &it.intervention).peekable();
+        let mut left_out = carried.left_out.iter().map(|entry| &entry.intervention).peekable();
         let own = &self.scenario.interventions;
         // The index in `own` of each intervention that was carried.
         let origins: Vec<usize> =
             (0..own.len()).filter(|place| left_out.next_if_eq(&&own[*place]).is_none()).collect();
+
+        // A trigger that names another moment under these rules is replaced by the original time.
         let mut draft = carried.draft;
         let (mut replay, once) = simulate_to_end(&draft.clone().build().ok()?);
         for (place, origin) in origins.iter().enumerate() {
@@ -113,6 +121,7 @@ impl<'a> Faults<'a> {
                 replay = simulate_to_end(&draft.clone().build().ok()?).0;
             }
         }
+
         let is_kept = |(place, origin): &(usize, &usize)| {
             !is_scheduling(&own[**origin].fault)
                 && step_of(&replay, *place).is_some()
@@ -120,18 +129,20 @@ impl<'a> Faults<'a> {
         };
         let has_all_faults =
             origins.iter().enumerate().filter(is_kept).count() == self.iter().count();
+
         let replay = without_idle_interventions(replay)?.named_like(self.trace);
         let verdict = Verdict::at(&replay, replay.len());
-        let (ending, work) = (Ending::of(&replay, &verdict), once * (own.len() as u64 + 1));
+        let ending = Ending::of(&replay, &verdict);
+        let work = once * (own.len() as u64 + 1);
         let has_all_faults = has_all_faults && replay.refused.is_empty();
         Some(Variation { trace: replay, verdict, ending, has_all_faults, work })
     }
 
     /// Returns whether the trigger of the intervention at index `place` of a replay names another moment than that of its `origin`.
     fn is_displaced(&self, origin: usize, replay: &Trace, place: usize) -> bool {
-        let (here, Some(there)) = (self.steps[origin], step_of(replay, place)) else {
-            return false;
-        };
+        let here = self.steps[origin];
+        let Some(there) = step_of(replay, place) else { return false };
+
         let is_same_protocol = replay.scenario.protocol == self.scenario.protocol;
         match replay.scenario.interventions[place].trigger {
             Trigger::Step(_) => replay.at(there + 1) != self.trace.at(here + 1),
@@ -155,7 +166,11 @@ const fn is_bound_to_event(fault: &Fault) -> bool {
 }
 
 fn step_of(trace: &Trace, place: usize) -> Option<u32> {
-    trace.steps.iter().position(|it| it.intervention.map(usize::from) == Some(place)).map(bounded)
+    trace
+        .steps
+        .iter()
+        .position(|step| step.intervention.map(usize::from) == Some(place))
+        .map(bounded)
 }
 
 /// Removes the interventions that have no effect, because the command line rejects a link that has one.
@@ -163,6 +178,8 @@ pub(super) fn without_idle_interventions(replay: Trace) -> Option<Trace> {
     if replay.refused.is_empty() {
         return Some(replay);
     }
+
+    // Removing from the end keeps the other indices valid.
     let mut draft = replay.scenario.draft();
     for refused in replay.refused.iter().rev() {
         draft.interventions.remove(usize::from(refused.intervention));

@@ -117,11 +117,11 @@ impl Meaning {
         let name = &*message.name;
         let is_reply = setup.processes[message.to.index()].role == Role::Orchestrator;
         match (setup.saga_message(name), setup.paxos_message(name)) {
-            (Some(it), _) => Self::Saga(it),
+            (Some(saga), _) => Self::Saga(saga),
             (_, Some(PaxosMessage::BeginAndStore)) => {
                 Self::Paxos(PaxosMessage::Store(Votes { ballot: 0, are_yes: true }))
             }
-            (_, Some(it)) => Self::Paxos(it),
+            (_, Some(paxos)) => Self::Paxos(paxos),
             _ if message.vote.is_some() => Self::Vote,
             _ => {
                 let answer = Answer::of_reply(name).filter(|_| is_reply).map(Self::Answer);
@@ -141,12 +141,13 @@ pub(super) fn action<'a>(
     event: &'a Event,
     detail: Detail,
 ) -> Option<Action<'a>> {
-    let (setup, events) = (&trace.setup, trace.events_of(step));
+    let setup = &trace.setup;
     if let Some(decision) = event.new_decision() {
         let basis = basis(trace, step, event.process()?, decision);
         let is_hidden = basis == Basis::Logged && detail >= Detail::NoLogs;
         return Some(Action::Decide(decision, if is_hidden { Basis::New } else { basis }));
     }
+
     let is_store = !setup.script.transactions.is_empty();
     Some(match *event {
         Event::TimedOut { timer, .. } if detail < Detail::NoTimeouts => Action::TimeOut(timer.kind),
@@ -164,14 +165,14 @@ pub(super) fn action<'a>(
         Event::Wrote { purpose: Purpose::Promise, .. } if is_plain_paxos(setup) => return None,
         Event::Wrote { purpose: Purpose::Receipt, .. } => return None,
         Event::Wrote { ref name, forced, .. } => {
-            let ends = |it: &Event| {
-                it.new_decision().is_some()
-                    || matches!(it, Event::Noted { note: Note::Ended { .. }, .. })
+            let ends = |event: &Event| {
+                event.new_decision().is_some()
+                    || matches!(event, Event::Noted { note: Note::Ended { .. }, .. })
             };
             let limit = if forced { Detail::NoLogs } else { Detail::NoLazyLogs };
             match setup.saga_record(name) {
                 Some((SagaRecord::Key, _)) => Action::SaveKey,
-                _ if detail >= limit || events.iter().any(ends) => return None,
+                _ if detail >= limit || trace.events_of(step).iter().any(ends) => return None,
                 _ => Action::Log { record: name, forced },
             }
         }
@@ -187,28 +188,34 @@ fn is_plain_paxos(setup: &Setup) -> bool {
 
 /// Returns the earlier events of a process, the latest first.
 fn past(trace: &Trace, step: u32, id: ProcessId) -> impl Iterator<Item = &Event> {
-    trace.events_until(step).iter().rev().filter(move |it| it.process() == Some(id))
+    trace.events_until(step).iter().rev().filter(move |event| event.process() == Some(id))
 }
 
 fn basis(trace: &Trace, step: u32, id: ProcessId, decision: Decision) -> Basis {
-    let own = || trace.events_of(step).iter().filter(move |it| it.process() == Some(id));
-    let is_record = |it: &Event| matches!(it, Event::Wrote { purpose: Purpose::Decision, name, .. } if name == decision.name());
+    let own = || trace.events_of(step).iter().filter(move |event| event.process() == Some(id));
+    let is_record = |event: &Event| match event {
+        Event::Wrote { purpose: Purpose::Decision, name, .. } => name == decision.name(),
+        _ => false,
+    };
     let earlier = past(trace, step, id).find_map(Event::new_decision);
     // A write can reach the disk although the process crashes before it learns so.
     let has_record = || {
-        own().any(|it| matches!(it, Event::Recovered { .. }))
+        own().any(|event| matches!(event, Event::Recovered { .. }))
             && past(trace, step, id).any(is_record)
     };
-    let heard = trace.messages.iter().filter_map(|it| match it.fate {
-        Fate::Received(at) if at <= step && it.to == id => Some((at, &*it.name)),
+
+    let heard = trace.messages.iter().filter_map(|message| match message.fate {
+        Fate::Received(at) if at <= step && message.to == id => Some((at, &*message.name)),
         _ => None,
     });
-    let heard = heard.max_by_key(|it| it.0).and_then(|it| trace.setup.paxos_message(it.1));
-    if earlier.map_or_else(has_record, |it| it == decision) {
+    let heard =
+        heard.max_by_key(|(at, _)| *at).and_then(|(_, name)| trace.setup.paxos_message(name));
+
+    if earlier.map_or_else(has_record, |earlier| earlier == decision) {
         Basis::Restored
     } else if matches!(heard, Some(PaxosMessage::Stored(_))) {
         Basis::Chosen
-    } else if own().any(|it| matches!(it, Event::Wrote { .. })) {
+    } else if own().any(|event| matches!(event, Event::Wrote { .. })) {
         Basis::Logged
     } else {
         Basis::New
@@ -226,6 +233,7 @@ fn work_end(
     let (Work::Step(step) | Work::Compensate(step)) = work else {
         return (!is_done).then_some(Action::Work(work, outcome));
     };
+
     let saved = settling_step(trace, steps.start, work, is_done);
     let is_shop_step = shop_action(trace, step, false).is_some();
     match (trace.setup.is_built_in(), saved) {
@@ -240,13 +248,15 @@ fn work_end(
 
 /// Returns the step that saves the effect or the refusal of the work that ends in `at`, unless a crash comes first.
 pub(super) fn settling_step(trace: &Trace, at: u32, work: Work, is_done: bool) -> Option<u32> {
-    let ends = |event: &&Event| matches!(event, Event::WorkEnded { work: it, .. } if *it == work);
+    let ends =
+        |event: &&Event| matches!(event, Event::WorkEnded { work: ended, .. } if *ended == work);
     let id = trace.events_of(at).iter().find(ends)?.process();
+
     for now in at..trace.len() {
-        for event in trace.events_of(now).iter().filter(|it| it.process() == id) {
+        for event in trace.events_of(now).iter().filter(|event| event.process() == id) {
             let settled = match *event {
                 Event::Crashed { .. } => return None,
-                Event::WorkEnded { work: it, .. } if it == work && now > at => return None,
+                Event::WorkEnded { work: ended, .. } if ended == work && now > at => return None,
                 Event::Noted { note: Note::Applied { step, .. }, .. } if is_done => {
                     Work::Step(step)
                 }
@@ -268,7 +278,7 @@ fn is_noted_before(trace: &Trace, step: u32, note: Note) -> bool {
     trace
         .events_until(step)
         .iter()
-        .any(|it| matches!(it, Event::Noted { note: it, .. } if *it == note))
+        .any(|event| matches!(event, Event::Noted { note: noted, .. } if *noted == note))
 }
 
 fn change(trace: &Trace, at: u32, note: Note) -> Option<Action<'static>> {
@@ -277,6 +287,7 @@ fn change(trace: &Trace, at: u32, note: Note) -> Option<Action<'static>> {
         matches!(event, Event::Wrote { name, .. }
             if matches!(trace.setup.saga_record(name), Some((SagaRecord::Tombstone, _))))
     };
+
     let (saga, step, change) = match note {
         Note::Applied { saga, step } => (saga, step, effect(false)),
         Note::Compensated { saga, step } => (saga, step, effect(true)),
@@ -291,15 +302,17 @@ fn change(trace: &Trace, at: u32, note: Note) -> Option<Action<'static>> {
 }
 
 fn send<'a>(trace: &'a Trace, message: &'a MessageView) -> Option<Action<'a>> {
-    let (setup, at) = (&trace.setup, message.sent_in);
+    let setup = &trace.setup;
+    let at = message.sent_in;
     if message.phase == Phase::Receipt {
-        let is_input = |it: &&Event| {
-            matches!(it, Event::Received { .. } | Event::WorkEnded { .. } | Event::Wrote { .. })
+        let is_input = |event: &&Event| {
+            matches!(event, Event::Received { .. } | Event::WorkEnded { .. } | Event::Wrote { .. })
         };
         let input = past(trace, at, message.from).find(is_input)?.message()?;
         let is_service = setup.is_built_in() && setup.workers().contains(message.from);
         return is_service.then(|| Action::Confirm(&trace.messages[input.index()].name));
     }
+
     let mut meaning = Meaning::of(setup, message);
     if let Meaning::Saga(SagaMessage::Reply(call, Answer::Done)) = meaning {
         let effect = match call {
@@ -307,10 +320,11 @@ fn send<'a>(trace: &'a Trace, message: &'a MessageView) -> Option<Action<'a>> {
             Call::Compensation(step) => Some(Note::Compensated { saga: message.to.0, step }),
             Call::Unlock => None,
         };
-        if message.again && effect.is_some_and(|it| is_noted_before(trace, at, it)) {
+        if message.again && effect.is_some_and(|note| is_noted_before(trace, at, note)) {
             meaning = Meaning::Recognised;
         }
     }
+
     // In plain words, a vote is the same message whether or not it also begins the commit.
     let name =
         if matches!(meaning, Meaning::Paxos(_)) && setup.is_shop() { "" } else { &*message.name };

@@ -73,10 +73,11 @@ impl<'a> Replayer<'a> {
     /// intervention cannot be kept on its target.
     pub(in crate::story) fn without(&mut self, steps: &[u32]) -> Option<Trace> {
         let mut pins = self.pins.clone();
-        pins.retain(|it| !steps.contains(&it.step));
+        pins.retain(|pin| !steps.contains(&pin.step));
+
         for _ in 0..MAX_ATTEMPTS {
-            let active = pins.iter().filter(|it| !it.is_paused);
-            let replay = self.simulate(active.map(|it| it.intervention.clone()).collect())?;
+            let active = pins.iter().filter(|pin| !pin.is_paused);
+            let replay = self.simulate(active.map(|pin| pin.intervention.clone()).collect())?;
             if self.settle(&mut pins, &replay)? {
                 return Some(replay);
             }
@@ -87,8 +88,9 @@ impl<'a> Replayer<'a> {
     /// Replays the whole run, and then applies some repairs.
     pub(in crate::story) fn with_repairs(&mut self, repairs: &[Fault]) -> Option<Trace> {
         let trigger = Trigger::Step(self.trace.len());
-        let added = repairs.iter().map(|it| Intervention { trigger: trigger.clone(), fault: *it });
-        let own = self.pins.iter().map(|it| it.intervention.clone());
+        let added =
+            repairs.iter().map(|fault| Intervention { trigger: trigger.clone(), fault: *fault });
+        let own = self.pins.iter().map(|pin| pin.intervention.clone());
         self.simulate(own.chain(added).collect())
     }
 
@@ -105,11 +107,12 @@ impl<'a> Replayer<'a> {
         let mut place = 0;
         let mut order: Vec<(usize, Option<u32>)> = Vec::new();
         for (index, pin) in pins.iter().enumerate() {
-            let step = replay.steps.iter().position(|it| it.intervention == Some(place));
+            let step = replay.steps.iter().position(|step| step.intervention == Some(place));
             order.push((index, step.filter(|_| !pin.is_paused).map(bounded)));
             place += u16::from(!pin.is_paused);
         }
         order.sort_by_key(|(index, _)| pins[*index].step);
+
         for (index, step) in order {
             let pin = &mut pins[index];
             match step {
@@ -119,8 +122,9 @@ impl<'a> Replayer<'a> {
                 None if pin.is_aimed => continue,
                 None => {
                     let Some(trigger) = self.aim(pin, replay) else { continue };
-                    (pin.intervention.trigger, pin.is_paused, pin.is_aimed) =
-                        (trigger, false, true);
+                    pin.intervention.trigger = trigger;
+                    pin.is_paused = false;
+                    pin.is_aimed = true;
                 }
             }
             return Some(false);
@@ -133,6 +137,7 @@ impl<'a> Replayer<'a> {
         if is_message_fault(&pin.intervention) {
             return message_name(self.trace, pin.step) == message_name(replay, step);
         }
+
         let there = || moment(replay, step, &pin.intervention).map(|(mark, _)| mark);
         pin.moment.is_none_or(|(mark, _)| there() == Some(mark))
     }
@@ -153,7 +158,8 @@ impl<'a> Replayer<'a> {
             Fault::Heal => (!replay.snapshot(u32::MAX).cuts.is_empty()).then_some(then)?,
             _ => {
                 let (wanted, earlier) = pin.moment?;
-                let is_wanted = |it: &usize| mark(replay, &replay.events[*it]) == Some(wanted);
+                let is_wanted =
+                    |index: &usize| mark(replay, &replay.events[*index]) == Some(wanted);
                 match after(replay, (0..replay.events.len()).filter(is_wanted).nth(earlier)?)? {
                     Trigger::AfterWrite { process, nth }
                         if matches!(trigger, Trigger::BeforeWrite { .. }) =>
@@ -164,6 +170,7 @@ impl<'a> Replayer<'a> {
                 }
             }
         };
+
         (pin.is_paused || aimed != *trigger).then_some(aimed)
     }
 }
@@ -187,6 +194,7 @@ fn moment<'a>(
     if is_message_fault(intervention) || !(is_fault || matches!(fault, Fault::Fire { .. })) {
         return None;
     }
+
     let before = trace.events_until(step);
     let mut backwards = before.iter().rev();
     let (wanted, own) = match *trigger {
@@ -204,11 +212,13 @@ fn moment<'a>(
         }
         Trigger::Step(_) => {
             let id = *fault.process()?;
-            (backwards.filter_map(|it| mark(trace, it)).find(|it| it.0 == id)?, 1)
+            let mut marks = backwards.filter_map(|event| mark(trace, event));
+            (marks.find(|(process, _)| *process == id)?, 1)
         }
-        _ => (mark(trace, backwards.find(|it| counts(trigger, trace, it))?)?, 1),
+        _ => (mark(trace, backwards.find(|event| counts(trigger, trace, event))?)?, 1),
     };
-    let equal = before.iter().filter(|it| mark(trace, it) == Some(wanted)).count();
+
+    let equal = before.iter().filter(|event| mark(trace, event) == Some(wanted)).count();
     Some((wanted, equal - own))
 }
 

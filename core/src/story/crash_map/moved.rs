@@ -26,9 +26,9 @@ impl MovedCrash {
     /// Takes the crash out of a run. Returns `None` unless the run has exactly one, or if it is that of a program in another
     /// language, whose recording lacks the replies for a run without the crash.
     pub fn of(trace: &Trace) -> Option<Self> {
-        let is_crash = |it: &Fault| {
-            matches!(it, Fault::Crash(_) | Fault::FailWrite(_) | Fault::UncertainWrite(_))
-                || matches!(it, Fault::Fail { .. }) && trace.design_run().is_some()
+        let is_crash = |fault: &Fault| {
+            matches!(fault, Fault::Crash(_) | Fault::FailWrite(_) | Fault::UncertainWrite(_))
+                || matches!(fault, Fault::Fail { .. }) && trace.design_run().is_some()
         };
         let crashes: Vec<_> =
             Taken::all(trace).filter(|taken| is_crash(&taken.intervention(trace).fault)).collect();
@@ -38,7 +38,9 @@ impl MovedCrash {
         if trace.scenario.program.as_ref().is_some_and(Program::is_external) {
             return None;
         }
-        let (machine, crashed_at) = (trace.setup.on_host_of(process), trace.at(step + 1));
+
+        let machine = trace.setup.on_host_of(process);
+        let crashed_at = trace.at(step + 1);
         let mut moved = Vec::from([index]);
         let mut sequel = Vec::new();
         for taken in Taken::all(trace) {
@@ -52,10 +54,11 @@ impl MovedCrash {
             }
         }
         // An intervention that had no effect could otherwise become a second crash.
-        moved.extend(trace.refused.iter().map(|it| it.intervention));
+        moved.extend(trace.refused.iter().map(|refused| refused.intervention));
+
         let anchored = anchored_run(trace);
         let all = (0..).zip(&anchored.as_ref().unwrap_or(trace).scenario.interventions);
-        let kept = all.filter(|(place, _)| !moved.contains(place)).map(|(_, it)| it.clone());
+        let kept = all.filter(|(index, _)| !moved.contains(index)).map(|(_, kept)| kept.clone());
         let draft = Draft {
             interventions: kept.collect(),
             notes: Notes::default(),

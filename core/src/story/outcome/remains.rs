@@ -37,7 +37,7 @@ pub(in crate::story) fn sentence(
 
 /// Returns the participants that committed after they had lost their changes.
 fn lost_work(verdict: &Verdict) -> ProcessSet {
-    let processes = verdict.properties.iter().filter_map(|it| match it.reason {
+    let processes = verdict.properties.iter().filter_map(|property| match property.reason {
         Reason::AtomicCommit(AtomicCommitReason::CommittedLostWork { process, .. }) => {
             Some(process)
         }
@@ -56,20 +56,15 @@ struct Changes {
 
 impl Changes {
     fn of(trace: &Trace, lost_work: ProcessSet) -> Self {
-        let (mut changes, last) = (Self::default(), trace.snapshot(trace.len()));
+        let mut changes = Self::default();
+        let last = trace.snapshot(trace.len());
         for (id, vote) in trace.setup.workers().into_iter().zip(&trace.scenario.votes) {
-            let known = trace.events.iter().rev().find_map(|event| match event {
-                Event::Changed { process, status, .. } if *process == id => {
-                    Some(status.outcome_status).filter(|it| {
-                        matches!(it, OutcomeStatus::Decided(_) | OutcomeStatus::InDoubt)
-                    })
-                }
-                _ => None,
-            });
+            let known = last_known(trace, id);
             let view = &last.processes[id.index()];
             // A crash discards a change unless the process has prepared.
             let is_pending = view.status.outcome_status == OutcomeStatus::InDoubt
                 || (view.up && view.status.locks);
+
             let set = match (vote, known) {
                 (WorkOutcome::ReadOnly, _) => continue,
                 (WorkOutcome::Done, Some(OutcomeStatus::Decided(Decision::Commit)))
@@ -88,27 +83,43 @@ impl Changes {
     }
 }
 
+/// Returns the latest status in which a process was in doubt or had decided.
+fn last_known(trace: &Trace, id: ProcessId) -> Option<OutcomeStatus> {
+    trace.events.iter().rev().find_map(|event| match event {
+        Event::Changed { process, status, .. } if *process == id => Some(status.outcome_status)
+            .filter(|status| matches!(status, OutcomeStatus::Decided(_) | OutcomeStatus::InDoubt)),
+        _ => None,
+    })
+}
+
 /// Returns the last sentence of a run of a commit protocol.
 pub(in crate::story) fn of_commit(trace: &Trace, lost_work: ProcessSet) -> String {
-    let (setup, Changes { kept, discarded, pending }) =
-        (&trace.setup, Changes::of(trace, lost_work));
+    let setup = &trace.setup;
+    let Changes { kept, discarded, pending } = Changes::of(trace, lost_work);
     if kept.union(discarded).union(pending).is_empty() {
         return "No data changes, because every participant only reads.".into();
     }
+
     if !is_order(trace) {
         let fates = [(kept, "permanent"), (discarded, "discarded"), (pending, "still undecided")];
-        let fates = fates.into_iter().filter(|it| !it.0.is_empty());
+        let fates = fates.into_iter().filter(|(who, _)| !who.is_empty());
         let parts: Vec<_> =
             fates.map(|(who, fate)| format!("{fate} at {}", group(setup, who))).collect();
         return format!("The changes are {}.", parts.join(", and "));
     }
+
     let workers = || setup.workers().into_iter();
     let order =
         Order(workers().map(|id| Count { done: kept.contains(id).into(), undone: 0 }).collect());
-    let places: Vec<_> =
-        workers().enumerate().filter(|it| pending.contains(it.1)).map(|it| it.0).collect();
-    let (state, names) = (order.state(&places), places.iter().map(|it| GOODS[*it].name));
-    let (names, s) = (list(&names.collect::<Vec<_>>()), agree(pending, "s", ""));
+    let places: Vec<_> = workers()
+        .enumerate()
+        .filter(|(_, id)| pending.contains(*id))
+        .map(|(place, _)| place)
+        .collect();
+    let state = order.state(&places);
+
+    let names = list(&places.iter().map(|place| GOODS[*place].name).collect::<Vec<_>>());
+    let s = agree(pending, "s", "");
     if pending.is_empty() {
         format!("{state}.")
     } else if state.is_empty() {
@@ -126,9 +137,10 @@ fn of_sagas(trace: &Trace) -> String {
         (None, true) => format!("The saga {}.", steps_left(trace, saga)),
         (None, false) => format!("Saga {} {}.", saga + 1, steps_left(trace, saga)),
     };
+
     let mut sentences: Vec<_> = (0..).zip(trace.setup.leaders()).map(of_saga).collect();
     let stock = Stock::of(trace).filter(|_| !is_alone);
-    sentences.extend(stock.map(|it| format!("The stock shows {}.", it.shown)));
+    sentences.extend(stock.map(|stock| format!("The stock shows {}.", stock.shown)));
     sentences.join(" ")
 }
 
@@ -136,21 +148,24 @@ fn of_sagas(trace: &Trace) -> String {
 fn steps_left(trace: &Trace, saga: u8) -> String {
     let setup = &trace.setup;
     let steps: Vec<u8> = match setup.workflow() {
-        Some(workflow) => workflow.steps().iter().map(|it| it.0).collect(),
-        None => (0..).zip(setup.workers()).map(|it| it.0).collect(),
+        Some(workflow) => workflow.steps().iter().map(|step| step.0).collect(),
+        None => (0..).zip(setup.workers()).map(|(step, _)| step).collect(),
     };
     let counts = || {
-        steps
-            .iter()
-            .map(|it| (setup.step_label("step", *it), Count::of(trace, trace.len(), saga, *it)))
+        steps.iter().map(|step| {
+            (setup.step_label("step", *step), Count::of(trace, trace.len(), saga, *step))
+        })
     };
-    let kept: Vec<_> = counts().filter(|it| it.1.left() > 0).map(|it| it.0).collect();
+
+    let kept: Vec<_> =
+        counts().filter(|(_, count)| count.left() > 0).map(|(name, _)| name).collect();
     let kept = match kept.len() {
         0 => "no step".into(),
         count if count == steps.len() && count > 1 => "every step".into(),
         1..=MAX_STEPS => list(&kept),
         count => format!("{count} steps"),
     };
+
     let repeated = counts().find_map(|(name, count)| match count {
         _ if count.left() > 1 => Some(format!(", and {name} {}", times(count.left()))),
         Count { done, undone } if undone > done.max(1) => {

@@ -38,47 +38,57 @@ pub(in crate::story) fn chain<'a>(
     if !trace.setup.is_built_in() || trace.setup.with_role(Role::Service).is_empty() {
         return None;
     }
+
     let History { mut entries, effects, .. } = History::of(run);
-    let reason = outcome::violation(verdict).and_then(|it| match it.reason {
+    let reason = outcome::violation(verdict).and_then(|property| match property.reason {
         Reason::Saga(reason) => Some(reason),
         _ => None,
     });
-    if let Some(reason) = reason.filter(|it| !matches!(it, SagaReason::Interference { .. })) {
+    if let Some(reason) = reason.filter(|reason| !matches!(reason, SagaReason::Interference { .. }))
+    {
         let end = violating_step(trace, verdict).map_or(u32::MAX, |(step, _)| step);
-        entries.retain(|it| run.reactions[it.reaction].step <= end && concerns(&it.fact, reason));
+        entries.retain(|entry| {
+            run.reactions[entry.reaction].step <= end && concerns(&entry.fact, reason)
+        });
     }
-    if is_choreographed(trace) && entries.iter().any(|it| matches!(it.fact, Fact::Resumed { .. })) {
+    if is_choreographed(trace)
+        && entries.iter().any(|entry| matches!(entry.fact, Fact::Resumed { .. }))
+    {
         // The outbox is what saved such a run. The repeated events are a side effect of the crash.
         let is_down = |who| {
-            trace
-                .messages
-                .iter()
-                .any(|it| it.from == who && matches!(it.fate, Fate::Lost(_, Loss::ReceiverDown)))
+            trace.messages.iter().any(|message| {
+                message.from == who && matches!(message.fate, Fate::Lost(_, Loss::ReceiverDown))
+            })
         };
-        entries.retain(|it| {
-            !matches!(it.fact, Fact::Retried { who, .. } if is_down(who))
-                && !matches!(it.fact, Fact::Recognised { .. })
+        entries.retain(|entry| {
+            !matches!(entry.fact, Fact::Retried { who, .. } if is_down(who))
+                && !matches!(entry.fact, Fact::Recognised { .. })
         });
     }
     let entries = merge_effects(entries).into_iter().chain(stays_down(run));
+
     let rank = |fact: &Fact<'_>| {
-        reason.map_or_else(|| rank_if_correct(trace, fact), |it| rank_if_wrong(trace, fact, it))
+        reason.map_or_else(
+            || rank_if_correct(trace, fact),
+            |reason| rank_if_wrong(trace, fact, reason),
+        )
     };
     let mut ranked: Vec<(u8, Link<'a>)> =
-        entries.filter_map(|it| Some((rank(&it.fact)?, it.into()))).collect();
+        entries.filter_map(|entry| Some((rank(&entry.fact)?, entry.into()))).collect();
     // The facts of rank 0 are mistakes that describe themselves.
-    if let Some(deviation) = deviation.filter(|_| ranked.iter().all(|it| it.0 > 0)) {
+    if let Some(deviation) = deviation.filter(|_| ranked.iter().all(|(rank, _)| *rank > 0)) {
         add_deviation(run, deviation, &effects, &mut ranked);
     }
     if let Some(SagaReason::Reversed { .. } | SagaReason::Unfounded { .. }) = reason {
         let last = violating_step(trace, verdict).and_then(|(step, _)| run.at(step));
-        let first = run.reactions.iter().position(|it| it.decision.is_some());
+        let first = run.reactions.iter().position(|reaction| reaction.decision.is_some());
         ranked.extend(
             last.into_iter()
-                .chain(first.filter(|it| Some(*it) < last))
-                .map(|it| (2, Link::Reaction(it))),
+                .chain(first.filter(|index| Some(*index) < last))
+                .map(|index| (2, Link::Reaction(index))),
         );
     }
+
     ranked.sort_by_key(|(rank, _)| *rank);
     let optional = ranked.split_off(ranked.partition_point(|(rank, _)| *rank <= ESSENTIAL));
     let links = |all: Vec<(u8, Link<'a>)>| all.into_iter().map(|(_, link)| link).collect();
@@ -105,7 +115,7 @@ fn concerns(fact: &Fact<'_>, reason: SagaReason) -> bool {
         }
         SagaReason::OutOfOrder { place, .. } if job.undoes => is_at(job, place),
         SagaReason::OutOfOrder { place, later } => is_at(job, Place { step: later, ..place }),
-        SagaReason::HalfDone(it) => job.saga == it.place.saga,
+        SagaReason::HalfDone(half_done) => job.saga == half_done.place.saga,
         _ => true,
     })
 }
@@ -115,21 +125,24 @@ fn concerns(fact: &Fact<'_>, reason: SagaReason) -> bool {
 fn merge_effects(entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
     let mut merged: Vec<Entry<'_>> = Vec::new();
     let kind = |fact: &Fact<'_>| match fact {
-        Fact::Effects(all) => all.first().map(|(_, it)| (it.saga, it.undoes)),
+        Fact::Effects(all) => all.first().map(|(_, job)| (job.saga, job.undoes)),
         _ => None,
     };
+
     for mut entry in entries {
         let own_kind = kind(&entry.fact);
         let earlier =
-            merged.iter().rposition(|it| own_kind.is_some() && kind(&it.fact) == own_kind);
+            merged.iter().rposition(|other| own_kind.is_some() && kind(&other.fact) == own_kind);
         let undone: Vec<Job> = merged[earlier.unwrap_or(merged.len())..]
             .iter()
-            .flat_map(|it| jobs(&it.fact))
-            .filter(|it| it.undoes && own_kind == Some((it.saga, false)))
+            .flat_map(|other| jobs(&other.fact))
+            .filter(|job| job.undoes && own_kind == Some((job.saga, false)))
             .collect();
+
         if let Some(earlier) = earlier.filter(|_| !undone.is_empty()) {
             // Steps that were all undone say nothing that their compensations do not.
-            if jobs(&merged[earlier].fact).all(|it| undone.contains(&Job { undoes: true, ..it })) {
+            if jobs(&merged[earlier].fact).all(|job| undone.contains(&Job { undoes: true, ..job }))
+            {
                 merged.remove(earlier);
             }
         } else if let Some(earlier) = earlier
@@ -161,7 +174,7 @@ fn rank_if_correct(trace: &Trace, fact: &Fact<'_>) -> Option<u8> {
         | Fact::Unsuccessful { .. } => 2,
         Fact::NothingToUndo { .. } => 3,
         Fact::Retried { had_reply, .. } if is_alone || !had_reply => 4,
-        Fact::Effects(all) if is_alone && all.iter().any(|(_, it)| it.undoes) => 3,
+        Fact::Effects(all) if is_alone && all.iter().any(|(_, job)| job.undoes) => 3,
         Fact::Restarted { .. } => 5,
         Fact::Effects(_) if is_alone => 6,
         Fact::Ended { .. } if is_alone => 7,
@@ -181,12 +194,17 @@ fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u
         }
         _ => false,
     };
+
     Some(match (fact, reason) {
         (Fact::Stock(_, _, Stock::MustWait), _) => return None,
         (Fact::Repeated(..), SagaReason::Repeated { .. })
         | (Fact::Late(..), SagaReason::Late(_))
         | (Fact::Stock(..), SagaReason::Interference { .. }) => 0,
-        (Fact::FalseReplies(_), SagaReason::HalfDone(it)) if it.decision == Decision::Abort => 0,
+        (Fact::FalseReplies(_), SagaReason::HalfDone(half_done))
+            if half_done.decision == Decision::Abort =>
+        {
+            0
+        }
         (Fact::NothingToUndo { step, guard, .. }, SagaReason::Late(place))
             if *step == place.step =>
         {
@@ -223,78 +241,102 @@ fn add_deviation<'a>(
     effects: &[Job],
     ranked: &mut Vec<(u8, Link<'a>)>,
 ) {
-    let (trace, index) = (run.trace, deviation.reaction);
-    let it = &run.reactions[index];
-    let unsent =
-        deviation.omitted.filter(|_| it.is_restart()).and_then(|omitted| match omitted.duty {
+    let trace = run.trace;
+    let index = deviation.reaction;
+    let reaction = &run.reactions[index];
+    let unsent = deviation.omitted.filter(|_| reaction.is_restart()).and_then(|omitted| {
+        match omitted.duty {
             Duty::Send { name, is_retry, .. } => Some((name, is_retry)),
             _ => None,
-        });
-    let gave_up = ranked.iter_mut().find(|(_, link)| matches!(link, Link::Fact(at, _, fact) if *at == index && fact.takes_omission()));
+        }
+    });
+
+    let gave_up = ranked.iter_mut().find(|(_, link)| match link {
+        Link::Fact(at, _, fact) => *at == index && fact.takes_omission(),
+        _ => false,
+    });
     match (gave_up, unsent) {
         (Some((rank, _)), _) => *rank = 1,
         (None, Some((name, is_retry))) if is_choreographed(trace) => {
-            ranked.push((
-                1,
-                Entry {
-                    reaction: index,
-                    step: it.step,
-                    fact: Fact::Forgot { who: it.process, name, is_retry },
-                }
-                .into(),
-            ));
+            let fact = Fact::Forgot { who: reaction.process, name, is_retry };
+            ranked.push((1, Entry { reaction: index, step: reaction.step, fact }.into()));
         }
         (None, _) => ranked.push((1, Link::Reaction(index))),
     }
-    let never_asked = unsent.and_then(|(name, _)| {
-        let (saga, step, undoes) = match trace.setup.saga_message(name)? {
-            SagaMessage::Command(Call::Step(step)) => (it.process.0, step, false),
-            SagaMessage::Command(Call::Compensation(step)) => (it.process.0, step, true),
-            SagaMessage::Event(Call::Step(step), Answer::Done) => (0, step + 1, false),
-            SagaMessage::Event(Call::Step(step) | Call::Compensation(step), _) => {
-                (0, step.checked_sub(1)?, true)
-            }
-            _ => return None,
-        };
-        let (who, job) = (service(trace, step)?, Job { saga, step, undoes });
-        let arrived = trace
-            .messages
-            .iter()
-            .any(|it| it.to == who && it.name == name && matches!(it.fate, Fate::Received(_)));
-        (!arrived && !effects.contains(&job)).then_some(Fact::NeverAsked { who, name, job })
-    });
-    ranked.extend(never_asked.map(|fact| (2, Link::State(trace.len() - 1, Statement::Saga(fact)))));
+
+    if let Some(fact) =
+        unsent.and_then(|(name, _)| never_asked(trace, reaction.process, name, effects))
+    {
+        ranked.push((2, Link::State(trace.len() - 1, Statement::Saga(fact))));
+    }
+}
+
+/// Describes the work that an unsent message would have started, unless that message arrives or the work takes effect anyway.
+fn never_asked<'a>(
+    trace: &Trace,
+    sender: ProcessId,
+    name: &'a str,
+    effects: &[Job],
+) -> Option<Fact<'a>> {
+    let (saga, step, undoes) = match trace.setup.saga_message(name)? {
+        SagaMessage::Command(Call::Step(step)) => (sender.0, step, false),
+        SagaMessage::Command(Call::Compensation(step)) => (sender.0, step, true),
+        SagaMessage::Event(Call::Step(step), Answer::Done) => (0, step + 1, false),
+        SagaMessage::Event(Call::Step(step) | Call::Compensation(step), _) => {
+            (0, step.checked_sub(1)?, true)
+        }
+        _ => return None,
+    };
+    let who = service(trace, step)?;
+    let job = Job { saga, step, undoes };
+
+    (!has_arrived(trace, who, name) && !effects.contains(&job)).then_some(Fact::NeverAsked {
+        who,
+        name,
+        job,
+    })
+}
+
+/// Returns whether a process receives a message of this name at any time in the run.
+fn has_arrived(trace: &Trace, who: ProcessId, name: &str) -> bool {
+    trace.messages.iter().any(|message| {
+        message.to == who && message.name == name && matches!(message.fate, Fate::Received(_))
+    })
 }
 
 /// Returns a process that is still down at the end, if a saga is unfinished or its lock is held.
 fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
-    let is_held = verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
+    let is_held =
+        verdict.property("RELEASE").is_some_and(|release| release.ruling != Ruling::Holds);
     let is_open = |id: ProcessId| verdict.decisions[id.index()].is_none();
-    let (last, leaders) = (trace.snapshot(trace.len()), trace.setup.leaders());
+    let last = trace.snapshot(trace.len());
+    let leaders = trace.setup.leaders();
     let last_lost = |who| {
-        let mut own = trace.messages.iter().filter(|it| it.to == who && it.phase != Phase::Receipt);
-        own.rfind(|it| it.fate != Fate::InFlight).filter(|it| matches!(it.fate, Fate::Lost(..)))
+        let mut own = trace
+            .messages
+            .iter()
+            .filter(|message| message.to == who && message.phase != Phase::Receipt);
+        own.rfind(|message| message.fate != Fate::InFlight)
+            .filter(|message| matches!(message.fate, Fate::Lost(..)))
     };
+
     let mut down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
     let who = down.find(|id| {
         let is_needed = if leaders.contains(*id) { is_open(*id) } else { last_lost(*id).is_some() };
         is_needed && (is_held || leaders.into_iter().any(is_open))
     })?;
-    let reaction = reactions.iter().position(|it| it.process == who)?;
+
+    let reaction = reactions.iter().position(|reaction| reaction.process == who)?;
     Some(Entry {
         reaction,
         step: trace.len() - 1,
-        fact: Fact::StaysDown { who, missed: last_lost(who).and_then(|it| missed(trace, it)) },
+        fact: Fact::StaysDown { who, missed: last_lost(who).and_then(|lost| missed(trace, lost)) },
     })
 }
 
 /// Returns what the receiver of a lost message missed. That is nothing if the message had arrived before and is no retry.
 fn missed<'a>(trace: &Trace, lost: &'a MessageView) -> Option<Missed<'a>> {
-    let has_arrived = trace
-        .messages
-        .iter()
-        .any(|it| it.to == lost.to && it.name == lost.name && matches!(it.fate, Fate::Received(_)));
-    if has_arrived {
+    if has_arrived(trace, lost.to, &lost.name) {
         lost.again.then_some(Missed::Retry(&lost.name))
     } else {
         Some(Missed::Message(&lost.name))

@@ -104,11 +104,16 @@ impl<'a> Predicate<'a> {
         if let Some(response) = presumed_answer(trace, reaction) {
             return Self { input: None, response };
         }
-        let (input, mut actions) = (input(trace, reaction, senders), actions(trace, reaction));
-        let has_routine = reaction.effects().any(|(_, it)| is_routine(trace, reaction, it));
+
+        let input = input(trace, reaction, senders);
+        let mut actions = actions(trace, reaction);
+        let has_routine = reaction.effects().any(|(_, event)| is_routine(trace, reaction, event));
         if actions.is_empty() && !reaction.is_restart() && !(has_routine && input.is_some()) {
-            let has_changed = reaction.has(|it| {
-                matches!(it, Event::Changed { .. } | Event::Armed { .. } | Event::Disarmed { .. })
+            let has_changed = reaction.has(|event| {
+                matches!(
+                    event,
+                    Event::Changed { .. } | Event::Armed { .. } | Event::Disarmed { .. }
+                )
             });
             let state = reaction.states.1;
             match (&input, reaction.is_idle()) {
@@ -135,8 +140,10 @@ pub(in crate::story) fn input<'a>(
         let is_own_step = saga::is_own_step(trace, reaction.process, deed.work());
         return Some(Input::Worked { deed, is_own_step });
     }
+
     let shown = |state| trace.setup.has_source().then_some(state);
-    let (state, knew) = (shown(reaction.states.0), || pre_commit(trace, reaction));
+    let state = shown(reaction.states.0);
+    let knew = || pre_commit(trace, reaction);
     Some(match *reaction.input {
         Event::Received { .. } => {
             let name = &*reaction.message(trace)?.name;
@@ -175,13 +182,17 @@ pub(in crate::story) fn input<'a>(
 fn earlier_refusal<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<(&'a str, ProcessSet)> {
     let is_no = |vote| matches!(vote, WorkOutcome::Refused | WorkOutcome::Failed);
     let last = reaction.message(trace).filter(|_| reaction.decision == Some(Decision::Abort))?;
-    let mut refusals = trace.messages.iter().filter(|it| {
-        it.to == last.to
-            && it.vote.is_some_and(is_no)
-            && matches!(it.fate, Fate::Received(at) if at < reaction.step)
+
+    let mut refusals = trace.messages.iter().filter(|message| {
+        message.to == last.to
+            && message.vote.is_some_and(is_no)
+            && matches!(message.fate, Fate::Received(at) if at < reaction.step)
     });
-    let first = refusals.next().filter(|_| last.vote.is_some_and(|it| !is_no(it)))?;
-    let senders = refusals.filter(|it| it.name == first.name).chain([first]).map(|it| it.from);
+    let first = refusals.next().filter(|_| last.vote.is_some_and(|vote| !is_no(vote)))?;
+    let senders = refusals
+        .filter(|message| message.name == first.name)
+        .chain([first])
+        .map(|message| message.from);
     Some((&first.name, senders.collect()))
 }
 
@@ -189,17 +200,22 @@ fn earlier_refusal<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<(&'a
 fn pre_commit<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Knew<'a>> {
     // In a program, a reply that leads to a commit is reason enough.
     let is_alone = match reaction.message(trace) {
-        Some(it) if it.phase != Phase::Recovery => false,
+        Some(message) if message.phase != Phase::Recovery => false,
         Some(_) if trace.setup.has_source() => reaction.decision == Some(Decision::Abort),
         _ => reaction.decision.is_some(),
     };
-    let first = || trace.messages.iter().find(|it| it.phase == Phase::PreCommit);
+
+    let first = || trace.messages.iter().find(|message| message.phase == Phase::PreCommit);
     let MessageView { name, .. } = is_alone.then(first).flatten()?;
-    let (id, now) = (reaction.process, reaction.step);
-    let all = || trace.messages.iter().filter(|it| it.name == *name);
-    Some(if all().any(|it| it.from == id && it.sent_in < now) {
+
+    let id = reaction.process;
+    let now = reaction.step;
+    let all = || trace.messages.iter().filter(|message| message.name == *name);
+    Some(if all().any(|message| message.from == id && message.sent_in < now) {
         Knew::Sent(name)
-    } else if all().any(|it| it.to == id && matches!(it.fate, Fate::Received(at) if at < now)) {
+    } else if all()
+        .any(|message| message.to == id && matches!(message.fate, Fate::Received(at) if at < now))
+    {
         Knew::Received(name)
     } else {
         Knew::Missed(name)
@@ -208,8 +224,10 @@ fn pre_commit<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Knew<'a>>
 
 /// Returns whether an effect of a built-in protocol is bookkeeping that no fault of the run makes relevant.
 fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
-    let crashes =
-        |it: &Event| matches!(it, Event::Crashed { process, .. } if *process == reaction.process);
+    let crashes = |event: &Event| match event {
+        Event::Crashed { process, .. } => *process == reaction.process,
+        _ => false,
+    };
     match event {
         Event::Wrote { purpose: Purpose::Accept | Purpose::Promise, .. } => {
             StoredVotes::applies(&trace.setup)
@@ -238,13 +256,16 @@ fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
 /// Returns what a process did with its input, in order.
 pub(in crate::story) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> Vec<Action<'a>> {
     let mut all = Vec::new();
-    let has_more =
-        reaction.effects().any(|(_, it)| !matches!(it, Event::Sent { phase: Phase::Receipt, .. }));
+    let has_more = reaction
+        .effects()
+        .any(|(_, event)| !matches!(event, Event::Sent { phase: Phase::Receipt, .. }));
     let leads = trace.setup.leaders().contains(reaction.process);
     let decided = reaction.decision.map(|decision| Action::Decided { decision, leads });
     // Beside another record, a program's decision record would seem to be missing unless it is named.
-    let mut writes = reaction.events.iter().filter(|it| matches!(it.1, Event::Wrote { .. }));
+    let mut writes =
+        reaction.events.iter().filter(|(_, event)| matches!(event, Event::Wrote { .. }));
     let names_records = trace.setup.has_source() && writes.nth(1).is_some();
+
     for &(_, event) in &reaction.events {
         let action = match event {
             Event::Wrote { purpose: Purpose::Decision, .. }
@@ -283,6 +304,8 @@ pub(in crate::story) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> V
             push_new(&mut all, action);
         }
     }
+
+    // The last actions give way first, but the decision stays.
     while all.len() > MAX_ACTIONS + usize::from(names_records && decided.is_some()) {
         let is_last_needed = all.last() == decided.as_ref();
         all.remove(all.len() - 1 - usize::from(is_last_needed));
@@ -302,8 +325,10 @@ fn is_told(trace: &Trace, note: Note) -> bool {
 
 /// Returns one action for all messages of one name that a reaction sent.
 fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'a> {
-    let (mut receivers, mut is_retry, mut is_vote) = (ProcessSet::EMPTY, true, false);
+    let mut receivers = ProcessSet::EMPTY;
     let mut lost = ProcessSet::EMPTY;
+    let mut is_retry = true;
+    let mut is_vote = false;
     for (_, event) in &reaction.events {
         if let Event::Sent { message, name, to, again, vote, phase, .. } = event
             && name == wanted
@@ -316,6 +341,7 @@ fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'
             is_vote = vote.is_some() && Keyword::of(wanted) == Some(Keyword::Vote);
         }
     }
+
     if is_vote {
         Action::Voted { name: wanted, is_retry }
     } else {
@@ -324,8 +350,9 @@ fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'
 }
 
 fn presumed_answer<'a>(trace: &'a Trace, reaction: &Reaction<'a>) -> Option<Response<'a>> {
-    let (setup, id) = (&trace.setup, reaction.process);
-    let inquiry = reaction.message(trace).filter(|it| it.phase == Phase::Recovery)?;
+    let setup = &trace.setup;
+    let id = reaction.process;
+    let inquiry = reaction.message(trace).filter(|message| message.phase == Phase::Recovery)?;
     let mut effects = reaction.effects().map(|(_, event)| event);
     let (Some(Event::Sent { name, to, phase: Phase::Decision, .. }), None) =
         (effects.next(), effects.next())
@@ -335,13 +362,13 @@ fn presumed_answer<'a>(trace: &'a Trace, reaction: &Reaction<'a>) -> Option<Resp
     if setup.has_source() || !setup.leaders().contains(id) || *to != inquiry.from {
         return None;
     }
+
     let before = trace.snapshot(reaction.step).processes.swap_remove(id.index());
-    let has_record = before.log.iter().any(|it| it.purpose == Purpose::Decision)
+    let has_record = before.log.iter().any(|record| record.purpose == Purpose::Decision)
         || matches!(before.status.outcome_status, OutcomeStatus::Decided(_));
-    let (inquiry, asker) = (&*inquiry.name, ProcessSet::one(*to));
     (!has_record && reaction.decision.is_none()).then_some(Response::Presumed {
-        inquiry,
-        asker,
+        inquiry: &inquiry.name,
+        asker: ProcessSet::one(*to),
         answer: name,
     })
 }

@@ -49,7 +49,8 @@ impl Act {
     /// Returns the acts of a run in the order of their steps.
     pub(in crate::story) fn all(store: &Store<'_>) -> Vec<Self> {
         let mut all = Vec::new();
-        for place in store.history.transactions.iter().flat_map(|it| store.places(it.client)) {
+        let transactions = store.history.transactions.iter();
+        for place in transactions.flat_map(|transaction| store.places(transaction.client)) {
             let statement = store.statement(place);
             all.extend(Self::wait(store, place));
             let has_run = statement.verb != Verb::Commit || store.commit_step(place.0).is_some();
@@ -59,7 +60,8 @@ impl Act {
                 all.push(Self { step, place, kind: Kind::Fails(failure) });
             }
         }
-        all.sort_by_key(|it| it.step);
+
+        all.sort_by_key(|act| act.step);
         all
     }
 
@@ -69,18 +71,21 @@ impl Act {
         let State::Waiting(blockers) = then.transaction(place.0)?.statements[place.1].state else {
             return None;
         };
-        let is_deadlock = then.deadlock().iter().any(|it| it.waiter == place.0);
+        let is_deadlock = then.deadlock().iter().any(|wait| wait.waiter == place.0);
         Some(Self { step, place, kind: Kind::Waits { blockers, is_deadlock } })
     }
 
     pub(in crate::story) fn is_harmful(self, store: &Store<'_>) -> bool {
         self.kind == Kind::Runs
-            && store.harm.as_ref().is_some_and(|it| it.culprit(store) == self.place)
+            && store.harm.as_ref().is_some_and(|harm| harm.culprit(store) == self.place)
     }
 
     pub(in crate::story) fn title(self, store: &Store<'_>) -> String {
         let overwrites = self.is_harmful(store)
-            && store.harm.as_ref().is_some_and(|it| matches!(it.shape, Shape::LostUpdate { .. }));
+            && store
+                .harm
+                .as_ref()
+                .is_some_and(|harm| matches!(harm.shape, Shape::LostUpdate { .. }));
         let verb = match (self.kind, store.statement(self.place).verb) {
             (Kind::Waits { is_deadlock: true, .. }, _) => return "Deadlock".into(),
             (Kind::Runs, Verb::Commit) => return "Commit".into(),
@@ -90,22 +95,28 @@ impl Act {
             (_, Verb::Write) => "writes",
             _ => "reads",
         };
+
         let statements: usize =
-            store.history.transactions.iter().map(|it| it.statements.len()).sum();
-        let (setup, who) = (&store.trace.setup, self.place.0);
+            store.history.transactions.iter().map(|transaction| transaction.statements.len()).sum();
+        let setup = &store.trace.setup;
+        let who = self.place.0;
         let name = if statements > MAX_LONG_TITLES { setup.name(who) } else { store.name(who) };
         format!("{name} {verb}")
     }
 
     /// Returns the caption without its full stop.
     pub(in crate::story) fn heading(self, store: &Store<'_>) -> String {
-        let (who, key) = (store.name(self.place.0), store.key_of(self.place));
-        let (statement, value) = (store.statement(self.place), store.value_of(self.place));
+        let who = store.name(self.place.0);
+        let key = store.key_of(self.place);
+        let statement = store.statement(self.place);
+        let value = store.value_of(self.place);
+
+        // Only the first statement that uses a snapshot mentions it.
         let mut snapshots = store.transaction(self.place.0).snapshots.iter();
-        let taken = snapshots.find(|it| {
+        let taken = snapshots.find(|snapshot| {
             let is_after =
-                |place: Place| place.1 < self.place.1 && store.step(place) >= it.taken_in;
-            it.taken_in <= self.step && !store.places(self.place.0).any(is_after)
+                |place: Place| place.1 < self.place.1 && store.step(place) >= snapshot.taken_in;
+            snapshot.taken_in <= self.step && !store.places(self.place.0).any(is_after)
         });
         let first = match taken {
             _ if !statement.waited_for.is_empty() => "stops waiting and ".into(),
@@ -115,6 +126,7 @@ impl Act {
             },
             None => String::new(),
         };
+
         match (self.kind, statement.verb) {
             (Kind::Waits { blockers, is_deadlock }, _) => {
                 let deadlock = if is_deadlock { ": a deadlock" } else { "" };
@@ -160,42 +172,46 @@ impl Act {
     /// Says how a write got its value.
     fn computation(self, store: &Store<'_>) -> Option<String> {
         if let Some(Shape::LostUpdate { read, lost, .. }) =
-            store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|it| it.shape)
+            store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|harm| harm.shape)
         {
-            let (old, other) = (store.value_of(read), store.name(lost.0));
+            let old = store.value_of(read);
+            let other = store.name(lost.0);
             return Some(format!(
                 "It read {old}, so it overwrites {other}'s {} without having seen it.",
                 store.value_of(lost)
             ));
         }
-        let (formula, statement) = (store.formula(self.place)?, store.statement(self.place));
-        let value = |key| statement.inputs.iter().find(|it| it.0 == key).map_or(0, |it| it.1);
+
+        let formula = store.formula(self.place)?;
+        let statement = store.statement(self.place);
+        let value =
+            |key| statement.inputs.iter().find(|input| input.0 == key).map_or(0, |input| input.1);
         let workload = &store.history.workload;
         if let Some(condition) = formula.condition() {
             let verb = if statement.condition_held? { "holds" } else { "fails" };
-            let (named, seen) = (
-                workload.condition_text(condition, None),
-                workload.condition_text(condition, Some(&value)),
-            );
+            let named = workload.condition_text(condition, None);
+            let seen = workload.condition_text(condition, Some(&value));
             return Some(format!(
                 "The condition {named} {verb} for the values that it read: {seen}."
             ));
         }
+
         (formula.sum().terms().len() > 1)
             .then(|| format!("That is {}.", workload.sum_text(formula, Some(&value))))
     }
 
     /// Says where a read got its value, if that is not obvious.
     fn source(self, store: &Store<'_>, verb: Verb) -> Option<String> {
-        let writer = store.statement(self.place).read_from.filter(|it| *it != self.place.0);
-        if let Some(writer) =
-            writer.filter(|it| store.commit_step(*it).is_none_or(|it| it > self.step))
+        let writer = store.statement(self.place).read_from.filter(|writer| *writer != self.place.0);
+        if let Some(writer) = writer
+            .filter(|writer| store.commit_step(*writer).is_none_or(|commit| commit > self.step))
         {
             return Some(format!(
                 "{} wrote that value, and has not committed.",
                 store.name(writer)
             ));
         }
+
         if let Some(newer) = hidden_write(store, self.place) {
             return Some(format!(
                 "Its snapshot is older than {}'s commit of {}.",
@@ -203,7 +219,8 @@ impl Act {
                 store.value_of(newer)
             ));
         }
-        match store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|it| it.shape) {
+
+        match store.harm.as_ref().filter(|_| self.is_harmful(store)).map(|harm| harm.shape) {
             Some(Shape::ReadSkew { old, new, writer }) => Some(format!(
                 "It now has {} from before {}'s write, and {} from after it.",
                 store.equation(old),
@@ -222,10 +239,15 @@ pub(super) fn hidden_write(store: &Store<'_>, read: Place) -> Option<Place> {
     let is_plain = statement.verb == Verb::Read && statement.read_from != Some(read.0);
     let row =
         store.history.row(statement.key.filter(|_| is_plain && store.level.has_snapshots())?)?;
-    let newer = row.versions.iter().rev().take_while(|it| it.writer != statement.read_from);
-    let is_earlier =
-        |it: &ProcessId| store.commit_step(*it).is_some_and(|it| Some(it) < statement.executed_in);
-    store.accesses(newer.filter_map(|it| it.writer).find(is_earlier)?, row.key, true).pop()
+
+    let newer =
+        row.versions.iter().rev().take_while(|version| version.writer != statement.read_from);
+    let is_earlier = |writer: &ProcessId| {
+        store.commit_step(*writer).is_some_and(|commit| Some(commit) < statement.executed_in)
+    };
+    store
+        .accesses(newer.filter_map(|version| version.writer).find(is_earlier)?, row.key, true)
+        .pop()
 }
 
 /// Returns whether a statement that waits is a read that needs no lock, and so waits for a prepared writer.
@@ -235,8 +257,11 @@ fn waits_for_commit(store: &Store<'_>, place: Place) -> bool {
 
 /// Says whom a statement waits for.
 pub(super) fn wait(store: &Store<'_>, place: Place, blockers: ProcessSet, tense: Tense) -> String {
-    let (who, key, waits) = (store.name(place.0), store.key_of(place), tense.of("waits", "waited"));
+    let who = store.name(place.0);
+    let key = store.key_of(place);
+    let waits = tense.of("waits", "waited");
     let others = store.trace.setup.display_names(blockers);
+
     match blockers.len() {
         0 => format!("{who} {waits} for the lock on {key}"),
         _ if waits_for_commit(store, place) => {
@@ -252,27 +277,19 @@ pub(super) fn wait(store: &Store<'_>, place: Place, blockers: ProcessSet, tense:
 
 /// Says why a transaction aborts at a statement.
 pub(super) fn abort(store: &Store<'_>, place: Place, failure: Failure, tense: Tense) -> String {
-    let (who, key, aborts) =
-        (store.name(place.0), store.key_of(place), tense.of("aborts", "aborted"));
+    let who = store.name(place.0);
+    let key = store.key_of(place);
+    let aborts = tense.of("aborts", "aborted");
     let is_commit = store.statement(place).verb == Verb::Commit;
     let timed_out = tense.of("times out", "timed out");
+
     match failure {
         Failure::WaitDie => format!(
             "{who} {aborts} rather than wait for an older transaction's lock on {key} (wait-die)"
         ),
         Failure::ConcurrentUpdate => {
-            let versions = store
-                .statement(place)
-                .key
-                .and_then(|it| store.history.row(it))
-                .into_iter()
-                .flat_map(|it| &it.versions);
-            let is_earlier =
-                |it: &ProcessId| store.commit_step(*it).is_some_and(|it| it <= store.step(place));
-            let winner = versions
-                .filter_map(|it| it.writer)
-                .rfind(is_earlier)
-                .map_or("another client", |it| store.name(it));
+            let winner =
+                first_updater(store, place).map_or("another client", |client| store.name(client));
             format!(
                 "{who} {aborts}, because {winner} {} changed {key} since its snapshot: the first updater wins",
                 tense.of("has", "had")
@@ -304,4 +321,13 @@ pub(super) fn abort(store: &Store<'_>, place: Place, failure: Failure, tense: Te
         ),
         Failure::Unknown => format!("{who} {aborts}"),
     }
+}
+
+/// Returns the client whose write of a statement's key was the latest to be committed by the step of that statement.
+fn first_updater(store: &Store<'_>, place: Place) -> Option<ProcessId> {
+    let row = store.history.row(store.statement(place).key?)?;
+    let is_earlier = |writer: &ProcessId| {
+        store.commit_step(*writer).is_some_and(|commit| commit <= store.step(place))
+    };
+    row.versions.iter().filter_map(|version| version.writer).rfind(is_earlier)
 }

@@ -72,16 +72,19 @@ impl<'a> Store<'a> {
         let link = |(step, reason, is_harmful)| {
             Link::State(step, statement::Statement::Store(Fact { store: self, reason, is_harmful }))
         };
+
         if let Some(harm) = &self.harm {
             // Taking no locks is a level of its own, and changes every reaction.
             let mistake = deviation.filter(|_| self.level != Level::NoIsolation);
-            let mistake = mistake.map(|it| Link::Reaction(it.reaction));
+            let mistake = mistake.map(|wrong| Link::Reaction(wrong.reaction));
             let essential = self.reasons(harm).into_iter().map(link).chain(mistake).collect();
             return Chain { essential, optional: vec![] };
         }
+
         let harmless = |(step, reason)| link((step, reason, false));
         let commits = self.history.committed().into_iter();
-        let commits = commits.filter_map(|it| Some((self.commit_step(it)?, Reason::Committed(it))));
+        let commits = commits
+            .filter_map(|client| Some((self.commit_step(client)?, Reason::Committed(client))));
         Chain {
             essential: self.protections().into_iter().map(harmless).collect(),
             optional: commits.map(harmless).collect(),
@@ -92,15 +95,18 @@ impl<'a> Store<'a> {
     fn reasons(&self, harm: &Harm) -> Vec<(u32, Reason, bool)> {
         let culprit = harm.culprit(self);
         let at = |place, reason| (self.step(place), reason, place == culprit);
-        let is_settled =
-            |it: Place| self.commit_step(it.0).is_some_and(|it| it < self.step(culprit));
+        let is_settled = |write: Place| {
+            self.commit_step(write.0).is_some_and(|commit| commit < self.step(culprit))
+        };
+
         match (harm.shape, &harm.flaw) {
             (Shape::DirtyRead { write, read }, _) => {
-                let is_end = |it: &Act| it.place.0 == write.0 && matches!(it.kind, Kind::Fails(_));
+                let is_end =
+                    |act: &Act| act.place.0 == write.0 && matches!(act.kind, Kind::Fails(_));
                 let end = Act::all(self)
                     .into_iter()
                     .find(is_end)
-                    .map(|it| (it.step, Reason::Act(it), false));
+                    .map(|act| (act.step, Reason::Act(act), false));
                 let start = [
                     at(write, Reason::Wrote(write, false)),
                     at(read, Reason::ReadUncommitted { write, read }),
@@ -108,17 +114,21 @@ impl<'a> Store<'a> {
                 start.into_iter().chain(end).collect()
             }
             (Shape::LostUpdate { read, lost, overwrite }, _) => {
-                let version = |it: Place| (self.statement(it).read_from, self.statement(it).value);
+                let version =
+                    |place: Place| (self.statement(place).read_from, self.statement(place).value);
                 let others = self.statement(read).key.map(|key| self.accesses(lost.0, key, false));
-                let same = others.into_iter().flatten().filter(|it| version(*it) == version(read));
+                let same =
+                    others.into_iter().flatten().filter(|place| version(*place) == version(read));
                 let same = same.take(1).filter(|_| self.step(read) < self.step(lost));
                 let reads: Vec<Place> = same.chain([read]).collect();
-                let step = reads.iter().map(|it| self.step(*it)).max().unwrap_or_default();
+                let step = reads.iter().map(|place| self.step(*place)).max().unwrap_or_default();
+                let readers = reads.iter().map(|place| place.0).collect();
+
                 // A read between the write and its commit must not seem to follow the commit.
                 let commit =
                     self.commit_step(lost.0).filter(|_| is_settled(lost) && step > self.step(lost));
                 vec![
-                    (step, Reason::Read(read, reads.iter().map(|it| it.0).collect()), false),
+                    (step, Reason::Read(read, readers), false),
                     (
                         commit.unwrap_or_else(|| self.step(lost)),
                         Reason::Wrote(lost, is_settled(lost)),
@@ -146,32 +156,35 @@ impl<'a> Store<'a> {
 
     /// Returns a reason for each conflict of a cycle. The latest one closes the cycle, so it is the harmful one.
     fn edges(&self, cycle: &[Conflict]) -> Vec<(u32, Reason, bool)> {
-        let step =
-            |who, key, writes| self.accesses(who, key, writes).first().map(|it| self.step(*it));
-        let edge = |it: &Conflict| {
-            let before = step(it.before, it.key, it.wrote_before);
-            let later = before.max(step(it.after, it.key, it.wrote_after));
-            (later.unwrap_or_default(), Reason::Edge(*it), false)
+        let step = |who, key, writes| {
+            self.accesses(who, key, writes).first().map(|place| self.step(*place))
         };
+        let edge = |conflict: &Conflict| {
+            let before = step(conflict.before, conflict.key, conflict.wrote_before);
+            let later = before.max(step(conflict.after, conflict.key, conflict.wrote_after));
+            (later.unwrap_or_default(), Reason::Edge(*conflict), false)
+        };
+
         let mut edges: Vec<_> = cycle.iter().map(edge).collect();
-        if let Some(last) = edges.iter_mut().max_by_key(|it| it.0) {
-            last.2 = true;
+        if let Some((.., is_harmful)) = edges.iter_mut().max_by_key(|(step, ..)| *step) {
+            *is_harmful = true;
         }
         edges
     }
 
     /// Returns the aborts, the waits and the reads from a snapshot, in that order.
     fn protections(&self) -> Vec<(u32, Reason)> {
-        let reason = |it: Act| match it.kind {
-            Kind::Fails(_) => Some((0, it.step, Reason::Act(it))),
-            Kind::Waits { .. } => Some((1, it.step, Reason::Act(it))),
+        let reason = |act: Act| match act.kind {
+            Kind::Fails(_) => Some((0, act.step, Reason::Act(act))),
+            Kind::Waits { .. } => Some((1, act.step, Reason::Act(act))),
             Kind::Runs => {
-                let write = act::hidden_write(self, it.place)?;
-                Some((2, it.step, Reason::Hidden { read: it.place, write }))
+                let write = act::hidden_write(self, act.place)?;
+                Some((2, act.step, Reason::Hidden { read: act.place, write }))
             }
         };
+
         let mut all: Vec<_> = Act::all(self).into_iter().filter_map(reason).collect();
-        all.sort_by_key(|it| it.0);
+        all.sort_by_key(|(rank, ..)| *rank);
         all.into_iter().take(4).map(|(_, step, reason)| (step, reason)).collect()
     }
 }
@@ -188,22 +201,7 @@ impl Fact<'_> {
                 let then = if is_settled { " and committed" } else { "" };
                 format!("{} wrote {}{then}", name(write.0), store.equation(write))
             }
-            Reason::Overwrote { read, overwrite } => {
-                let Statement { key, inputs, .. } = store.statement(overwrite);
-                let basis = inputs
-                    .iter()
-                    .any(|it| (Some(it.0), Some(it.1)) == (*key, store.statement(read).value));
-                let basis = if basis {
-                    format!("computed from its old {}", store.value_of(read))
-                } else {
-                    "without having seen it".into()
-                };
-                format!(
-                    "{} overwrote that with {}, {basis}",
-                    name(overwrite.0),
-                    store.value_of(overwrite)
-                )
-            }
+            Reason::Overwrote { read, overwrite } => overwrote(store, read, overwrite),
             Reason::ReadUncommitted { write, read } => {
                 format!(
                     "{} read that {}, although {} had not committed",
@@ -213,10 +211,8 @@ impl Fact<'_> {
                 )
             }
             Reason::ReadAround { read, writer, is_after } => {
-                let (when, source) = (
-                    if is_after { "after" } else { "before" },
-                    snapshot(store, read).unwrap_or_default(),
-                );
+                let when = if is_after { "after" } else { "before" };
+                let source = snapshot(store, read).unwrap_or_default();
                 format!(
                     "{} read {}{source} from {when} {}'s write",
                     name(read.0),
@@ -226,20 +222,7 @@ impl Fact<'_> {
             }
             Reason::Relied(read, write) => relied(store, read, write),
             Reason::Crossed(clients) => crossed(store, clients).into(),
-            Reason::Edge(Conflict { before, after, key, wrote_before, wrote_after }) => {
-                let (before, after, key) = (name(before), name(after), store.key(key));
-                match (wrote_before, wrote_after) {
-                    (false, _) => format!(
-                        "{before} must come before {after}, whose write of {key} it did not see"
-                    ),
-                    (_, false) => {
-                        format!("{before} must come before {after}, which saw its write of {key}")
-                    }
-                    _ => format!(
-                        "{before} must come before {after}, which overwrote its write of {key}"
-                    ),
-                }
-            }
+            Reason::Edge(conflict) => edge(store, conflict),
             Reason::Hidden { read, write } => format!(
                 "{} read {} from its snapshot, which hid {}'s newer {}",
                 name(read.0),
@@ -250,26 +233,58 @@ impl Fact<'_> {
             Reason::Act(Act { place, kind: Kind::Fails(failure), .. }) => {
                 act::abort(store, place, failure, Tense::Past)
             }
-            Reason::Act(Act { place, kind, .. }) => {
-                let blockers = if let Kind::Waits { blockers, .. } = kind {
-                    blockers
-                } else {
-                    ProcessSet::EMPTY
-                };
-                let (wait, statement) =
-                    (act::wait(store, place, blockers, Tense::Past), store.statement(place));
-                match statement.value.filter(|_| statement.verb != Verb::Write) {
-                    Some(_) => format!("{wait}, and then read {}", store.value_of(place)),
-                    None => wait,
-                }
-            }
+            Reason::Act(Act { place, kind, .. }) => waited(store, place, kind),
             Reason::Committed(client) => committed(store, client),
         }
     }
 }
 
+fn overwrote(store: &Store<'_>, read: Place, overwrite: Place) -> String {
+    let Statement { key, inputs, .. } = store.statement(overwrite);
+    let old = (*key, store.statement(read).value);
+    let uses_old = inputs.iter().any(|input| (Some(input.0), Some(input.1)) == old);
+    let basis = if uses_old {
+        format!("computed from its old {}", store.value_of(read))
+    } else {
+        "without having seen it".into()
+    };
+
+    format!(
+        "{} overwrote that with {}, {basis}",
+        store.name(overwrite.0),
+        store.value_of(overwrite)
+    )
+}
+
+fn edge(store: &Store<'_>, conflict: Conflict) -> String {
+    let before = store.name(conflict.before);
+    let after = store.name(conflict.after);
+    let key = store.key(conflict.key);
+
+    match (conflict.wrote_before, conflict.wrote_after) {
+        (false, _) => {
+            format!("{before} must come before {after}, whose write of {key} it did not see")
+        }
+        (_, false) => format!("{before} must come before {after}, which saw its write of {key}"),
+        _ => format!("{before} must come before {after}, which overwrote its write of {key}"),
+    }
+}
+
+fn waited(store: &Store<'_>, place: Place, kind: Kind) -> String {
+    let blockers =
+        if let Kind::Waits { blockers, .. } = kind { blockers } else { ProcessSet::EMPTY };
+    let wait = act::wait(store, place, blockers, Tense::Past);
+
+    let statement = store.statement(place);
+    match statement.value.filter(|_| statement.verb != Verb::Write) {
+        Some(_) => format!("{wait}, and then read {}", store.value_of(place)),
+        None => wait,
+    }
+}
+
 fn crossed(store: &Store<'_>, clients: [ProcessId; 2]) -> &'static str {
-    let is_shared = |key: u8| clients.iter().all(|it| !store.accesses(*it, key, true).is_empty());
+    let is_shared =
+        |key: u8| clients.iter().all(|client| !store.accesses(*client, key, true).is_empty());
     if store.changed().into_iter().any(is_shared) {
         "Neither saw the other's write, and both committed"
     } else {
@@ -285,12 +300,14 @@ fn snapshot(store: &Store<'_>, read: Place) -> Option<String> {
 }
 
 fn relied(store: &Store<'_>, read: Place, write: Place) -> String {
-    let (who, statement) = (store.name(write.0), store.statement(write));
-    let condition = store.formula(write).and_then(|it| it.condition());
-    let condition = condition.filter(|it| {
+    let who = store.name(write.0);
+    let statement = store.statement(write);
+    let condition = store.formula(write).and_then(|formula| formula.condition());
+    let condition = condition.filter(|condition| {
         statement.condition_held == Some(true)
-            && it.keys().any(|key| Some(key) == store.statement(read).key)
+            && condition.keys().any(|key| Some(key) == store.statement(read).key)
     });
+
     match condition {
         Some(condition) => {
             let check = store.history.workload.condition_text(condition, None);
@@ -307,8 +324,9 @@ fn committed(store: &Store<'_>, client: ProcessId) -> String {
             .rows
             .iter()
             .filter_map(|row| store.accesses(client, row.key, writes).pop());
-        places.map(|it| store.equation(it)).collect::<Vec<_>>()
+        places.map(|place| store.equation(place)).collect::<Vec<_>>()
     };
+
     let writes = last(true);
     let (verb, values) = if writes.is_empty() { ("read", last(false)) } else { ("wrote", writes) };
     format!("{} {verb} {}, and committed", store.name(client), few(values))
