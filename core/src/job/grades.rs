@@ -19,6 +19,7 @@ use crate::{
     scenario::{Link, Scenario},
     simulate::{recorded, simulate},
     trace::Trace,
+    words::counted,
 };
 
 /// Whether a protocol meets a [`Requirement`](super::Requirement).
@@ -202,14 +203,14 @@ impl Grade {
 
 /// Describes the runs that a query allows, as in `without faults or timeouts`.
 fn bounds(Query { budget, .. }: &Query) -> String {
-    let plural = if budget.timeouts == Some(1) { "" } else { "s" };
+    let timeouts = |count: u8| counted(count.into(), "timeout");
     match (budget.has_faults(), budget.timeouts.filter(|_| !budget.unbounded)) {
         (false, None) => "without faults".into(),
         (false, Some(0)) => "without faults or timeouts".into(),
-        (false, Some(count)) => format!("without faults and with at most {count} timeout{plural}"),
+        (false, Some(count)) => format!("without faults and with at most {}", timeouts(count)),
         (true, None) => format!("with {budget}"),
         (true, Some(0)) => format!("with {budget} and no timeouts"),
-        (true, Some(count)) => format!("with {budget} and at most {count} timeout{plural}"),
+        (true, Some(count)) => format!("with {budget} and at most {}", timeouts(count)),
     }
 }
 
@@ -239,11 +240,10 @@ fn case(scenario: &Scenario) -> String {
         ProtocolFamily::Saga => "service",
         ProtocolFamily::Transactions => "shard",
     };
-    let (count, plural) = (scenario.votes.len(), if scenario.votes.len() == 1 { "" } else { "s" });
     let protocol = if scenario.is_built_in() {
         format!("the built-in {} and ", scenario.info().name.to_lowercase())
     } else {
         String::new()
     };
-    format!("{protocol}{count} {noun}{plural}")
+    format!("{protocol}{}", counted(scenario.votes.len(), noun))
 }

@@ -21,6 +21,7 @@ use crate::{
         MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome, Workload,
     },
     scenario::Scenario,
+    words::counted,
 };
 
 /// An assumption on which the results of a check depend.
@@ -232,10 +233,6 @@ fn proof(Check { query, proof, properties, .. }: &Check) -> Option<String> {
     Some(format!(
         "{subject} with any number of {crashes}{recoveries}lost messages, duplicates and partitions, under any timing"
     ))
-}
-
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {

@@ -7,6 +7,7 @@ use alloc::{
     vec::Vec,
 };
 
+pub(super) use crate::words::list;
 use crate::{
     fault::Fault,
     protocol::{ProcessSet, Role, Setup},
@@ -75,16 +76,6 @@ fn by_role(setup: &Setup, set: ProcessSet, words: [&str; 2]) -> Vec<String> {
 /// Returns `one` for a single process and `many` for several.
 pub(super) const fn agree<'a>(set: ProcessSet, one: &'a str, many: &'a str) -> &'a str {
     if set.len() == 1 { one } else { many }
-}
-
-/// Joins items as in `a, b and c`.
-pub(super) fn list(items: &[impl AsRef<str>]) -> String {
-    let items: Vec<&str> = items.iter().map(AsRef::as_ref).collect();
-    match items.split_last() {
-        Some((last, [])) => (*last).to_string(),
-        Some((last, others)) => format!("{} and {last}", others.join(", ")),
-        None => String::new(),
-    }
 }
 
 /// Appends an item unless the list already has it.

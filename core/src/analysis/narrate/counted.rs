@@ -5,6 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use crate::{
     fault::Nature,
     scenario::{Fault, Intervention},
+    words::list,
 };
 
 /// The number of interventions of each kind.
@@ -41,11 +42,7 @@ impl Counted {
             let noun = if all == 1 { one } else { many };
             if some == all { format!("{some} {noun}") } else { format!("{some} of {all} {noun}") }
         });
-        let parts: Vec<String> = parts.collect();
-        match &parts[..] {
-            [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
-            _ => parts.concat(),
-        }
+        list(&parts.collect::<Vec<_>>())
     }
 }
 

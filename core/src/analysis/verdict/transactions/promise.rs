@@ -7,6 +7,7 @@ use crate::{
     analysis::verdict::{ON_REQUEST, Property, Verdict},
     protocol::{Level, Setup},
     trace::Trace,
+    words::list,
 };
 
 /// The guarantee of a store that allows some anomalies by design. Its verdict covers only this guarantee.
@@ -75,11 +76,6 @@ impl Promise {
             Anomaly::LostUpdate => "lost updates",
             Anomaly::ReadSkew | Anomaly::WriteSkew => anomaly.name(),
         };
-        match &anomalies.map(plural).collect::<Vec<_>>()[..] {
-            [others @ .., last] if !others.is_empty() => {
-                format!("{} and {last}", others.join(", "))
-            }
-            one => one.concat(),
-        }
+        list(&anomalies.map(plural).collect::<Vec<_>>())
     }
 }

@@ -1,0 +1,17 @@
+//! Lists and counts in English sentences.
+
+use alloc::{format, string::String, vec::Vec};
+
+/// Joins items as in `a, b and c`. No items give an empty string.
+pub(crate) fn list(items: &[impl AsRef<str>]) -> String {
+    let items: Vec<&str> = items.iter().map(AsRef::as_ref).collect();
+    match items.split_last() {
+        Some((last, others @ [_, ..])) => format!("{} and {last}", others.join(", ")),
+        _ => items.concat(),
+    }
+}
+
+/// Formats a count with a noun whose plural adds an "s", as in `1 step` and `2 steps`.
+pub(crate) fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
