@@ -36,15 +36,17 @@ const MAX_ROUNDS: usize = 32;
 /// Minimises a graph. Returns `None` if that takes too long.
 pub(super) fn minimise(graph: &mut Graph) -> Option<Classes> {
     let mut classes = Classes {
-        states: graph.processes.iter().map(|it| (0..bounded(it.len())).collect()).collect(),
+        states: graph
+            .processes
+            .iter()
+            .map(|vertices| (0..bounded(vertices.len())).collect())
+            .collect(),
         messages: (0..bounded(graph.messages)).map(Some).collect(),
     };
-    let size = |graph: &Graph| {
-        graph.messages
-            + graph.processes.iter().flatten().map(|it| 1 + it.moves.len()).sum::<usize>()
-    };
+
     for _ in 0..MAX_ROUNDS {
         let before = size(graph);
+
         for (vertices, states) in graph.processes.iter_mut().zip(&mut classes.states) {
             remove_dominated(vertices, &graph.sets);
             let blocks = equivalent_states(vertices)?;
@@ -57,33 +59,44 @@ pub(super) fn minimise(graph: &mut Graph) -> Option<Classes> {
                 *class = blocks[*class as usize];
             }
         }
+
         let merged = merge_messages(graph);
         for class in &mut classes.messages {
             *class = class.and_then(|class| merged[class as usize]);
         }
+
         if size(graph) == before {
             break;
         }
     }
+
     Some(classes)
+}
+
+/// Returns the total number of messages, states and moves.
+fn size(graph: &Graph) -> usize {
+    let vertices = graph.processes.iter().flatten();
+    graph.messages + vertices.map(|vertex| 1 + vertex.moves.len()).sum::<usize>()
 }
 
 /// Returns the class of each state, or `None` if that takes too long.
 pub(super) fn equivalent_states(vertices: &[Vertex]) -> Option<Vec<u32>> {
     let mut summaries = Interner::new();
-    let blocks = vertices.iter().map(|it| summaries.number(it.summary)).collect();
+    let blocks = vertices.iter().map(|vertex| summaries.number(vertex.summary)).collect();
     refine(blocks, |state, blocks, words| {
-        for it in moves_between(vertices, state, blocks) {
-            it.describe(words);
+        for edge in moves_between(vertices, state, blocks) {
+            edge.describe(words);
         }
     })
 }
 
 /// Returns the distinct moves of a state between blocks, except those that change nothing.
 fn moves_between(vertices: &[Vertex], state: usize, blocks: &[u32]) -> Vec<Move> {
-    let moves = vertices[state].moves.iter().map(|it| Move { to: blocks[it.to as usize], ..*it });
-    let mut moves: Vec<Move> =
-        moves.filter(|it| it.to != blocks[state] || it.sends != 0 || it.events != 0).collect();
+    let moves =
+        vertices[state].moves.iter().map(|edge| Move { to: blocks[edge.to as usize], ..*edge });
+    let mut moves: Vec<Move> = moves
+        .filter(|edge| edge.to != blocks[state] || edge.sends != 0 || edge.events != 0)
+        .collect();
     moves.sort_unstable();
     moves.dedup();
     moves
@@ -100,32 +113,37 @@ impl Move {
 fn remove_dominated(vertices: &mut [Vertex], sets: &Interner<Vec<u32>>) {
     let silent_targets = |from: usize| {
         let moves = vertices[from].moves.iter();
-        moves.filter(|it| it.is_silent(from, vertices)).map(|it| it.to).collect()
+        moves.filter(|edge| edge.is_silent(from, vertices)).map(|edge| edge.to).collect()
     };
     let silent: Vec<Vec<u32>> = (0..vertices.len()).map(silent_targets).collect();
+
     let dominates = |better: &Move, worse: &Move| {
         (better.to == worse.to || silent[better.to as usize].contains(&worse.to))
             && better.events == worse.events
             && (worse.is_chance || !better.is_chance)
-            && sets.value(worse.sends).iter().all(|it| sets.value(better.sends).contains(it))
+            && sets.value(worse.sends).iter().all(|sent| sets.value(better.sends).contains(sent))
     };
+
     for state in 0..vertices.len() {
         let mut moves = core::mem::take(&mut vertices[state].moves);
         moves.sort_unstable();
         moves.dedup();
+
         let mut kept: Vec<Move> = Vec::new();
         // The moves without an input come first, and may dominate any other.
         for group in moves.chunk_by(|one, other| one.input == other.input) {
-            let (free, start) = (kept.partition_point(|it| it.input.is_none()), kept.len());
-            for (place, it) in group.iter().enumerate() {
+            let without_input = kept.partition_point(|edge| edge.input.is_none());
+            let start = kept.len();
+            for (place, edge) in group.iter().enumerate() {
                 let mut others =
-                    kept[..free].iter().chain(&kept[start..]).chain(&group[place + 1..]);
+                    kept[..without_input].iter().chain(&kept[start..]).chain(&group[place + 1..]);
                 // Silent moves justify the other removals, so they all stay.
-                if it.is_silent(state, vertices) || !others.any(|other| dominates(other, it)) {
-                    kept.push(*it);
+                if edge.is_silent(state, vertices) || !others.any(|other| dominates(other, edge)) {
+                    kept.push(*edge);
                 }
             }
         }
+
         vertices[state].moves = kept;
     }
 }
@@ -134,23 +152,30 @@ fn remove_dominated(vertices: &mut [Vertex], sets: &Interner<Vec<u32>>) {
 fn merge_messages(graph: &mut Graph) -> Vec<Option<u32>> {
     let mut effects: Vec<Vec<u32>> = vec![vec![]; graph.messages];
     for (state, vertex) in (0..).zip(graph.processes.iter().flatten()) {
-        for it in &vertex.moves {
-            if let Some(input) = it.input {
-                Move { input: Some(state), ..*it }.describe(&mut effects[input as usize]);
+        for edge in &vertex.moves {
+            if let Some(input) = edge.input {
+                // The state replaces the input, so that different messages can have equal descriptions.
+                Move { input: Some(state), ..*edge }.describe(&mut effects[input as usize]);
             }
         }
     }
+
     let mut known = Interner::new();
-    let merged: Vec<Option<u32>> =
-        effects.into_iter().map(|it| (!it.is_empty()).then(|| known.number(it))).collect();
+    let merged: Vec<Option<u32>> = effects
+        .into_iter()
+        .map(|effect| (!effect.is_empty()).then(|| known.number(effect)))
+        .collect();
+
     let mut sets = Interner::starting_with(Vec::new());
-    let renumbered = |set: &Vec<u32>| sets.number(renamed(set, |it| merged[it as usize]));
-    let renumbered: Vec<u32> = graph.sets.values().iter().map(renumbered).collect();
-    for it in graph.processes.iter_mut().flatten().flat_map(|vertex| &mut vertex.moves) {
-        it.input = it.input.and_then(|input| merged[input as usize]);
-        it.sends = renumbered[it.sends as usize];
+    let renumber = |set: &Vec<u32>| sets.number(renamed(set, |message| merged[message as usize]));
+    let renumbered: Vec<u32> = graph.sets.values().iter().map(renumber).collect();
+
+    for edge in graph.processes.iter_mut().flatten().flat_map(|vertex| &mut vertex.moves) {
+        edge.input = edge.input.and_then(|input| merged[input as usize]);
+        edge.sends = renumbered[edge.sends as usize];
     }
-    (graph.messages, graph.sets) = (known.len(), sets);
+    graph.messages = known.len();
+    graph.sets = sets;
     merged
 }
 

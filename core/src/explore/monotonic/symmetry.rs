@@ -47,10 +47,17 @@ impl Symmetry {
     pub(super) fn of(builder: &Builder, graph: &mut Graph, classes: &Classes) -> Self {
         let identity = Permutation {
             sources: (0..graph.processes.len()).collect(),
-            states: graph.processes.iter().map(|it| (0..bounded(it.len())).collect()).collect(),
+            states: graph
+                .processes
+                .iter()
+                .map(|vertices| (0..bounded(vertices.len())).collect())
+                .collect(),
             messages: (0..bounded(graph.messages)).collect(),
         };
-        let (setup, mut group, mut generators) = (&builder.setup, vec![identity], vec![]);
+        let mut group = vec![identity];
+        let mut generators = vec![];
+
+        let setup = &builder.setup;
         let role = |id: ProcessId| setup.processes[id.index()].role;
         for later in setup.ids().filter(|_| builder.global.is_none()) {
             let alike = setup.ids().filter(|id| *id < later && role(*id) == role(later));
@@ -59,10 +66,13 @@ impl Symmetry {
             else {
                 continue;
             };
+
             generators.push(swap);
+            // A subgroup is still sound; it only merges fewer states.
             let Some(larger) = generated(&group[0], &generators) else { break };
             group = larger;
         }
+
         Self { group, least: vec![] }
     }
 
@@ -80,23 +90,28 @@ impl Symmetry {
             locals.extend(&state.locals);
             return networks.extend(&state.network);
         }
+
+        // The order is lexicographic, so each process narrows the permutations that remain.
         self.least.clear();
         self.least.extend(0..self.group.len());
         for process in 0..state.locals.len() {
-            let image = |it: &usize| {
-                let Permutation { sources, states, .. } = &self.group[*it];
+            let image = |index: &usize| {
+                let Permutation { sources, states, .. } = &self.group[*index];
                 states[process][state.locals[sources[process]] as usize]
             };
             let least = self.least.iter().map(image).min().expect("a group is not empty");
-            self.least.retain(|it| image(it) == least);
+            self.least.retain(|index| image(index) == least);
             locals.push(least);
         }
+
         let words = state.network.len();
-        for it in &self.least {
-            let (start, messages) = (networks.len(), &self.group[*it].messages);
+        for index in &self.least {
+            let messages = &self.group[*index].messages;
+            let start = networks.len();
             networks.resize(start + words, 0);
             let (earlier, image) = networks.split_at_mut(start);
             bits::for_each(&state.network, |bit| bits::insert(image, messages[bit as usize]));
+
             if earlier.chunks(words).any(|known| known == image) {
                 networks.truncate(start);
             } else if start > 0 && *image < earlier[..words] {
@@ -120,10 +135,13 @@ fn verified(
             messages[*class as usize].get_or_insert(*image);
         }
     }
+
+    // The renaming must be a bijection: every message has an image, and no two share one.
     let messages: Vec<u32> = messages.into_iter().collect::<Option<_>>()?;
     if renamed(&messages, Some).len() < messages.len() {
         return None;
     }
+
     // Swapping two processes is its own inverse.
     let sources: Vec<usize> = builder.setup.ids().map(|id| names.of(id).index()).collect();
     let states = sources.iter().enumerate().map(|(to, from)| matching(graph, *from, to, &messages));
@@ -135,17 +153,22 @@ fn verified(
 fn matching(graph: &mut Graph, from: usize, to: usize, messages: &[u32]) -> Option<Vec<u32>> {
     let Graph { processes, sets, .. } = graph;
     let offset: u32 = bounded(processes[to].len());
-    let copied = processes[to].iter().map(|it| Vertex { moves: it.moves.clone(), ..*it });
-    let mut rename = |it: &Move| Move {
-        input: it.input.map(|input| messages[input as usize]),
-        to: it.to + offset,
-        sends: sets.number(renamed(sets.value(it.sends), |it| Some(messages[it as usize]))),
-        ..*it
+
+    // The states of both processes form one graph, so that one refinement compares them.
+    let copied =
+        processes[to].iter().map(|vertex| Vertex { moves: vertex.moves.clone(), ..*vertex });
+    let mut rename = |edge: &Move| Move {
+        input: edge.input.map(|input| messages[input as usize]),
+        to: edge.to + offset,
+        sends: sets.number(renamed(sets.value(edge.sends), |sent| Some(messages[sent as usize]))),
+        ..*edge
     };
-    let moved = processes[from].iter();
-    let moved = moved.map(|it| Vertex { moves: it.moves.iter().map(&mut rename).collect(), ..*it });
+    let moved = processes[from]
+        .iter()
+        .map(|vertex| Vertex { moves: vertex.moves.iter().map(&mut rename).collect(), ..*vertex });
     let blocks = equivalent_states(&copied.chain(moved).collect::<Vec<_>>())?;
     let (own, moved) = blocks.split_at(offset as usize);
+
     // The graph is minimal, so its states are the first blocks. Once the initial states match, so does every state that
     // can be reached from them, and the others never occur.
     let is_minimal = own.iter().copied().eq(0..offset);
@@ -155,19 +178,24 @@ fn matching(graph: &mut Graph, from: usize, to: usize, messages: &[u32]) -> Opti
 
 /// Returns every product of the generators, or `None` if there are too many.
 fn generated(identity: &Permutation, generators: &[Permutation]) -> Option<Vec<Permutation>> {
-    let (mut group, mut next) = (vec![identity.clone()], 0);
+    let mut group = vec![identity.clone()];
+    let mut next = 0;
     while let Some(first) = group.get(next).cloned() {
         for then in generators {
-            let sources: Vec<usize> = then.sources.iter().map(|it| first.sources[*it]).collect();
+            let sources: Vec<usize> =
+                then.sources.iter().map(|source| first.sources[*source]).collect();
             if group.iter().any(|known| known.sources == sources) {
                 continue;
             }
+
             let states = then.sources.iter().zip(&then.states).map(|(source, names)| {
-                first.states[*source].iter().map(|it| names[*it as usize]).collect()
+                first.states[*source].iter().map(|state| names[*state as usize]).collect()
             });
-            let messages = first.messages.iter().map(|it| then.messages[*it as usize]).collect();
+            let messages =
+                first.messages.iter().map(|message| then.messages[*message as usize]).collect();
             group.push(Permutation { sources, states: states.collect(), messages });
         }
+
         if group.len() > MAX_PERMUTATIONS {
             return None;
         }
