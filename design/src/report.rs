@@ -3,7 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
-use crate::{Act, Limit, Message, Value, limit::COPIES, scope::listed};
+use crate::{Act, Limit, Message, Value, limit::COPIES, words::list_distinct};
 
 /// The result of [`Design::search`](crate::Design::search). It is a pass only if every rule holds.
 #[derive(Clone, Debug)]
@@ -74,7 +74,7 @@ impl fmt::Display for Doubt {
                 f,
                 "{} never ran, so a pass would prove little. A handler needs a `call` or `publish` that reaches it, \
                  and a job needs a `for` and `when` that can hold. Remove code that is meant never to run.",
-                listed(handlers.iter().map(|(name, line)| format!("{name} (line {line})")))
+                list_distinct(handlers.iter().map(|(name, line)| format!("{name} (line {line})")))
             ),
         }
     }
@@ -142,7 +142,8 @@ impl Note {
 
 impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let quoted = |labels: &[String]| listed(labels.iter().map(|label| format!("“{label}”")));
+        let quoted =
+            |labels: &[String]| list_distinct(labels.iter().map(|label| format!("“{label}”")));
         match self {
             Self::DeadBranch(line) => write!(f, "The branch at line {line} never ran."),
             Self::Unaddressed(handler, _) => {

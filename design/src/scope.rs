@@ -6,19 +6,8 @@ use crate::{
     Assumption, Design, Handler, Note, RuleKind, Trigger, Value,
     code::{Expr, ExprKind, Op, OpKind, Operator},
     limit::COPIES,
+    words::list_distinct,
 };
-
-/// Joins distinct phrases with commas and a final "and".
-pub(crate) fn listed(phrases: impl IntoIterator<Item = impl Into<String>>) -> String {
-    let mut distinct: Vec<String> = Vec::new();
-    for phrase in phrases.into_iter().map(Into::into) {
-        if !distinct.contains(&phrase) {
-            distinct.push(phrase);
-        }
-    }
-    let last = distinct.pop().unwrap_or_default();
-    if distinct.is_empty() { last } else { format!("{} and {last}", distinct.join(", ")) }
-}
 
 impl Expr {
     /// Returns whether the expression or any part of it passes a test.
@@ -51,17 +40,20 @@ impl Design {
                 handler.code.iter().map(move |op| (&self.roles[handler.role], &op.kind))
             })
         };
-        let receivers = || self.event_handlers().map(|it| &self.roles[it.role]);
+        let receivers = || self.event_handlers().map(|handler| &self.roles[handler.role]);
+
         let crashes = ops().any(|(role, _)| !role.assumes(Assumption::NoCrashes));
         let timeouts = ops().any(|(_, op)| matches!(op, OpKind::Call { may_time_out: true, .. }));
         let duplicates = receivers().any(|role| !role.assumes(Assumption::NoDuplicates));
         let faults = [(crashes, "crashes"), (timeouts, "timeouts"), (duplicates, "duplicates")];
-        let faults = listed(faults.into_iter().filter(|it| it.0).map(|it| it.1));
+        let faults =
+            list_distinct(faults.into_iter().filter(|(occurs, _)| *occurs).map(|(_, name)| name));
         let faults = if faults.is_empty() {
             "without any fault".into()
         } else {
             format!("with any number of {faults}")
         };
+
         let assumed = self.assumed();
         let assumed = if assumed.is_empty() { assumed } else { format!(", assuming {assumed}") };
 
@@ -78,21 +70,23 @@ impl Design {
                 .then(|| "lets identical waiting events merge".into()),
             abandons.then(|| "lets at most one of identical overlapping calls become late".into()),
         ];
-        let bounds = listed(bounds.into_iter().flatten());
+        let bounds = list_distinct(bounds.into_iter().flatten());
         let bounds = if bounds.is_empty() { bounds } else { format!(" It {bounds}.") };
+
         format!(
             "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}"
         )
     }
 
+    /// Lists the assumptions that the source states, and those that follow from it.
     fn assumed(&self) -> String {
         let mut phrases = Vec::new();
         for (assumption, phrase) in Assumption::PHRASES {
             let roles: Vec<_> = self
                 .roles
                 .iter()
-                .filter(|it| it.assumes(assumption))
-                .map(|it| it.name.as_str())
+                .filter(|role| role.assumes(assumption))
+                .map(|role| role.name.as_str())
                 .collect();
             if roles.len() == self.roles.len() {
                 phrases.push(format!("`{phrase}`"));
@@ -102,10 +96,11 @@ impl Design {
         }
         phrases
             .extend(self.patient_blocks.iter().map(|line| format!("`no timeouts` (line {line})")));
+
         for job in &self.handlers {
             for (index, watched) in self.handlers.iter().enumerate() {
                 let watches =
-                    |it: &ExprKind| matches!(it, ExprKind::Running(handler) if *handler == index);
+                    |kind: &ExprKind| matches!(kind, ExprKind::Running(id) if *id == index);
                 if job.guard.as_ref().is_some_and(|guard| guard.contains(&watches)) {
                     phrases.push(format!(
                         "that “{}” can tell whether {} is running",
@@ -115,13 +110,16 @@ impl Design {
                 }
             }
         }
-        let crashes = |it: &&Handler| !self.roles[it.role].assumes(Assumption::NoCrashes);
-        for handler in self.handlers.iter().filter(crashes) {
+
+        let can_crash =
+            |handler: &&Handler| !self.roles[handler.role].assumes(Assumption::NoCrashes);
+        for handler in self.handlers.iter().filter(can_crash) {
             let role = &self.roles[handler.role];
             // A job that never begins cannot break an `always` rule.
             if handler.trigger == Trigger::Once && self.demands_progress() {
                 phrases.push("that no crash loses the first step or call of a `once` job".into());
             }
+
             let calls = handler.code.iter().any(|op| matches!(op.kind, OpKind::Call { .. }));
             if calls && role.has_memory() && role.assumes(Assumption::NoLateCalls) {
                 phrases.push(format!(
@@ -130,7 +128,8 @@ impl Design {
                 ));
             }
         }
-        listed(phrases)
+
+        list_distinct(phrases)
     }
 
     fn demands_progress(&self) -> bool {
@@ -140,18 +139,20 @@ impl Design {
     /// Returns a note for each `on` handler that no code names. If another role shares its code, it does not count as idle.
     pub(crate) fn unaddressed(&self) -> impl Iterator<Item = Note> {
         let is_named = |index| {
-            self.handlers.iter().flat_map(|it| &it.code).any(|op| {
+            self.handlers.iter().flat_map(|handler| &handler.code).any(|op| {
                 matches!(&op.kind, OpKind::Publish(request) | OpKind::Call { request, .. } if request.handler == index)
             })
         };
+
         (self.handlers.iter().enumerate())
-            .filter(move |&(index, it)| it.trigger == Trigger::On && !is_named(index))
-            .map(|(_, it)| Note::Unaddressed(self.full_name(it), it.line))
+            .filter(move |&(index, handler)| handler.trigger == Trigger::On && !is_named(index))
+            .map(|(_, handler)| Note::Unaddressed(self.full_name(handler), handler.line))
     }
 
     /// Returns a handler's name together with its role.
     pub(crate) fn full_name(&self, handler: &Handler) -> String {
-        let (role, name) = (&self.roles[handler.role].name, &handler.name);
+        let role = &self.roles[handler.role].name;
+        let name = &handler.name;
         if handler.trigger == Trigger::On {
             format!("{name} in {role}")
         } else {
@@ -161,17 +162,19 @@ impl Design {
 
     /// Returns whether any statement assigns the value with this role and index.
     pub(crate) fn assigns(&self, (role, index): (usize, usize)) -> bool {
-        let mut code = self.handlers.iter().filter(|it| it.role == role).flat_map(|it| &it.code);
+        let handlers = self.handlers.iter().filter(|handler| handler.role == role);
+        let mut code = handlers.flat_map(|handler| &handler.code);
         code.any(|op| matches!(op.kind, OpKind::Store { variable, .. } if variable == index))
     }
 
     /// Returns the usual ways to pass by mistake that apply to this design.
     pub(crate) fn reminders(&self) -> Vec<Note> {
         let labels = |test: fn(&Handler) -> bool| {
-            let labels: Vec<_> =
-                self.handlers.iter().filter(|it| test(it)).map(|it| it.name.clone()).collect();
+            let handlers = self.handlers.iter().filter(|handler| test(handler));
+            let labels: Vec<_> = handlers.map(|handler| handler.name.clone()).collect();
             (!labels.is_empty()).then_some(labels)
         };
+
         let mut notes = Vec::new();
         if self.demands_progress() {
             notes.extend(labels(|job| job.trigger == Trigger::Every).map(Note::Repairs));
@@ -179,6 +182,7 @@ impl Design {
             notes.push(Note::NoEventually);
         }
         notes.extend(labels(has_atomic_guard).map(Note::AtomicGuards));
+
         for note in
             self.sequences().into_iter().chain(self.redeliveries()).chain(self.single_processes())
         {
@@ -191,7 +195,7 @@ impl Design {
 
     /// Returns the handler of each `publish`.
     fn event_handlers(&self) -> impl Iterator<Item = &Handler> {
-        self.handlers.iter().flat_map(|it| &it.code).filter_map(|op| match &op.kind {
+        self.handlers.iter().flat_map(|handler| &handler.code).filter_map(|op| match &op.kind {
             OpKind::Publish(event) => Some(&self.handlers[event.handler]),
             _ => None,
         })
@@ -210,10 +214,12 @@ impl Design {
     fn single_processes(&self) -> impl Iterator<Item = Note> {
         // Roles that are declared together share their source.
         let is_single = |handler: &&Handler| {
-            self.handlers.iter().filter(|it| it.code[0].span == handler.code[0].span).count() == 1
+            let span = &handler.code[0].span;
+            self.handlers.iter().filter(|other| other.code[0].span == *span).count() == 1
         };
-        let roles = self.handlers.iter().filter(is_single).map(|it| &self.roles[it.role]);
-        roles.filter(|it| it.has_memory()).map(|it| Note::OneProcess(it.name.clone()))
+
+        let roles = self.handlers.iter().filter(is_single).map(|handler| &self.roles[handler.role]);
+        roles.filter(|role| role.has_memory()).map(|role| Note::OneProcess(role.name.clone()))
     }
 
     fn sequences(&self) -> Vec<Note> {
@@ -240,7 +246,7 @@ impl Design {
 
 /// Returns whether a job tests its role's values in the same move as its first step. A call is not such a step.
 fn has_atomic_guard(job: &Handler) -> bool {
-    let is_variable = |it: &ExprKind| matches!(it, ExprKind::Variable(_));
+    let is_variable = |kind: &ExprKind| matches!(kind, ExprKind::Variable(_));
     let first =
         job.code.iter().find(|op| !matches!(op.kind, OpKind::Block(_) | OpKind::Let { .. }));
     job.ranges.iter().chain(&job.guard).any(|test| test.contains(&is_variable))
@@ -250,12 +256,15 @@ fn has_atomic_guard(job: &Handler) -> bool {
 /// Returns whether a transaction adds to a number, copies it, and writes another value.
 fn is_sequence(transaction: &[Op], number: usize) -> bool {
     let reads = |value: &Expr| {
-        value.contains(&|it| matches!(it, ExprKind::Variable(index) if *index == number))
+        value.contains(&|kind| matches!(kind, ExprKind::Variable(index) if *index == number))
     };
     let adds =
         |value: &Expr| reads(value) && matches!(value.kind, ExprKind::Binary(Operator::Add, ..));
-    let (mut is_incremented, mut is_stored, mut is_copied, mut writes_other) =
-        (false, false, false, false);
+
+    let mut is_incremented = false;
+    let mut is_stored = false;
+    let mut is_copied = false;
+    let mut writes_other = false;
     for op in transaction {
         if let OpKind::Store { value, .. } | OpKind::Let { value, .. } = &op.kind {
             let is_own = matches!(op.kind, OpKind::Store { variable, .. } if variable == number);
@@ -265,5 +274,6 @@ fn is_sequence(transaction: &[Op], number: usize) -> bool {
             writes_other |= !is_own && matches!(op.kind, OpKind::Store { .. });
         }
     }
+
     is_incremented && is_stored && is_copied && writes_other
 }

@@ -8,6 +8,7 @@ use super::{
     cursor::Cursor,
     lexer::{FUNCTIONS, KEYWORDS, Kind, QUOTES, Token},
 };
+use crate::words::join;
 
 /// Spellings from other languages, in lower case with spaces between them, and their equivalent.
 const REPLACEMENTS: &[(&str, &str)] = &[
@@ -82,10 +83,12 @@ pub(super) fn unknown<'a>(
 
 /// Lists alternatives as code, with "or" before the last.
 pub(super) fn alternatives(choices: &[&str]) -> String {
-    match choices {
-        [first @ .., last] if !first.is_empty() => format!("`{}` or `{last}`", first.join("`, `")),
-        _ => format!("`{}`", choices.concat()),
+    if choices.is_empty() {
+        return "``".into();
     }
+
+    let quoted: Vec<String> = choices.iter().map(|choice| format!("`{choice}`")).collect();
+    join(&quoted, " or ")
 }
 
 impl Cursor<'_> {

@@ -9,7 +9,7 @@ use super::{
     advice::{alternatives, error, fixable, unknown},
     lexer::{Kind, Token},
 };
-use crate::{Role, code::ExprKind};
+use crate::{Role, code::ExprKind, words::counted};
 
 impl<'a> Compiler<'a> {
     /// Reads a name that is being declared.
@@ -138,8 +138,8 @@ impl<'a> Compiler<'a> {
         if wanted == given {
             return Ok(handler);
         }
-        let noun = if wanted == 1 { "argument" } else { "arguments" };
-        let problem = format!("`on {}` on line {line} takes {wanted} {noun}", name.text);
+        let arguments = counted(wanted, "argument");
+        let problem = format!("`on {}` on line {line} takes {arguments}", name.text);
         Err(error(
             name.span,
             format!("{problem}, but gets {given} here. Make the two lists match."),

@@ -20,31 +20,37 @@ impl Graph<'_> {
     /// Returns the cheapest run to a state, and a cycle through the state's ending unless that is empty.
     pub(super) fn witness(&mut self, node: Id, ending: &[Id]) -> Result<Witness, Halt> {
         let via = |node: Id| self.nodes[node as usize].via;
-        let path: Vec<_> = core::iter::successors(via(node), |it| via(it.from)).collect();
+        let path: Vec<_> = core::iter::successors(via(node), |step| via(step.from)).collect();
         let cycle = if ending.is_empty() { Vec::new() } else { self.cycle(node, ending)? };
-        let (mut runs, state) = (Runs::default(), self.state(node));
+        let state = self.state(node);
+
+        // The cycle continues the runs of the path, so both take their ids from one `Runs`.
+        let mut runs = Runs::default();
+        let mut follow = |transition| runs.follow(self, transition);
+        let moves = path.into_iter().rev().map(&mut follow).collect::<Result<_, _>>()?;
+        let cycle = cycle.into_iter().map(follow).collect::<Result<_, _>>()?;
+
         Ok(Witness {
-            moves: path
-                .into_iter()
-                .rev()
-                .map(|it| runs.follow(self, it))
-                .collect::<Result<_, _>>()?,
-            cycle: cycle.into_iter().map(|it| runs.follow(self, it)).collect::<Result<_, _>>()?,
-            values: state.values.iter().map(|&it| self.parts.values[it].clone()).collect(),
-            waiting: state.waiting.iter().map(|&it| self.parts.messages[it].clone()).collect(),
+            moves,
+            cycle,
+            values: state.values.iter().map(|&id| self.parts.values[id].clone()).collect(),
+            waiting: state.waiting.iter().map(|&id| self.parts.messages[id].clone()).collect(),
         })
     }
 
     /// Returns the owed transitions without a fault that stay within an ending.
     fn staying(&mut self, node: Id, ending: &[Id]) -> Result<Vec<Transition>, Halt> {
         self.parts.check_reserve()?;
-        let (state, mut found) = (self.state(node), Vec::new());
+
+        let state = self.state(node);
+        let mut found = Vec::new();
         for action in state.actions(&mut self.parts)? {
             if action.is_owed(&self.parts) {
                 self.transitions(node, &state, action, &mut found)?;
             }
         }
-        found.retain(|it| it.faults == 0 && ending.binary_search(&it.to).is_ok());
+
+        found.retain(|step| step.faults == 0 && ending.binary_search(&step.to).is_ok());
         Ok(found)
     }
 
@@ -54,11 +60,13 @@ impl Graph<'_> {
         for first in self.staying(home, ending)? {
             let is_enough = cycle.len() >= LONG_CYCLE
                 || !cycle.is_empty() && self.parts.check_budget().is_err();
-            if is_enough || cycle.iter().any(|it| it.action == first.action) {
+            if is_enough || cycle.iter().any(|step| step.action == first.action) {
                 continue;
             }
-            let (mut via, mut queue) =
-                (Map::from_iter([(first.to, first)]), VecDeque::from([first.to]));
+
+            // A breadth-first search finds the shortest way back.
+            let mut via = Map::from_iter([(first.to, first)]);
+            let mut queue = VecDeque::from([first.to]);
             while !via.contains_key(&home) {
                 let node = queue.pop_front().expect("an ending is strongly connected");
                 for next in self.staying(node, ending)? {
@@ -67,9 +75,11 @@ impl Graph<'_> {
                     }
                 }
             }
+
+            // `via` gives the transitions from the last to the first.
             let start = cycle.len();
-            cycle.extend(core::iter::successors(Some(via[&home]), |it| {
-                (it.from != home).then(|| via[&it.from])
+            cycle.extend(core::iter::successors(Some(via[&home]), |step| {
+                (step.from != home).then(|| via[&step.from])
             }));
             cycle[start..].reverse();
         }
@@ -87,7 +97,9 @@ struct Runs {
 impl Runs {
     fn follow(&mut self, graph: &mut Graph<'_>, transition: Transition) -> Result<Vec<Act>, Halt> {
         graph.parts.check_reserve()?;
-        let (design, mut acts) = (graph.parts.design, Vec::new());
+        let design = graph.parts.design;
+        let mut acts = Vec::new();
+
         let stack = match transition.action {
             Action::Continue(stack) => self.take(&graph.parts.stacks[stack]),
             Action::Deliver(message) | Action::Duplicate(message) | Action::Start(message) => {
@@ -95,6 +107,7 @@ impl Runs {
                 let mut stack = graph.parts.stacks[start].clone();
                 self.last_run += 1;
                 stack.frames[0].0 = self.last_run;
+
                 let handler = design.handler_of(stack.root());
                 let act = |kind| Act::new(handler.role, self.last_run, handler.line, kind);
                 acts.push(act(ActKind::Start(stack.root().clone())));
@@ -108,17 +121,20 @@ impl Runs {
                 self.stacks = self
                     .stacks
                     .iter()
-                    .flat_map(|it| moves::restart(design, it, role).stacks)
+                    .flat_map(|stack| moves::restart(design, stack, role).stacks)
                     .collect();
                 return Ok(vec![Act::new(role, 0, 0, ActKind::Restart(dead))]);
             }
         };
-        let values =
-            graph.state(transition.from).values[design.handler_of(&stack.top().1.message).role];
+
+        let role = design.handler_of(&stack.top().1.message).role;
+        let values = graph.state(transition.from).values[role];
         let mut found = Move::of(design, &stack, &graph.parts.values[values], self.last_run)?;
         let outcome = found.outcomes.swap_remove(transition.outcome);
+
         graph.parts.spend(OPERATION * found.operations);
         graph.parts.bytes += 256 * outcome.acts.len() + bytes(outcome.values.iter().flatten());
+
         self.last_run = outcome.last_run;
         self.stacks.extend(outcome.stacks);
         acts.extend(outcome.acts);
@@ -128,9 +144,10 @@ impl Runs {
     /// Removes the longest-waiting stack that equals `wanted` apart from its ids.
     fn take(&mut self, wanted: &Stack) -> Stack {
         let is_wanted = |stack: &Stack| {
-            let frames = stack.frames.iter().map(|it| &it.1);
-            stack.origin == wanted.origin && frames.eq(wanted.frames.iter().map(|it| &it.1))
+            let frames = stack.frames.iter().map(|(_, frame)| frame);
+            stack.origin == wanted.origin && frames.eq(wanted.frames.iter().map(|(_, frame)| frame))
         };
-        self.stacks.remove(self.stacks.iter().position(is_wanted).expect("the path made the stack"))
+        let index = self.stacks.iter().position(is_wanted).expect("the path made the stack");
+        self.stacks.remove(index)
     }
 }

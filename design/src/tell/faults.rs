@@ -5,13 +5,14 @@ use alloc::{format, string::String, vec::Vec};
 use super::{
     MarkKind, Unsent,
     narrator::{Narrator, Origin, Progress, Run},
-    phrase::{list, show},
+    phrase::show,
 };
-use crate::{Act, ActKind, Advance, Frame, Stop, Timeout, code::OpKind};
+use crate::{Act, ActKind, Advance, Frame, Stop, Timeout, code::OpKind, words::list};
 
 impl Narrator<'_> {
     pub(super) fn duplicate(&mut self, act: &Act, run: &Run) {
-        let (event, keeps) = (self.design.label(&run.message), self.tense.of("keeps", "kept"));
+        let event = self.design.label(&run.message);
+        let keeps = self.tense.of("keeps", "kept");
         self.phrase.remarks.push(format!("The broker {keeps} a duplicate to deliver again."));
         self.mark(MarkKind::Duplicate, act.line, format!("The broker duplicated {event}."));
     }
@@ -21,9 +22,11 @@ impl Narrator<'_> {
             return self.say("times", "timed", "out");
         };
         callee.origin = Origin::Late;
-        let (request, to) =
-            (self.design.label(&callee.message), &self.design.role_of(&callee.message).name);
-        let (is, has) = (self.tense.of("is", "was"), self.tense.of("has", "had"));
+
+        let request = self.design.label(&callee.message);
+        let to = &self.design.role_of(&callee.message).name;
+        let is = self.tense.of("is", "was");
+        let has = self.tense.of("has", "had");
         let fate = match (fate, callee.progress) {
             (_, Progress::Failed) => format!("{to} {has} failed to handle it"),
             (Timeout::RequestLost, _) => format!("the request {is} lost"),
@@ -34,33 +37,34 @@ impl Narrator<'_> {
             (Timeout::Late, Progress::Sent) => format!("the request {is} still on its way to {to}"),
             (Timeout::Late, _) => format!("{to} {is} still handling it"),
         };
+
         self.say("times", "timed", &format!("out waiting for {request}: {fate}"));
         self.mark(MarkKind::Timeout, act.line, format!("This call timed out: {fate}."));
-        self.update(act.run, |it| it.is_unanswered = true);
+        self.update(act.run, |caller| caller.is_unanswered = true);
     }
 
     /// Ends a run without a reply.
     pub(super) fn abort(&mut self, id: u32, run: &Run) {
-        self.update(id, |it| it.progress = Progress::Failed);
+        self.update(id, |run| run.progress = Progress::Failed);
         if let Origin::Call(caller) = run.origin {
-            self.update(caller, |it| it.is_unanswered = true);
+            self.update(caller, |caller| caller.is_unanswered = true);
         }
         if let Some((callee, _)) = run.call {
-            self.update(callee, |it| it.origin = Origin::Late);
+            self.update(callee, |callee| callee.origin = Origin::Late);
         }
     }
 
     pub(super) fn crash(&mut self, act: &Act, run: &Run, frame: &Frame) {
         let moment = self.interrupt(act.role, act.run, run, frame);
         self.say("crashes", "crashed", &moment);
-        let mut running = self.runs.values().filter(|it| it.progress == Progress::Running);
-        let next = self.acts.get(self.at + 1).filter(|it| it.role == act.role);
-        if !next.is_some_and(|it| matches!(it.kind, ActKind::Crash(_)))
-            && running.any(|it| self.design.handler_of(&it.message).role == act.role)
+
+        let mut running = self.runs.values().filter(|other| other.progress == Progress::Running);
+        let next = self.acts.get(self.at + 1).filter(|next| next.role == act.role);
+        if !next.is_some_and(|next| matches!(next.kind, ActKind::Crash(_)))
+            && running.any(|other| self.design.handler_of(&other.message).role == act.role)
         {
-            self.phrase
-                .remarks
-                .push(format!("Only this handler {}.", self.tense.of("dies", "died")));
+            let dies = self.tense.of("dies", "died");
+            self.phrase.remarks.push(format!("Only this handler {dies}."));
         }
     }
 
@@ -73,80 +77,91 @@ impl Narrator<'_> {
             }
         }
         self.say("crashes", "crashed", &moments.join(", and "));
+
         let role = &self.design.roles[act.role];
         let new = role.restarted(&self.values[act.role]);
         let mut lost = Vec::new();
-        for (index, old) in
-            self.values[act.role].clone().iter().enumerate().filter(|it| *it.1 != new[it.0])
-        {
-            let reset = format!(
-                "{} from {} to {}",
-                role.variables[index].name,
-                show(old),
-                show(&new[index])
-            );
-            if let Some(write) =
-                self.writes.remove(&(act.role, index)).and_then(|it| self.acts.get(it.0))
-            {
+        for (index, old) in self.values[act.role].clone().iter().enumerate() {
+            if *old == new[index] {
+                continue;
+            }
+
+            let name = &role.variables[index].name;
+            let reset = format!("{name} from {} to {}", show(old), show(&new[index]));
+            let last_write = self.writes.remove(&(act.role, index));
+            if let Some(write) = last_write.and_then(|(at, _)| self.acts.get(at)) {
                 let text = format!("{} crashed later, which reset {reset}.", role.name);
                 self.mark(MarkKind::Crash, write.line, text);
             }
             lost.push(reset);
         }
+
         if !lost.is_empty() {
-            let (loses, resets) =
-                (self.tense.of("loses", "lost"), self.tense.of("resets", "reset"));
+            let loses = self.tense.of("loses", "lost");
+            let resets = self.tense.of("resets", "reset");
             self.phrase
                 .remarks
                 .push(format!("It {loses} its memory, which {resets} {}.", list(&lost)));
         }
+
         self.values[act.role] = new;
     }
 
     /// Ends a run that a crash hit, marks the place, and returns the moment, as in `before it replied`.
     fn interrupt(&mut self, role: usize, id: u32, run: &Run, frame: &Frame) -> String {
         self.abort(id, run);
-        let (who, op) = (&self.design.roles[role].name, self.design.next_op(frame));
-        let awaited =
-            run.call.filter(|it| it.1 == op.span.at.line && matches!(op.kind, OpKind::Call { .. }));
-        if let Some(callee) = awaited.and_then(|it| self.runs.get(&it.0)) {
-            let (gets, request) =
-                (self.tense.of("gets", "got"), self.design.label(&callee.message));
+        let who = &self.design.roles[role].name;
+        let op = self.design.next_op(frame);
+
+        let awaited = run
+            .call
+            .filter(|&(_, line)| line == op.span.at.line && matches!(op.kind, OpKind::Call { .. }));
+        if let Some(callee) = awaited.and_then(|(callee, _)| self.runs.get(&callee)) {
+            let gets = self.tense.of("gets", "got");
+            let request = self.design.label(&callee.message);
             let moment = format!("before it {gets} the reply to {request}");
             self.mark(MarkKind::Crash, op.span.at.line, format!("{who} crashed during this call."));
             return moment;
         }
+
         let next = self.next_effect(role, frame);
-        let deed = self.deed(role, run, next.as_ref());
-        let is_effect =
-            |it: &Advance| matches!(it.stop, Stop::Commit(_) | Stop::Publish(_) | Stop::Call(_));
-        let mut done = self.acts.iter().filter(|it| !it.kind.is_fault());
+        let action = self.describe_next(role, run, next.as_ref());
+        let is_effect = |next: &Advance| {
+            matches!(next.stop, Stop::Commit(_) | Stop::Publish(_) | Stop::Call(_))
+        };
+        let mut done = self.acts.iter().filter(|act| !act.kind.is_fault());
+
         if let Some(Advance { line, stop, .. }) = next.filter(is_effect) {
-            let text = if done.any(|it| it.line == line && !matches!(it.kind, ActKind::Return(_))) {
-                format!("{who} crashed here, before it {deed}.")
+            let has_run =
+                done.any(|act| act.line == line && !matches!(act.kind, ActKind::Return(_)));
+            let text = if has_run {
+                format!("{who} crashed here, before it {action}.")
             } else {
                 format!("{who} crashed here. Line {line} never ran.")
             };
             self.mark(MarkKind::Crash, line, text);
             self.phrase.line = line;
+
             if let Stop::Publish(message) | Stop::Call(message) = stop {
-                self.story.unsent.retain(|it| it.message != message);
+                self.story.unsent.retain(|unsent| unsent.message != message);
                 self.story.unsent.push(Unsent { act: self.at, role, message });
             }
         } else {
-            let last = done.rfind(|it| {
-                it.run == id && !matches!(it.kind, ActKind::Start(_) | ActKind::Receive(_))
+            let last = done.rfind(|act| {
+                act.run == id && !matches!(act.kind, ActKind::Start(_) | ActKind::Receive(_))
             });
-            let (word, line) = last.map_or(("at", op.span.at.line), |it| ("after", it.line));
-            let text = format!("{who} crashed {word} line {line}, before it {deed}.");
+            let (word, line) = last.map_or(("at", op.span.at.line), |act| ("after", act.line));
+            let text = format!("{who} crashed {word} line {line}, before it {action}.");
             self.mark(MarkKind::Crash, line, text);
         }
-        format!("before it {deed}")
+
+        format!("before it {action}")
     }
 
     /// Returns what a frame would do next other than read, unless that depends on an `either`.
     fn next_effect(&self, role: usize, frame: &Frame) -> Option<Advance> {
-        let (mut frame, values) = (frame.clone(), &self.values[role]);
+        let mut frame = frame.clone();
+        let values = &self.values[role];
         loop {
             let all = self.budget.advance(self.design, &frame, values, true).ok()?;
             let [next] = <[Advance; 1]>::try_from(all).ok()?;
@@ -157,16 +172,17 @@ impl Narrator<'_> {
         }
     }
 
-    fn deed(&self, role: usize, run: &Run, next: Option<&Advance>) -> String {
-        let with = |present, past, it| {
-            format!("{} {}", self.tense.of(present, past), self.design.label(it))
+    /// Describes what a run would do next, as in `published PLACED(A)`.
+    fn describe_next(&self, role: usize, run: &Run, next: Option<&Advance>) -> String {
+        let with = |present, past, message| {
+            format!("{} {}", self.tense.of(present, past), self.design.label(message))
         };
-        match (next.map(|it| (&it.stop, &it.values)), run.origin) {
-            (Some((Stop::Commit(_), new)), _) => list(&self.tense.changes(
-                &self.design.roles[role].variables,
-                &self.values[role],
-                new,
-            )),
+
+        match (next.map(|next| (&next.stop, &next.values)), run.origin) {
+            (Some((Stop::Commit(_), new)), _) => {
+                let variables = &self.design.roles[role].variables;
+                list(&self.tense.changes(variables, &self.values[role], new))
+            }
             (Some((Stop::Publish(event), _)), _) => with("publishes", "published", event),
             (Some((Stop::Call(request), _)), _) => with("calls", "called", request),
             (_, Origin::Event) => with("acknowledges", "acknowledged", &run.message),

@@ -5,9 +5,11 @@ use core::mem;
 
 use super::{
     Mark, MarkKind, Story,
-    phrase::{Phrase, Tense, Weight, list, name, show},
+    phrase::{Phrase, Tense, Weight, name, show},
 };
-use crate::{Act, ActKind, Budget, Design, Message, Role, Rule, Trigger, Value, code::OpKind};
+use crate::{
+    Act, ActKind, Budget, Design, Message, Role, Rule, Trigger, Value, code::OpKind, words::list,
+};
 
 /// The work that a story may spend on finding out what would have happened. A crash map tells many stories.
 const MAX_OPERATIONS: usize = 50_000;

@@ -3,7 +3,10 @@
 use alloc::{format, string::String, vec, vec::Vec};
 
 use super::Sentence;
-use crate::{Design, Message, Trigger, Value, Variable};
+use crate::{
+    Design, Message, Trigger, Value, Variable,
+    words::{join, list},
+};
 
 /// The number of bytes of clauses beyond which a sentence takes no further act.
 const MAX_LENGTH: usize = 110;
@@ -64,17 +67,6 @@ pub(super) fn show(value: &Value) -> String {
     match value {
         Value::Word(word) if !is_id(word) => format!("“{word}”"),
         _ => format!("{value:#}"),
-    }
-}
-
-pub(super) fn list(items: &[String]) -> String {
-    join(items, " and ")
-}
-
-pub(super) fn join(items: &[String], conjunction: &str) -> String {
-    match items {
-        [rest @ .., last] if !rest.is_empty() => format!("{}{conjunction}{last}", rest.join(", ")),
-        _ => items.concat(),
     }
 }
 
