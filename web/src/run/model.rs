@@ -21,3 +21,4 @@ pub mod search_state;
 pub(crate) mod stake;
 pub mod timeline;
 pub(crate) mod track;
+pub(crate) mod words;

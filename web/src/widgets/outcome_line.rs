@@ -11,7 +11,7 @@ use super::controls::{
     icon::{Icon, icon},
     term::{of_property, term},
 };
-use crate::run::model::{at_cursor::AtCursor, labels, run::Run};
+use crate::run::model::{at_cursor::AtCursor, labels, run::Run, words::listed};
 
 /// Further consequences appear only on the cards.
 const MAX_CONSEQUENCES: usize = 2;
@@ -82,7 +82,10 @@ fn who(run: &Run, set: ProcessSet) -> String {
     if set.len() <= FEW {
         return labels::names(setup, set);
     }
+
     let first: Vec<ProcessId> = set.into_iter().take(3).collect();
-    let names: Vec<&str> = first.into_iter().map(|id| setup.display_name(id)).collect();
-    format!("{} and {} more", names.join(", "), set.len() - 3)
+    let more = format!("{} more", set.len() - 3);
+    let mut names: Vec<&str> = first.into_iter().map(|id| setup.display_name(id)).collect();
+    names.push(&more);
+    listed(&names, "and")
 }

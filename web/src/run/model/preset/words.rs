@@ -14,6 +14,7 @@ use super::{Answer, AnswerKind, Attempt, cases, witness};
 use crate::run::model::{
     labels,
     search_state::{Question, differences},
+    words::listed,
 };
 
 fn plain(kind: AnswerKind, headline: String) -> Answer {
@@ -251,12 +252,4 @@ fn subject(scenario: &Scenario) -> String {
 /// Returns the name of a variant without its qualifier, such as `3PC` for `3PC, simple timeouts`.
 fn short_name(name: &str) -> &str {
     &name[..name.find(',').or_else(|| name.find(" with")).unwrap_or(name.len())]
-}
-
-fn listed(items: &[impl AsRef<str>], conjunction: &str) -> String {
-    let items: Vec<&str> = items.iter().map(AsRef::as_ref).collect();
-    match items.split_last() {
-        Some((last, others @ [_, ..])) => format!("{} {conjunction} {last}", others.join(", ")),
-        _ => items.concat(),
-    }
 }

@@ -12,7 +12,7 @@ use super::{
     facts::{Facts, is_open},
     sheet::{Block, Detail, Line, Sheet},
 };
-use crate::run::picture::Tone;
+use crate::run::{model::words::listed, picture::Tone};
 
 struct Shard<'a> {
     facts: &'a Facts<'a>,
@@ -72,7 +72,7 @@ impl Shard<'_> {
         let words = values.iter().take(2).map(|it| self.facts.value(row.key, Some(*it)));
         let more = if values.len() > 2 { "…" } else { "" };
         let is_wrong = !values.is_empty() && !values.contains(&actual);
-        is_wrong.then(|| words.collect::<Vec<_>>().join(" or ") + more)
+        is_wrong.then(|| listed(&words.collect::<Vec<_>>(), "or") + more)
     }
 
     fn row(&self, row: &Row) -> Block {
