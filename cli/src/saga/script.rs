@@ -31,6 +31,7 @@ pub(super) fn run(
     let choices =
         args.choose.iter().map(|text| choice(text, workflow)).collect::<Result<_, _>>()?;
     let script = Script { failures, choices, interrupt: interrupt(args, workflow)? };
+
     let run = script.clone().run(workflow).map_err(problem)?;
     check_effect(args, &script, &run, workflow)?;
     Ok(run)
@@ -49,34 +50,39 @@ fn split_name<'a, T>(
 ) -> Result<(T, String), Problem> {
     let names: Vec<(T, &str)> = names.collect();
     let wanted = text.split(separator).next().unwrap_or(text);
-    let error = unknown(noun, wanted, names.iter().map(|it| it.1));
+    let error = unknown(noun, wanted, names.iter().map(|(_, name)| *name));
+
     let splits = names.into_iter().filter_map(|(id, name)| match text.strip_prefix(name)? {
         "" => Some((id, "")),
         rest => Some((id, rest.strip_prefix(separator)?)),
     });
-    splits.min_by_key(|it| it.1.len()).map(|(id, rest)| (id, rest.into())).ok_or(error)
+    splits.min_by_key(|(_, rest)| rest.len()).map(|(id, rest)| (id, rest.into())).ok_or(error)
 }
 
 /// Parses `TASK:KIND[:ERROR][:TIMES]`.
 fn injection(text: &str, format: Format, workflow: &mut Workflow) -> Result<Injection, Problem> {
     let (task, rest) = split_name(text, ':', "task", task_names(workflow))?;
+
     let (rest, times) = match rest.rsplit_once(':') {
         Some((rest, "always")) => (rest, None),
-        Some((rest, times)) if times.bytes().all(|it| it.is_ascii_digit()) => {
-            let times = times.parse().ok().filter(|it| *it > 0).ok_or_else(|| {
+        Some((rest, times)) if times.bytes().all(|byte| byte.is_ascii_digit()) => {
+            let times = times.parse().ok().filter(|count| *count > 0).ok_or_else(|| {
                 problem(format_args!("in `--fail {text}`, TIMES must be 1 to 65535, or `always`"))
             })?;
             (rest, Some(times))
         }
         _ => (rest.as_str(), Some(1)),
     };
-    let (kind, error) = rest.split_once(':').map_or((rest, None), |it| (it.0, Some(it.1)));
-    let Some((_, kind)) = KINDS.iter().find(|it| it.0.eq_ignore_ascii_case(kind)) else {
-        let kinds = KINDS.map(|it| it.0).join(", ");
+
+    let (kind, error) =
+        rest.split_once(':').map_or((rest, None), |(kind, error)| (kind, Some(error)));
+    let Some((_, kind)) = KINDS.iter().find(|(name, _)| name.eq_ignore_ascii_case(kind)) else {
+        let kinds = KINDS.map(|(name, _)| name).join(", ");
         return Err(problem(format_args!(
             "`--fail {text}` has no kind of failure: write TASK:KIND, where KIND is one of {kinds}"
         )));
     };
+
     let failure = kind.map(|kind| failure(task, kind, error, format, workflow)).transpose()?;
     Ok(Injection { task, failure, times })
 }
@@ -90,15 +96,17 @@ fn failure(
     workflow: &mut Workflow,
 ) -> Result<u8, Problem> {
     let task = workflow.task(id);
-    let is_wanted =
-        |it: &Failure| it.kind == kind && (error.is_none() || it.error.as_deref() == error);
-    if let Some((index, _)) = (0..).zip(&task.failures).find(|it| is_wanted(it.1)) {
+    let is_wanted = |known: &Failure| {
+        known.kind == kind && (error.is_none() || known.error.as_deref() == error)
+    };
+    if let Some((index, _)) = (0..).zip(&task.failures).find(|(_, known)| is_wanted(known)) {
         return Ok(index);
     }
+
     // A Step Functions task can raise any name, but the importer lists only one of those that its rules treat alike.
     let is_timeout = |name: &str| name.starts_with("States.") && name.ends_with("Timeout");
     if format == Format::StepFunctions
-        && error.is_some_and(|it| kind.is_timeout() || !is_timeout(it))
+        && error.is_some_and(|name| kind.is_timeout() || !is_timeout(name))
     {
         let mut definition = workflow.definition().clone();
         let failures = &mut definition.tasks[usize::from(id.0)].failures;
@@ -106,28 +114,40 @@ fn failure(
         *workflow = Workflow::new(definition).map_err(problem)?;
         return failure(id, kind, error, format, workflow);
     }
-    let name = |kind| KINDS.iter().find(|it| it.1 == Some(kind)).map_or("", |it| it.0);
-    let spell = |kind, error: Option<&str>| match error {
-        Some(error) => format!("{}:{error}", name(kind)),
-        None => name(kind).into(),
-    };
-    let possible: Vec<String> =
-        task.failures.iter().map(|it| spell(it.kind, it.error.as_deref())).collect();
-    let (task, wanted) = (&task.name, spell(kind, error));
+
+    let possible: Vec<String> = task
+        .failures
+        .iter()
+        .map(|known| format_failure(known.kind, known.error.as_deref()))
+        .collect();
+    let wanted = format_failure(kind, error);
+    let task = &task.name;
     Err(problem(match possible.join(", ").as_str() {
         "" => format!("`{task}` cannot fail in this workflow"),
         possible => format!("`{task}` cannot fail with `{wanted}`; expected one of {possible}"),
     }))
 }
 
+/// Formats a failure as `KIND[:ERROR]`.
+fn format_failure(kind: FailureKind, error: Option<&str>) -> String {
+    let name = KINDS.iter().find(|(_, known)| *known == Some(kind)).map_or("", |(name, _)| *name);
+    match error {
+        Some(error) => format!("{name}:{error}"),
+        None => name.into(),
+    }
+}
+
 /// Parses `CHOICE=STATE`.
 fn choice(text: &str, workflow: &Workflow) -> Result<(StateId, u8), Problem> {
     let states = (0..).map(StateId).zip(&workflow.definition().states);
-    let choices = states.filter(|it| matches!(it.1.kind, Kind::Choice { .. }));
-    let (choice, next) = split_name(text, '=', "choice", choices.map(|it| (it.0, &*it.1.name)))?;
+    let choices = states.filter(|(_, state)| matches!(state.kind, Kind::Choice { .. }));
+    let (choice, next) =
+        split_name(text, '=', "choice", choices.map(|(id, state)| (id, &*state.name)))?;
+
     let targets = workflow.state(choice).kind.successors();
     let names = || targets.iter().map(|id| workflow.state(*id).name.as_str());
-    let branch = (0..).zip(names()).find(|it| it.1 == next).map(|it| (choice, it.0));
+    let branch =
+        (0..).zip(names()).find(|(_, name)| *name == next).map(|(index, _)| (choice, index));
     branch.ok_or_else(|| unknown("branch", &next, names()))
 }
 
@@ -140,12 +160,14 @@ fn interrupt(
         (_, Some(name)) => (Interruption::Deadline, name, "has no deadline"),
         (None, None) => return Ok(None),
     };
+
     if workflow.definition().interrupt(interruption).is_none() {
         return Err(problem(format_args!("this workflow {absence}")));
     }
-    let task = task_names(workflow).find(|it| it.1 == name);
+
+    let task = task_names(workflow).find(|(_, known)| *known == name);
     let (task, _) =
-        task.ok_or_else(|| unknown("task", name, task_names(workflow).map(|it| it.1)))?;
+        task.ok_or_else(|| unknown("task", name, task_names(workflow).map(|(_, known)| known)))?;
     Ok(Some((interruption, task)))
 }
 
@@ -157,18 +179,13 @@ fn check_effect(
     workflow: &Workflow,
 ) -> Result<(), Problem> {
     let events = run.outcome(workflow).events;
+
+    // Each move counts for one flag only, so that a repeated flag needs a move of its own.
     let mut unused = run.moves.clone();
-    let mut take = |wanted: Move, times: usize| {
-        let mut taken = 0;
-        unused.retain(|it| {
-            let is_taken = *it == wanted && taken < times;
-            taken += usize::from(is_taken);
-            !is_taken
-        });
-        taken > 0
-    };
+
     for (text, &Injection { task, failure, times }) in args.fail.iter().zip(&script.failures) {
-        if !take(Move::Finish { task, failure }, times.map_or(usize::MAX, usize::from)) {
+        let limit = times.map_or(usize::MAX, usize::from);
+        if !take_moves(&mut unused, Move::Finish { task, failure }, limit) {
             let why = if events.contains(&Event::Called(task)) {
                 "no attempt at the task can end in this way"
             } else {
@@ -177,11 +194,12 @@ fn check_effect(
             return Err(problem(format_args!("`--fail {text}` has no effect: {why}")));
         }
     }
+
     for (text, &(state, branch)) in args.choose.iter().zip(&script.choices) {
         let next = workflow.state(state).kind.successors()[usize::from(branch)];
         // A choice with one possible branch takes it without a move.
-        let is_forced = events.windows(2).any(|it| it == [state, next].map(Event::Entered));
-        if !take(Move::Choose { state, branch }, 1) && !is_forced {
+        let is_forced = events.windows(2).any(|pair| pair == [state, next].map(Event::Entered));
+        if !take_moves(&mut unused, Move::Choose { state, branch }, 1) && !is_forced {
             let why = if events.contains(&Event::Entered(state)) {
                 "the run cannot take this branch"
             } else {
@@ -190,8 +208,11 @@ fn check_effect(
             return Err(problem(format_args!("`--choose {text}` has no effect: {why}")));
         }
     }
+
     match script.interrupt {
-        Some((interruption, task)) if !take(Move::Interrupt(interruption), 1) => {
+        Some((interruption, task))
+            if !take_moves(&mut unused, Move::Interrupt(interruption), 1) =>
+        {
             let why = if events.contains(&Event::Called(task)) {
                 "the saga cannot be interrupted during"
             } else {
@@ -202,4 +223,15 @@ fn check_effect(
         }
         _ => Ok(()),
     }
+}
+
+/// Removes the first `limit` occurrences of a move, and returns whether there was any.
+fn take_moves(moves: &mut Vec<Move>, wanted: Move, limit: usize) -> bool {
+    let mut taken = 0;
+    moves.retain(|candidate| {
+        let is_taken = *candidate == wanted && taken < limit;
+        taken += usize::from(is_taken);
+        !is_taken
+    });
+    taken > 0
 }
