@@ -70,8 +70,8 @@ impl Budget {
         has_turn: bool,
     ) -> Result<Vec<Advance>, Halt> {
         self.check()?;
-        let all =
-            design.advance(frame, values, has_turn).inspect_err(|_| self.spend(MAX_OPERATIONS))?;
+        let all = (design.engine.advance)(design, frame, values, has_turn)
+            .inspect_err(|_| self.spend(MAX_OPERATIONS))?;
         self.spend(all.iter().map(|it| it.operations + values.len() + frame.locals.len()).sum());
         Ok(all)
     }

@@ -4,7 +4,7 @@ use alloc::{boxed::Box, string::String, vec::Vec};
 
 use coordinator_lab::Span;
 
-use crate::Value;
+use crate::{Value, engine::Engine};
 
 /// A design whose names are resolved and whose types are checked.
 #[derive(Clone, Debug)]
@@ -18,6 +18,7 @@ pub struct Design {
     pub(crate) blocks: Vec<u32>,
     /// The lines of the blocks that assume `no timeouts`.
     pub(crate) patient_blocks: Vec<u32>,
+    pub(crate) engine: &'static Engine,
 }
 
 impl Design {

@@ -11,6 +11,7 @@ mod act;
 mod budget;
 mod code;
 mod compile;
+mod engine;
 mod evaluate;
 mod interpreter;
 mod limit;
@@ -21,6 +22,7 @@ mod scope;
 mod search;
 mod tell;
 mod value;
+mod words;
 
 pub use act::{Act, ActKind, Timeout};
 pub use budget::Budget;

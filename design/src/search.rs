@@ -114,23 +114,34 @@ impl Design {
     ///
     /// The search may take as much work as the whole `budget`, whatever has been spent, and is then charged to it.
     pub fn outlook(&self, situation: &Situation, budget: &Budget) -> Result<Vec<Outlook>, Halt> {
-        let mut graph = Graph::new(self, situation, MAX_OUTLOOK_STATES);
-        graph.is_calm = true;
-        let withheld = MAX_WORK.saturating_sub(budget.limit.saturating_mul(OPERATION));
-        graph.parts.spend(withheld);
-        let endings = graph.next_level().map(|level| graph.endings(&level));
-        budget.spend((graph.parts.work - withheld) / OPERATION + graph.parts.bytes / 8);
-        let endings = endings?;
-        let outlook = |rule| {
-            let bad = endings.iter().filter(|it| it.iter().any(|&node| graph.is_false(node, rule)));
-            match bad.map(|ending| ending[0]).min() {
-                Some(0) => Outlook::Stuck,
-                None if graph.limit.is_none() => Outlook::Holds,
-                _ => Outlook::AtRisk,
-            }
-        };
-        Ok((0..self.rules.len()).map(outlook).collect())
+        (self.engine.outlook)(self, situation, budget)
     }
+}
+
+/// Implements [`Design::outlook`].
+pub(crate) fn outlook(
+    design: &Design,
+    situation: &Situation,
+    budget: &Budget,
+) -> Result<Vec<Outlook>, Halt> {
+    let mut graph = Graph::new(design, situation, MAX_OUTLOOK_STATES);
+    graph.is_calm = true;
+
+    let withheld = MAX_WORK.saturating_sub(budget.limit.saturating_mul(OPERATION));
+    graph.parts.spend(withheld);
+    let endings = graph.next_level().map(|level| graph.endings(&level));
+    budget.spend((graph.parts.work - withheld) / OPERATION + graph.parts.bytes / 8);
+    let endings = endings?;
+
+    let outlook = |rule| {
+        let bad = endings.iter().filter(|it| it.iter().any(|&node| graph.is_false(node, rule)));
+        match bad.map(|ending| ending[0]).min() {
+            Some(0) => Outlook::Stuck,
+            None if graph.limit.is_none() => Outlook::Holds,
+            _ => Outlook::AtRisk,
+        }
+    };
+    Ok((0..design.rules.len()).map(outlook).collect())
 }
 
 struct Search<'a> {

@@ -104,56 +104,80 @@ impl Design {
     /// The story of an `always` rule stops where the rule is first false. For an `eventually` rule, `cycle` has the
     /// acts that can then repeat without end. It is empty if nothing has to run.
     pub fn tell(&self, rule: usize, acts: &[Act], cycle: &[Act]) -> Story {
-        let (index, rule, all) = (rule, &self.rules[rule], [acts, cycle].concat());
-        let mut narrator = Narrator::new(self, &all, Tense::Past);
-        let mut phrases = Vec::new();
-        for act in acts {
-            if rule.kind == RuleKind::Always && !narrator.holds(rule) {
-                break;
-            }
-            phrases.push(narrator.follow(act));
-        }
-        narrator.story.steps = phrase::sentences(&phrases);
-        narrator.conclude(index, cycle)
+        (self.engine.tell)(self, rule, acts, cycle)
     }
 
     /// Tells a run of this design without regard to its rules.
     pub fn recount(&self, acts: &[Act]) -> Story {
-        let mut narrator = Narrator::new(self, acts, Tense::Past);
-        let phrases: Vec<_> = acts.iter().map(|act| narrator.follow(act)).collect();
-        narrator.story.marks.retain(|mark| mark.kind != MarkKind::Race);
-        Story { steps: phrase::sentences(&phrases), ..narrator.story }
+        (self.engine.recount)(self, acts)
     }
 
     /// Returns captions that cover the acts of a run in order. One begins at each index for which `is_break` holds.
     pub fn captions(&self, acts: &[Act], is_break: &dyn Fn(usize) -> bool) -> Vec<Caption> {
-        let mut narrator = Narrator::new(self, acts, Tense::Present);
-        let phrases: Vec<_> = acts.iter().map(|act| narrator.follow(act)).collect();
-        let caption = |group: &[&phrase::Phrase]| {
-            let (first, last) = (group[0], group[group.len() - 1]);
-            let title = match acts[last.act].kind {
-                ActKind::TimeOut(_) => "Timeout",
-                ActKind::Crash(_) | ActKind::Restart(_) => "Crash",
-                _ => {
-                    narrator.runs.get(&last.run).map_or("", |it| &self.handler_of(&it.message).name)
-                }
-            };
-            Caption {
-                acts: first.act..last.act + 1,
-                title: title.into(),
-                text: phrase::text(group),
-            }
-        };
-        let parts = phrases.chunk_by(|_, next| !is_break(next.act));
-        parts.flat_map(|it| phrase::groups(it.iter())).map(|group| caption(&group)).collect()
+        (self.engine.captions)(self, acts, is_break)
     }
 
     /// Describes each act of a run in the present tense.
     pub fn narrate(&self, acts: &[Act]) -> Vec<String> {
-        let mut narrator = Narrator::new(self, acts, Tense::Present);
-        let phrases = acts.iter().map(|act| narrator.follow(act));
-        phrases.map(|it| phrase::text(&[&it])).collect()
+        (self.engine.narrate)(self, acts)
     }
+}
+
+/// Implements [`Design::tell`].
+pub(crate) fn tell(design: &Design, rule: usize, acts: &[Act], cycle: &[Act]) -> Story {
+    let index = rule;
+    let rule = &design.rules[index];
+    let all = [acts, cycle].concat();
+
+    let mut narrator = Narrator::new(design, &all, Tense::Past);
+    let mut phrases = Vec::new();
+    for act in acts {
+        if rule.kind == RuleKind::Always && !narrator.holds(rule) {
+            break;
+        }
+        phrases.push(narrator.follow(act));
+    }
+
+    narrator.story.steps = phrase::sentences(&phrases);
+    narrator.conclude(index, cycle)
+}
+
+/// Implements [`Design::recount`].
+pub(crate) fn recount(design: &Design, acts: &[Act]) -> Story {
+    let mut narrator = Narrator::new(design, acts, Tense::Past);
+    let phrases: Vec<_> = acts.iter().map(|act| narrator.follow(act)).collect();
+    narrator.story.marks.retain(|mark| mark.kind != MarkKind::Race);
+    Story { steps: phrase::sentences(&phrases), ..narrator.story }
+}
+
+/// Implements [`Design::captions`].
+pub(crate) fn captions(
+    design: &Design,
+    acts: &[Act],
+    is_break: &dyn Fn(usize) -> bool,
+) -> Vec<Caption> {
+    let mut narrator = Narrator::new(design, acts, Tense::Present);
+    let phrases: Vec<_> = acts.iter().map(|act| narrator.follow(act)).collect();
+
+    let caption = |group: &[&phrase::Phrase]| {
+        let (first, last) = (group[0], group[group.len() - 1]);
+        let title = match acts[last.act].kind {
+            ActKind::TimeOut(_) => "Timeout",
+            ActKind::Crash(_) | ActKind::Restart(_) => "Crash",
+            _ => narrator.runs.get(&last.run).map_or("", |it| &design.handler_of(&it.message).name),
+        };
+        Caption { acts: first.act..last.act + 1, title: title.into(), text: phrase::text(group) }
+    };
+
+    let parts = phrases.chunk_by(|_, next| !is_break(next.act));
+    parts.flat_map(|it| phrase::groups(it.iter())).map(|group| caption(&group)).collect()
+}
+
+/// Implements [`Design::narrate`].
+pub(crate) fn narrate(design: &Design, acts: &[Act]) -> Vec<String> {
+    let mut narrator = Narrator::new(design, acts, Tense::Present);
+    let phrases = acts.iter().map(|act| narrator.follow(act));
+    phrases.map(|it| phrase::text(&[&it])).collect()
 }
 
 impl Witness {

@@ -12,6 +12,7 @@ use super::{
 use crate::{
     Assumption, Design, Halt, Handler, Role, Rule, RuleKind, Trigger, Variable,
     code::{Expr, ExprKind, OpKind, Operator},
+    engine::Engine,
     evaluate::Scope,
     limit::MAX_MEMBERS,
 };
@@ -59,6 +60,7 @@ impl Compiler<'_> {
             rules,
             blocks: self.blocks.iter().map(|at| at.line).collect(),
             patient_blocks: take(&mut self.patient_blocks),
+            engine: Engine::ALL,
         })
     }
 
