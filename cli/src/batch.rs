@@ -8,7 +8,7 @@ use coordinator_core::{
     compare::MOST_RUNS,
     explore::{Query, Timing},
     num::bounded,
-    protocol::{Ended, Program, ProtocolFamily},
+    protocol::{Ended, ProtocolFamily},
     scenario::{Draft, Latency, Link, Scenario, View},
 };
 use serde::Serialize;
@@ -95,11 +95,10 @@ pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Proble
     }
     let scenarios = args.runs.iter().map(|text| scenario(text, args));
     let scenarios: Vec<Scenario> = scenarios.collect::<Result<_, _>>()?;
-    if scenarios.iter().flat_map(|it| &it.program).any(Program::is_recording) {
-        return Err(Problem::new(
-            "a recording contains only the replies of one run, so it cannot be run with other seeds or random faults",
-        ));
+    for scenario in &scenarios {
+        scenario.capabilities().can_batch().map_err(Problem::new)?;
     }
+
     let runs =
         scenarios.iter().map(|it| Summary::of(it, args, base)).collect::<Result<Vec<_>, _>>()?;
     let report = Report {

@@ -51,7 +51,7 @@ const WITHOUT_STATERIGHT: &str = "this build does not include stateright: remove
 /// Runs the `check` command.
 pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let Input { link, origin, dropped_mistake } = input::run_or_protocol(&args.scenario)?;
-    crate::design::refuse_run(&link.scenario)?;
+    link.scenario.capabilities().can_have_goal().map_err(Problem::new)?;
     let query = args.settings.query(&args.script.apply(&link.scenario)?, origin)?;
     let report = match args.engine {
         Engine::Ours => Report::of(&args.settings.job(&query), base)?.0,

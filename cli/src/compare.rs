@@ -85,7 +85,7 @@ pub(crate) fn run_or_variant(text: &str) -> Result<Scenario, Problem> {
 
 fn read(text: &str) -> Result<Scenario, Problem> {
     let link = input::read(text)?;
-    crate::design::refuse_run(&link.scenario)?;
+    link.scenario.capabilities().can_compare().map_err(Problem::new)?;
     Ok(Played::whole(link)?.trace.scenario)
 }
 

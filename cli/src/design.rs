@@ -40,16 +40,6 @@ pub(crate) fn refuse_source(name: impl Display, text: &str) -> Result<(), Proble
     Ok(())
 }
 
-/// Fails if a run is of a design.
-pub(crate) fn refuse_run(scenario: &Scenario) -> Result<(), Problem> {
-    if scenario.design().is_some() {
-        return Err(Problem::new(
-            "this command does not apply to a service design: give its link or file to `coordinator design check`",
-        ));
-    }
-    Ok(())
-}
-
 /// Returns the values and the status of each rule at the cursor, if the run is of a design.
 pub(crate) fn verdict(played: &Played) -> Option<Vec<String>> {
     let (design, run) = (played.trace.setup.design()?, played.trace.design_run()?);

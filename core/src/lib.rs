@@ -64,6 +64,7 @@ pub use coordinator_workflow as workflow;
 
 mod nearest;
 pub mod num;
+mod words;
 
 pub mod fault;
 pub mod protocol;

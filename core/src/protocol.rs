@@ -11,6 +11,7 @@ mod declarations;
 mod erased;
 mod family;
 mod info;
+mod kind;
 mod labels;
 mod level;
 mod process;
@@ -42,6 +43,7 @@ pub use info::{
     Choice, MAX_OPTIONS, MistakeInfo, OptionInfo, OptionKind, Options, ProtocolInfo, TimerInfo,
     Variant, WorkOutcomeInfo,
 };
+pub(crate) use kind::RunKind;
 pub use labels::{MessageInfo, Phase, Purpose, RecordInfo};
 pub use level::Level;
 pub use process::{Names, Process, ProcessId, ProcessSet, Role, Setup};

@@ -190,7 +190,7 @@ impl Played {
 
     /// Returns the name and one-word decision of each process, in setup order. A design has none.
     pub fn decisions(&self) -> Vec<(&str, &'static str)> {
-        if self.trace.setup.design().is_some() {
+        if !self.trace.setup.kind().has_decisions() {
             return Vec::new();
         }
         let made = self.verdict.decisions.iter();

@@ -2,6 +2,7 @@
 //! verdicts are all derived by replay.
 
 mod bounds;
+mod capabilities;
 mod convert;
 mod environment;
 mod file;
@@ -25,6 +26,7 @@ use core::ops::Deref;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+pub use capabilities::Capabilities;
 pub(crate) use convert::Named;
 pub use convert::{LeftOut, NoPlace};
 pub use environment::{Environment, Latency, MOST_TIMES_SLOWER, Slow};

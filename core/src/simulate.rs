@@ -41,7 +41,7 @@ use crate::{
     event::{Event, MessageId},
     fault::ActionError,
     protocol::{
-        Effect, Erased, Note, OutcomeStatus, ProcessId, ProcessSet, Program, Setup, WorkOutcome,
+        Effect, Erased, Note, OutcomeStatus, ProcessId, ProcessSet, RunKind, Setup, WorkOutcome,
     },
     scenario::{MAX_STEPS, Scenario},
     trace::{End, Tick, Trace},
@@ -71,11 +71,17 @@ pub fn simulate(scenario: &Scenario) -> Trace {
 /// work, of which an optimised build does ten to twenty million units in a second.
 pub(crate) fn simulate_to_end(scenario: &Scenario) -> (Trace, u64) {
     let (trace, looked_ahead) = Simulation::new(scenario).run(Scope::End);
-    // Every input of a program in another language is a JSON exchange.
-    let weight = trace.setup.program.as_ref().map_or(1, |it| if it.is_external() { 16 } else { 2 });
+
+    let weight = match trace.setup.kind() {
+        RunKind::BuiltIn | RunKind::Custom => 1,
+        RunKind::Lab | RunKind::Workflow(_) | RunKind::Design(_) => 2,
+        // Every input is a JSON exchange.
+        RunKind::External(_) => 16,
+    };
     let actions = u64::from(trace.len()) * 2 + looked_ahead;
     let work =
         actions * weight * (4 + trace.setup.processes.len() as u64 / 4) + 2 * trace.design_work();
+
     (trace, work)
 }
 
@@ -118,6 +124,7 @@ impl<'a> Simulation<'a> {
         let setup = scenario.setup();
         let misses = setup.misses();
         let world = World::new(&setup);
+
         Self {
             trace: Trace::new(scenario.clone(), setup.clone(), world.snapshot()),
             scheduler: Scheduler::new(scenario, &setup),
@@ -152,10 +159,12 @@ impl<'a> Simulation<'a> {
                 outlook::outlook(&self.setup, &self.world, &self.scheduler.work, &mut spent)
             }
         };
+
         if self.is_lost.is_some() {
             self.trace.scenario = self.interventions.added_to(self.scenario);
         }
         self.interventions.unmet().for_each(|refused| self.trace.refuse(refused));
+
         let blocked = blocked::over_time(
             self.scenario,
             &self.setup,
@@ -165,19 +174,26 @@ impl<'a> Simulation<'a> {
             &mut spent,
         );
         (self.trace.blocked, self.trace.blocked_until) = blocked;
+
         // A process that got no reply is idle, so looking ahead has wrongly found it stuck.
         if self.lacks_reply() {
-            (self.trace.blocked, self.trace.blocked_until) = (Vec::new(), 0);
+            self.trace.blocked = Vec::new();
+            self.trace.blocked_until = 0;
             self.trace.outlook = self.trace.outlook.filter(|_| self.trace.end == End::Quiet);
         }
+
         (self.trace, spent)
     }
 
     /// Runs the simulation, and returns the reason why it ended.
     fn play(&mut self) -> End {
-        match self.scenario.program.as_ref().and_then(Program::scheduled) {
-            Some(program) => design::play(self, program),
-            None => self.play_agenda(),
+        match self.scenario.kind() {
+            RunKind::BuiltIn
+            | RunKind::Custom
+            | RunKind::Lab
+            | RunKind::External(_)
+            | RunKind::Workflow(_) => self.play_agenda(),
+            RunKind::Design(scheduled) => design::play(self, scheduled),
         }
     }
 
@@ -186,6 +202,7 @@ impl<'a> Simulation<'a> {
             if self.trace.len() >= self.max_steps || self.is_overgrown() || self.lacks_reply() {
                 break End::StepLimit;
             }
+
             let next = self.scheduler.next().map(|entry| entry.at);
             if !self.trace.is_empty()
                 && let Some(place) = self.interventions.due(self.trace.len(), next, &self.world)
@@ -193,6 +210,7 @@ impl<'a> Simulation<'a> {
                 self.intervene(place);
                 continue;
             }
+
             match next {
                 None => break End::Quiet,
                 Some(at)
@@ -203,7 +221,7 @@ impl<'a> Simulation<'a> {
                 {
                     break End::Patience;
                 }
-                Some(_) => self.happen(),
+                Some(_) => self.execute_next(),
             }
         }
     }
@@ -219,10 +237,16 @@ impl<'a> Simulation<'a> {
         let Some((_, Action::Advance(id))) = self.actions.last() else { return false };
         let node = self.world.node(*id);
         let work = node.running.as_ref().map_or(0, |running| running.work.len());
-        let may_flood =
-            self.setup.is_custom() || self.setup.program.as_ref().is_some_and(Program::is_external);
-        let flights = if may_flood { self.world.network().flights().len() } else { 0 };
-        !self.setup.is_built_in() && node.log.records().len().max(work).max(flights) > MAX_BACKLOG
+        let backlog = node.log.records().len().max(work);
+
+        match self.setup.kind() {
+            RunKind::BuiltIn => false,
+            RunKind::Lab | RunKind::Workflow(_) | RunKind::Design(_) => backlog > MAX_BACKLOG,
+            // Only arbitrary code can send any number of messages in one reaction.
+            RunKind::Custom | RunKind::External(_) => {
+                backlog.max(self.world.network().flights().len()) > MAX_BACKLOG
+            }
+        }
     }
 
     fn lacks_reply(&self) -> bool {
@@ -242,33 +266,40 @@ impl<'a> Simulation<'a> {
         {
             return at <= until;
         }
-        let is_repeat =
-            |it: &Event| matches!(it, Event::Sent { .. } | Event::Noted { note: Note::Keeps, .. });
-        if self.setup.is_built_in() || self.outlook().is_some_and(|it| it.iter().all(is_repeat)) {
+
+        let is_repeat = |event: &Event| {
+            matches!(event, Event::Sent { .. } | Event::Noted { note: Note::Keeps, .. })
+        };
+        let only_repeats = || self.outlook().is_some_and(|events| events.iter().all(is_repeat));
+        if self.setup.is_built_in() || only_repeats() {
             return false;
         }
+
         let attempts = u32::from(self.setup.attempt_horizons().greatest()) + 1;
         let until = at.0.saturating_add(self.scheduler.longest_wait().saturating_mul(attempts));
         self.prolonged = Some((self.changed_at, Tick(until)));
+
         let steps = self.trace.len();
         self.trace.prolonged_at.get_or_insert(steps);
         true
     }
 
     /// Executes the next agenda entry.
-    fn happen(&mut self) {
+    fn execute_next(&mut self) {
         let Some(due) = self.scheduler.take() else {
             return;
         };
         let Some((process, action)) = self.action(due) else {
             return;
         };
+
         // A process does one thing at a time.
         if let Some(process) = process
             && self.world.node(process).next_effect().is_some()
         {
             return self.scheduler.wait(process, due);
         }
+
         let done = self.step(None, &action);
         debug_assert!(done.is_ok(), "the agenda holds only what can happen: {due:?}, {done:?}");
     }
@@ -300,9 +331,12 @@ impl<'a> Simulation<'a> {
         let step = self.trace.len();
         let first = self.trace.events.len();
         let messages = self.trace.messages.len();
+
         self.trace.open_step(self.scheduler.now, intervention);
         self.trace.steps[step as usize].is_idle_timeout =
             matches!(action, Action::Fire(..)) && self.world.is_idle();
+
+        // The world removes the effect that it carries out, so its line must be read first.
         let carried_out = match action {
             Action::Advance(process) => {
                 Some(self.world.node(*process).next_effect().and_then(Effect::line))
@@ -313,11 +347,13 @@ impl<'a> Simulation<'a> {
             self.trace.steps.pop();
             return Err(why);
         }
+
         let line = carried_out.unwrap_or_else(|| self.first_line(first));
         let line = line.or_else(|| self.handler_line(first));
-        self.let_leave(first);
+        self.ignore_read_voters_outcomes(first);
         self.trace.close_step(&mut self.last_of, line);
         self.actions.push((step, action.clone()));
+
         if let Some(order) = &mut self.scheduler.order {
             order.observe(&self.trace, step);
         }
@@ -327,7 +363,7 @@ impl<'a> Simulation<'a> {
     }
 
     /// Ignores the outcome that a READ voter assumes after restarting without a record, because it is not a decision.
-    fn let_leave(&mut self, first: usize) {
+    fn ignore_read_voters_outcomes(&mut self, first: usize) {
         for event in &mut self.trace.events[first..] {
             match event {
                 Event::Sent { from, vote: Some(WorkOutcome::ReadOnly), .. } => {
@@ -354,6 +390,8 @@ impl<'a> Simulation<'a> {
             }
             self.interventions.observe(&self.trace, event);
         }
+
+        // Each process that took part either goes on with its next effect, or is free for another input.
         let mut touched: Option<ProcessId> = None;
         for event in &self.trace.events[first..] {
             let Some(process) = event.process() else {
@@ -362,6 +400,7 @@ impl<'a> Simulation<'a> {
             if touched.replace(process) == Some(process) {
                 continue;
             }
+
             match self.world.node(process).next_effect() {
                 Some(effect) => {
                     let forced = matches!(effect, Effect::Force(_));

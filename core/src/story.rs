@@ -53,7 +53,7 @@ pub use alternative::{Alternative, Alternatives};
 pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, Moment, MovedCrash};
-use design::Told;
+use design::DesignNarrator;
 #[doc(hidden)]
 pub use design::design_story;
 pub use fix::Fix;
@@ -94,8 +94,8 @@ pub struct Explanation {
 impl Explanation {
     /// Explains a run. This replays it without some of its faults, a bounded number of times.
     pub fn of(trace: &Trace) -> Self {
-        if let Some(told) = Told::of(trace, &[]) {
-            return told.explanation();
+        if let Some(narrator) = DesignNarrator::of(trace, &[]) {
+            return narrator.explanation();
         }
         Self::judged(trace, &Verdict::at(trace, trace.len()))
     }
@@ -104,8 +104,8 @@ impl Explanation {
     /// if it violates others too. If it violates none of them, this equals [`Explanation::of`]. The label of a design's
     /// rule also counts as an id.
     pub fn about(trace: &Trace, properties: &[&str]) -> Self {
-        if let Some(told) = Told::of(trace, properties) {
-            return told.explanation();
+        if let Some(narrator) = DesignNarrator::of(trace, properties) {
+            return narrator.explanation();
         }
         let asked = Verdict::asking(trace, trace.len(), properties);
         Self::judged(trace, &outcome::narrowed(asked, properties))

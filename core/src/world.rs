@@ -299,7 +299,7 @@ impl<P: Machine> World<P> {
                         out.see(Event::Disarmed { process: id, kind });
                     }
                 }
-                Some(Effect::Note(note)) => out.see(Event::Noted { process: id, note }),
+                Some(Effect::Note(fact)) => out.see(Event::Noted { process: id, note: fact }),
                 _ => {}
             }
         }

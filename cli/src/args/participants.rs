@@ -36,7 +36,7 @@ impl Participants {
 
     /// Returns the scenario to play. Its interventions must still name existing processes.
     pub(crate) fn for_run(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
-        if self.is_given() && scenario.design().is_some() {
+        if self.is_given() && !scenario.capabilities().has_settings() {
             return Err(Problem::new(
                 "a service design has roles of its own: remove --participants and --votes",
             ));

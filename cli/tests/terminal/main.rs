@@ -21,6 +21,7 @@ mod program;
 mod reduction;
 mod repeated_settings;
 mod run;
+mod run_kinds;
 mod saga;
 mod samples;
 mod script;

@@ -78,7 +78,7 @@ impl CausalPast {
         let clauses: Vec<String> =
             self.unknown(trace).into_iter().map(|(fact, who)| clause(trace, fact, who)).collect();
         match clauses.split_last() {
-            None if trace.setup.design().is_some() => {
+            None if !trace.setup.kind().has_decisions() => {
                 format!("{name} could already know about all crashes so far.")
             }
             None => format!("{name} could already know about all decisions and crashes so far."),

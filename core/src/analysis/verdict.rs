@@ -37,7 +37,7 @@ pub use transactions::{Anomaly, Conflict, Occurrence, Promise, TransactionReason
 use serde::Serialize;
 
 use crate::{
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily},
+    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, RunKind},
     snapshot::Snapshot,
     trace::Trace,
 };
@@ -186,7 +186,15 @@ impl Verdict {
     /// each [`Anomaly`]. Other ids are ignored.
     pub fn asking(trace: &Trace, cursor: u32, ids: &[&str]) -> Self {
         let cursor = cursor.min(trace.len());
-        design::verdict(trace, cursor).unwrap_or_else(|| run::verdict(trace, cursor, ids))
+        let of_rules = match trace.setup.kind() {
+            RunKind::BuiltIn
+            | RunKind::Custom
+            | RunKind::Lab
+            | RunKind::External(_)
+            | RunKind::Workflow(_) => None,
+            RunKind::Design(scheduled) => design::verdict(trace, &scheduled.design, cursor),
+        };
+        of_rules.unwrap_or_else(|| run::verdict(trace, cursor, ids))
     }
 
     /// Returns the first property that is violated.

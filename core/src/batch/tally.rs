@@ -80,7 +80,7 @@ impl Tally {
     pub(super) fn count(&mut self, seed: u32, run: &Run<'_>, measures: &[Measure]) {
         let one = Group { runs: 1, seed };
         let mut tally = Self { runs: 1, ..Self::default() };
-        if run.trace.setup.design().is_none() {
+        if run.trace.setup.kind().has_decisions() {
             tally.endings.insert(Ending::of(run), one);
         } else if run.undecided_rules().is_some() {
             tally.endings.insert(Ending::Open, one);

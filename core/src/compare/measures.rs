@@ -88,8 +88,9 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         row("verdict", "Violated", &|run| words(run.violated())),
         row("promise", "Promises", &|run| {
             let own = Promise::of(&run.trace.setup).map(Promise::summary);
-            let own = own.or_else(|| run.trace.setup.design().map(|_| "its own rules".into()));
-            words(own.unwrap_or_else(|| run.family().info().promise.into()))
+            let family = run.trace.scenario.capabilities().family();
+            let of_family = family.map_or("its own rules", |family| family.info().promise);
+            words(own.unwrap_or_else(|| of_family.into()))
         }),
         row("messages", "Messages", &|run| Value::Count(run.total.messages)),
         row("delays", "Message delays until the outcome", &|run| {
@@ -197,7 +198,7 @@ impl<'a> Run<'a> {
 
     fn violated(&self) -> String {
         if let Some(it) = self.verdict.violated() {
-            if self.trace.setup.design().is_some() {
+            if !self.trace.setup.kind().has_decisions() {
                 return it.why.clone();
             }
             return format!("{}: {}", it.id, it.name);

@@ -11,9 +11,7 @@ use crate::{
     checker::Limits,
     fault::Budget,
     goal::{Atom, Expression, NotSearchable, ParseError},
-    protocol::{
-        ProcessId, Program, ProtocolFamily, ProtocolInfo, RefusalsLeft, Setup, Work, WorkOutcome,
-    },
+    protocol::{ProcessId, ProtocolFamily, ProtocolInfo, RefusalsLeft, Setup, Work, WorkOutcome},
     scenario::Scenario,
 };
 
@@ -160,10 +158,9 @@ impl Query {
     /// # Errors
     /// If the goal does not apply to the protocol, or conflicts with the budget or with symmetry reduction.
     pub fn check(&self) -> core::result::Result<(), QueryError> {
-        if self.scenario.program.as_ref().is_some_and(Program::is_recording) {
-            let why = "a recording contains only the replies of one run, so it cannot be searched: run the model checker on the program itself";
-            return Err(QueryError::GoalNotApplicable(why.into()));
-        }
+        let refusal = |why: &str| QueryError::GoalNotApplicable(why.into());
+        self.scenario.capabilities().can_search().map_err(refusal)?;
+
         let target = self.target()?;
         if self.budget.unbounded {
             return self.check_unbounded(&target);
@@ -204,10 +201,9 @@ impl Query {
     /// If the goal does not apply to the protocol, is not a valid expression for the run, or cannot be evaluated by a
     /// search.
     pub fn target(&self) -> core::result::Result<Target, QueryError> {
-        if self.scenario.design().is_some() {
-            let why = "a design has its own search: check it in the Lab, or use `coordinator design check`";
-            return Err(QueryError::GoalNotApplicable(why.into()));
-        }
+        let refusal = |why: &str| QueryError::GoalNotApplicable(why.into());
+        self.scenario.capabilities().can_have_goal().map_err(refusal)?;
+
         let info = self.scenario.info();
         let is_known = matches!(self.goal, Goal::Expression(_))
             || Goal::of(info).any(|known| known == self.goal);

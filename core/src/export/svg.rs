@@ -11,6 +11,7 @@ use super::diagram::{
 use crate::{
     analysis::{consequences, narrate},
     num::bounded,
+    protocol::RunKind,
     scenario::{Link, entry_of},
     story::Explanation,
     trace::Trace,
@@ -141,8 +142,12 @@ impl<'a> Page<'a> {
         let trace = self.trace;
         let scenario = &trace.scenario;
         let variant = scenario.info().variant_of(&scenario.options).name;
-        let protocol = trace.setup.workflow().map_or(variant, |it| &it.definition().name);
-        let protocol = trace.setup.design().map_or(protocol, |it| it.title());
+        let protocol = match trace.setup.kind() {
+            RunKind::BuiltIn | RunKind::Custom | RunKind::Lab | RunKind::External(_) => variant,
+            RunKind::Workflow(plan) => &plan.workflow.definition().name,
+            RunKind::Design(scheduled) => scheduled.design.title(),
+        };
+
         let own = &scenario.notes.title;
         let title =
             if own.is_empty() { entry_of(scenario).map_or(protocol, |it| it.title) } else { own };

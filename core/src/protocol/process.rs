@@ -1,8 +1,8 @@
 //! The processes of a run.
 
-use alloc::{borrow::Cow, format, string::String, vec::Vec};
+use alloc::{borrow::Cow, string::String, vec::Vec};
 
-use crate::num::bounded;
+use crate::{num::bounded, words};
 
 use super::{Code, Configured, Options, Program, Script};
 
@@ -194,11 +194,7 @@ impl Setup {
 /// Joins the names of a set with commas and a final "and".
 pub(super) fn join_names<'a>(set: ProcessSet, name: &dyn Fn(ProcessId) -> &'a str) -> String {
     let names: Vec<&str> = set.into_iter().map(name).collect();
-    match names.split_last() {
-        None => "nobody".into(),
-        Some((last, [])) => (*last).into(),
-        Some((last, rest)) => format!("{} and {last}", rest.join(", ")),
-    }
+    if names.is_empty() { "nobody".into() } else { words::list(&names) }
 }
 
 /// A set of processes, iterated lowest first.

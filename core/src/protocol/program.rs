@@ -25,8 +25,8 @@ use coordinator_lab::{self as lab, Diagnostic, Judge};
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
 use super::{
-    Costs, Process, ProtocolFamily, ProtocolInfo, REFUSALS, Role, TimerInfo, Variant, WorkOutcome,
-    WorkOutcomeInfo,
+    Costs, Process, ProtocolFamily, ProtocolInfo, REFUSALS, Role, RunKind, TimerInfo, Variant,
+    WorkOutcome, WorkOutcomeInfo,
     declarations::Queries,
     wire::{External, Recording},
 };
@@ -43,10 +43,11 @@ struct Checked {
     /// compressor.
     pack: fn(&str) -> Vec<u8>,
     queries: Queries,
-    kind: Kind,
+    content: Content,
 }
 
-enum Kind {
+/// The data of one kind of program.
+enum Content {
     Lab,
     External(Box<External>),
     /// A [`workflow::Plan`]. Its type is hidden, so that code that only passes programs on does not link its destructor.
@@ -129,12 +130,12 @@ impl Program {
 
     /// Prepares a checked program for simulation.
     fn new(program: lab::Program) -> Self {
-        Self::with_info(info(&program), program, Kind::Lab)
+        Self::with_info(info(&program), program, Content::Lab)
     }
 
-    fn with_info(info: ProtocolInfo, program: lab::Program, kind: Kind) -> Self {
+    fn with_info(info: ProtocolInfo, program: lab::Program, content: Content) -> Self {
         let pack = |text: &str| compress_to_vec(text.as_bytes(), COMPRESSION);
-        Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL, kind }))
+        Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL, content }))
     }
 
     /// Parses a source, recording, workflow or design embedded in a file, and reports any error as one sentence.
@@ -163,16 +164,15 @@ impl Program {
 
     /// Returns the text that files and links store: a Lab source, a recording, a workflow, a design or a script.
     pub fn text(&self) -> &str {
-        if let Some(plan) = self.plan() {
-            return &plan.text;
+        match self.kind() {
+            RunKind::Lab => self.checked().source(),
+            RunKind::External(external) => &external.text,
+            RunKind::Workflow(plan) => &plan.text,
+            RunKind::Design(design) => &design.text,
+            RunKind::BuiltIn | RunKind::Custom => {
+                self.stored_workload().map_or("", |workload| &workload.text)
+            }
         }
-        if let Some(design) = self.scheduled() {
-            return &design.text;
-        }
-        if let Some(workload) = self.stored_workload() {
-            return &workload.text;
-        }
-        self.external().map_or_else(|| self.checked().source(), |it| &it.text)
     }
 
     /// Returns the name that the program declares.
@@ -185,9 +185,22 @@ impl Program {
         &self.0.program
     }
 
+    /// Returns the kind of the runs that have this program.
+    pub(crate) fn kind(&self) -> RunKind<'_> {
+        const MATCHES: &str = "each variant of `Content` holds the type that it documents";
+
+        match &self.0.content {
+            Content::Lab => RunKind::Lab,
+            Content::External(external) => RunKind::External(external),
+            Content::Workflow(plan) => RunKind::Workflow(plan.downcast_ref().expect(MATCHES)),
+            Content::Workload(_) => RunKind::BuiltIn,
+            Content::Design(design) => RunKind::Design(design.downcast_ref().expect(MATCHES)),
+        }
+    }
+
     /// Returns whether the program is written in the Lab's language.
     pub fn is_lab(&self) -> bool {
-        matches!(self.0.kind, Kind::Lab)
+        matches!(self.0.content, Content::Lab)
     }
 
     pub(super) fn queries(&self) -> &Queries {
@@ -222,40 +235,53 @@ impl Program {
         self.checked().tla().map_err(|why| why.to_string())
     }
 
-    /// Returns the leader, the participants or services, and the acceptors, omitting roles that the program does not
-    /// define.
+    /// Returns the processes that run the program. A script with values has none of its own.
     pub(crate) fn processes(&self, participants: u8, transactions: u8) -> Vec<Process> {
-        if let Some(external) = self.external() {
-            return external.declarations.processes(participants, transactions);
+        match self.kind() {
+            RunKind::Lab => self.lab_processes(participants),
+            RunKind::External(external) => {
+                external.declarations.processes(participants, transactions)
+            }
+            RunKind::Workflow(plan) => plan.processes(),
+            RunKind::Design(design) => design.processes.clone(),
+            RunKind::BuiltIn | RunKind::Custom => Vec::new(),
         }
-        if let Some(plan) = self.plan() {
-            return plan.processes();
-        }
-        if let Some(design) = self.scheduled() {
-            return design.processes.clone();
-        }
-        let count = |role| match role {
-            lab::Role::Coordinator | lab::Role::Orchestrator => 1,
-            lab::Role::Participant | lab::Role::Service => participants,
-            lab::Role::Acceptor => ACCEPTORS,
-        };
+    }
+
+    /// Returns the leader, the participants or services, and the acceptors, omitting roles that the source does not
+    /// define.
+    fn lab_processes(&self, participants: u8) -> Vec<Process> {
+        let is_defined =
+            |role: &lab::Role| self.checked().roles().iter().any(|known| known.role == *role);
+
         let mut processes = Vec::new();
-        for role in ROLES {
-            if self.checked().roles().iter().any(|known| known.role == role) {
-                for place in 1..=count(role) {
-                    let name = match role {
-                        lab::Role::Coordinator => "C".into(),
-                        lab::Role::Orchestrator => "O".into(),
-                        lab::Role::Participant => format!("p{place}").into(),
-                        lab::Role::Service => format!("s{place}").into(),
-                        lab::Role::Acceptor => format!("a{place}").into(),
-                    };
-                    let host = crate::num::bounded(processes.len());
-                    processes.push(Process { name, role: role_of(role), host });
-                }
+        for role in ROLES.into_iter().filter(is_defined) {
+            let count = match role {
+                lab::Role::Coordinator | lab::Role::Orchestrator => 1,
+                lab::Role::Participant | lab::Role::Service => participants,
+                lab::Role::Acceptor => ACCEPTORS,
+            };
+
+            for number in 1..=count {
+                let host = crate::num::bounded(processes.len());
+                processes.push(Process {
+                    name: short_name(role, number),
+                    role: role_of(role),
+                    host,
+                });
             }
         }
         processes
+    }
+}
+
+fn short_name(role: lab::Role, number: u8) -> Cow<'static, str> {
+    match role {
+        lab::Role::Coordinator => "C".into(),
+        lab::Role::Orchestrator => "O".into(),
+        lab::Role::Participant => format!("p{number}").into(),
+        lab::Role::Service => format!("s{number}").into(),
+        lab::Role::Acceptor => format!("a{number}").into(),
     }
 }
 

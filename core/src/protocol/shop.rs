@@ -1,6 +1,6 @@
 //! The online shop that gives names to the processes of commit protocols, sagas and stores.
 
-use super::{ProcessId, Role, Setup, StoryRole};
+use super::{ProcessId, Role, RunKind, Setup, StoryRole};
 
 /// The name of each database, and the past participles of its step and its compensation.
 const DATABASES: [(&str, (&str, &str)); 5] = [
@@ -50,24 +50,32 @@ impl Setup {
     /// Only the usual short names have one, so a program keeps the names that it chose. If there are more participants
     /// or acceptors than the shop has, all of them keep their short names.
     pub(super) fn shop_role(&self, id: ProcessId) -> Option<StoryRole> {
-        let (short, process) = (self.name(id), self.processes.get(id.index())?);
-        if self.design().is_some() {
-            return None;
+        let role = self.processes.get(id.index())?.role;
+        match self.kind() {
+            RunKind::BuiltIn | RunKind::Custom | RunKind::Lab | RunKind::External(_) => {
+                self.shop_role_of_name(self.name(id), role)
+            }
+            RunKind::Workflow(_) => {
+                role.leads().then_some(StoryRole::new("", "Orchestrator", ("", "")))
+            }
+            RunKind::Design(_) => None,
         }
-        if self.workflow().is_some() {
-            return process.role.leads().then_some(StoryRole::new("", "Orchestrator", ("", "")));
-        }
+    }
+
+    fn shop_role_of_name(&self, short: &str, role: Role) -> Option<StoryRole> {
         if !self.script.transactions.is_empty() {
-            return self.store_name(short, process.role).map(|it| StoryRole::new("", it, ("", "")));
+            return self.store_name(short, role).map(|name| StoryRole::new("", name, ("", "")));
         }
-        if self.with_role(process.role).len() as usize > DATABASES.len() {
+        if self.with_role(role).len() as usize > DATABASES.len() {
             return None;
         }
-        if process.role.works() {
+
+        if role.works() {
             let number: usize = short.strip_prefix(['p', 's'])?.parse().ok()?;
             let (name, verbs) = DATABASES.get(number.checked_sub(1)?)?;
             return Some(StoryRole::new("", name, *verbs));
         }
+
         let (_, name) = OTHERS.iter().find(|(known, _)| *known == short)?;
         Some(StoryRole::new("", name, ("", "")))
     }

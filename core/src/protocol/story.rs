@@ -47,7 +47,7 @@ impl Setup {
 
     /// Returns whether the protocol is a user's code: a program in any language, or a custom protocol.
     pub(crate) fn has_source(&self) -> bool {
-        self.is_custom() || self.program.as_ref().is_some_and(|it| it.is_lab() || it.is_external())
+        self.kind().has_source()
     }
 
     pub(crate) fn story_role(&self, id: ProcessId) -> Option<StoryRole> {

@@ -51,7 +51,9 @@ impl ShrinkReport {
                 (format!("{id} is violated"), verdict.property(id).map(|it| it.why.clone()))
             }
             Symptom::Blocked => ("a process is blocked".into(), Some(verdict.blocked_why)),
-            Symptom::Decided(_) if least.design().is_some() => ("no rule is broken".into(), None),
+            Symptom::Decided(_) if !least.kind().has_decisions() => {
+                ("no rule is broken".into(), None)
+            }
             Symptom::Decided(_) => ("the same decisions".into(), None),
         };
         let (many, few) = (before.interventions.len(), least.interventions.len());

@@ -10,7 +10,7 @@ use thiserror::Error;
 use super::{
     Entry, Invalid, LIBRARY, Scenario, entry, entry_of,
     link_format::{self, Wrong},
-    program::{LANGUAGE, Language, WORKFLOWS},
+    program::{LANGUAGE, Language, RECORDINGS, WORKFLOWS, WORKFLOWS_AND_DESIGNS},
 };
 use crate::{nearest::nearest, protocol::Convention};
 
@@ -164,7 +164,19 @@ impl Link {
 
     /// Like `parse`, but rejects a link to a Lab program with an unknown-protocol error.
     pub fn parse_without_program(text: &str) -> Result<Self, LinkError> {
+        Self::read(text, Some(&WORKFLOWS_AND_DESIGNS))
+    }
+
+    /// Like `parse_without_program`, but also rejects a service design, so that a page need not link their language.
+    #[doc(hidden)]
+    pub fn parse_without_design(text: &str) -> Result<Self, LinkError> {
         Self::read(text, Some(&WORKFLOWS))
+    }
+
+    /// Like `parse`, but accepts no program other than a recording, so that a page need not link any language.
+    #[doc(hidden)]
+    pub fn parse_recording(text: &str) -> Result<Self, LinkError> {
+        Self::read(text, Some(&RECORDINGS))
     }
 
     fn read(text: &str, language: Option<&Language>) -> Result<Self, LinkError> {

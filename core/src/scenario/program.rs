@@ -5,7 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use super::{Draft, Invalid, scripted};
 use crate::{
     num::bounded,
-    protocol::{Program, ProtocolInfo, Setup},
+    protocol::{Program, ProtocolInfo, RunKind, Setup},
     protocols::ProtocolId,
 };
 
@@ -21,8 +21,16 @@ pub(super) static LANGUAGE: Language = Language {
     read: Program::read,
 };
 
-/// Only workflows, which the library needs, and designs, which Play opens.
-pub(super) static WORKFLOWS: Language = Language {
+/// Only workflows, which the library needs.
+pub(super) static WORKFLOWS: Language =
+    Language { protocols: &[ProtocolId::WORKFLOW], read: Program::read_workflow };
+
+/// Only recordings of programs in other languages.
+pub(super) static RECORDINGS: Language =
+    Language { protocols: &[ProtocolId::EXTERNAL], read: Program::recording };
+
+/// The programs that Play opens.
+pub(super) static WORKFLOWS_AND_DESIGNS: Language = Language {
     protocols: &[ProtocolId::WORKFLOW, ProtocolId::DESIGN],
     read: |text| Program::read_design(text).unwrap_or_else(|| Program::read_workflow(text)),
 };
@@ -57,12 +65,14 @@ impl Draft {
 
     /// Creates a failure-free run of a program in which every participant votes YES.
     pub fn of_program(program: &Program, participants: u8) -> Self {
-        let protocol = match (program.is_external(), program.is_lab()) {
-            (true, _) => ProtocolId::EXTERNAL,
-            (false, true) => ProtocolId::LAB,
-            (false, false) if program.design().is_some() => ProtocolId::DESIGN,
-            (false, false) => ProtocolId::WORKFLOW,
+        let protocol = match program.kind() {
+            RunKind::Lab => ProtocolId::LAB,
+            RunKind::External(_) => ProtocolId::EXTERNAL,
+            RunKind::Design(_) => ProtocolId::DESIGN,
+            // A script with values names no store, so `build` rejects this draft.
+            RunKind::Workflow(_) | RunKind::BuiltIn | RunKind::Custom => ProtocolId::WORKFLOW,
         };
+
         let mut draft = Self::new(protocol, participants);
         draft.set_program(program.clone());
         draft

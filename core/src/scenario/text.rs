@@ -43,7 +43,7 @@ use super::{
     file::protocol_named,
     link_format::DEFAULT_PARTICIPANTS,
     phrases::{self, Names},
-    program::{self, LANGUAGE, Language, WORKFLOWS},
+    program::{self, LANGUAGE, Language, WORKFLOWS_AND_DESIGNS},
 };
 use crate::{
     protocol::{OptionKind, WorkOutcome},
@@ -95,7 +95,7 @@ impl Scenario {
 
     /// Like `from_text`, but without support for the protocol `lab`.
     pub fn from_text_without_program(text: &str) -> Result<Self, TextError> {
-        Self::read(text, Some(&WORKFLOWS), None)
+        Self::read(text, Some(&WORKFLOWS_AND_DESIGNS), None)
     }
 
     /// Parses a scenario. If `custom` is given, it is the protocol, whatever the text names.

@@ -24,7 +24,7 @@ fn snapshots_show_the_world_as_it_is() {
             let world = &simulation.world;
             match begun.then(|| simulation.interventions.due(steps, next, world)).flatten() {
                 Some(place) => simulation.intervene(place),
-                None => simulation.happen(),
+                None => simulation.execute_next(),
             }
             if simulation.trace.len() > steps {
                 steps = simulation.trace.len();

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::Simulation;
 use crate::{
     event::MessageId,
+    protocol::RunKind,
     scenario::{Draft, Fault, Intervention, Invalid, Notes, Scenario, Trigger},
     trace::MessageView,
     world::Action,
@@ -17,9 +18,19 @@ use crate::{
 /// # Errors
 /// If the actions need more interventions than a scenario allows, or it runs a design.
 pub fn steer(scenario: &Scenario, actions: &[Action]) -> Result<Scenario, Invalid> {
-    if scenario.design().is_some() {
-        return Err(Invalid::Combination("the order of a design's steps cannot be set by actions"));
+    match scenario.kind() {
+        RunKind::BuiltIn
+        | RunKind::Custom
+        | RunKind::Lab
+        | RunKind::External(_)
+        | RunKind::Workflow(_) => {}
+        RunKind::Design(_) => {
+            return Err(Invalid::Combination(
+                "the order of a design's steps cannot be set by actions",
+            ));
+        }
     }
+
     // The notes describe the original run, so they are dropped.
     let alone = Draft { interventions: Vec::new(), notes: Notes::default(), ..scenario.draft() };
     let calm = alone.build()?;
@@ -41,7 +52,7 @@ impl Simulation<'_> {
         let before = self.trace.len();
         if self.next_action().as_ref() == Some(action) {
             while self.trace.len() == before {
-                self.happen();
+                self.execute_next();
             }
             return true;
         }

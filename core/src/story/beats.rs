@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use super::{
     caption::{self, Caption, MAX_WORDS, Title},
-    design::Told,
+    design::DesignNarrator,
     outcome::{self, breach::Breach, remains},
     store::Store,
 };
@@ -67,8 +67,8 @@ pub enum BeatKind {
 impl Beat {
     /// Returns the beats of a run. Unlike an [`Explanation`](super::Explanation), this needs no replay.
     pub fn all(trace: &Trace) -> Vec<Self> {
-        if let Some(told) = Told::of(trace, &[]) {
-            return told.beats();
+        if let Some(narrator) = DesignNarrator::of(trace, &[]) {
+            return narrator.beats();
         }
         let verdict = Verdict::at(trace, trace.len());
         Self::judged(trace, &verdict, Store::of(trace, &verdict).as_ref())

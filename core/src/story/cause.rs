@@ -26,7 +26,10 @@ use super::{
     three_phase,
     variation::Variation,
 };
-use crate::{analysis::verdict::Verdict, fault::Fault, simulate::SourceLines, trace::Trace};
+use crate::{
+    analysis::verdict::Verdict, fault::Fault, protocol::RunKind, simulate::SourceLines,
+    trace::Trace,
+};
 
 /// The number of places for statements. Two faults may share one, and are listed apart if something happened between them.
 pub(super) const MAX_STATEMENTS: usize = 5;
@@ -149,24 +152,33 @@ pub(super) fn of(
     }
     let lines = SourceLines::of(trace);
     let reactions = Reaction::all(trace, &lines);
-    let (run, is_wrong) =
-        (Run { trace, verdict, reactions: &reactions }, verdict.violated().is_some());
+    let run = Run { trace, verdict, reactions: &reactions };
+    let is_wrong = verdict.violated().is_some();
+
     let all: Vec<u32> = (0..trace.len()).filter(|step| fault(trace, *step).is_some()).collect();
     let harmful: Vec<u32> = all.iter().copied().filter(|it| !is_repair(trace, *it)).collect();
     let mut replayer = Replayer::of(trace);
     let Replays { necessary: mut faults, futile, calm, never_finishes } =
         Replays::of(trace, verdict, &all, &mut replayer);
+
     let fixed = (is_wrong || never_finishes).then(|| Variation::without_mistakes(trace)).flatten();
     let mut suspects = run.suspects(calm.as_ref());
     let deviation =
         fixed.as_ref().and_then(|it| Deviation::of(run, &it.trace, &suspects, &harmful));
+
     // A run that is stuck, or whose commit goes wrong, is better explained by its messages.
     let has_ended = Ending::of(trace, verdict).is_settled();
     let store = store.filter(|it| it.harm.is_some() || has_ended);
-    let chain = saga::chain(run, deviation)
-        .or_else(|| store.map(|it| it.chain(deviation)))
-        .or_else(|| consensus::chain(run))
-        .or_else(|| three_phase::chain(run, deviation, &suspects));
+    let of_store = || store.map(|store| store.chain(deviation));
+    let chain = match trace.setup.kind() {
+        RunKind::BuiltIn => saga::chain(run, deviation)
+            .or_else(of_store)
+            .or_else(|| consensus::chain(run))
+            .or_else(|| three_phase::chain(run, deviation, &suspects)),
+        // The other chains rely on the rules of a built-in protocol, whereas every store reports its reads and writes.
+        RunKind::Custom | RunKind::Lab | RunKind::External(_) => of_store(),
+        RunKind::Workflow(_) | RunKind::Design(_) => None,
+    };
 
     let is_tolerated = !is_wrong && faults.iter().all(|it| is_repair(trace, *it));
     // A store's lock conflicts explain more than the faults that it tolerated.
@@ -177,9 +189,11 @@ pub(super) fn of(
         // Faults that the protocol tolerates are still part of the account.
         faults = harmful.iter().copied().filter(|it| !futile.contains(it)).collect();
     }
+
     let compared = calm.as_ref().and_then(|calm| Comparison::of(trace, verdict, calm, &harmful));
     let comparison = compared.zip(faults.first().or_else(|| all.first()));
     let comparison = comparison.map(|(it, step)| Placed::new(Statement::Compared(it), *step, None));
+
     // Restarts and early timeouts are inputs, and are described with their effects.
     let mut inputs = Vec::new();
     faults.retain(|step| {
@@ -187,6 +201,7 @@ pub(super) fn of(
         inputs.extend(run.at(*step).filter(|_| is_input));
         !is_input
     });
+
     let blocked = (!is_wrong).then(|| Blocked::of(trace, verdict, &mut replayer)).flatten();
     let mut selection = Selection::new(run, beats, deviation, blocked);
     if let Some(chain) = chain {

@@ -13,7 +13,7 @@ use crate::{
         verdict::design::{caveat, undecided_because},
     },
     num::bounded,
-    protocol::DESIGN_RULES,
+    protocol::{DESIGN_RULES, RunKind},
     trace::{DesignRun, End, RuleStatus, Trace},
 };
 
@@ -21,11 +21,11 @@ use crate::{
 /// is a step, counted from 1.
 #[doc(hidden)]
 pub fn design_story(trace: &Trace) -> Option<Story> {
-    Some(Told::of(trace, &[])?.story())
+    Some(DesignNarrator::of(trace, &[])?.story())
 }
 
 /// A design's run, and the rule to explain.
-pub(super) struct Told<'a> {
+pub(super) struct DesignNarrator<'a> {
     pub(super) trace: &'a Trace,
     pub(super) design: &'a Design,
     pub(super) run: &'a DesignRun,
@@ -35,13 +35,23 @@ pub(super) struct Told<'a> {
     pub(super) broken: Option<usize>,
 }
 
-impl<'a> Told<'a> {
-    /// Prefers a broken rule that `asked` names by its label or property.
+impl<'a> DesignNarrator<'a> {
+    /// Returns `None` for a run that is explained by its messages and decisions. Prefers a broken rule that `asked` names by its label or property.
     pub(super) fn of(trace: &'a Trace, asked: &[&str]) -> Option<Self> {
-        let (design, run) = (trace.setup.design()?, trace.design_run()?);
+        let design = match trace.setup.kind() {
+            RunKind::BuiltIn
+            | RunKind::Custom
+            | RunKind::Lab
+            | RunKind::External(_)
+            | RunKind::Workflow(_) => return None,
+            RunKind::Design(scheduled) => &scheduled.design,
+        };
+        let run = trace.design_run()?;
+
         let acts = (0..trace.len())
             .flat_map(|step| run.acts(step).iter().map(move |it| (step, it.clone())));
         let (steps, acts) = acts.unzip();
+
         let broken = run.explained(|index| {
             let rule = &design.rules()[index];
             let property = DESIGN_RULES[usize::from(rule.kind != RuleKind::Always)].id;

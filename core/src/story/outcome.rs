@@ -9,7 +9,7 @@ use alloc::{format, string::String, vec::Vec};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    design::Told,
+    design::DesignNarrator,
     store::{Flaw, Store},
     violation,
     words::{agree, group},
@@ -85,8 +85,8 @@ impl Ending {
     }
 
     pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Self {
-        if let Some(told) = Told::of(trace, &[]) {
-            return told.ending().0;
+        if let Some(narrator) = DesignNarrator::of(trace, &[]) {
+            return narrator.ending().0;
         }
         let is_parked =
             |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
@@ -227,8 +227,8 @@ fn is_shop_saga(trace: &Trace) -> bool {
 
 /// Returns the outcome as a sentence.
 pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
-    if let Some(told) = Told::of(trace, &[]) {
-        return told.outcome();
+    if let Some(narrator) = DesignNarrator::of(trace, &[]) {
+        return narrator.outcome();
     }
     let (setup, clause) = (&trace.setup, clause(trace, verdict));
     let store = Store::of(trace, verdict);

@@ -95,8 +95,8 @@ impl<P: Machine> World<P> {
                 // The record is durable, so the notes that follow it take effect even though the writer sees an error.
                 let after = node.running.iter().flat_map(|running| running.queue.iter().skip(1));
                 for effect in after {
-                    let Effect::Note(note) = effect else { break };
-                    out.see(Event::Noted { process, note: *note });
+                    let Effect::Note(fact) = effect else { break };
+                    out.see(Event::Noted { process, note: *fact });
                 }
 
                 out.see(Event::Fault { process, fault: *fault });

@@ -10,9 +10,10 @@ use crate::{
     trace::{DesignRun, End, RuleStatus, Trace},
 };
 
-/// Judges the first `cursor` steps of a run, if it is that of a design.
-pub(super) fn verdict(trace: &Trace, cursor: u32) -> Option<Verdict> {
-    let (design, run) = (trace.setup.design()?, trace.design_run()?);
+/// Judges the first `cursor` steps of a design's run. Returns `None` if the trace has no record of its rules.
+pub(super) fn verdict(trace: &Trace, design: &Design, cursor: u32) -> Option<Verdict> {
+    let run = trace.design_run()?;
+
     let (ruling, why) = match run.halt().filter(|_| cursor == trace.len()) {
         Some(Halt::Error(error)) => (Ruling::Violated, format!("The design fails at {error}")),
         Some(Halt::Limit(limit)) => (Ruling::Pending, format!("{limit}")),

@@ -15,7 +15,7 @@ use crate::{
     event::{Event, Loss, MessageId},
     protocol::{
         DESIGN_RULES, Decision, Names, OutcomeStatus, ProcessId, ProcessSet, PropertyInfo,
-        ProtocolFamily, ProtocolInfo, Purpose, Role, Setup, WorkOutcome,
+        ProtocolFamily, ProtocolInfo, Purpose, Role, RunKind, Setup, WorkOutcome,
     },
 };
 
@@ -40,9 +40,7 @@ enum Memory {
 impl Monitor {
     /// Creates a monitor that has seen no event. To judge a design, use [`Self::at`] instead.
     pub fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
-        let is_workflow = setup.workflow().is_some();
-        let memory = match info.family {
-            _ if is_workflow => Memory::Workflow(workflow::Observations::default()),
+        let of_family = || match info.family {
             ProtocolFamily::AtomicCommit => {
                 Memory::AtomicCommit(atomic_commit::Observations::new(info, setup))
             }
@@ -51,11 +49,19 @@ impl Monitor {
             }
             ProtocolFamily::Saga => Memory::Saga(saga::Observations::new(info, setup)),
         };
-        let has_code = !setup.is_built_in() && !is_workflow;
-        Self {
-            memory,
-            design: setup.design().map(|_| 0),
-            program: has_code.then_some(ProgramReason::Runs),
+        // A user's code can fail, which violates `RUNS`.
+        let runs = Some(ProgramReason::Runs);
+
+        match setup.kind() {
+            RunKind::BuiltIn => Self { memory: of_family(), program: None, design: None },
+            RunKind::Custom | RunKind::Lab | RunKind::External(_) => {
+                Self { memory: of_family(), program: runs, design: None }
+            }
+            RunKind::Workflow(_) => {
+                let memory = Memory::Workflow(workflow::Observations::default());
+                Self { memory, program: None, design: None }
+            }
+            RunKind::Design(_) => Self { memory: of_family(), program: runs, design: Some(0) },
         }
     }
 

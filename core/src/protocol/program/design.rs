@@ -6,10 +6,10 @@ use coordinator_design::Design;
 use coordinator_lab as lab;
 use serde::{Deserialize, Serialize};
 
-use super::{ANY_PROGRAM, Kind, Program, STEPS, first_error};
+use super::{ANY_PROGRAM, Content, Program, STEPS, first_error};
 use crate::{
     num::bounded,
-    protocol::{Costs, Process, ProtocolInfo, Role, Setup, Variant, info::states},
+    protocol::{Costs, Process, ProtocolInfo, Role, RunKind, Setup, Variant, info::states},
 };
 
 /// The protocol id of all designs.
@@ -110,7 +110,7 @@ impl Program {
         let info = ProtocolInfo { participants: (roles, roles), ..ANY_DESIGN };
         let program = lab::Program::without_code(design.title());
         let scheduled = Scheduled { design, schedule: file.schedule, processes, text };
-        Self::with_info(info, program, Kind::Design(Box::new(scheduled)))
+        Self::with_info(info, program, Content::Design(Box::new(scheduled)))
     }
 
     /// Parses a design's source or its [text](Self::text). Returns `None` for another kind of program.
@@ -134,11 +134,7 @@ impl Program {
 
     /// Returns the service design, if the program is one.
     pub fn design(&self) -> Option<&Design> {
-        self.scheduled().map(|it| &it.design)
-    }
-
-    pub(crate) fn scheduled(&self) -> Option<&Scheduled> {
-        if let Kind::Design(scheduled) = &self.0.kind { scheduled.downcast_ref() } else { None }
+        if let RunKind::Design(scheduled) = self.kind() { Some(&scheduled.design) } else { None }
     }
 }
 

@@ -5,7 +5,7 @@ use alloc::{boxed::Box, string::String, sync::Arc, vec::Vec};
 use coordinator_lab as lab;
 use serde_json::Value;
 
-use super::{Kind, Program};
+use super::{Content, Program};
 use crate::protocol::wire::{
     Declarations, External, LogMode, ProgramSource, Recording, Repeats, Replies, canonical,
 };
@@ -28,13 +28,17 @@ impl Program {
     }
 
     /// Parses a recording, as returned by [`Self::text`].
-    pub(super) fn recording(text: &str) -> Result<Self, String> {
+    pub(crate) fn recording(text: &str) -> Result<Self, String> {
         Recording::parse(text).map(Self::of_external)
     }
 
     fn of_external(external: External) -> Self {
         let program = lab::Program::without_code(&external.declarations.name);
-        Self::with_info(external.declarations.info(), program, Kind::External(Box::new(external)))
+        Self::with_info(
+            external.declarations.info(),
+            program,
+            Content::External(Box::new(external)),
+        )
     }
 
     /// Returns whether the program is written in another language than the Lab's, whether it is running or recorded.
@@ -66,7 +70,7 @@ impl Program {
     }
 
     pub(crate) fn external(&self) -> Option<&External> {
-        if let Kind::External(external) = &self.0.kind { Some(external) } else { None }
+        if let Content::External(external) = &self.0.content { Some(external) } else { None }
     }
 
     /// Returns whether a label without fields, such as `DO`, also refers to messages such as `DO(0)`.

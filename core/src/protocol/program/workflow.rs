@@ -103,7 +103,7 @@ impl Program {
         let info = ProtocolInfo { assumptions, timers, participants, ..ANY_WORKFLOW };
         let program = lab::Program::without_code(&file.definition.name);
         let plan = Plan { workflow, decisions: file.decisions, text };
-        Self::with_info(info, program, super::Kind::Workflow(Box::new(plan)))
+        Self::with_info(info, program, super::Content::Workflow(Box::new(plan)))
     }
 
     /// Returns whether a text is meant as a workflow, rather than as a Lab source or a recording.
@@ -163,7 +163,11 @@ impl Program {
     }
 
     pub(crate) fn plan(&self) -> Option<&Plan> {
-        if let super::Kind::Workflow(plan) = &self.0.kind { plan.downcast_ref() } else { None }
+        if let super::Content::Workflow(plan) = &self.0.content {
+            plan.downcast_ref()
+        } else {
+            None
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use alloc::{
 
 use coordinator_lab as lab;
 
-use super::{ANY_PROGRAM, Kind, Program};
+use super::{ANY_PROGRAM, Content, Program};
 use crate::protocol::{Script, Workload};
 
 /// A workload with its text and its script, which every build of a scenario needs without linking their code.
@@ -22,7 +22,7 @@ impl Program {
     pub(crate) fn of_workload(workload: Workload) -> Self {
         let stored = Stored { text: workload.to_string(), script: workload.script(), workload };
         let program = lab::Program::without_code("Script");
-        Self::with_info(ANY_PROGRAM, program, Kind::Workload(Box::new(stored)))
+        Self::with_info(ANY_PROGRAM, program, Content::Workload(Box::new(stored)))
     }
 
     /// Returns the script with values, if the program is one rather than a user's code.
@@ -36,6 +36,6 @@ impl Program {
     }
 
     pub(super) fn stored_workload(&self) -> Option<&Stored> {
-        if let Kind::Workload(stored) = &self.0.kind { stored.downcast_ref() } else { None }
+        if let Content::Workload(stored) = &self.0.content { stored.downcast_ref() } else { None }
     }
 }

@@ -131,7 +131,7 @@ impl Orchestrator {
             let prescribed = prescribed.nth(visit.into()).map(|(_, branch)| *branch);
 
             let is_offered = |branch: &u8| possible.contains(branch);
-            let given = answer.take().filter(is_offered).or(prescribed.filter(is_offered));
+            let given = answer.take().filter(is_offered).or_else(|| prescribed.filter(is_offered));
             let branch = given.or_else(|| execution.default_branch(&plan.workflow, visit == 0));
 
             execution.choose(&plan.workflow, branch.unwrap_or_default(), events);

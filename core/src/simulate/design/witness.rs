@@ -9,7 +9,7 @@ use super::{Driver, Move, Simulation};
 use crate::{
     event::MessageId,
     num::bounded,
-    protocol::{MAX_DESIGN_STEPS, ProcessId, Program, Schedule, Turn},
+    protocol::{MAX_DESIGN_STEPS, ProcessId, Program, RunKind, Schedule, Turn},
     scenario::{Draft, Fault, Intervention, Invalid, MessageRef, Scenario, Trigger},
     simulate::simulate,
     trace::Trace,
@@ -64,7 +64,7 @@ fn draft(design: &Design, schedule: Option<Schedule>) -> Draft {
 
 fn transcribe(design: &Design, rule: usize, witness: &Witness) -> Result<Draft, String> {
     let calm = design_scenario(design);
-    let program = calm.program.as_ref().and_then(Program::scheduled).expect("it runs a design");
+    let RunKind::Design(program) = calm.kind() else { unreachable!("it runs a design") };
     let mut simulation = Simulation::new(&calm);
     let mut scribe = Scribe {
         driver: Driver::begin(&mut simulation, program),

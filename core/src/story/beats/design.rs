@@ -4,9 +4,9 @@ use alloc::{string::String, vec::Vec};
 use core::iter;
 
 use super::{Beat, BeatKind, fault};
-use crate::{analysis::narrate, event::Event, story::design::Told};
+use crate::{analysis::narrate, event::Event, story::design::DesignNarrator};
 
-impl Told<'_> {
+impl DesignNarrator<'_> {
     pub(in crate::story) fn beats(&self) -> Vec<Beat> {
         let (trace, violation) = (self.trace, self.violation());
         let is_break = |act: usize| {
