@@ -13,5 +13,7 @@ pub(crate) fn answer(source: &str) -> Result<Reply, String> {
         let first = errors.into_iter().next().expect("a failure has an error");
         (first.span.at.line, first.message)
     });
-    serde_json::to_string(&answer).map(Reply::Written).map_err(|error| error.to_string())
+
+    let json = serde_json::to_string(&answer).map_err(|error| error.to_string())?;
+    Ok(Reply::Design { json })
 }

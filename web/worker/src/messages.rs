@@ -29,7 +29,7 @@ use crate::safeguard::Safeguard;
 use crate::saga;
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 29;
+pub const VERSION: u32 = 30;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -171,7 +171,7 @@ pub fn split_options(link: &str) -> (&str, Options) {
 pub enum Reply {
     /// The worker is ready for requests. Sent at startup with ticket 0.
     Ready,
-    /// The text that [`Request::Write`] asked for, or the [answer](crate::design::Answer) to [`Request::Design`] as JSON.
+    /// The text that [`Request::Write`] asked for.
     Written(String),
     /// The link of the run that [`Request::Read`] asked for.
     Read(String),
@@ -216,6 +216,11 @@ pub enum Reply {
     },
     /// The result of [`Request::Safeguard`], or `None` if the run has no safeguard.
     Safeguard(Option<Safeguard>),
+    /// The result of [`Request::Design`].
+    Design {
+        /// The encoded [answer](crate::design::Answer). Only the view that asked for it links in the decoder.
+        json: String,
+    },
 }
 
 impl Reply {

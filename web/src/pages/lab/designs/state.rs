@@ -174,7 +174,7 @@ impl State {
 
     fn hear(&mut self, answer: Answer) {
         self.check = match answer {
-            Ok(Reply::Written(json)) => match serde_json::from_str::<design::Answer>(&json) {
+            Ok(Reply::Design { json }) => match serde_json::from_str::<design::Answer>(&json) {
                 Ok(Ok(report)) => Check::Done(report.into()),
                 Ok(Err((line, message))) => Check::Halted(line, message),
                 Err(_) => Check::Failed(Unread::Garbled.to_string()),
