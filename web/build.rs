@@ -4,6 +4,6 @@ fn main() {
     println!("cargo::rerun-if-env-changed=COORDINATOR_IN_PARTS");
     if std::env::var_os("COORDINATOR_IN_PARTS").is_some() {
         println!("cargo::rustc-cfg=in_parts");
-        println!("cargo::rustc-link-arg-bin=app=--emit-relocs");
+        println!("cargo::rustc-link-arg-bins=--emit-relocs");
     }
 }

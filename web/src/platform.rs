@@ -1,5 +1,6 @@
 //! Browser APIs that Yew does not cover: focus, dialogs, clipboard, files, storage and workers.
 
+pub mod chunks;
 pub mod clipboard;
 pub(crate) mod code_editor;
 pub mod dialog;

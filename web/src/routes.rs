@@ -8,7 +8,10 @@ pub mod design;
 pub mod embed;
 pub mod lab;
 pub(crate) mod learn;
+pub mod link;
 pub mod program;
+#[cfg(test)]
+mod run_kinds;
 pub mod saga;
 pub mod theme;
 
@@ -292,7 +295,7 @@ pub(crate) fn is_autoplay(address: &str) -> bool {
 
 /// Returns whether a run contains a Lab program or a recording, which the playground cannot play.
 fn has_program(run: &str) -> bool {
-    matches!(Link::parse_without_program(run), Err(LinkError::Protocol(id)) if id == "lab" || id == "program")
+    matches!(link::parse(run), Err(LinkError::Protocol(id)) if id == "lab" || id == "program")
 }
 
 #[cfg(test)]

@@ -8,12 +8,10 @@ use coordinator_web::{
     },
     hooks::{use_address, use_theme},
     pages::compare::Compare,
-    platform::{media::reduced_motion, page, panic_banner, pending_effects},
+    platform::{chunks, media::reduced_motion, page, panic_banner, pending_effects},
     routes::Screen,
-    run::{
-        opening::{Opening, open},
-        store::State,
-    },
+    run::{opening::Opening, store::State},
+    widgets::controls::homework,
 };
 use wasm_bindgen_futures::spawn_local;
 
@@ -21,6 +19,9 @@ fn main() {
     panic_banner::show_on_panic();
     pending_effects::flush_on_events();
     use_theme::apply_stored();
+    chunks::register_designs(|| Box::pin(async { parts::designs().await.ok() }));
+    homework::register(|| Box::pin(async { parts::homework().await.ok() }));
+
     match page::mounts().as_deref() {
         // If a chunk fails to load, the static page remains. It is either readable on its own, or a loading message
         // that says what to do.
@@ -42,17 +43,18 @@ fn playground() {
     }
     let address = page::fragment();
     spawn_local(async move {
-        match parts::opening().await.map(|open| open(&address, &received)) {
-            Ok(Opening::Page(other)) => page::go_on_to(&other),
-            Ok(Opening::Playground(mut state)) => {
+        // The loading message already says what to do if the chunk fails to load.
+        let Ok(open) = parts::opening().await else { return };
+
+        match open(address.clone(), received).await {
+            Opening::Page(other) => page::go_on_to(&other),
+            Opening::Playground(mut state) => {
                 state.playing &= !reduced_motion();
                 // Wait for the remaining chunks only if the page would have nothing to show without them.
                 let is_there = state.screen == Screen::Play && state.problem.is_none();
                 let arrival = if is_there { Arrival::Coming } else { SOURCE.arrival().await };
                 mount(*state, address, arrival);
             }
-            // The loading message already says what to do if the chunk fails to load.
-            Err(_) => {}
         }
     });
 }
@@ -68,9 +70,12 @@ const SOURCE: Source = Source(|| Box::pin(async { parts::later().await.ok() }));
 /// Code that a first visit does not need. In a release build, each entry becomes a chunk that is fetched on demand and
 /// contains the code reachable only from that entry.
 mod parts {
-    use super::{Compare, Later, Opening, open};
+    use std::{future::Future, pin::Pin};
+
+    use super::{Compare, Later, Opening, homework::Builder, use_address};
     #[cfg(feature = "course")]
     use coordinator_web::pages::{lab::Lab, learn};
+    use coordinator_web::routes::link::enable_designs;
     use wasm_split_helpers::SplitLoaderError;
 
     macro_rules! parts {
@@ -92,20 +97,35 @@ mod parts {
 
     parts! {
         /// Parses a URL into the state to open.
-        opening: fn(&str, &str) -> Opening = open;
+        opening: fn(String, String) -> Pin<Box<dyn Future<Output = Opening>>> = use_address::open_first;
+
+        /// The language of service designs, with its search and its narrator.
+        designs: () = enable_designs();
+
+        /// The task builder of the Share dialog.
+        homework: Builder = super::homework::builder;
 
         /// The other views of the playground.
         later: &'static Later = Later::views();
 
         /// The page that compares runs.
-        compare: () = drop(yew::Renderer::<Compare>::new().render());
+        compare: () = {
+            enable_designs();
+            drop(yew::Renderer::<Compare>::new().render());
+        };
 
         /// The Lab page.
         #[cfg(feature = "course")]
-        lab: () = drop(yew::Renderer::<Lab>::new().render());
+        lab: () = {
+            enable_designs();
+            drop(yew::Renderer::<Lab>::new().render());
+        };
 
         /// Learn's interactive widgets.
         #[cfg(feature = "course")]
-        learn: () = learn::mount();
+        learn: () = {
+            enable_designs();
+            learn::mount();
+        };
     }
 }

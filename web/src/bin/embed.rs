@@ -1,6 +1,24 @@
 //! The entry point of the embedded player.
+use coordinator_web::{
+    app::Embed,
+    platform::{panic_banner, pending_effects},
+};
+
 fn main() {
-    coordinator_web::platform::panic_banner::show_on_panic();
-    coordinator_web::platform::pending_effects::flush_on_events();
-    yew::Renderer::<coordinator_web::app::Embed>::new().render();
+    panic_banner::show_on_panic();
+    pending_effects::flush_on_events();
+    #[cfg(in_parts)]
+    coordinator_web::platform::chunks::register_designs(|| {
+        Box::pin(async { designs().await.ok() })
+    });
+
+    yew::Renderer::<Embed>::new().render();
+}
+
+/// The player's only chunk. `platform/one_file.rs` names its file.
+#[cfg(in_parts)]
+#[wasm_split_helpers::wasm_split(designs, fallible)]
+fn designs() -> Result<(), wasm_split_helpers::SplitLoaderError> {
+    coordinator_web::routes::link::enable_designs();
+    Ok(())
 }

@@ -1,17 +1,20 @@
 //! Synchronises the URL with the current run, step and view.
 
-use std::{cell::RefCell, rc::Rc};
+use std::{cell::RefCell, future::Future, pin::Pin, rc::Rc};
 
-use coordinator_core::scenario::Link;
 use gloo_timers::callback::Timeout;
 use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use super::use_listener::use_listener;
 use crate::{
-    platform::{page, storage},
+    platform::{chunks, page, storage},
     routes::{self, Screen},
-    run::{model::run::Run, opening, store::State},
+    run::{
+        model::run::Run,
+        opening::{self, Opening},
+        store::State,
+    },
 };
 
 /// The minimum interval between URL updates while scrubbing. Browsers reject more than about 100 history updates in ten
@@ -47,7 +50,7 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     let dispatcher = state.dispatcher();
     let writer = use_memo((), |()| Writer::new(opened));
     let hearer = writer.clone();
-    let hear = use_callback((), move |(): (), ()| {
+    let open = use_callback((), move |(): (), ()| {
         if let Some(other) = routes::other_page(&page::fragment()) {
             return page::go_on_to(&other);
         }
@@ -60,6 +63,16 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
                 dispatcher.dispatch(action);
             }
         }
+    });
+    let hear = use_callback((), move |(): (), ()| {
+        // Until then the URL counts as unhandled, so it is not overwritten. A later URL cancels this one.
+        let open = open.clone();
+        let fragment = page::fragment();
+        chunks::with_code_for(&received(), move || {
+            if page::fragment() == fragment {
+                open.emit(());
+            }
+        });
     });
     let heard = hear.reform(|_: Event| ());
     use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", heard);
@@ -82,6 +95,16 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
         }
         move || writer.stop()
     });
+}
+
+/// Resolves the first URL of a visit like [`opening::open`], after loading the code that its run needs.
+pub fn open_first(address: String, received: String) -> Pin<Box<dyn Future<Output = Opening>>> {
+    Box::pin(async move {
+        if routes::other_page(&address).is_none() && routes::link::awaits_designs(&received) {
+            chunks::load_designs().await;
+        }
+        opening::open(&address, &received)
+    })
 }
 
 /// A throttled URL writer. A new run, a new screen or a pause is written immediately.
@@ -159,7 +182,7 @@ fn write(state: &State, opened: bool) {
     let route = opening::route(&shown);
     // If the URL already contains the run, the run was opened from it and needs no new history entry.
     let holds = |link: &str| {
-        Link::parse_without_program(link).is_ok_and(|link| link.scenario == *state.run.scenario())
+        routes::link::parse(link).is_ok_and(|link| link.scenario == *state.run.scenario())
     };
     let new_place = route.screen != state.screen || (opened && !holds(&route.run));
     if new_place && !shown.is_empty() {

@@ -1,14 +1,16 @@
 //! Saves the undo history, branches and fault matrix results in session storage.
 
 use coordinator_worker::messages::Reply;
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::use_fault_matrix::FaultMatrixHandle;
 use crate::{
-    platform::{page, storage},
+    platform::{chunks, page, storage},
     run::{
         model::{
             fault_matrix::News,
+            history::Visit,
             packed::{pack, unpack},
         },
         store::{Action, State},
@@ -23,6 +25,7 @@ const MATRIX: &str = "coordinator-matrix-1";
 #[hook]
 pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
     let is_taken_up = use_state_eq(|| false);
+    let is_loading = use_mut_ref(|| false);
     let shown = (state.history.clone(), state.run.clone(), *is_taken_up);
     let (now, setter) = (state.clone(), is_taken_up.setter());
     use_effect_with(shown, move |(_, _, is_taken_up)| {
@@ -30,10 +33,27 @@ pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
             storage::keep_in_tab(VISIT, &now.visit());
             return;
         }
-        if let Some(text) = storage::read_in_tab(VISIT) {
-            now.dispatch(Action::Resume(text.into()));
+        if *is_loading.borrow() {
+            return;
         }
-        setter.set(true);
+
+        let Some(text) = storage::read_in_tab(VISIT) else { return setter.set(true) };
+        let is_readable = Visit::of_text(&text).is_some();
+        let resume = move || {
+            now.dispatch(Action::Resume(text.into()));
+            setter.set(true);
+        };
+        if is_readable {
+            return resume();
+        }
+
+        // The history may have a design. If its code fails to load, the stored history is left for the next reload.
+        is_loading.replace(true);
+        spawn_local(async move {
+            if chunks::load_designs().await {
+                resume();
+            }
+        });
     });
     *is_taken_up
 }

@@ -71,7 +71,7 @@ pub struct CheckProps {
 /// Renders the Check screen, or the way to the Lab if the run is a design's.
 pub(crate) fn view(props: CheckProps) -> Html {
     let CheckProps { state, theme, on_theme, worker, .. } = &props;
-    if state.screen == Screen::Table || !state.run.is_design() {
+    if state.screen == Screen::Table || state.run.capabilities().can_search().is_ok() {
         return html! { <Check ..props /> };
     }
     html! {
@@ -181,7 +181,7 @@ fn is_current(check: &SearchHandle, state: &State, now: &SearchSettings) -> bool
         let (link, options) = split_options(link);
         SearchSettings { skip: now.skip, ..settings.clone() } == *now
             && options == state.options
-            && Link::parse_without_program(link).is_ok_and(|link| {
+            && crate::routes::link::parse(link).is_ok_and(|link| {
                 is_same_search(&link.scenario, run, now) && (!covers_run || link.scenario == *run)
             })
     })

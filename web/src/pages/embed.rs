@@ -5,6 +5,7 @@ pub mod state;
 use coordinator_core::scenario::query::decoded;
 use js_sys::{Object, Reflect};
 use wasm_bindgen::JsValue;
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::{
@@ -12,7 +13,7 @@ use crate::{
         use_element_size::use_element_size, use_hash_change::use_hash_change,
         use_keys::use_run_keys, use_playback::use_playback, use_theme,
     },
-    platform::page,
+    platform::{chunks, page},
     routes::{
         self,
         embed::{Embedding, HEIGHT_MESSAGE, Show},
@@ -26,6 +27,7 @@ use crate::{
         conclusion::{Conclusion, Offer},
         controls::{live_line::live_line, transport::transport},
         design_link::DesignLink,
+        lazy::{LOADING, placeholder},
         scene::{Place, caption, scene},
         space_time::SpaceTime,
     },
@@ -45,16 +47,15 @@ pub(crate) struct EmbedPageProps {
 #[component]
 pub(crate) fn EmbedPage(props: &EmbedPageProps) -> Html {
     // A new fragment replaces the whole page; no state carries over.
-    let address = use_state_eq(page::fragment);
-    let setter = address.setter();
-    use_hash_change(move |fragment| setter.set(fragment));
+    let address = use_address();
     let root = use_node_ref();
     let size = use_element_size(&root, || Size { width: 0, height: 0 });
     use_effect_with(size.height, |height| tell_height(*height));
-    let body = if routes::compare::matches(&address) {
-        props.comparison.emit((*address).clone())
-    } else {
-        run_in_frame(&address)
+
+    let body = match address {
+        Some(address) if routes::compare::matches(&address) => props.comparison.emit(address),
+        Some(address) => run_in_frame(&address),
+        None => placeholder(LOADING),
     };
     html! {
         <main ref={root} class="embed">
@@ -62,6 +63,30 @@ pub(crate) fn EmbedPage(props: &EmbedPageProps) -> Html {
             { body }
         </main>
     }
+}
+
+/// Returns the URL's fragment, or `None` while the code for its design is loading.
+#[hook]
+fn use_address() -> Option<String> {
+    let address = use_state_eq(page::fragment);
+    let setter = address.setter();
+    use_hash_change(move |fragment| setter.set(fragment));
+
+    let awaits_designs =
+        *use_memo((*address).clone(), |address| routes::link::awaits_designs(&decoded(address)));
+    let has_tried = use_state_eq(|| false);
+    let setter = has_tried.setter();
+    use_effect_with(awaits_designs, move |awaits_designs| {
+        setter.set(false);
+        if *awaits_designs {
+            spawn_local(async move {
+                chunks::load_designs().await;
+                setter.set(true);
+            });
+        }
+    });
+
+    (!awaits_designs || *has_tried).then(|| (*address).clone())
 }
 
 /// Renders the run in a URL, or an error.

@@ -138,7 +138,7 @@ pub fn Play(props: &PlayProps) -> Html {
 
 /// Links to the page that searches every run.
 fn check_link(state: &UseReducerHandle<State>) -> Html {
-    if state.run.is_design() {
+    if state.run.capabilities().can_search().is_err() {
         return lazy(Lazy::DesignLink(state.run.clone()));
     }
     screen_link("Check every schedule", false, Screen::Check, state)

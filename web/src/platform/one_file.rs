@@ -5,11 +5,18 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{CssStyleSheet, Response};
 
+/// The player's chunk for service designs. The page answers the player's request for it with its own copy.
+const DESIGNS: &str = "split_designs.wasm";
+
 /// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at `folder`. Returns
 /// `None` if an asset cannot be fetched.
 pub async fn one_file(address: &str, title: &str, folder: &str) -> Option<String> {
     let script = data_url("embed.js", "text/javascript").await?;
     let program = data_url("embed_bg.wasm", "application/wasm").await?;
+    // Only a release build has the chunk.
+    let designs =
+        if cfg!(in_parts) { data_url(DESIGNS, "application/wasm").await? } else { String::new() };
+
     let style = style()?;
     let [address, title, folder] = [address, title, folder].map(escaped);
     Some(format!(
@@ -27,6 +34,8 @@ pub async fn one_file(address: &str, title: &str, folder: &str) -> Option<String
 <noscript>Enable JavaScript to play this run.</noscript>
 <script type="module">
 import start from "{script}";
+const fetchFile = fetch;
+window.fetch = (url) => fetchFile(String(url).endsWith("/{DESIGNS}") ? "{designs}" : url);
 if (!location.hash) location.hash = document.body.dataset.run;
 await start({{ module_or_path: "{program}" }});
 </script>

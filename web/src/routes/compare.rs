@@ -140,11 +140,10 @@ fn lineup_of_first() -> Lineup {
 /// Parses the run that supplies the shared fault list.
 fn read(text: &str) -> Result<Option<Scenario>, String> {
     match lab::without_lab_program(text) {
-        Ok(link) if link.scenario.design().is_some() => {
-            Err("A design cannot be compared with a protocol. Open its link in Play or in the Lab."
-                .into())
-        }
-        Ok(link) => Ok(Some(link.scenario)),
+        Ok(link) => match link.scenario.capabilities().can_compare() {
+            Ok(()) => Ok(Some(link.scenario)),
+            Err(why) => Err(format!("This run cannot be shown here, because {why}.")),
+        },
         Err(why) => match ProtocolId::variant(text) {
             Some((protocol, _)) => {
                 let plain = Draft::new(protocol, PARTICIPANTS);

@@ -5,13 +5,13 @@ use std::rc::Rc;
 use coordinator_core::{
     lab::TEMPLATES,
     protocol::Program,
-    scenario::{Link, Scenario},
+    scenario::{Link, LinkError, Scenario},
     simulate::is_recorded,
 };
 use coordinator_learn::solution::Slot;
 
 use crate::routes::{
-    COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, PROGRAM_ROUTE, Route, STAGE_ROUTE, Screen, design,
+    COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, PROGRAM_ROUTE, Route, STAGE_ROUTE, Screen, design, link,
     other_page, saga,
 };
 
@@ -105,7 +105,10 @@ pub fn parse(fragment: &str) -> Opened {
 /// # Errors
 /// Returns a clause that explains the problem.
 pub fn playable(text: &str) -> Result<Link, String> {
-    let link = Link::parse(text).map_err(|why| why.to_string())?;
+    Link::parse(text).map_err(|why| why.to_string()).and_then(if_recorded)
+}
+
+fn if_recorded(link: Link) -> Result<Link, String> {
     if is_recorded(&link.scenario) {
         return Ok(link);
     }
@@ -115,10 +118,12 @@ pub fn playable(text: &str) -> Result<Link, String> {
 
 /// Like [`playable`], for pages that play recordings but not programs in the Lab's language.
 pub(super) fn without_lab_program(text: &str) -> Result<Link, String> {
-    Link::parse_without_program(text).or_else(|why| match playable(text) {
-        Ok(link) if !is_recording(&link.scenario) => Err(why.to_string()),
-        other => other,
-    })
+    match link::parse(text) {
+        Err(LinkError::Protocol(id)) if id == "program" => {
+            Link::parse_recording(text).map_err(|why| why.to_string()).and_then(if_recorded)
+        }
+        other => other.map_err(|why| link::describe(&why)),
+    }
 }
 
 /// Returns whether a run belongs to a program in another language.

@@ -54,7 +54,7 @@ pub fn open(address: &str, received: &str) -> Opening {
         return Opening::Page(page);
     }
     let route = route(received);
-    let mut state = match Link::parse_without_program(&route.run) {
+    let mut state = match routes::link::parse(&route.run) {
         Ok(link) => State::new(&link),
         Err(error) => {
             let problem = Some(unread(received, &error));
@@ -95,7 +95,7 @@ pub fn actions(received: &str) -> Vec<Action> {
 
 /// Returns the action that opens a pasted link. A link with a cursor does not start playback.
 pub fn action(received: &str, play: bool) -> Action {
-    match Link::parse_without_program(&route(received).run) {
+    match routes::link::parse(&route(received).run) {
         Ok(link) => Action::Open { play: play && link.cursor.is_none(), link: Box::new(link) },
         Err(error) => Action::CannotOpen(unread(received, &error)),
     }
@@ -107,7 +107,7 @@ fn unread(received: &str, error: &LinkError) -> Problem {
         LinkError::Protocol(id) if id == "lab" || id == "program" => {
             "this link contains a program, so it must be opened in the Lab".into()
         }
-        error => error.to_string(),
+        error => routes::link::describe(error),
     };
     Problem { received: received.into(), why, suggestion: error.suggestion() }
 }

@@ -34,16 +34,17 @@ pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 
 /// Returns the function that arranges the picture of a run, if its protocol has one.
 pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
-    if trace.setup.design().is_some() {
-        Some(design::arrange)
-    } else if pre_commits::applies(trace) {
-        Some(three_phase::arrange)
-    } else if StoredVotes::applies(&trace.setup) {
-        Some(paxos::arrange)
-    } else if trace.scenario.info().family == ProtocolFamily::Transactions {
-        Some(store::arrange)
-    } else {
-        saga::arranger(trace)
+    match trace.scenario.capabilities().family() {
+        Some(ProtocolFamily::AtomicCommit) if pre_commits::applies(trace) => {
+            Some(three_phase::arrange)
+        }
+        Some(ProtocolFamily::AtomicCommit) if StoredVotes::applies(&trace.setup) => {
+            Some(paxos::arrange)
+        }
+        Some(ProtocolFamily::AtomicCommit) => None,
+        Some(ProtocolFamily::Transactions) => Some(store::arrange),
+        Some(ProtocolFamily::Saga) => saga::arranger(trace),
+        None => Some(design::arrange),
     }
 }
 

@@ -45,3 +45,5 @@ pub mod embed_dialog {
 pub mod qr_dialog {
     pub use super::share::run::ShareRun as QrDialog;
 }
+
+pub use share::homework;

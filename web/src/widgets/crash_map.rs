@@ -88,7 +88,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
     let setup = &run.trace.setup;
     let named = added.as_ref().and_then(|(name, restart)| Some((setup.named(name)?, *restart)));
     let target = crash_target(setup).unwrap_or(ProcessId(0));
-    let (process, restart) = named.unwrap_or_else(|| (target, run.is_design()));
+    let (process, restart) = named.unwrap_or_else(|| (target, run.capabilities().needs_restarts()));
     let moves = (*moving).as_ref().filter(|_| adding_to.as_ref() != Some(run));
     // While a moment plays, the map stays that of the original run, so that the user can try its other moments.
     let playing =
@@ -138,8 +138,8 @@ fn choices(run: &Run, may_move: bool, chosen: Choice, on_choose: &Callback<Choic
     let setup = &run.trace.setup;
     let added =
         [false, true].into_iter().flat_map(|it| setup.ids().map(move |id| Choice::Add(id, it)));
-    // The roles of a design always restart.
-    let added = added.filter(|it| !run.is_design() || matches!(it, Choice::Add(_, true)));
+    let needs_restarts = run.capabilities().needs_restarts();
+    let added = added.filter(|choice| !needs_restarts || matches!(choice, Choice::Add(_, true)));
     let all: Vec<_> = may_move.then_some(Choice::Move).into_iter().chain(added).collect();
     let label = |choice: &Choice| match *choice {
         Choice::Move => MOVE.into(),

@@ -26,7 +26,7 @@ pub fn dashboard(at: &Rc<AtCursor>, convention: Convention, dispatch: &Dispatch)
                 <Faults at={at.clone()} dispatch={dispatch.clone()} />
                 <p class="about">{ "Or click the coloured bar. It shows what a crash at each moment leads to." }</p>
             </div>
-            if !at.run.is_design() {
+            if at.run.capabilities().has_costs() {
                 <div class="side-card">
                     <h3>{ format!("Cost with N = {}", participants(&at.run)) }</h3>
                     <Counters at={at.clone()} {convention} />

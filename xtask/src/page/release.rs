@@ -95,10 +95,8 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
 
     // Higher levels make the worker neither faster nor smaller after compression.
     let runner = site.join(runner::FOLDER);
-    let mut modules = vec![
-        ("worker_bg.wasm", site, &["-O1"][..]),
-        (runner::WASM, &runner, &["-O1"]),
-    ];
+    let mut modules =
+        vec![("worker_bg.wasm", site, &["-O1"][..]), (runner::WASM, &runner, &["-O1"])];
     // Rebuilding the control flow and repeating the passes take seconds, which is worthwhile only for the first load.
     let for_first_load = [&["--flatten", "--rereloop", "-Oz"], FOR_SIZE, &["--converge"]].concat();
     modules.push(("app_bg.wasm", &assets, &for_first_load));

@@ -16,7 +16,12 @@ pub(super) struct Chunks {
 impl Chunks {
     /// Writes `NAME.wasm`, the chunks and their loader into a folder. This needs the linker's relocations, which
     /// wasm-bindgen removes, so it has to run first.
-    pub(super) fn split(environment: &Environment, name: &str, module: &Path, folder: &Path) -> Result<Self> {
+    pub(super) fn split(
+        environment: &Environment,
+        name: &str,
+        module: &Path,
+        folder: &Path,
+    ) -> Result<Self> {
         let mut command = environment.command("wasm-split-cli")?;
         command.arg(module).arg(folder).args(["--out-name", name]);
         run_if_changed(&mut command, module, &folder.join(name).with_extension("wasm"))?;

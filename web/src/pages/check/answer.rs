@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::{Link, Scenario};
+use coordinator_core::scenario::Scenario;
 use yew::prelude::*;
 
 use super::{
@@ -82,7 +82,7 @@ fn applies(answer: &Answer, asked: &Scenario, current: &Scenario) -> bool {
     let is_example = |link: &String| {
         (asked.protocol, &asked.options, &asked.script, &asked.program)
             == (current.protocol, &current.options, &current.script, &current.program)
-            || Link::parse_without_program(link).is_ok_and(|it| it.scenario == *current)
+            || crate::routes::link::parse(link).is_ok_and(|it| it.scenario == *current)
     };
     asked == current || answer.link.as_ref().is_some_and(is_example)
 }

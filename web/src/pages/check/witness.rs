@@ -119,7 +119,7 @@ struct FoundCauseProps {
 #[component]
 fn FoundCause(props: &FoundCauseProps) -> Html {
     let found = use_memo((props.link.clone(), props.report.clone()), |(link, report)| {
-        let run = Run::of(&Link::parse_without_program(link).ok()?.scenario);
+        let run = Run::of(&crate::routes::link::parse(link).ok()?.scenario);
         if let Some(report) = report {
             run.explain(&report.asked_properties(run.scenario()));
         }
@@ -139,7 +139,7 @@ fn FoundCause(props: &FoundCauseProps) -> Html {
 #[component]
 fn FoundEvents(props: &FoundEventsProps) -> Html {
     let found = use_memo(props.link.clone(), |link| {
-        let link = Link::parse_without_program(link).ok()?;
+        let link = crate::routes::link::parse(link).ok()?;
         Some((Rc::new(Run::of(&link.scenario)), link.cursor))
     });
     let cursor = use_state_eq(|| None::<u32>);

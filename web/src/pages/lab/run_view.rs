@@ -91,7 +91,7 @@ pub(super) fn RunView(props: &RunViewProps) -> Html {
         <>
             <div class="run-head">
                 { tabs("Diagram", &all) }
-                if !state.run.is_design() { <Counters at={at.clone()} convention={CONVENTION} /> }
+                if state.run.capabilities().has_costs() { <Counters at={at.clone()} convention={CONVENTION} /> }
                 { props.children.clone() }
             </div>
             <div class="run-body">

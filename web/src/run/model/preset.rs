@@ -262,7 +262,7 @@ fn exposing_mistakes(mut faults: Faults, scenario: &Scenario) -> Faults {
 
 /// Simulates the run that a search found.
 fn witness(checked: &Checked) -> Option<Trace> {
-    let link = Link::parse_without_program(checked.report.link.as_ref()?).ok()?;
+    let link = crate::routes::link::parse(checked.report.link.as_ref()?).ok()?;
     Some(simulate(&link.scenario))
 }
 

@@ -12,7 +12,7 @@ use coordinator_core::{
     fault::Nature,
     num::bounded,
     protocol::{ProcessId, WorkOutcome},
-    scenario::{Entry, FIRST, Fault, Scenario, entry_of, origin_of},
+    scenario::{Capabilities, Entry, FIRST, Fault, Scenario, entry_of, origin_of},
     simulate::{simulate, simulate_first_run},
     story::{Beat, Explanation},
     trace::Trace,
@@ -23,7 +23,10 @@ use super::{
     markers::{Marker, MarkerKind, markers, with_violation},
     timeline::Timeline,
 };
-use crate::run::picture::{self, Arranger};
+use crate::{
+    routes,
+    run::picture::{self, Arranger},
+};
 
 /// A simulated scenario. Share it through an `Rc`, so that equal runs can be recognised by pointer.
 #[derive(Clone, Debug)]
@@ -115,7 +118,13 @@ impl Run {
         &self.trace.scenario
     }
 
-    /// Returns whether the run is one of a service design, which has no votes, decisions or costs.
+    /// Returns the operations that apply to the run.
+    pub(crate) fn capabilities(&self) -> Capabilities<'_> {
+        self.scenario().capabilities()
+    }
+
+    /// Returns whether the run is one of a service design, for text and links that name it. To decide what to offer, use
+    /// [`Self::capabilities`].
     pub(crate) fn is_design(&self) -> bool {
         self.scenario().design().is_some()
     }
@@ -183,7 +192,7 @@ impl Run {
             return self.name().into();
         }
         // The failures of a workflow's tasks are neither votes nor faults, so a count would mislead.
-        if scenario.program.as_ref().is_some_and(|program| program.workflow().is_some()) {
+        if routes::lab::is_workflow(scenario) {
             return format!("A run of {}", self.name());
         }
         let faults = narrate::faults(&self.trace);

@@ -10,7 +10,7 @@ mod service;
 mod tests;
 
 use coordinator_core::{
-    protocol::{ProcessId, ProtocolFamily, Role},
+    protocol::{ProcessId, Role},
     trace::{End, Trace},
 };
 
@@ -21,15 +21,13 @@ const STYLE: &[&str] = &[include_str!("saga.css")];
 
 /// Returns the arranger of a saga's picture. A program that has neither shape keeps the plain view.
 pub(super) fn arranger(trace: &Trace) -> Option<Arranger> {
-    let (setup, scenario) = (&trace.setup, &trace.scenario);
-    let (leaders, services) = (setup.leaders(), setup.workers());
+    let setup = &trace.setup;
+    let leaders = setup.leaders();
+    let services = setup.workers();
+
     let is_alone = |id| setup.on_host_of(id).len() == 1;
     let has_a_part = |id| is_alone(id) && (leaders.contains(id) || services.contains(id));
-    if scenario.info().family != ProtocolFamily::Saga
-        || leaders.is_empty()
-        || services.is_empty()
-        || !setup.ids().all(has_a_part)
-    {
+    if leaders.is_empty() || services.is_empty() || !setup.ids().all(has_a_part) {
         return None;
     }
     if !setup.with_role(Role::Bus).is_empty() {

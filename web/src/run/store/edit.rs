@@ -101,10 +101,9 @@ impl State {
         let place = draft.interventions.len();
         let by_hand = matches!(trigger, Trigger::Step(_));
         draft.interventions.push(Intervention { trigger, fault });
-        // The rules of a design cannot be judged while a role stays down.
         if let Fault::Crash(role) = fault
             && by_hand
-            && self.run.is_design()
+            && self.run.capabilities().needs_restarts()
         {
             let trigger = Trigger::Step(self.cursor.max(1) + 1);
             draft.interventions.push(Intervention { trigger, fault: Fault::Recover(role) });

@@ -93,7 +93,7 @@ fn everything(
 ) -> Vec<(String, Action)> {
     let mut all = repairs(run);
     let what_if = safeguard.and_then(|it| {
-        Some((it.question.clone(), open(Link::parse_without_program(&it.link).ok()?.scenario)))
+        Some((it.question.clone(), open(routes::link::parse(&it.link).ok()?.scenario)))
     });
     let fix = fix.map(|it| (next_actions::label_of_fix(run, it), open(it.scenario().clone())));
     if let Some(main) = fix.or(what_if) {

@@ -44,7 +44,7 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
                 { presenting(dispatch) }
             </ul>
             <ul>
-                if run.is_design() {
+                if run.capabilities().can_compare().is_err() {
                     <li><DesignLink run={run.clone()} /></li>
                 } else {
                     <li><a href={comparison(&code)}>{ "Compare this run with another protocol" }</a></li>

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::{
     hooks::use_listener::use_listener,
     platform::{
-        files, page,
+        chunks, files, page,
         worker::{Answer, WorkerHandle},
     },
     routes,
@@ -72,10 +72,13 @@ fn open_json(text: String, place: String, dispatch: &Dispatch, worker: &WorkerHa
 
 /// Opens a link here, or on the page that it belongs to, such as the Lab.
 fn open_link(link: &str, dispatch: &Dispatch) {
-    match routes::other_page(link) {
-        Some(url) => page::navigate(&url),
-        None => dispatch.dispatch(opening::action(link, false)),
+    if let Some(url) = routes::other_page(link) {
+        return page::navigate(&url);
     }
+
+    let dispatch = dispatch.clone();
+    let text = link.to_owned();
+    chunks::with_code_for(link, move || dispatch.dispatch(opening::action(&text, false)));
 }
 
 fn refusal(received: String, place: &str, why: &str) -> Action {

@@ -1,6 +1,7 @@
 //! The Share dialog: a link, and tabs for downloads, embed code, a QR code and homework.
 
 pub(crate) mod embed;
+pub mod homework;
 pub(crate) mod qr;
 pub(crate) mod run;
 

@@ -21,7 +21,7 @@ pub fn event_terms(at: &AtCursor) -> Html {
     let trace = &at.run.trace;
     let events = at.cursor.checked_sub(1).map(|step| trace.events_of(step));
     let mut terms = Vec::new();
-    if at.cursor == 0 && !at.run.is_design() {
+    if at.cursor == 0 && at.run.capabilities().family().is_some() {
         let scenario = at.run.scenario();
         let variant = scenario.info().variant_of(&scenario.options);
         terms.push((of_variant(variant.id), variant.name));
@@ -60,7 +60,7 @@ fn of_event<'a>(event: &'a Event, trace: &'a Trace) -> Option<(&'static str, &'a
     let family = trace.scenario.info().family.info();
     Some(match event {
         Event::Began | Event::Sent { .. } | Event::Received { .. } | Event::Wrote { .. }
-            if trace.setup.design().is_some() =>
+            if trace.scenario.capabilities().family().is_none() =>
         {
             return None;
         }

@@ -46,7 +46,9 @@ pub fn inspector(
 ) -> Html {
     let (details, family) = (state.details(), state.run.scenario().info().family);
     let Details { panel: Some(chosen), diagram } = details else { return html! {} };
-    let (chosen, has_costs) = (available(chosen, &state.run), !state.run.is_design());
+    let chosen = available(chosen, &state.run);
+    let has_costs = state.run.capabilities().has_costs();
+
     html! {
         <section class="inspector" aria-label="Inspector">
             <style>{ STYLE }</style>
@@ -104,7 +106,7 @@ pub fn panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, worker: &Wor
 
 /// Returns the panel to show for one that a link or an earlier run has opened.
 fn available(panel: Panel, run: &Run) -> Panel {
-    if run.is_design() && panel.is_about_costs() { Panel::Verdict } else { panel }
+    if !run.capabilities().has_costs() && panel.is_about_costs() { Panel::Verdict } else { panel }
 }
 
 /// Renders the description of a library run.

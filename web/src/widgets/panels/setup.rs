@@ -53,12 +53,12 @@ pub fn SetupPanel(props: &SetupPanelProps) -> Html {
     html! {
         <div class="panel setup">
             { faults(run, dispatch, worker) }
-            if run.is_design() {
-                <p>{ "The source of the design sets everything else. " }<DesignLink run={run.clone()} /></p>
-            } else {
+            if run.capabilities().has_settings() {
                 { participants_and_votes(&choices) }
                 { protocol_choices(&choices) }
                 { times(&choices) }
+            } else {
+                <p>{ "The source of the design sets everything else. " }<DesignLink run={run.clone()} /></p>
             }
         </div>
     }

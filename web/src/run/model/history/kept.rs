@@ -82,7 +82,7 @@ pub(super) mod as_code {
         deserializer: D,
     ) -> Result<Scenario, D::Error> {
         let code = String::deserialize(deserializer)?;
-        Link::parse_without_program(&code).map(|link| link.scenario).map_err(D::Error::custom)
+        crate::routes::link::parse(&code).map(|link| link.scenario).map_err(D::Error::custom)
     }
 }
 

@@ -83,7 +83,7 @@ impl<'a> Plan<'a> {
             vec![Part::group(if is_list { "saga-plan is-list" } else { "saga-plan" }, steps)];
         if room.detail != Detail::Tiny
             && room.width >= LOGGED
-            && self.at.run.scenario().program.as_ref().is_some_and(|it| it.workflow().is_none())
+            && self.at.run.capabilities().has_source()
         {
             body.push(service::log(self.at, self.leader()).with("saga-log"));
         }

@@ -168,8 +168,7 @@ impl<'a> Service<'a> {
                 .then(|| (Tone::Wrong, "Wrong".into()));
         }
         // The author of a program knows its states by their own names.
-        let is_own =
-            self.at.run.scenario().program.as_ref().is_some_and(|it| it.workflow().is_none());
+        let is_own = self.at.run.capabilities().has_source();
         let (done, undone) = self.effect.map_or(PLAIN, |it| (it.done, it.undone));
         let any = |test: fn(&Row) -> bool| self.steps().any(|(_, row)| test(row));
         let (tone, state) = match () {

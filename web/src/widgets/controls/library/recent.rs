@@ -5,7 +5,7 @@ use yew::prelude::*;
 use super::{LibraryProps, POPOVER};
 use crate::{
     hooks::use_recent_runs,
-    platform::media::reduced_motion,
+    platform::{chunks, media::reduced_motion},
     run::{
         model::recent_runs::{RecentRun, RecentRuns},
         opening,
@@ -36,7 +36,11 @@ pub(super) fn YourRuns(props: &LibraryProps) -> Html {
         let open = {
             let (dispatch, code) = (props.dispatch.clone(), run.code.clone());
             Callback::from(move |_: MouseEvent| {
-                dispatch.dispatch(opening::action(&code, !reduced_motion()));
+                let dispatch = dispatch.clone();
+                let text = code.clone();
+                chunks::with_code_for(&code, move || {
+                    dispatch.dispatch(opening::action(&text, !reduced_motion()));
+                });
             })
         };
         let remove = {

@@ -3,12 +3,12 @@
 use coordinator_core::scenario::Link;
 use yew::prelude::*;
 
-use super::{ShareDialog, SharedLink, embed::EmbedRun};
+use super::{ShareDialog, SharedLink, embed::EmbedRun, homework::Homework};
 use crate::{
     hooks::use_address,
     platform::worker::WorkerHandle,
     run::store::{Action, Dispatch, State},
-    widgets::{controls::export_formats::ExportFormats, task_builder::TaskBuilder},
+    widgets::controls::export_formats::ExportFormats,
 };
 
 /// The properties of [`ShareRun`].
@@ -46,13 +46,7 @@ pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
     };
     let embed = html! { <EmbedRun run={run.clone()} view={state.view} {dispatch} /> };
     let (homework_url, setter) = ((*task_url).clone(), task_url.setter());
-    let homework = html! {
-        <>
-            <p>{ "Students inject faults into this run to reach your goal, and send back a link to their answer." }</p>
-            <TaskBuilder run={run.clone()} on_link={move |url| setter.set(url)} />
-        </>
-    };
-    // A goal cannot name the rules of a design.
-    let homework = (!run.is_design()).then_some(homework);
+    let homework = html! { <Homework run={run.clone()} on_link={move |url| setter.set(url)} /> };
+    let homework = run.capabilities().can_have_goal().is_ok().then_some(homework);
     html! { <ShareDialog title="Share this run" {link} {downloads} {embed} {homework} {homework_url} {onclose} /> }
 }

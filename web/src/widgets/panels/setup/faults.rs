@@ -54,7 +54,7 @@ pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> H
                         { "Minimise" }
                     </button>
                 }
-                if !run.is_design() {
+                if run.capabilities().can_search().is_ok() {
                     <button type="button" onclick={check(dispatch)}
                         title="Opens this protocol and its options in the model checker">
                         { "Check every schedule" }
@@ -84,7 +84,7 @@ fn shrink(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> Callback<Mou
 
 fn shrunk(of: &Scenario, answer: Answer) -> Action {
     let why = match answer {
-        Ok(Reply::Shrunk(shrunk)) => match Link::parse_without_program(&shrunk.link) {
+        Ok(Reply::Shrunk(shrunk)) => match crate::routes::link::parse(&shrunk.link) {
             Ok(link) => {
                 let (of, to) = (of.clone().into(), link.scenario.into());
                 return Action::Shrunk { of, to, words: shrunk.sentence.into() };

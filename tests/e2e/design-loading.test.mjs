@@ -1,0 +1,84 @@
+// The code for service designs is downloaded only for a run that has one.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { openShare } from './harness/header.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, endsAs } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const KINDS = readFileSync(new URL('../protocols/run_kinds.txt', import.meta.url), 'utf8');
+const DESIGN = KINDS.split('design #/play/')[1].trim();
+/** A message of the design compiler. */
+const COMPILER = 'A design can be at most';
+
+/** @param {Page} page */
+const showsDesign = (page) => page.locator('.design-value').first().waitFor();
+
+/**
+ * Returns a function that tells whether a module that the page itself has fetched contains the design compiler.
+ * @param {Page} page
+ */
+function watchModules(page) {
+  /** @type {Set<string>} */
+  const urls = new Set();
+  page.on('request', (request) => urls.add(request.url()));
+
+  return async () => {
+    const modules = [...urls].filter((url) => url.endsWith('.wasm') && !url.includes('worker'));
+    const contents = await Promise.all(modules.map(async (url) => Buffer.from(await (await fetch(url)).arrayBuffer())));
+    return contents.some((content) => content.includes(COMPILER));
+  };
+}
+
+suite('the code for designs', (test) => {
+  for (const route of ['#/play/', 'embed.html#/embed/']) {
+    test(`reaches ${route} only with a design`, async ({ page, open }) => {
+      const hasCompiler = watchModules(page);
+      await open(`${route}2pc-coordinator-crash@999`);
+      await endsAs(page, 'Blocked');
+      assert.equal(await hasCompiler(), false);
+
+      await page.evaluate((hash) => { location.hash = hash; }, route.slice(route.indexOf('#')) + DESIGN);
+      await showsDesign(page);
+      assert.equal(await hasCompiler(), true);
+    });
+  }
+
+  test('is loaded for a design in the undo history', async ({ page, open }) => {
+    await open(`#/play/${DESIGN}`);
+    await showsDesign(page);
+    await page.evaluate(() => { location.hash = '#/play/2pc-coordinator-crash@999'; });
+    await endsAs(page, 'Blocked');
+
+    await page.reload();
+    await endsAs(page, 'Blocked');
+    // Undo does nothing until the history is back.
+    await eventually(async () => {
+      await page.locator('main').press('Control+z');
+      assert.notEqual(await page.locator('.design-value').count(), 0);
+    });
+  });
+
+  test('is part of a run that is saved as one file', async ({ page, open, browserContext, expectProblem }) => {
+    expectProblem(/request to another origin: file:/);
+    await open(`#/play/${DESIGN}`);
+    await openShare(page, 'Embed');
+    const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save as HTML').click()]);
+    const path = `${await download.path()}.html`;
+    await download.saveAs(path);
+
+    const file = await (await browserContext({ offline: true })).newPage();
+    await file.goto(pathToFileURL(path).href);
+    await showsDesign(file);
+  });
+
+  test('has an error if its download fails', async ({ page, open, expectProblem }) => {
+    expectProblem(/split_designs\.wasm|Failed to fetch/);
+    await page.route('**/split_designs.wasm', (route) => route.abort());
+    await open(`#/play/${DESIGN}`);
+    await page.getByText(/code for service designs failed to load/).waitFor();
+  });
+});

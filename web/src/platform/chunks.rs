@@ -1,0 +1,40 @@
+//! Loads chunks that only some runs or dialogs need. The entry points in `bin` define them, and register their loaders.
+
+use std::{cell::Cell, future::Future, pin::Pin};
+
+use wasm_bindgen_futures::spawn_local;
+
+use crate::routes::link;
+
+/// Downloads a chunk, unless it has been loaded. The future returns `None` if the download fails.
+pub type Loader<T> = fn() -> Pin<Box<dyn Future<Output = Option<T>>>>;
+
+thread_local! {
+    static DESIGNS: Cell<Option<Loader<()>>> = const { Cell::new(None) };
+}
+
+/// Sets the loader of the chunk that calls [`link::enable_designs`].
+pub fn register_designs(loader: Loader<()>) {
+    DESIGNS.set(Some(loader));
+}
+
+/// Loads the code for service designs. Returns `false` if the download fails.
+pub(crate) async fn load_designs() -> bool {
+    match DESIGNS.get() {
+        Some(load) => load().await.is_some(),
+        None => true,
+    }
+}
+
+/// Calls `open` at once, or after loading the code for designs if the URL has one. After a failed download, `open`
+/// gets an error when it parses the link.
+pub(crate) fn with_code_for(address: &str, open: impl FnOnce() + 'static) {
+    if !link::awaits_designs(address) {
+        return open();
+    }
+
+    spawn_local(async {
+        load_designs().await;
+        open();
+    });
+}
