@@ -10,8 +10,8 @@ const ARCHITECTURE: &str = "ARCHITECTURE.md";
 const HEADING: &str = "## Boundaries";
 /// The search engine, which the core knows as a module and which is a crate of its own.
 const CHECKER: &str = "checker";
-/// What every module may use, and whose row says so.
-const EVERYWHERE: &str = "num";
+/// The modules that every other may use, as their rows say.
+const EVERYWHERE: [&str; 2] = ["num", "words"];
 /// The deprecated aliases, which may refer to every module and which every module may re-export.
 const ALIASES: &str = "compat";
 
@@ -58,7 +58,9 @@ pub(crate) fn broken_boundaries(sources: &[Source]) -> Vec<Complaint> {
             let text = format!("`{own}` has no row under \"{HEADING}\" in {ARCHITECTURE}: add it");
             complaints.push(source.complaint(1, &text));
         }
-        let foreign = |known: &String| *known != own && known != EVERYWHERE && known != ALIASES;
+        let foreign = |known: &String| {
+            *known != own && !EVERYWHERE.contains(&known.as_str()) && known != ALIASES
+        };
         for (line, known) in known_modules(source).into_iter().filter(|(_, it)| foreign(it)) {
             if row.is_some_and(|row| !row.may_know.contains(&known)) {
                 let text = format!(
