@@ -160,10 +160,10 @@ pub(super) fn headline(workflow: &Workflow, finding: &Finding) -> Option<String>
     };
 
     let clauses: Vec<String> = clauses.into_iter().map(|(_, text)| text).collect();
-    Some(match clauses.split_last() {
-        None => format!("Even if no call fails, {harm}"),
-        Some((only, [])) => format!("If {only}, {harm}"),
-        Some((last, rest)) => format!("If {} and {last}, {harm}", rest.join(", ")),
+    Some(if clauses.is_empty() {
+        format!("Even if no call fails, {harm}")
+    } else {
+        format!("If {}, {harm}", crate::words::listed(&clauses, "and"))
     })
 }
 

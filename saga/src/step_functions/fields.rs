@@ -226,7 +226,7 @@ pub(super) fn inputs(rule: &Node, all: &mut Vec<String>) {
         match &*entry.key {
             "Variable" | "Condition" => all.push(text(&entry.value)),
             "And" | "Or" | "Not" => {
-                entry.value.one_or_many().iter().for_each(|operand| inputs(operand, all))
+                entry.value.one_or_many().iter().for_each(|operand| inputs(operand, all));
             }
             _ => {}
         }
