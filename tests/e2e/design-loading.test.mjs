@@ -55,7 +55,7 @@ suite('the code for designs', (test) => {
 
     await page.reload();
     await endsAs(page, 'Blocked');
-    // Undo does nothing until the history is back.
+    // Undo does nothing until the history is restored.
     await eventually(async () => {
       await page.locator('main').press('Control+z');
       assert.notEqual(await page.locator('.design-value').count(), 0);

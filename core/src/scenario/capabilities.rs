@@ -65,7 +65,8 @@ impl Capabilities<'_> {
         if self.kind.has_decisions() {
             return Ok(());
         }
-        Err("a design has its own search: check it in the Lab, or use `coordinator design check`")
+        Err("a service design has its own search: \
+             check it in the Lab, or use `coordinator design check`")
     }
 
     /// Checks that the model checker can search every schedule of the run.

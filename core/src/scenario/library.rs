@@ -183,8 +183,8 @@ impl Entry {
     /// # Panics
     /// Never: a test reads every entry.
     pub fn scenario(&self) -> Scenario {
-        // With `expect` a page has what prints every error of a text for programmers, too.
-        let Ok(scenario) = Scenario::from_text_without_program(self.text) else {
+        // `expect` would link the `Debug` code of every error into the page.
+        let Ok(scenario) = Scenario::read(self.text, Some(&super::program::WORKFLOWS), None) else {
             panic!("the library holds only valid runs");
         };
         scenario

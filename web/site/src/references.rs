@@ -116,7 +116,7 @@ impl References<'_> {
     /// Verifies that the test `FILE#FUNCTION` exists and returns its name.
     fn test(&self, reference: &str) -> Result<String, String> {
         let (file, function) = reference.split_once('#').ok_or_else(|| {
-            format!("invalid test reference `{reference}`: write it as `test:tests/protocols/conformance/costs.rs#name`")
+            format!("invalid test reference `{reference}`: write it as `test:tests/protocols/conformance/cost.rs#name`")
         })?;
         let text = fs::read_to_string(self.root.join(file))
             .map_err(|_| format!("there is no file `{file}`"))?;

@@ -13,6 +13,7 @@ use yew::prelude::*;
 
 use crate::{
     app::unseen::Unseen,
+    hooks::use_kept_visit::load_code_for_history,
     pages::{
         check::{self, CheckProps},
         present::{Present, PresentProps},
@@ -43,6 +44,8 @@ pub struct Later {
     /// Mounts the background work: updating the URL, saving runs and importing files.
     pub unseen: fn(CheckProps, AttrValue) -> Html,
     pub(super) widget: fn(Lazy) -> Html,
+    /// Loads any further code that the background work needs. The future returns `false` if that fails.
+    prepare: fn() -> Pin<Box<dyn Future<Output = bool>>>,
 }
 
 impl Later {
@@ -53,6 +56,7 @@ impl Later {
             present: |props| html! { <Present ..props /> },
             unseen: |page, opened_by| html! { <Unseen {page} {opened_by} /> },
             widget,
+            prepare: || Box::pin(load_code_for_history()),
         };
         &VIEWS
     }
@@ -94,7 +98,10 @@ impl Source {
 
     /// Waits until the views have loaded or failed to load.
     pub async fn arrival(self) -> Arrival {
-        (self.0)().await.map_or(Arrival::Missing, Arrival::Here)
+        match (self.0)().await {
+            Some(views) if (views.prepare)().await => Arrival::Here(views),
+            _ => Arrival::Missing,
+        }
     }
 }
 

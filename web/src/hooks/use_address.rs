@@ -3,6 +3,7 @@
 use std::{cell::RefCell, future::Future, pin::Pin, rc::Rc};
 
 use gloo_timers::callback::Timeout;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
@@ -65,10 +66,15 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
         }
     });
     let hear = use_callback((), move |(): (), ()| {
-        // Until then the URL counts as unhandled, so it is not overwritten. A later URL cancels this one.
+        if !routes::link::awaits_designs(&received()) {
+            return open.emit(());
+        }
+
+        // While the code loads, the URL counts as unhandled, so it is not overwritten. A later URL cancels this one.
         let open = open.clone();
         let fragment = page::fragment();
-        chunks::with_code_for(&received(), move || {
+        spawn_local(async move {
+            chunks::load_designs().await;
             if page::fragment() == fragment {
                 open.emit(());
             }

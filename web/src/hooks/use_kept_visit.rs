@@ -1,7 +1,6 @@
 //! Saves the undo history, branches and fault matrix results in session storage.
 
 use coordinator_worker::messages::Reply;
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::use_fault_matrix::FaultMatrixHandle;
@@ -21,11 +20,19 @@ use crate::{
 const VISIT: &str = "coordinator-visit-1";
 const MATRIX: &str = "coordinator-matrix-1";
 
+/// Loads the code for designs if the stored history may need it. Returns `false` if the download fails.
+///
+/// This must succeed before [`use_kept_history`] runs, which replaces a history that it cannot read.
+pub(crate) async fn load_code_for_history() -> bool {
+    let is_unreadable =
+        storage::read_in_tab(VISIT).is_some_and(|text| Visit::of_text(&text).is_none());
+    !is_unreadable || chunks::load_designs().await
+}
+
 /// Saves the undo history and branches, and restores them after a reload. Returns whether restoring has finished.
 #[hook]
 pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
     let is_taken_up = use_state_eq(|| false);
-    let is_loading = use_mut_ref(|| false);
     let shown = (state.history.clone(), state.run.clone(), *is_taken_up);
     let (now, setter) = (state.clone(), is_taken_up.setter());
     use_effect_with(shown, move |(_, _, is_taken_up)| {
@@ -33,27 +40,10 @@ pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
             storage::keep_in_tab(VISIT, &now.visit());
             return;
         }
-        if *is_loading.borrow() {
-            return;
-        }
-
-        let Some(text) = storage::read_in_tab(VISIT) else { return setter.set(true) };
-        let is_readable = Visit::of_text(&text).is_some();
-        let resume = move || {
+        if let Some(text) = storage::read_in_tab(VISIT) {
             now.dispatch(Action::Resume(text.into()));
-            setter.set(true);
-        };
-        if is_readable {
-            return resume();
         }
-
-        // The history may have a design. If its code fails to load, the stored history is left for the next reload.
-        is_loading.replace(true);
-        spawn_local(async move {
-            if chunks::load_designs().await {
-                resume();
-            }
-        });
+        setter.set(true);
     });
     *is_taken_up
 }

@@ -11,6 +11,8 @@ pub type Loader<T> = fn() -> Pin<Box<dyn Future<Output = Option<T>>>>;
 
 thread_local! {
     static DESIGNS: Cell<Option<Loader<()>>> = const { Cell::new(None) };
+    /// The number of calls of [`with_code_for`].
+    static REQUESTS: Cell<u32> = const { Cell::new(0) };
 }
 
 /// Sets the loader of the chunk that calls [`link::enable_designs`].
@@ -27,14 +29,19 @@ pub(crate) async fn load_designs() -> bool {
 }
 
 /// Calls `open` at once, or after loading the code for designs if the URL has one. After a failed download, `open`
-/// gets an error when it parses the link.
+/// gets an error when it parses the link. A later call cancels one that is still waiting.
 pub(crate) fn with_code_for(address: &str, open: impl FnOnce() + 'static) {
+    let request = REQUESTS.get().wrapping_add(1);
+    REQUESTS.set(request);
+
     if !link::awaits_designs(address) {
         return open();
     }
 
-    spawn_local(async {
+    spawn_local(async move {
         load_designs().await;
-        open();
+        if REQUESTS.get() == request {
+            open();
+        }
     });
 }

@@ -5,17 +5,15 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{CssStyleSheet, Response};
 
-/// The player's chunk for service designs. The page answers the player's request for it with its own copy.
-const DESIGNS: &str = "split_designs.wasm";
+/// The start of the file name of the player's chunk for service designs. The rest is a hash and the extension.
+const DESIGNS: &str = "split_designs-";
 
 /// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at `folder`. Returns
 /// `None` if an asset cannot be fetched.
 pub async fn one_file(address: &str, title: &str, folder: &str) -> Option<String> {
     let script = data_url("embed.js", "text/javascript").await?;
     let program = data_url("embed_bg.wasm", "application/wasm").await?;
-    // Only a release build has the chunk.
-    let designs =
-        if cfg!(in_parts) { data_url(DESIGNS, "application/wasm").await? } else { String::new() };
+    let designs = designs_url().await?;
 
     let style = style()?;
     let [address, title, folder] = [address, title, folder].map(escaped);
@@ -34,8 +32,9 @@ pub async fn one_file(address: &str, title: &str, folder: &str) -> Option<String
 <noscript>Enable JavaScript to play this run.</noscript>
 <script type="module">
 import start from "{script}";
+// The player fetches its chunk from the site, but this file has a copy.
 const fetchFile = fetch;
-window.fetch = (url) => fetchFile(String(url).endsWith("/{DESIGNS}") ? "{designs}" : url);
+window.fetch = (url, options) => fetchFile(String(url).includes("/{DESIGNS}") ? "{designs}" : url, options);
 if (!location.hash) location.hash = document.body.dataset.run;
 await start({{ module_or_path: "{program}" }});
 </script>
@@ -45,11 +44,24 @@ await start({{ module_or_path: "{program}" }});
     ))
 }
 
+/// Returns the chunk that the player's script names as a `data:` URL, or an empty string if this build has no chunks.
+async fn designs_url() -> Option<String> {
+    let script = JsFuture::from(fetch("embed.js").await?.text().ok()?).await.ok()?.as_string()?;
+    let Some((_, rest)) = script.split_once(DESIGNS) else { return Some(String::new()) };
+
+    let (hash, _) = rest.split_once('.')?;
+    data_url(&format!("{DESIGNS}{hash}.wasm"), "application/wasm").await
+}
+
+async fn fetch(name: &str) -> Option<Response> {
+    let answer = JsFuture::from(web_sys::window()?.fetch_with_str(name)).await.ok()?;
+    answer.dyn_into().ok().filter(Response::ok)
+}
+
 /// Fetches a file as a `data:` URL with the MIME type `kind`. The type is explicit because some hosts serve scripts
 /// with a type that browsers reject.
 async fn data_url(name: &str, kind: &str) -> Option<String> {
-    let answer = JsFuture::from(web_sys::window()?.fetch_with_str(name)).await.ok()?;
-    let answer: Response = answer.dyn_into().ok().filter(Response::ok)?;
+    let answer = fetch(name).await?;
     let content: web_sys::Blob = JsFuture::from(answer.blob().ok()?).await.ok()?.dyn_into().ok()?;
     let url = read_as_data_url(&Blob::from(content)).await.ok()?;
     let (_, content) = url.split_once(',')?;

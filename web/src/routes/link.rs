@@ -1,7 +1,7 @@
 //! Parses the runs that the playground can play.
 //!
 //! The code for service designs is in a chunk of its own. Until [`enable_designs`] has been called, a release build
-//! rejects their links. Call [`Link::parse_without_program`] only where that chunk is welcome, because it links them.
+//! rejects their links. [`Link::parse_without_program`] links that code, so Play and the embedded player must not call it.
 
 use std::cell::Cell;
 
@@ -12,8 +12,8 @@ type Parser = fn(&str) -> Result<Link, LinkError>;
 /// The parser before any chunk has loaded. Only a release build has chunks.
 const FIRST: Parser =
     if cfg!(in_parts) { Link::parse_without_design } else { Link::parse_without_program };
-/// The first character of a run's code.
-const VERSION: char = '1';
+/// The length from which a part of a URL can be the code of a design, which contains its source.
+const MIN_CODE_LENGTH: usize = 48;
 
 thread_local! {
     static WITH_DESIGNS: Cell<Option<Parser>> = const { Cell::new(None) };
@@ -48,7 +48,7 @@ fn is_unknown_design(error: &LinkError) -> bool {
 
 fn has_unknown_design(address: &str, parse: Parser) -> bool {
     let words = address.split(['/', ',', '?']).map(str::trim);
-    let mut codes = words.filter(|word| word.starts_with(VERSION));
+    let mut codes = words.filter(|word| word.len() >= MIN_CODE_LENGTH);
     codes.any(|code| parse(code).is_err_and(|error| is_unknown_design(&error)))
 }
 

@@ -122,7 +122,8 @@ fn write_player(environment: &Environment, site: &Path) -> Result<()> {
     run_if_changed(bindgen.arg("--keep-lld-exports"), &module, &work.join("embed_bg.wasm"))?;
     wasm::write_loader("embed", "embed", &work)?;
 
-    run(esbuild(environment, site)?.arg("--format=esm").arg(work.join("embed_loader.js")))?;
+    let flags = ["--format=esm", "--inject:./web/streaming.js"];
+    run(esbuild(environment, site)?.args(flags).arg(work.join("embed_loader.js")))?;
     // A run that is saved as one HTML file has this script as a `data:` URL, against which no other URL can be resolved.
     let flags = ["--format=esm", "--define:import.meta.url=document.baseURI"];
     run(esbuild(environment, site)?.args(flags).arg(work.join("embed.js")))?;
@@ -130,6 +131,17 @@ fn write_player(environment: &Environment, site: &Path) -> Result<()> {
     let flags = [FOR_SIZE, &["--strip-debug"]].concat();
     for name in chunks.all().chain(["embed_bg.wasm"]) {
         wasm::optimise(environment, &work.join(name), &flags, site)?;
+    }
+
+    // A chunk works only with its own main module. With a hash in its name, a cached player cannot get a newer one.
+    let version = hash(&fs::read(wasm::compiled("page", "embed"))?);
+    for name in chunks.all() {
+        let hashed = name.replace(".wasm", &format!("-{version}.wasm"));
+        fs::rename(site.join(name), site.join(&hashed))?;
+
+        for script in ["embed_loader.js", "embed.js"].map(|script| site.join(script)) {
+            fs::write(&script, fs::read_to_string(&script)?.replace(name, &hashed))?;
+        }
     }
     Ok(())
 }
