@@ -142,7 +142,7 @@ fn read(text: &str) -> Result<Option<Scenario>, String> {
     match lab::without_lab_program(text) {
         Ok(link) => match link.scenario.capabilities().can_compare() {
             Ok(()) => Ok(Some(link.scenario)),
-            Err(why) => Err(format!("Open this link in Play instead, because {why}.")),
+            Err(why) => Err(format!("This run cannot be opened here, because {why}.")),
         },
         Err(why) => match ProtocolId::variant(text) {
             Some((protocol, _)) => {
