@@ -1,4 +1,4 @@
-//! What becomes a TLA+ module, and what does not. `tests/oracles/tla` has the modules checked.
+//! Tests which programs can be exported to TLA+. `tests/oracles/tla` checks the exported modules.
 
 use coordinator_lab::TEMPLATES;
 
