@@ -6,9 +6,9 @@ if (!(SLOWDOWN >= 1)) throw new Error(`SLOWDOWN must be a number of at least 1, 
 
 /**
  * For how long. A wait ends as soon as what it waits for is there, so this is only spent on a failure; it is
- * long enough for a machine whose cores have other things to do.
+ * long enough for a machine whose cores have other things to do. `PATIENCE` sets another number of seconds.
  */
-export const PATIENCE_MS = 240_000 * SLOWDOWN;
+export const PATIENCE_MS = Number(process.env.PATIENCE || 240) * 1000 * SLOWDOWN;
 
 /**
  * Runs in the page. Raises the time limits of `web/runner/limits.js` so far that a busy machine never reaches one,
