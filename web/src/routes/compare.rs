@@ -262,6 +262,11 @@ pub(crate) fn isolation_table() -> String {
     format!("{}?{ISOLATION}", overview())
 }
 
+/// Returns the URL of the costs of a commit with 2 to 32 participants, relative to the site's root.
+pub fn cost_url(participants: usize) -> String {
+    format!("{COMPARE_PAGE}{OVERVIEW}?table=cost&n={}", participants.clamp(2, 32))
+}
+
 /// Returns the settings in a fragment's query, such as `shards=2`.
 fn pairs(fragment: &str) -> impl Iterator<Item = &str> {
     fragment.split_once('?').unwrap_or_default().1.split('&')
