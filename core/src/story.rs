@@ -52,7 +52,7 @@ pub use advice::Advice;
 pub use alternative::{Alternative, Alternatives};
 pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
-pub use crash_map::{CrashMap, CrashMapError, Moment, MovedCrash};
+pub use crash_map::{CrashMap, CrashMapError, CrashMapper, Moment, MovedCrash};
 use design::DesignNarrator;
 #[doc(hidden)]
 pub use design::design_story;
@@ -60,7 +60,7 @@ pub use fix::Fix;
 pub use outcome::Ending;
 #[doc(hidden)]
 pub use outcome::order::has_usual_steps;
-pub use safeguard::Safeguard;
+pub use safeguard::{Safeguard, SafeguardSearch};
 pub use source_mark::{SourceMark, SourceMarkKind};
 use store::Store;
 

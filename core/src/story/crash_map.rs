@@ -1,5 +1,6 @@
 //! Replays a run with a crash of one process after each of its steps.
 
+mod mapper;
 mod moved;
 
 use alloc::{format, string::String, vec::Vec};
@@ -19,14 +20,11 @@ use crate::{
     simulate::{anchored, recorded, simulate_to_end},
     trace::Trace,
 };
+pub use mapper::CrashMapper;
 pub use moved::MovedCrash;
 
-/// The limit on the number of moments times the length of the run. Runs of up to 500 steps get every moment.
-const MAX_PLANNED_STEPS: u32 = 250_000;
 /// The limit on the work of all replays, including their analysis. If they need more, fewer moments are tried.
 const MAX_WORK: u64 = 20_000_000;
-/// The number of moments to try first.
-const FIRST_MOMENTS: u32 = 8;
 const RULED_OUT: &str = "The assumptions of the design rule out this run.";
 const NOT_TRIED: &str = "This crash was not tried, because the earlier ones led to very long runs.";
 
@@ -89,34 +87,7 @@ impl CrashMap {
     /// # Errors
     /// If there is no such process, or the run already has the maximum number of interventions.
     pub fn of(trace: &Trace, process: &str, restart: bool) -> Result<Self, CrashMapError> {
-        let crash = Crash::new(process_of(trace, process)?, restart);
-        let mut map = Self::of_crash(anchored_run(trace).as_ref().unwrap_or(trace), &crash)?;
-        // The command line and the JavaScript module print this map, and have the whole sentence instead.
-        for moment in &mut map.moments {
-            moment.harm = None;
-        }
-        Ok(map)
-    }
-
-    fn of_crash(trace: &Trace, crash: &Crash) -> Result<Self, Invalid> {
-        let finest = trace.len().saturating_mul(trace.len()).div_ceil(MAX_PLANNED_STEPS).max(1);
-        // Each round halves the stride, so a map that reaches the limit is coarse rather than incomplete.
-        let mut stride = finest * (trace.len() / finest / FIRST_MOMENTS).max(1).next_power_of_two();
-        let (mut moments, mut work) = (Vec::new(), 0);
-        let mut round = |first: u32, stride: u32, work: &mut u64| {
-            for step in (first..=trace.len()).step_by(stride as usize) {
-                moments.extend(moment(trace, crash, step, work)?);
-            }
-            Ok::<_, Invalid>(())
-        };
-        round(1, stride, &mut work)?;
-        while stride > finest && work <= MAX_WORK / 2 {
-            round(1 + stride / 2, stride, &mut work)?;
-            stride /= 2;
-        }
-        moments.sort_by_key(|it: &Moment| it.step);
-        let restart = matches!(crash.sequel[..], [.., (0, Fault::Recover(_))]);
-        Ok(Self { process: trace.setup.name(crash.process).into(), restart, stride, moments })
+        CrashMapper::new(trace, process, restart)?.finish()
     }
 
     /// Returns the scenario of the moment after `step`. `trace` must be the run of this map.

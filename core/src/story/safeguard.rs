@@ -1,6 +1,7 @@
 //! Finds the rules that save a run from its faults, by replaying it with each known mistake.
 
 use alloc::{string::String, vec::Vec};
+use core::fmt;
 
 use serde::Serialize;
 
@@ -47,26 +48,7 @@ impl Safeguard {
     /// faults, and none without them. The mistakes that are known for such faults come first, and then those that
     /// change a reaction nearest to a fault.
     pub fn all(trace: &Trace) -> Vec<Self> {
-        let Some(faults) = Self::may_apply(trace).then(|| Faults::of(trace)).flatten() else {
-            return Vec::new();
-        };
-        let (mut found, mut work) = (Vec::new(), 0);
-        for mistake in mistake::all(trace.scenario.info()) {
-            let choices = mistake.added_to(&trace.scenario);
-            let Some(replay) = faults.under(&choices) else { continue };
-            if replay.ending == Ending::Violated && replay.has_all_faults && is_harmless(choices) {
-                let scenario = as_written(trace, &replay.trace);
-                let safeguard = Self::linking(mistake.rules, &scenario, &replay.trace);
-                let unlikeness = unlikeness(&scenario, mistake.rules.id);
-                found.push(((unlikeness, distance(trace, &replay.trace, &faults)), safeguard));
-            }
-            work += replay.work;
-            if work > MAX_WORK {
-                break;
-            }
-        }
-        found.sort_by_key(|(rank, _)| *rank);
-        found.into_iter().map(|(_, safeguard)| safeguard).collect()
+        SafeguardSearch::new(trace).finish()
     }
 
     /// Returns whether a run can have safeguards: it follows a built-in protocol without a mistake, has an intervention, and
@@ -99,6 +81,62 @@ impl Safeguard {
             link: link(scenario, broken),
             question: rules.question.into(),
         }
+    }
+}
+
+/// An unfinished [`Safeguard::all`], for a caller that has other work to do between replays. It is not part of the stable API.
+#[doc(hidden)]
+pub struct SafeguardSearch<'a> {
+    trace: &'a Trace,
+    /// `None` if the run can have no safeguard.
+    faults: Option<Faults<'a>>,
+    /// The number of mistakes that have been tried.
+    tried: usize,
+    /// The safeguards, each with its rank.
+    found: Vec<((u8, u32), Safeguard)>,
+    work: u64,
+}
+
+impl<'a> SafeguardSearch<'a> {
+    /// Starts the search for the safeguards of a run.
+    pub fn new(trace: &'a Trace) -> Self {
+        let faults = Safeguard::may_apply(trace).then(|| Faults::of(trace)).flatten();
+        Self { trace, faults, tried: 0, found: Vec::new(), work: 0 }
+    }
+
+    /// Tries one more mistake and returns its work, in the unit of [`CrashMapper::advance`](super::CrashMapper::advance).
+    /// Returns `None` if the search has ended.
+    pub fn advance(&mut self) -> Option<u64> {
+        let trace = self.trace;
+        let faults = self.faults.as_ref().filter(|_| self.work <= MAX_WORK)?;
+        let mistake = mistake::all(trace.scenario.info()).nth(self.tried)?;
+        self.tried += 1;
+
+        let choices = mistake.added_to(&trace.scenario);
+        let Some(replay) = faults.under(&choices) else { return Some(0) };
+        if replay.ending == Ending::Violated && replay.has_all_faults && is_harmless(choices) {
+            let scenario = as_written(trace, &replay.trace);
+            let safeguard = Safeguard::linking(mistake.rules, &scenario, &replay.trace);
+            let unlikeness = unlikeness(&scenario, mistake.rules.id);
+            self.found.push(((unlikeness, distance(trace, &replay.trace, faults)), safeguard));
+        }
+
+        self.work += replay.work;
+        Some(replay.work)
+    }
+
+    /// Tries the remaining mistakes, and returns the safeguards.
+    pub fn finish(mut self) -> Vec<Safeguard> {
+        while self.advance().is_some() {}
+
+        self.found.sort_by_key(|(rank, _)| *rank);
+        self.found.into_iter().map(|(_, safeguard)| safeguard).collect()
+    }
+}
+
+impl fmt::Debug for SafeguardSearch<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("SafeguardSearch").field("tried", &self.tried).finish_non_exhaustive()
     }
 }
 

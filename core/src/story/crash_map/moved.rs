@@ -1,8 +1,8 @@
 //! Moves the only crash of a run to other moments.
 
-use alloc::vec::Vec;
+use alloc::{borrow::Cow, vec::Vec};
 
-use super::{Crash, CrashMap, CrashMapError, anchored_run};
+use super::{Crash, CrashMap, CrashMapError, CrashMapper, anchored_run};
 use crate::{
     fault::Fault,
     protocol::{ProcessId, Program},
@@ -88,7 +88,13 @@ impl MovedCrash {
     /// # Errors
     /// If a moment is not a valid scenario.
     pub fn map(&self) -> Result<CrashMap, CrashMapError> {
-        Ok(CrashMap::of_crash(&self.rest, &self.crash)?)
+        self.mapper().finish()
+    }
+
+    /// Starts the map that [`Self::map`] returns.
+    #[doc(hidden)]
+    pub fn mapper(&self) -> CrashMapper<'_> {
+        CrashMapper::of_crash(Cow::Borrowed(&self.rest), self.crash.clone())
     }
 
     /// Returns the run with the crash after `step`.
