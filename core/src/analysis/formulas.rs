@@ -1,13 +1,28 @@
-//! Evaluates a protocol's published cost formulas for a run.
+//! Evaluates a protocol's cost formulas for a run.
 
 use crate::{
     event::Event,
     num::bounded,
     protocol::{Case, Convention, Costs, WorkOutcome},
+    scenario::Draft,
     trace::Trace,
 };
 
-/// Returns the published costs for a run.
+/// Returns whether the formulas for a run were derived for Coordinator, rather than taken from the convention's source.
+///
+/// The sources give totals for a commit in 2PC, Paxos Commit and, in the book by Bernstein et al., 3PC. The other
+/// formulas apply their counting rules to further protocols and votes.
+pub fn are_derived(run: &Draft, convention: Convention) -> bool {
+    let is_covered = match run.info().id {
+        "2pc" => true,
+        "3pc" => convention == Convention::Bernstein,
+        "paxos-commit" => convention == Convention::GrayLamport,
+        _ => false,
+    };
+    !is_covered || run.votes.iter().any(|vote| *vote != WorkOutcome::Done)
+}
+
+/// Returns the costs that the formulas predict for a run. [`are_derived`] tells whether they are published.
 ///
 /// ```
 /// use coordinator_core::{
