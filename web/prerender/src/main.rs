@@ -50,10 +50,11 @@ fn inert(page: &str) -> Result<String> {
     let tags = [
         r#"<div class="page-tools""#,
         r#"<section aria-label="Network view""#,
-        r#"<div class="picker""#,
+        r#"<div class="system-row""#,
         r#"<div role="group" aria-label="Transport""#,
-        r#"<section aria-label="Counters and faults""#,
-        r#"<div class="side-card closer""#,
+        r#"<section aria-label="Faults""#,
+        r#"<nav aria-label="Shortcuts""#,
+        r#"<div role="tablist""#,
     ];
     tags.iter().try_fold(page, |page, tag| exchanged(&page, tag, &tag.replacen(' ', " inert ", 1)))
 }

@@ -12,7 +12,7 @@ mod state;
 mod visit;
 mod walk;
 
-use yew::{Callback, UseReducerDispatcher};
+use yew::{Callback, MouseEvent, UseReducerDispatcher};
 
 pub use action::Action;
 pub use acts::Acts;
@@ -39,6 +39,12 @@ impl Dispatch {
             Self::Page(state) => state.dispatch(action),
             Self::Pane(run) => run.emit(action),
         }
+    }
+
+    /// Returns a click handler that dispatches an action.
+    pub(crate) fn on_click(&self, action: Action) -> Callback<MouseEvent> {
+        let dispatch = self.clone();
+        Callback::from(move |_| dispatch.dispatch(action.clone()))
     }
 }
 

@@ -163,7 +163,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
             } else {
                 { tag }
                 <p class="conclusion-outcome">{ &explanation.outcome }</p>
-                { reasons }
+                <div class="conclusion-reasons">{ reasons }</div>
             }
             { actions::actions(props, fix, safeguard) }
         </div>
@@ -191,7 +191,7 @@ fn fix_section(
     }
     html! {
         <div class="conclusion-fix">
-            <b>{ if fix.variant().is_some() { "Rules that survive this run" } else { "The fix" } }</b>
+            <b>{ fix.variant().map_or_else(|| "The fix".into(), |name| format!("The fix: {name}")) }</b>
             { rules(terms.explained(&fix.wrong), terms.explained(&fix.right)) }
             <p class="about">{ &fix.sentence }</p>
             if *offer == Offer::Fix {

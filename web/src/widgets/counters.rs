@@ -1,21 +1,22 @@
 //! Live counters for messages, message delays and forced writes.
 
+pub(crate) mod convention;
+pub(crate) mod definition;
 pub(crate) mod paxos_commit;
+mod tally;
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    analysis::{costs::MeasuredCosts, formulas},
-    num::bounded,
-    protocol::{Convention, Formula},
-    trace::MessageView,
-};
+use coordinator_core::protocol::Convention;
 use yew::prelude::*;
 
-use crate::run::model::{at_cursor::AtCursor, markers::MarkerKind, run::Run};
-
-/// The total up to which a counter's bar has one segment for each unit.
-const MAX_SEGMENTS: u32 = 24;
+use super::lazy::{Lazy, lazy};
+use crate::run::{
+    model::{at_cursor::AtCursor, labels, run::Run},
+    store::Acts,
+};
+use definition::{Definition, Measure, definition};
+use tally::{SoFar, Total, Totals};
 
 /// The properties of [`Counters`].
 #[derive(Clone, PartialEq, Eq, Properties)]
@@ -29,111 +30,97 @@ pub struct CountersProps {
     pub only_messages: bool,
 }
 
-/// The value of a counter at the end of the run, and its published formula if the run matches it.
-struct Total {
-    /// `None` if nothing is decided, in which case delays are not defined.
-    value: Option<u32>,
-    formula: String,
-}
-
 /// Shows the costs so far next to the totals, such as "9 of 12".
 #[component]
 pub fn Counters(props: &CountersProps) -> Html {
     let CountersProps { at, convention, only_messages } = props;
-    let totals =
-        use_memo((at.run.clone(), *convention), |(run, convention)| totals(run, *convention));
-    let ([messages, delays, writes, retries], hint) = &*totals;
-    let now = at.costs(*convention).total;
-    let delays_now = (now.delays > 0 || has_decision(&at.run, at.cursor)).then_some(now.delays);
+    let totals = use_totals(&at.run, *convention);
+    let now = SoFar::of(at, *convention, &totals);
+
+    let counter = |measure, label, now: Option<u32>, total: &Total| {
+        let rest = now.filter(|now| *now != total.value).map(|_| format!(" of {}", total.value));
+        html! {
+            <div>
+                <dt>{ definition(measure, label) }{ " " }<small>{ total.formula }</small></dt>
+                <dd><b>{ number(now) }</b>{ rest }</dd>
+            </div>
+        }
+    };
     html! {
-        <dl class="live-counters" title={hint}>
-            { counter("Messages", "Messages between machines, excluding retries", Some(now.messages), messages) }
-            if retries.value > Some(0) {
-                { counter("Retries", "Messages that are sent again", Some(count_retries(&at.run, at.cursor)), retries) }
+        <dl class="live-counters">
+            { counter(Measure::Messages, "Messages", Some(now.messages), &totals.messages) }
+            if totals.retries > 0 {
+                { counter(Measure::Retries, "Retries", Some(now.retries), &Total { value: totals.retries, formula: None }) }
             }
             if !only_messages {
-                { counter("Message delays", "The longest chain of messages that leads to the outcome. Shown after the first decision.", delays_now, delays) }
-                { counter("Forced writes", "Log writes that must reach the disk before the process continues", Some(now.forced_writes), writes) }
+                { counter(Measure::Hops, "Hops in a row", now.hops, &totals.hops) }
+                { counter(Measure::Writes, "Synced writes", Some(now.writes), &totals.writes) }
             }
         </dl>
     }
 }
 
-fn counter(name: &'static str, title: &'static str, now: Option<u32>, total: &Total) -> Html {
-    let bar = format!("--now:{};--all:{}", now.unwrap_or(0), total.value.unwrap_or(0).max(1));
-    html! {
-        <div style={bar} class={(total.value > Some(MAX_SEGMENTS)).then_some("is-smooth")}>
-            <dt {title}>{ name }{ " " }<small>{ &total.formula }</small></dt>
-            <dd><b>{ now.map_or_else(|| "–".into(), |now| now.to_string()) }</b>{ total.value.filter(|it| now != Some(*it)).map(|it| format!(" of {it}")) }</dd>
-        </div>
-    }
+#[derive(PartialEq, Properties)]
+pub(crate) struct StageCountersProps {
+    pub(crate) at: Rc<AtCursor>,
+    pub(crate) convention: Convention,
+    /// The functions that simulate the run without its faults. The first run has none, and needs none.
+    pub(crate) acts: Option<&'static Acts>,
 }
 
-fn count_retries(run: &Run, cursor: u32) -> u32 {
-    let is_retry = |it: &&MessageView| it.again && !it.local && it.copy == 0 && it.sent_in < cursor;
-    bounded(run.trace.messages.iter().filter(is_retry).count())
-}
-
-fn has_decision(run: &Run, cursor: u32) -> bool {
-    run.markers.iter().any(|it| it.step < cursor && matches!(it.kind, MarkerKind::Decided(..)))
-}
-
-/// Returns the total of each counter, and their tooltip.
-fn totals(run: &Run, chosen: Convention) -> ([Total; 4], AttrValue) {
-    let measure = |convention| {
-        let total = MeasuredCosts::of(&run.trace, run.end(), convention).total;
-        [total.messages, total.delays, total.forced_writes]
-    };
-    let measured @ [messages, delays, writes] = measure(chosen);
-    // Some formulas are published for one convention only. They still apply if both count this run the same way.
-    let applies = |it: &Convention| {
-        formulas::expected(&run.trace, *it).messages.is_some() && measure(*it) == measured
-    };
-    let convention = [chosen].into_iter().chain(Convention::ALL).find(applies).unwrap_or(chosen);
-    let expected = formulas::expected(&run.trace, convention);
-    let hint = format!(
-        "N = {}. Counting convention: {}. {}",
-        run.scenario().votes.len(),
-        convention.citation(),
-        expected.remark.unwrap_or_default()
-    );
-    let decides = delays > 0 || has_decision(run, run.end());
-    let totals = [
-        Total::new(messages, expected.messages.as_ref()),
-        Total { value: decides.then_some(delays), ..Total::new(delays, expected.delays.as_ref()) },
-        Total::new(writes, expected.forced_writes.as_ref()),
-        Total::new(count_retries(run, run.end()), None),
-    ];
-    (totals, hint.into())
-}
-
-impl Total {
-    fn new(measured: u32, formula: Option<&Formula>) -> Self {
-        let formula =
-            formula.filter(|it| it.value == measured && it.expression != measured.to_string());
-        Self {
-            value: Some(measured),
-            formula: formula.map(|it| it.expression.to_string()).unwrap_or_default(),
+/// Shows the costs so far above those of the same run without faults.
+#[component]
+pub(crate) fn StageCounters(
+    StageCountersProps { at, convention, acts }: &StageCountersProps,
+) -> Html {
+    let totals = use_totals(&at.run, *convention);
+    let now = SoFar::of(at, *convention, &totals);
+    let fault_free = use_memo((at.run.clone(), *convention), |(run, convention)| {
+        if run.scenario().is_undisturbed() {
+            return Some(Totals::of(&run.trace, *convention));
         }
+        Some(Totals::of(&((*acts)?.without_faults)(run.scenario())?, *convention))
+    });
+    let fault_free = (*fault_free).as_ref();
+    let retries = labels::count(now.retries as usize, "retry", "retries");
+
+    let counter = |measure,
+                   [one, many]: [&'static str; 2],
+                   now: Option<u32>,
+                   usual: Option<&Total>| {
+        let is_messages = measure == Measure::Messages;
+        html! {
+            <li>
+                <b>{ number(now) }</b>{ " " }
+                <Definition {measure} label={if now == Some(1) { one } else { many }}>
+                    { lazy(Lazy::Convention(at.run.clone(), *convention)) }
+                </Definition>
+                if is_messages && totals.retries > 0 {
+                    <span class="retries">{ " + " }{ definition(Measure::Retries, &retries) }</span>
+                }
+                <small>{ usual.map(without_faults) }</small>
+            </li>
+        }
+    };
+    html! {
+        <ul class="stage-counters" aria-label="Counters">
+            { counter(Measure::Messages, ["message", "messages"], Some(now.messages), fault_free.map(|all| &all.messages)) }
+            { counter(Measure::Hops, ["network hop in a row", "network hops in a row"], now.hops, fault_free.map(|all| &all.hops)) }
+            { counter(Measure::Writes, ["synced disk write", "synced disk writes"], Some(now.writes), fault_free.map(|all| &all.writes)) }
+        </ul>
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+#[hook]
+fn use_totals(run: &Rc<Run>, convention: Convention) -> Rc<Totals> {
+    use_memo((run.clone(), convention), |(run, convention)| Totals::of(&run.trace, *convention))
+}
 
-    #[test]
-    fn paxos_commit_shows_its_formula_under_the_default_convention() {
-        let entry = coordinator_core::scenario::entry("paxos-commit-happy").unwrap();
-        let ([messages, ..], _) = totals(&Run::of(&entry.scenario()), Convention::RStar);
-        assert!(messages.value == Some(12) && messages.formula.contains('N'));
-    }
+fn number(value: Option<u32>) -> String {
+    value.map_or_else(|| "–".into(), |value| value.to_string())
+}
 
-    #[test]
-    fn a_formula_is_shown_only_if_the_run_matches_it() {
-        let formula = Formula::new("4N", "4·3".into(), 12);
-        assert_eq!(Total::new(12, Some(&formula)).formula, "4N");
-        assert_eq!(Total::new(4, Some(&Formula::constant(4))).formula, "");
-        assert_eq!(Total::new(9, Some(&formula)).formula, "");
-    }
+fn without_faults(Total { value, formula }: &Total) -> String {
+    let formula = formula.map(|formula| format!("{formula} = ")).unwrap_or_default();
+    format!("Without faults: {formula}{value}")
 }

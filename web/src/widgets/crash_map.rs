@@ -1,6 +1,7 @@
 //! The crash map: the result of crashing one process at each moment of a run.
 
 mod scale;
+pub(crate) mod tool;
 
 use std::rc::Rc;
 
@@ -21,10 +22,7 @@ use super::{
     controls::{field::SelectField, scrubber::position_of},
 };
 use crate::{
-    hooks::{
-        use_crash_map::{MapQuery, MapSource, Moved, use_crash_map, use_worker_maps},
-        use_safeguard::use_safeguard,
-    },
+    hooks::use_crash_map::{MapQuery, MapSource, Moved, use_crash_map, use_worker_maps},
     platform::media::reduced_motion,
     run::{
         model::{
@@ -42,7 +40,7 @@ use scale::Scale;
 pub(crate) const STYLE: &str = include_str!("crash_map.css");
 const HELP: &str = "Each point is a replay of this run with a crash after that step. The map covers one order of events, \
                     not all of them, and the width of a result is not its probability.";
-const MOVE: &str = "Move the crash";
+const MOVE: &str = "Crash at another moment?";
 const PREVENTED: &str =
     "Faults and repairs that cannot happen after this crash were removed from the run.";
 
@@ -80,8 +78,6 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
     // The run for which the user last chose to add a crash.
     let adding_to = use_state_eq(|| None::<Rc<Run>>);
     let (run, has_worker) = (&props.run, props.source.is_none());
-    // The conclusion does not exist until the run ends. Asking now lets it appear complete.
-    use_safeguard(run, has_worker);
     let moving = use_memo((run.clone(), has_worker), |(run, has_worker)| {
         has_worker.then(|| MapQuery::moving(run)).flatten()
     });
@@ -124,7 +120,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
         <>
             <style>{ STYLE }</style>
             { choices(run, moving.is_some(), choice, &on_choose) }
-            <p class="crash-hint">{ "Tap the bar below to choose when" }</p>
+            <p class="crash-hint">{ "Tap the bar to choose when" }</p>
             { match result {
                 Some(Ok(map)) => html! { <Bar run={query.run} moved={query.moved} {map} {marked} {on_play} /> },
                 Some(Err(why)) => placeholder(Some(&why)),
@@ -143,10 +139,12 @@ fn choices(run: &Run, may_move: bool, chosen: Choice, on_choose: &Callback<Choic
     let all: Vec<_> = may_move.then_some(Choice::Move).into_iter().chain(added).collect();
     let label = |choice: &Choice| match *choice {
         Choice::Move => MOVE.into(),
-        Choice::Add(id, restart) => {
-            format!("If {} {}", setup.display_name(id), if restart { "reboots" } else { "crashes" })
-                .into()
-        }
+        Choice::Add(id, restart) => format!(
+            "What if {} {}?",
+            setup.display_name(id),
+            if restart { "reboots" } else { "crashes" }
+        )
+        .into(),
     };
     let choices: Vec<AttrValue> = all.iter().map(label).collect();
     let chosen = all.iter().position(|it| *it == chosen).unwrap_or(0);

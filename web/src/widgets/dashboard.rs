@@ -1,40 +1,27 @@
-//! The counters and fault buttons beside the network view.
+//! The fault buttons above the network view, and the faults of the run.
 
 use std::rc::Rc;
 
-use coordinator_core::{protocol::Convention, scenario::FIRST};
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::{
-    counters::{Counters, paxos_commit},
     lazy::{Lazy, lazy},
     menu::MessageMenuProps,
 };
 use crate::run::{
     diagram::round,
-    model::{at_cursor::AtCursor, headline::participants},
+    model::at_cursor::AtCursor,
     store::{Action, Dispatch, FaultButton, MenuRequest, MessageFault, Selection},
 };
 
-/// Renders the fault buttons and the live counters.
-pub fn dashboard(at: &Rc<AtCursor>, convention: Convention, dispatch: &Dispatch) -> Html {
+/// Renders the fault buttons, and a chip for each fault of the run.
+pub fn dashboard(at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
     html! {
-        <section class="dashboard" aria-label="Counters and faults">
-            <div class="side-card faults">
-                <h3>{ "Break it" }</h3>
-                <Faults at={at.clone()} dispatch={dispatch.clone()} />
-                <p class="about">{ "Or click the coloured bar. It shows what a crash at each moment leads to." }</p>
-            </div>
-            if at.run.capabilities().has_costs() {
-                <div class="side-card">
-                    <h3>{ format!("Cost with N = {}", participants(&at.run)) }</h3>
-                    <Counters at={at.clone()} {convention} />
-                    if paxos_commit::applies_to(&at.run) {
-                        { lazy(Lazy::PaxosCosts(at.run.clone(), convention)) }
-                    }
-                </div>
-            }
+        <section class="dashboard" aria-label="Faults">
+            <h2>{ "Break it" }</h2>
+            <Faults at={at.clone()} dispatch={dispatch.clone()} />
+            { lazy(Lazy::FaultChips(at.run.clone(), dispatch.clone())) }
         </section>
     }
 }
@@ -50,7 +37,6 @@ struct FaultsProps {
 fn Faults(FaultsProps { at, dispatch }: &FaultsProps) -> Html {
     let pressed = use_state_eq(|| None::<MessageFault>);
     let on_press = use_callback(pressed.setter(), |fault, pressed| pressed.set(fault));
-    let is_first = at.run.entry.is_some_and(|it| it.id == FIRST.id);
     let menu = |fault| {
         let seek = dispatch.clone();
         lazy(Lazy::MessageMenu(MessageMenuProps {
@@ -63,7 +49,7 @@ fn Faults(FaultsProps { at, dispatch }: &FaultsProps) -> Html {
     };
     html! {
         <>
-            <FaultButtons {is_first} pressed={*pressed} on_press={on_press.clone()} dispatch={dispatch.clone()} />
+            <FaultButtons pressed={*pressed} on_press={on_press.clone()} dispatch={dispatch.clone()} />
             if let Some(fault) = *pressed { { menu(fault) } }
         </>
     }
@@ -71,8 +57,6 @@ fn Faults(FaultsProps { at, dispatch }: &FaultsProps) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct FaultButtonsProps {
-    /// Whether the run is the first one, whose screen stays simple by leaving *Duplicate* to a message's own menu.
-    is_first: bool,
     pressed: Option<MessageFault>,
     on_press: Callback<Option<MessageFault>>,
     dispatch: Dispatch,
@@ -103,11 +87,10 @@ fn FaultButtons(props: &FaultButtonsProps) -> Html {
         };
         button(it.name(), it.title(), is_open, onclick.into())
     };
-    let is_offered = |it: &MessageFault| !props.is_first || *it != MessageFault::Duplicate;
     html! {
         <div class="fault-buttons" role="group" aria-label="Inject a fault">
             { for [FaultButton::Crash, FaultButton::Partition].map(of_process) }
-            { for MessageFault::ALL.into_iter().filter(is_offered).map(of_message) }
+            { for MessageFault::ALL.map(of_message) }
         </div>
     }
 }

@@ -13,7 +13,6 @@ use super::{
         branches::BranchesProps, exports::ExportsProps, library::LibraryProps,
         share::run::DialogProps,
     },
-    crash_map::CrashMapProps,
     menu::{ActionMenuProps, MessageMenuProps},
 };
 use crate::{
@@ -28,17 +27,17 @@ use crate::{
 #[derive(Clone, PartialEq)]
 pub(crate) enum Lazy {
     Panel(Rc<State>, Rc<AtCursor>, Dispatch, WorkerHandle),
-    Diagram(Rc<State>, Dispatch),
     Legend,
     Guide(Rc<Run>),
     DesignLink(Rc<Run>),
-    Levels(Rc<Run>, Dispatch),
+    LevelHelp(Rc<Run>),
+    FaultChips(Rc<Run>, Dispatch),
     RunNext(Rc<Run>, u32, Dispatch),
     Conclusion(ConclusionProps),
-    CrashMap(CrashMapProps),
+    CrashMap(Rc<Run>, Dispatch),
     Menu(ActionMenuProps),
     MessageMenu(MessageMenuProps),
-    PaxosCosts(Rc<Run>, Convention),
+    Convention(Rc<Run>, Convention),
     Library(LibraryProps),
     Branches(BranchesProps),
     Files(ExportsProps),
@@ -71,8 +70,10 @@ fn Slot(props: &SlotProps) -> Html {
     let renderer = use_context::<Renderer>().unwrap_or(Err(LOADING));
     match (renderer, &props.widget) {
         (Ok(render), widget) => render.emit(widget.clone()),
-        (Err(status), Lazy::Panel(..) | Lazy::Diagram(..) | Lazy::Files(_) | Lazy::Problem(..)) => {
-            placeholder(status)
+        (Err(status), Lazy::Panel(..) | Lazy::Files(_) | Lazy::Problem(..)) => placeholder(status),
+        // The first run has a map, whose room is kept so that the picture does not move.
+        (Err(_), Lazy::CrashMap(run, _)) if run.scenario().is_undisturbed() => {
+            html! { <div class="crash-map" /> }
         }
         _ => html! {},
     }

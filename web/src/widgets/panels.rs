@@ -10,5 +10,4 @@ pub mod notes;
 pub mod saga;
 pub mod selection;
 pub mod setup;
-mod tabs;
 pub mod verdict;

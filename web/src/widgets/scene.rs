@@ -33,6 +33,17 @@ pub enum Place {
 
 /// Renders the network view with its caption and overlays.
 pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
+    scene_with(state, at, dispatch, place, overlays(state, dispatch))
+}
+
+/// Like [`scene`], for a page that chooses the overlays itself.
+pub(crate) fn scene_with(
+    state: &State,
+    at: &Rc<AtCursor>,
+    dispatch: &Dispatch,
+    place: Place,
+    overlays: Html,
+) -> Html {
     html! {
         <section class="scene" aria-label="Network view" role={(place == Place::Text).then_some("group")}>
             { summary(at) }
@@ -47,7 +58,7 @@ pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place
                 />
             </div>
             { caption(at, state.playing) }
-            { overlays(state, dispatch) }
+            { overlays }
         </section>
     }
 }
@@ -56,14 +67,18 @@ pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place
 pub(crate) fn overlays(state: &State, dispatch: &Dispatch) -> Html {
     html! {
         <>
-            if let Some(problem) = &state.problem {
-                { lazy(Lazy::Problem(problem.clone(), dispatch.clone())) }
-            }
+            { problem(state, dispatch) }
             if let Some(said) = &state.notice {
                 { notice(&said.words, dispatch) }
             }
         </>
     }
+}
+
+/// Renders the error from opening a run, if there is one.
+pub(crate) fn problem(state: &State, dispatch: &Dispatch) -> Html {
+    let panel = |problem| lazy(Lazy::Problem(problem, dispatch.clone()));
+    state.problem.clone().map(panel).unwrap_or_default()
 }
 
 /// Renders what the cards cannot show: the quorum of the acceptors, and the states of a large run.

@@ -15,7 +15,7 @@ pub enum Panel {
     Costs,
     /// Protocol, votes, times, faults.
     Setup,
-    /// The sequence diagram, which opens below the story instead of in a tab.
+    /// The sequence diagram.
     Diagram,
     /// Each protocol's cost by number of participants.
     CostChart,
@@ -70,13 +70,15 @@ impl Panel {
         matches!(self, Self::Costs | Self::CostChart)
     }
 
-    /// Returns the tab that contains this panel.
-    pub const fn tab(self) -> Tab {
+    /// Returns the job of the side column that contains this panel.
+    pub(crate) const fn column(self) -> Column {
         match self {
-            Self::Events | Self::Diagram => Tab::Events,
-            Self::Saga | Self::Processes => Tab::State,
-            Self::Verdict | Self::Costs | Self::CostChart => Tab::Results,
-            Self::Setup | Self::Notes => Tab::Setup,
+            Self::Diagram => Column::Diagram,
+            Self::Events | Self::Saga | Self::Processes | Self::Costs | Self::CostChart => {
+                Column::Events
+            }
+            Self::Verdict => Column::Safety,
+            Self::Setup | Self::Notes => Column::Settings,
         }
     }
 
@@ -115,7 +117,7 @@ impl Panel {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Details {
     pub(crate) panel: Option<Panel>,
-    /// Whether the sequence diagram is open.
+    /// Whether the sequence diagram is open. Only released links and stored choices have it beside a panel.
     pub(crate) diagram: bool,
 }
 
@@ -133,6 +135,14 @@ impl Details {
         }
     }
 
+    pub(crate) const fn column(self) -> Column {
+        match self.panel {
+            Some(panel) => panel.column(),
+            None if self.diagram => Column::Diagram,
+            None => Column::Story,
+        }
+    }
+
     pub(crate) const fn number(self) -> u8 {
         let more = if self.diagram { Self::WITH_DIAGRAM } else { 0 };
         match self.panel {
@@ -144,47 +154,73 @@ impl Details {
     }
 }
 
-/// A side tab, which groups related panels.
+/// A job of the side column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tab {
-    /// The event list.
+pub(crate) enum Column {
+    Story,
+    Diagram,
+    /// The events, the state of the processes and the costs in detail.
     Events,
-    /// The state of each process and saga.
-    State,
-    /// The verdict and the costs.
-    Results,
-    /// The run's options and notes.
-    Setup,
+    Safety,
+    /// The settings, which take the place of the tabs.
+    Settings,
 }
 
-impl Tab {
-    /// All tabs, in display order.
-    pub const ALL: [Self; 4] = [Self::Events, Self::State, Self::Results, Self::Setup];
+impl Column {
+    pub(crate) const TABS: [Self; 4] = [Self::Story, Self::Diagram, Self::Events, Self::Safety];
 
-    /// Returns the tab's panels for a protocol family. The first is the default.
-    pub fn panels(self, family: ProtocolFamily) -> impl Iterator<Item = Panel> {
-        Panel::of(family).filter(move |panel| panel.tab() == self && *panel != Panel::Diagram)
+    /// Returns the details that the column opens with.
+    pub(crate) const fn details(self) -> Details {
+        let panel = match self {
+            Self::Story | Self::Diagram => None,
+            Self::Events => Some(Panel::Events),
+            Self::Safety => Some(Panel::Verdict),
+            Self::Settings => Some(Panel::Setup),
+        };
+        Details { panel, diagram: matches!(self, Self::Diagram) }
     }
 
-    /// Returns the tab's label.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
+            Self::Story => "Story",
+            Self::Diagram => "Diagram",
             Self::Events => "Events",
-            Self::State => "State",
-            Self::Results => "Results",
-            Self::Setup => "Setup",
+            Self::Safety => "Is it safe?",
+            Self::Settings => "More settings",
         }
     }
 
-    /// Returns the ID of the tab's element.
-    pub const fn id(self) -> &'static str {
+    /// Returns the id of the element that names the column.
+    pub(crate) const fn id(self) -> &'static str {
         match self {
+            Self::Story => "tab-story",
+            Self::Diagram => "tab-diagram",
             Self::Events => "tab-events",
-            Self::State => "tab-state",
-            Self::Results => "tab-results",
-            Self::Setup => "tab-setup",
+            Self::Safety => "tab-safety",
+            Self::Settings => "settings-title",
         }
     }
+
+    /// Returns the class that sets the column's width.
+    pub(crate) const fn class(self) -> &'static str {
+        match self {
+            Self::Story => "has-story",
+            Self::Diagram => "has-diagram",
+            Self::Events | Self::Safety => "has-panel",
+            Self::Settings => "has-settings",
+        }
+    }
+}
+
+/// A released name that nothing uses, because the side column has other tabs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the type only has to resolve")]
+#[doc(hidden)]
+pub enum Tab {
+    Events,
+    State,
+    Results,
+    Setup,
 }
 
 #[cfg(test)]
@@ -219,6 +255,14 @@ mod tests {
         }
         assert_eq!(Details::numbered(2, family).panel, Some(Panel::Verdict));
         assert!(Details::numbered(5, family).diagram);
+    }
+
+    #[test]
+    fn every_column_opens_itself() {
+        for column in Column::TABS.into_iter().chain([Column::Settings]) {
+            let number = column.details().number();
+            assert_eq!(Details::numbered(number, ProtocolFamily::Saga).column(), column);
+        }
     }
 
     #[test]

@@ -4,10 +4,20 @@
 
 use std::fmt::{self, Debug, Formatter};
 
-use coordinator_core::scenario::Link;
+use coordinator_core::{
+    scenario::{Draft, Link, Scenario},
+    simulate::{Edited, is_recorded, simulate},
+    trace::Trace,
+};
 
 use super::{Action, State};
-use crate::routes::Route;
+use crate::{
+    routes::Route,
+    run::model::{
+        run::Run,
+        system::{Change, Family, Variants, changed},
+    },
+};
 
 /// The function table. A state without it does not link in these functions.
 pub struct Acts {
@@ -17,13 +27,26 @@ pub struct Acts {
     pub(super) address: fn(&State) -> String,
     /// See [`State::code`].
     pub(super) code: fn(&State) -> String,
+    /// See [`Variants::of`].
+    pub(crate) variants: fn(&Run, Family) -> Variants,
+    /// See [`change`].
+    pub(crate) change: fn(&Run, Change) -> Option<Action>,
+    /// See [`without_faults`].
+    pub(crate) without_faults: fn(&Scenario) -> Option<Trace>,
 }
 
 impl Acts {
     /// The functions, which refuse an edit that a recording does not cover.
-    pub const ALL: &'static Self = &Self { apply: State::act_if_recorded, address, code };
+    pub const ALL: &'static Self = &Self {
+        apply: State::act_if_recorded,
+        address,
+        code,
+        variants: Variants::of,
+        change,
+        without_faults,
+    };
     /// Like [`Self::ALL`], for a page that checks edits itself because it can record the missing replies.
-    pub const UNGUARDED: &'static Self = &Self { apply: State::act, address, code };
+    pub const UNGUARDED: &'static Self = &Self { apply: State::act, ..*Self::ALL };
 }
 
 fn address(state: &State) -> String {
@@ -39,6 +62,21 @@ fn address(state: &State) -> String {
 
 fn code(state: &State) -> String {
     Link::new(state.run.scenario().clone()).code()
+}
+
+/// Returns the action that changes the system of a run, or reports why that is impossible.
+fn change(run: &Run, change: Change) -> Option<Action> {
+    let Edited { draft, left_out } = changed(run, change)?;
+    Some(match draft.build() {
+        Ok(scenario) => Action::Edit(Box::new(scenario), left_out.into()),
+        Err(invalid) => Action::Complain(format!("Cannot apply this change: {invalid}.").into()),
+    })
+}
+
+/// Simulates a run without its interventions. Returns `None` if its recording does not cover that.
+fn without_faults(scenario: &Scenario) -> Option<Trace> {
+    let calm = Draft { interventions: Vec::new(), ..scenario.draft() }.build().ok()?;
+    is_recorded(&calm).then(|| simulate(&calm))
 }
 
 /// A state never changes its table, so all values are equal.

@@ -181,9 +181,7 @@ impl State {
             self.edit(to, &[]);
             self.notice = Some(Notice::that_stays(words));
         } else {
-            self.refuse(
-                "The run changed while its fault list was being minimised. Choose Minimise again.",
-            );
+            self.refuse("The run changed while its fault list was being minimised. Try again.");
         }
     }
 

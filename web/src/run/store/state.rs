@@ -13,7 +13,11 @@ use coordinator_core::{
 use super::{Acts, FaultButton, notice::Notice};
 use crate::{
     routes::{self, Screen},
-    run::model::{history::History, panel::Details, run::Run},
+    run::model::{
+        history::History,
+        panel::{Column, Details},
+        run::Run,
+    },
 };
 
 /// The state of the playground.
@@ -72,6 +76,11 @@ impl State {
     /// Returns the details that are open.
     pub(crate) fn details(&self) -> Details {
         Details::numbered(self.view.panel, self.run.scenario().info().family)
+    }
+
+    /// Returns the job of the side column. A causal past is drawn in the diagram.
+    pub(crate) fn column(&self) -> Column {
+        if self.past_of.is_some() { Column::Diagram } else { self.details().column() }
     }
 
     /// Returns whether to show the outcome: playback has stopped, and the user has seen how the run ends.

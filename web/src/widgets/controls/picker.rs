@@ -36,8 +36,9 @@ pub fn Picker(props: &PickerProps) -> Html {
     html! {
         <div class="picker">
             <button type="button" class="picker-button" popovertarget={POPOVER} title={title.clone()}
-                aria-label={format!("Run: {protocol} {title}. Choose another")}>
+                aria-label={format!("Run: {protocol} {title}. Other examples")}>
                 <span class="picker-run"><small>{ protocol }{ " " }</small><span>{ title }</span></span>
+                <span class="picker-label">{ "Examples" }</span>
                 { icon(Icon::Down) }
             </button>
             <div id={POPOVER} class="popover left library" popover="auto">

@@ -32,7 +32,7 @@ pub fn top_bar(
     };
     let tools = html! {
         <>
-            // Play has the picker beside its headline.
+            // Play has the picker in the row that chooses the system.
             if state.screen != Screen::Play {
                 <Picker run={state.run.clone()} view={state.view} dispatch={dispatch.clone()} />
             }
@@ -82,7 +82,18 @@ pub fn screen_link(
     to: Screen,
     state: &UseReducerHandle<State>,
 ) -> Html {
-    let dispatch = Dispatch::from(state.dispatcher());
+    link_to_screen(name, here, to, state, &state.dispatcher().into())
+}
+
+/// Like [`screen_link`], for a view that has no handle of the reducer.
+pub(crate) fn link_to_screen(
+    name: &'static str,
+    here: bool,
+    to: Screen,
+    state: &State,
+    dispatch: &Dispatch,
+) -> Html {
+    let dispatch = dispatch.clone();
     let onclick = Callback::from(move |event: MouseEvent| {
         if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
             event.prevent_default();

@@ -15,14 +15,9 @@ pub fn transport(state: &State, range: (u32, u32), dispatch: &Dispatch) -> Html 
     html! {
         <section class="transport" aria-label="Transport">
             { beat_controls(state, range, dispatch) }
-            { step_controls(state, range, dispatch) }
+            { step_controls(state, range, false, dispatch) }
         </section>
     }
-}
-
-fn act(dispatch: &Dispatch, action: Action) -> Callback<MouseEvent> {
-    let dispatch = dispatch.clone();
-    Callback::from(move |_| dispatch.dispatch(action.clone()))
 }
 
 /// Renders Play and the arrows that move by beat, given whether the cursor is at the start and at the end.
@@ -35,11 +30,11 @@ pub(crate) fn buttons(
     html! {
         <div class="buttons">
             <button type="button" class="play-button" title={format!("{name} (Space)")} aria-label={name}
-                onclick={act(dispatch, Action::TogglePlay)}>{ icon(shape) }</button>
+                onclick={dispatch.on_click(Action::TogglePlay)}>{ icon(shape) }</button>
             <IconButton icon={Icon::Back} name="Previous beat" hint="←"
-                disabled={at_start} onclick={act(dispatch, Action::PrevPhase)} />
+                disabled={at_start} onclick={dispatch.on_click(Action::PrevPhase)} />
             <IconButton icon={Icon::On} name="Next beat" hint="→"
-                disabled={at_end} onclick={act(dispatch, Action::NextPhase)} />
+                disabled={at_end} onclick={dispatch.on_click(Action::NextPhase)} />
         </div>
     }
 }
@@ -55,29 +50,58 @@ pub(crate) fn beat_controls(state: &State, range: (u32, u32), dispatch: &Dispatc
     }
 }
 
-/// Renders the buttons that move by one step, around `place`.
-pub(crate) fn stepper(
-    place: String,
-    (at_start, at_end): (bool, bool),
-    dispatch: &Dispatch,
-) -> Html {
+/// Renders `place` as a button that reveals the arrows for single steps, so that a player starts with one pair of arrows.
+pub(crate) fn stepper(place: String, ends: (bool, bool), dispatch: &Dispatch) -> Html {
+    html! { <Stepper {place} {ends} dispatch={dispatch.clone()} /> }
+}
+
+#[derive(PartialEq, Properties)]
+struct StepperProps {
+    place: AttrValue,
+    /// Whether the cursor is at the start, and at the end.
+    ends: (bool, bool),
+    /// Whether the arrows are shown from the beginning.
+    #[prop_or_default]
+    is_open: bool,
+    dispatch: Dispatch,
+}
+
+#[component]
+fn Stepper(StepperProps { place, ends, is_open, dispatch }: &StepperProps) -> Html {
+    let shown = use_state_eq(|| *is_open);
+    let is_open = *shown;
+    let (at_start, at_end) = *ends;
+
     html! {
         <div class="stepper">
-            <IconButton icon={Icon::Back} name="Previous step" hint="Shift+←"
-                disabled={at_start} onclick={act(dispatch, Action::StepBack)} />
-            <span class="now-place">{ place }</span>
-            <IconButton icon={Icon::On} name="Next step" hint="Shift+→"
-                disabled={at_end} onclick={act(dispatch, Action::StepOn)} />
+            if is_open {
+                <IconButton icon={Icon::Back} name="Previous step" hint="Shift+←"
+                    disabled={at_start} onclick={dispatch.on_click(Action::StepBack)} />
+            }
+            <button type="button" class="now-place" title="Move by single steps" aria-expanded={is_open.to_string()}
+                onclick={move |_| shown.set(!is_open)}>{ place }</button>
+            if is_open {
+                <IconButton icon={Icon::On} name="Next step" hint="Shift+→"
+                    disabled={at_end} onclick={dispatch.on_click(Action::StepOn)} />
+            }
         </div>
     }
 }
 
-/// Renders the controls for single steps and the speed.
-pub(crate) fn step_controls(state: &State, range: (u32, u32), dispatch: &Dispatch) -> Html {
+/// Renders the controls for single steps and the speed. `is_open` shows the arrows at once.
+pub(crate) fn step_controls(
+    state: &State,
+    range: (u32, u32),
+    is_open: bool,
+    dispatch: &Dispatch,
+) -> Html {
     let State { run, cursor, speed, .. } = state;
+    let place = format!("step {cursor} of {}", run.end());
+    let ends = (*cursor == range.0, *cursor == range.1);
+
     html! {
         <div class="steps">
-            { stepper(format!("step {cursor} of {}", run.end()), (*cursor == range.0, *cursor == range.1), dispatch) }
+            <Stepper {place} {ends} {is_open} dispatch={dispatch.clone()} />
             { speed_choice(*speed, dispatch) }
         </div>
     }

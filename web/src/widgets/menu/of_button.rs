@@ -34,7 +34,7 @@ pub(super) fn or_setup(mut groups: Vec<Group>) -> Vec<Group> {
     if groups.is_empty() {
         let setup = Entry::act(
             "setup",
-            "Change the run in Setup",
+            "Change the run in More settings",
             Action::ShowPanel(Panel::Setup.number()),
         );
         groups.push(Group::new("This fault cannot occur in this run", vec![setup]));

@@ -1,4 +1,4 @@
-//! The container of the side tabs and the selected panel.
+//! The details in Play's side column: the diagram, the panels and the settings.
 
 use std::rc::Rc;
 
@@ -7,22 +7,27 @@ use yew::prelude::*;
 use super::{
     cost_chart::CostChart, cost_table::CostTable, event_list::EventList, event_terms::event_terms,
     node_cards::node_cards, notes::NotesPanel, saga::saga_panel, selection::selection_strip,
-    setup::SetupPanel, tabs::Tabs, verdict::verdict_panel,
+    setup::SetupPanel, verdict::verdict_panel,
 };
 use crate::{
-    platform::worker::WorkerHandle,
+    platform::{focus, worker::WorkerHandle},
+    routes::Screen,
     run::{
         model::{
             at_cursor::AtCursor,
-            panel::{Details, Panel},
-            run::Run,
+            panel::{Column, Details, Panel},
         },
-        store::{Dispatch, Selection, State},
+        store::{Action, Dispatch, Selection, State},
     },
     widgets::{
         causal_past::{self, PastOf},
+        controls::{
+            icon::{Icon, IconButton},
+            top_bar::link_to_screen,
+            transport::step_controls,
+        },
+        design_link::DesignLink,
         space_time::SpaceTime,
-        window,
     },
 };
 
@@ -34,32 +39,112 @@ const STYLE: &str = concat!(
     include_str!("cost_chart.css"),
 );
 
-/// The height of the network view from which the event list has room below a run's description.
-const TALL: i32 = 500;
-
-/// Renders the tabs and the open panel.
+/// Renders the details that are open.
 pub fn inspector(
     state: &State,
     at: &Rc<AtCursor>,
     dispatch: &Dispatch,
     worker: &WorkerHandle,
 ) -> Html {
-    let (details, family) = (state.details(), state.run.scenario().info().family);
-    let Details { panel: Some(chosen), diagram } = details else { return html! {} };
-    let chosen = available(chosen, &state.run);
-    let has_costs = state.run.capabilities().has_costs();
+    let column = state.column();
+    let chosen = chosen(state).filter(|_| column != Column::Diagram);
+    let has_diagram = column == Column::Diagram || state.details().diagram;
 
     html! {
-        <section class="inspector" aria-label="Inspector">
+        <>
             <style>{ STYLE }</style>
-            <Tabs {chosen} {diagram} {family} {has_costs} dispatch={dispatch.clone()} />
-            if state.selection != Selection::None {
-                { selection_strip(at, state.selection, dispatch) }
+            if has_diagram {
+                <section class="diagram-zone" aria-label="Sequence diagram">{ diagram(state, dispatch) }</section>
             }
-            <div class="tab-panel" id="panel" role="tabpanel" aria-labelledby={chosen.tab().id()}>
-                { panel(state, at, dispatch, worker) }
-            </div>
-        </section>
+            if let Some(chosen) = chosen {
+                <section class="inspector" aria-label={if column == Column::Settings { column.name() } else { "Inspector" }}>
+                    <div class="panel-bar">
+                        if column == Column::Settings { <SettingsTitle dispatch={dispatch.clone()} /> }
+                        if column == Column::Safety { { search_offer(state, dispatch) } }
+                        { switch(state, chosen, dispatch) }
+                    </div>
+                    if state.selection != Selection::None && column != Column::Settings {
+                        { selection_strip(at, state.selection, dispatch) }
+                    }
+                    <div class="tab-panel">{ panel(state, at, dispatch, worker) }</div>
+                </section>
+            }
+            if has_diagram || column == Column::Events || chosen == Some(Panel::Notes) {
+                { step_controls(state, (0, state.run.end()), true, dispatch) }
+            }
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct SettingsTitleProps {
+    dispatch: Dispatch,
+}
+
+/// Renders the heading of the settings and the button that closes them. It takes the focus from the button that opened
+/// them, which also scrolls them into view on a phone.
+#[component]
+fn SettingsTitle(SettingsTitleProps { dispatch }: &SettingsTitleProps) -> Html {
+    use_effect_with((), |()| {
+        let has_focus =
+            |selector| focus::active().is_some_and(|active| active.matches(selector) == Ok(true));
+        let wants_script = has_focus(".edit-transactions");
+        if wants_script || has_focus(".more-settings") {
+            focus::show_first(".inspector");
+            focus::give_first(if wants_script { "#script" } else { "#settings-title" });
+        }
+    });
+
+    let close = dispatch.on_click(Action::ShowPanel(Details::default().number())).reform(|event| {
+        focus::give_first(".more-settings");
+        event
+    });
+    html! {
+        <>
+            <h2 id={Column::Settings.id()} tabindex="-1">{ Column::Settings.name() }</h2>
+            <IconButton icon={Icon::Cross} name="Close the settings" onclick={close} />
+        </>
+    }
+}
+
+/// Says that one run proves nothing, and leads to the search of all of them.
+fn search_offer(state: &State, dispatch: &Dispatch) -> Html {
+    html! {
+        <p class="search-offer">
+            <span>{ "One run can show a bug, but not that there is none." }</span>
+            if state.run.capabilities().can_search().is_ok() {
+                { link_to_screen("Check every schedule", false, Screen::Check, state, dispatch) }
+            } else {
+                <DesignLink run={state.run.clone()} />
+            }
+        </p>
+    }
+}
+
+/// Renders the switch between the panels that share the column.
+fn switch(state: &State, chosen: Panel, dispatch: &Dispatch) -> Html {
+    let has_costs = state.run.capabilities().has_costs();
+    let is_offered =
+        |panel: &Panel| panel.column() == chosen.column() && (has_costs || !panel.is_about_costs());
+    let panels: Vec<_> = Panel::of(state.run.scenario().info().family).filter(is_offered).collect();
+    if panels.len() < 2 {
+        return html! {};
+    }
+
+    let diagram = state.details().diagram;
+    let show = |panel| {
+        dispatch.on_click(Action::ShowPanel(Details { panel: Some(panel), diagram }.number()))
+    };
+    // A click must not move the focus, so that the arrow keys still step through the run.
+    let onmousedown = |event: MouseEvent| event.prevent_default();
+    html! {
+        <div class="panel-switch" role="group" aria-label="View" {onmousedown}>
+            for panel in panels {
+                <button key={panel.id()} type="button" aria-pressed={(panel == chosen).to_string()} onclick={show(panel)}>
+                    { panel.name() }
+                </button>
+            }
+        </div>
     }
 }
 
@@ -80,10 +165,9 @@ pub(crate) fn diagram(state: &State, dispatch: &Dispatch) -> Html {
 /// Renders the open panel.
 pub fn panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, worker: &WorkerHandle) -> Html {
     let State { run, selection, view, .. } = state;
-    match available(state.details().panel.unwrap_or(Panel::Events), run) {
+    match chosen(state).unwrap_or(Panel::Events) {
         Panel::Events | Panel::Diagram => html! {
             <>
-                { watch_for(run) }
                 <EventList run={run.clone()} cursor={state.cursor} dispatch={dispatch.clone()} />
                 { event_terms(at) }
             </>
@@ -104,20 +188,9 @@ pub fn panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, worker: &Wor
     }
 }
 
-/// Returns the panel to show for one that a link or an earlier run has opened.
-fn available(panel: Panel, run: &Run) -> Panel {
-    if !run.capabilities().has_costs() && panel.is_about_costs() { Panel::Verdict } else { panel }
-}
-
-/// Renders the description of a library run.
-fn watch_for(run: &Run) -> Html {
-    match run.entry {
-        None => html! {},
-        Some(entry) => html! {
-            <details class="watch-for" open={window::stage_room().height > TALL}>
-                <summary>{ "What to watch for" }</summary>
-                <p>{ entry.watch_for }</p>
-            </details>
-        },
-    }
+/// Returns the open panel. A run without costs shows its events instead of them.
+fn chosen(state: &State) -> Option<Panel> {
+    let panel = state.details().panel?;
+    let is_missing = panel.is_about_costs() && !state.run.capabilities().has_costs();
+    Some(if is_missing { Panel::Events } else { panel })
 }

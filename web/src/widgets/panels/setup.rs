@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     num::bounded,
-    protocol::{OptionInfo, OptionKind, WorkOutcome},
+    protocol::{OptionInfo, OptionKind, ProtocolInfo, WorkOutcome},
     protocols::ProtocolId,
     scenario::{Draft, Link},
 };
@@ -18,7 +18,10 @@ use yew::prelude::*;
 use crate::{
     platform::worker::WorkerHandle,
     routes,
-    run::{model::run::Run, store::Dispatch},
+    run::{
+        model::{run::Run, system::Family},
+        store::Dispatch,
+    },
     widgets::{
         controls::{
             choices::{Choices, use_wrong},
@@ -44,7 +47,7 @@ pub struct SetupPanelProps {
     pub worker: WorkerHandle,
 }
 
-/// Renders the form for faults, votes, protocol and timing.
+/// Renders the form for transactions, options, votes, timing and faults.
 #[component]
 pub fn SetupPanel(props: &SetupPanelProps) -> Html {
     let SetupPanelProps { run, dispatch, worker } = props;
@@ -52,26 +55,32 @@ pub fn SetupPanel(props: &SetupPanelProps) -> Html {
     let choices = Choices::new(run, wrong, dispatch);
     html! {
         <div class="panel setup">
-            { faults(run, dispatch, worker) }
             if run.capabilities().has_settings() {
-                { participants_and_votes(&choices) }
+                { script(&choices) }
                 { protocol_choices(&choices) }
+                { participants_and_votes(&choices) }
                 { times(&choices) }
             } else {
                 <p>{ "The source of the design sets everything else. " }<DesignLink run={run.clone()} /></p>
             }
+            { faults(run, dispatch, worker) }
         </div>
     }
 }
 
-/// Renders the protocol, variant and option fields.
+/// Renders the options of the protocol, except for the level of a store, which is chosen above the picture.
 fn protocol_choices(props: &Choices) -> Html {
+    let info = props.run.scenario().info();
+    let options = info.options.iter().enumerate().filter(|(_, option)| option.id != "isolation");
     html! {
         <section>
             <h2>{ "Protocol" }</h2>
-            <p>{ props.run.scenario().info().about }</p>
-            { variant(props, Draft::carried_to) }
-            { options(props) }
+            <p class="about">{ info.about }</p>
+            <>{ for options.map(|(place, info)| option(props, place, info)) }</>
+            <details>
+                <summary>{ "What it assumes, and how it fails" }</summary>
+                { specification(info) }
+            </details>
         </section>
     }
 }
@@ -140,15 +149,21 @@ pub fn options(props: &Choices) -> Html {
             // A nested fragment keeps the following elements, and their focus, in place when the options change.
             <>{ for info.options.iter().enumerate().map(|(place, it)| option(props, place, it)) }</>
             { script(props) }
-            <dl class="facts spec">
-                <dt>{ "Assumes" }</dt>
-                <dd>{ info.assumptions }</dd>
-                <dt>{ "How it fails" }</dt>
-                <dd>{ info.how_it_fails }</dd>
-                <dt>{ "Published in" }</dt>
-                <dd>{ info.source }</dd>
-            </dl>
+            { specification(info) }
         </>
+    }
+}
+
+fn specification(info: &ProtocolInfo) -> Html {
+    html! {
+        <dl class="facts spec">
+            <dt>{ "Assumes" }</dt>
+            <dd>{ info.assumptions }</dd>
+            <dt>{ "How it fails" }</dt>
+            <dd>{ info.how_it_fails }</dd>
+            <dt>{ "Published in" }</dt>
+            <dd>{ info.source }</dd>
+        </dl>
     }
 }
 
@@ -178,12 +193,14 @@ fn option(props: &Choices, place: usize, option: &'static OptionInfo) -> Html {
     field((option.id, option.name), option.about, error, control)
 }
 
-/// Renders the participant count and vote fields.
+/// Renders the votes, and the participant count of a user's program, which has none above the picture.
 fn participants_and_votes(props: &Choices) -> Html {
     html! {
         <section>
-            <h2>{ "Participants and " }{ term("vote", "votes") }</h2>
-            { participants(props) }
+            <h2>{ term("vote", "Votes") }</h2>
+            if Family::of(props.run.scenario()).is_none() {
+                { participants(props) }
+            }
             { votes(props) }
         </section>
     }

@@ -13,7 +13,6 @@ use crate::{
         focus,
         worker::{Answer, WorkerHandle},
     },
-    routes::Screen,
     run::{
         model::{labels, run::Run},
         store::{Action, Dispatch},
@@ -51,23 +50,12 @@ pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> H
                 if !all.is_empty() {
                     <button type="button" onclick={shrink(run, dispatch, worker)}
                         title="Removes every fault that is not needed to produce the same outcome">
-                        { "Minimise" }
-                    </button>
-                }
-                if run.capabilities().can_search().is_ok() {
-                    <button type="button" onclick={check(dispatch)}
-                        title="Opens this protocol and its options in the model checker">
-                        { "Check every schedule" }
+                        { "Remove needless faults" }
                     </button>
                 }
             </div>
         </section>
     }
-}
-
-fn check(dispatch: &Dispatch) -> Callback<MouseEvent> {
-    let dispatch = dispatch.clone();
-    Callback::from(move |_| dispatch.dispatch(Action::Go(Screen::Check)))
 }
 
 /// Returns a callback that minimises the faults while preserving the outcome.

@@ -1,0 +1,69 @@
+//! The tabs of the side column.
+
+use yew::prelude::*;
+
+use crate::{
+    platform::focus,
+    run::{
+        model::panel::Column,
+        store::{Action, Dispatch},
+    },
+};
+
+#[derive(PartialEq, Properties)]
+pub(super) struct TabsProps {
+    pub(super) chosen: Column,
+    pub(super) dispatch: Dispatch,
+}
+
+/// Renders the tabs.
+#[component]
+pub(super) fn Tabs(TabsProps { chosen, dispatch }: &TabsProps) -> Html {
+    let chosen = *chosen;
+    let dispatch = dispatch.clone();
+    let show = Callback::from(move |column: Column| {
+        // The causal past would hold the column on the diagram.
+        if column != Column::Diagram {
+            dispatch.dispatch(Action::ShowPast(None));
+        }
+        dispatch.dispatch(Action::ShowPanel(column.details().number()));
+    });
+
+    let on_key = show.clone();
+    let onkeydown = move |event: KeyboardEvent| {
+        if let Some(column) = neighbour(chosen, &event.key()) {
+            event.prevent_default();
+            focus::give_first(&format!("#{}", column.id()));
+            on_key.emit(column);
+        }
+    };
+    // A click must not move the focus, so that the arrow keys still step through the run.
+    let onmousedown = |event: MouseEvent| event.prevent_default();
+
+    html! {
+        <div class="tabs" role="tablist" aria-label="Panels" {onkeydown} {onmousedown}>
+            for column in Column::TABS {
+                <button type="button" id={column.id()} class="tab" role="tab" aria-controls="panel"
+                    aria-selected={(column == chosen).to_string()} tabindex={if column == chosen { "0" } else { "-1" }}
+                    onclick={show.reform(move |_| column)}>
+                    { column.name() }
+                </button>
+            }
+        </div>
+    }
+}
+
+/// Returns the tab that a key selects.
+fn neighbour(chosen: Column, key: &str) -> Option<Column> {
+    let count = Column::TABS.len();
+    let here = Column::TABS.iter().position(|column| *column == chosen)?;
+
+    let there = match key {
+        "ArrowLeft" => (here + count - 1) % count,
+        "ArrowRight" => (here + 1) % count,
+        "Home" => 0,
+        "End" => count - 1,
+        _ => return None,
+    };
+    Some(Column::TABS[there])
+}

@@ -1,0 +1,276 @@
+//! The system that a run executes: its family of protocols, its variant and its number of participants.
+
+use coordinator_core::{
+    protocol::{Level, Variant, WorkOutcome},
+    protocols::ProtocolId,
+    scenario::{Draft, Scenario, entry},
+    simulate::{Edited, at_level, edited},
+};
+
+use super::{labels, run::Run};
+
+/// The library run whose transactions a new store starts with.
+const FIRST_STORE: &str = "kv-lost-update";
+/// The number of participants after leaving a store, which often has a single shard.
+const PARTICIPANTS: usize = 3;
+
+/// A group of built-in protocols that Play offers as one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Family {
+    TwoPhase,
+    ThreePhase,
+    PaxosCommit,
+    Saga,
+    Isolation,
+}
+
+impl Family {
+    pub(crate) const ALL: [Self; 5] =
+        [Self::TwoPhase, Self::ThreePhase, Self::PaxosCommit, Self::Saga, Self::Isolation];
+
+    /// Returns the family of a run, or `None` if the user wrote its protocol.
+    pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
+        let id = scenario.info().id;
+        let family = Self::ALL.into_iter().find(|family| family.protocols().contains(&id));
+        family.filter(|_| scenario.user_program().is_none())
+    }
+
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::TwoPhase => "2PC",
+            Self::ThreePhase => "3PC",
+            Self::PaxosCommit => "Paxos Commit",
+            Self::Saga => "Saga",
+            Self::Isolation => "Isolation",
+        }
+    }
+
+    /// Returns the word for a participant.
+    pub(crate) const fn participant(self) -> &'static str {
+        match self {
+            Self::TwoPhase | Self::ThreePhase | Self::PaxosCommit => "database",
+            Self::Saga => "service",
+            Self::Isolation => "shard",
+        }
+    }
+
+    /// Returns the ids of the protocols. They are not handles, which would link every protocol into the first load.
+    const fn protocols(self) -> &'static [&'static str] {
+        match self {
+            Self::TwoPhase => &["2pc"],
+            Self::ThreePhase => &["3pc", "3pc-quorum"],
+            Self::PaxosCommit => &["paxos-commit"],
+            Self::Saga => &["saga-orchestrated", "saga-choreographed"],
+            Self::Isolation => &["kv", "kv-read-committed"],
+        }
+    }
+
+    fn variants(self) -> impl Iterator<Item = &'static Variant> {
+        let own = ProtocolId::all().filter(move |id| self.protocols().contains(&id.info().id));
+        own.flat_map(|id| id.info().variants)
+    }
+
+    /// Returns the name of a variant without that of the family, which is shown beside it.
+    pub(crate) fn label(self, variant: &str) -> String {
+        match variant.strip_prefix(self.name()) {
+            Some("") => "Standard".into(),
+            Some(rest) => labels::capitalized(rest.trim_start_matches([',', ' '])),
+            None => variant.into(),
+        }
+    }
+}
+
+/// A change to the system of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Change {
+    Family(Family),
+    /// Switches to the variant with this id.
+    Variant(&'static str),
+    Level(Level),
+    Participants(u8),
+}
+
+/// The variants of a run's family, or the levels of a store.
+pub(crate) struct Variants {
+    /// The label of each entry, and the change that selects it. An entry without one stands for the run's own options.
+    pub(crate) entries: Vec<(String, Option<Change>)>,
+    /// The index of the run's entry.
+    pub(crate) chosen: usize,
+}
+
+impl Variants {
+    pub(crate) fn of(run: &Run, family: Family) -> Self {
+        if let Some(current) = Level::of(&run.trace.setup) {
+            return Self::of_store(current, run.trace.setup.participants);
+        }
+
+        let scenario = run.scenario();
+        let own = scenario.info().variant_of(&scenario.options);
+        let entry =
+            |variant: &Variant| (family.label(variant.name), Some(Change::Variant(variant.id)));
+        let mut entries: Vec<_> = family.variants().map(entry).collect();
+
+        let is_exact = scenario.info().options_of(own) == scenario.options;
+        let exact = family.variants().position(|variant| is_exact && variant.id == own.id);
+        let chosen = exact.unwrap_or(entries.len());
+        if exact.is_none() {
+            let difference = if has_mistake(scenario) { "with a mistake" } else { "modified" };
+            entries.push((format!("{}, {difference}", family.label(own.name)), None));
+        }
+        Self { entries, chosen }
+    }
+
+    fn of_store(current: Level, shards: u8) -> Self {
+        let levels = levels(current, shards);
+        let chosen = levels.iter().position(|(level, _)| *level == current).unwrap_or(0);
+        let entry = |(level, label): (Level, &str)| (label.into(), Some(Change::Level(level)));
+        Self { entries: levels.into_iter().map(entry).collect(), chosen }
+    }
+}
+
+/// Returns the levels to offer, with their labels. With one shard the two snapshots behave alike, so only one is offered.
+pub(crate) fn levels(current: Level, shards: u8) -> Vec<(Level, &'static str)> {
+    let hidden =
+        if current == Level::ShardSnapshot { Level::Snapshot } else { Level::ShardSnapshot };
+    let label = |level: Level| match level {
+        Level::ShardSnapshot if shards == 1 => Level::Snapshot.name(),
+        _ => level.name_with(shards),
+    };
+
+    let levels = Level::ALL.into_iter().filter(|level| shards > 1 || *level != hidden);
+    levels.map(|level| (level, label(level))).collect()
+}
+
+/// Returns whether the options of a run enable a mistake.
+pub(crate) fn has_mistake(scenario: &Scenario) -> bool {
+    scenario.info().option("mistake").is_some_and(|place| scenario.options.get(place) != 0)
+}
+
+/// Applies a change, and keeps the faults that still have a meaning. Returns `None` if it does not apply to the run.
+pub(crate) fn changed(run: &Run, change: Change) -> Option<Edited> {
+    let scenario = run.scenario();
+    let own = Family::of(scenario)?;
+
+    let target = match change {
+        Change::Level(level) => return at_level(&run.trace, level),
+        Change::Family(family) if family == own => return None,
+        Change::Family(Family::Isolation) => entry(FIRST_STORE)?.scenario().draft(),
+        Change::Family(family) => {
+            let mut draft = in_variant(scenario, family.variants().next()?.id)?;
+            if own == Family::Isolation {
+                draft.votes = vec![WorkOutcome::Done; PARTICIPANTS];
+            }
+            draft
+        }
+        Change::Variant(id) => in_variant(scenario, id)?,
+        Change::Participants(count) => {
+            let resize = |draft: &mut Draft| draft.votes.resize(count.into(), WorkOutcome::Done);
+            return Some(edited(scenario, resize));
+        }
+    };
+    Some(edited(scenario, |draft| *draft = target))
+}
+
+/// Converts a run to a variant with that variant's own options, so that it costs the same however it was reached.
+fn in_variant(scenario: &Scenario, id: &str) -> Option<Draft> {
+    let (protocol, variant) = ProtocolId::variant(id)?;
+    Some(Draft { options: protocol.info().options_of(variant), ..scenario.carried_to(protocol) })
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{
+        scenario::{Fault, LIBRARY},
+        story::Ending,
+    };
+
+    use super::*;
+
+    fn library(id: &str) -> Run {
+        Run::of(&entry(id).expect("it is in the library").scenario())
+    }
+
+    fn after(run: &Run, change: Change) -> Run {
+        let edited = changed(run, change).expect("the change applies");
+        Run::of(&edited.draft.build().unwrap_or_else(|error| panic!("{change:?}: {error}")))
+    }
+
+    #[test]
+    fn every_protocol_is_in_one_family() {
+        for protocol in ProtocolId::all() {
+            let id = protocol.info().id;
+            let families = Family::ALL.iter().filter(|family| family.protocols().contains(&id));
+            assert_eq!(families.count(), 1, "{id}");
+        }
+    }
+
+    #[test]
+    fn every_family_is_reached_from_every_other_and_returns_to_the_first_run() {
+        let first = Run::first();
+        for from in &Family::ALL[1..] {
+            let run = after(&first, Change::Family(*from));
+            for to in Family::ALL.into_iter().filter(|family| family != from) {
+                assert_eq!(Family::of(after(&run, Change::Family(to)).scenario()), Some(to));
+            }
+            assert_eq!(after(&run, Change::Family(Family::TwoPhase)).digest, first.digest);
+        }
+    }
+
+    #[test]
+    fn every_variant_can_be_chosen_and_is_then_the_chosen_one() {
+        for id in ["2pc-commit", "3pc-split-brain", "paxos-commit-happy", "m18", "kv-write-skew"] {
+            let run = library(id);
+            let family = Family::of(run.scenario()).expect("it is built in");
+            for (label, change) in Variants::of(&run, family).entries {
+                let Some(change) = change else { continue };
+                let variants = Variants::of(&after(&run, change), family);
+                assert_eq!(variants.entries[variants.chosen].0, label);
+            }
+        }
+    }
+
+    #[test]
+    fn a_crash_of_the_coordinator_happens_in_the_other_commit_protocols() {
+        let blocked = library("2pc-coordinator-crash");
+        for family in [Family::ThreePhase, Family::PaxosCommit] {
+            let run = after(&blocked, Change::Family(family));
+            assert!(matches!(run.scenario().interventions[0].fault, Fault::Crash(_)));
+            assert!(run.step_of(0).is_some(), "{family:?}");
+            assert_ne!(run.explanation().result, Ending::Blocked, "{family:?}");
+        }
+    }
+
+    #[test]
+    fn a_fault_of_a_removed_participant_is_reported() {
+        let edited = changed(&library("2pc-participant-crash"), Change::Participants(1));
+        assert_eq!(edited.expect("the change applies").left_out.len(), 2);
+    }
+
+    #[test]
+    fn a_mistake_is_named_beside_its_variant() {
+        let variants = Variants::of(&library("m18"), Family::Saga);
+        assert_eq!(
+            variants.entries[variants.chosen],
+            ("Orchestrated, with a mistake".into(), None)
+        );
+    }
+
+    #[test]
+    fn every_library_run_without_a_program_has_a_family() {
+        for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
+            assert_eq!(Family::of(&scenario).is_some(), scenario.user_program().is_none());
+        }
+    }
+
+    #[test]
+    fn one_shard_has_one_snapshot_and_the_current_level_is_always_offered() {
+        for level in Level::ALL {
+            let (offered, labels): (Vec<_>, Vec<_>) = levels(level, 1).into_iter().unzip();
+            assert_eq!(labels, ["No isolation", "Read committed", "Snapshot", "Serialisable"]);
+            assert!(offered.contains(&level));
+
+            let labels: Vec<_> = levels(level, 2).into_iter().map(|(_, label)| label).collect();
+            assert_eq!(labels[2..4], ["Snapshot per shard", "Global snapshot"]);
+        }
+    }
+}

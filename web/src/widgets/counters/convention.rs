@@ -1,0 +1,47 @@
+//! Says how the counters count, and why Compare or a paper may give another number.
+
+use std::rc::Rc;
+
+use coordinator_core::protocol::{Convention, ProtocolFamily};
+use yew::prelude::*;
+
+use super::paxos_commit::{self, PaxosCosts};
+use crate::run::model::run::Run;
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct ConventionNoteProps {
+    pub(crate) run: Rc<Run>,
+    pub(crate) convention: Convention,
+}
+
+/// Renders the note, for a commit protocol. The conventions count sagas and stores alike.
+#[component]
+pub(crate) fn ConventionNote(
+    ConventionNoteProps { run, convention }: &ConventionNoteProps,
+) -> Html {
+    if run.capabilities().family() != Some(ProtocolFamily::AtomicCommit) {
+        return html! {};
+    }
+    if paxos_commit::applies_to(run) {
+        return html! { <PaxosCosts run={run.clone()} convention={*convention} /> };
+    }
+
+    let counted = match convention {
+        Convention::RStar => {
+            "This count includes the final acknowledgements and every synced write."
+        }
+        Convention::Bernstein => {
+            "This count includes every synced write, but no final acknowledgement."
+        }
+        Convention::GrayLamport => {
+            return html! { <p>{ "This is Gray and Lamport’s count, as in Compare." }</p> };
+        }
+    };
+    html! {
+        <p>
+            { counted }
+            { " Compare’s numbers differ, because it follows Gray and Lamport: a database starts the commit, \
+               and neither the acknowledgements nor the databases’ commit records count." }
+        </p>
+    }
+}

@@ -1,0 +1,144 @@
+//! The row that chooses the system of a run: its family of protocols, its variant and N.
+
+use std::rc::Rc;
+
+use coordinator_core::num::bounded;
+use yew::prelude::*;
+
+use super::{
+    controls::field::{SelectField, number_field},
+    lazy::{Lazy, lazy},
+};
+use crate::run::{
+    model::{
+        labels,
+        run::Run,
+        system::{Change, Family, Variants},
+    },
+    store::{Action, Acts, Dispatch},
+};
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct SystemRowProps {
+    pub(crate) run: Rc<Run>,
+    /// The functions that change a run. The controls are disabled until they have loaded.
+    pub(crate) acts: Option<&'static Acts>,
+    pub(crate) playing: bool,
+    pub(crate) dispatch: Dispatch,
+}
+
+/// Renders the controls, or the name and source of a protocol that the user wrote.
+#[component]
+pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
+    let SystemRowProps { run, acts, dispatch, .. } = props;
+    let Some(family) = Family::of(run.scenario()) else {
+        return html! {
+            <p class="own-system"><b>{ run.name() }</b>{ lazy(Lazy::DesignLink(run.clone())) }</p>
+        };
+    };
+
+    let on_change = apply(props);
+    let variants = acts.map_or_else(
+        || Variants { entries: vec![(family.label(run.protocol()), None)], chosen: 0 },
+        |acts| (acts.variants)(run, family),
+    );
+    html! {
+        <fieldset class="system" disabled={acts.is_none()}>
+            { families(family, &on_change) }
+            { variant(family, variants, &on_change) }
+            if family == Family::Isolation {
+                { lazy(Lazy::LevelHelp(run.clone())) }
+            }
+            { participants(run, family, &on_change, dispatch) }
+        </fieldset>
+    }
+}
+
+/// Returns the callback that applies a change. A run that is playing starts again.
+fn apply(props: &SystemRowProps) -> Callback<Change> {
+    let SystemRowProps { acts, playing, .. } = *props;
+    let run = props.run.clone();
+    let dispatch = props.dispatch.clone();
+
+    Callback::from(move |change| {
+        let Some(action) = acts.and_then(|acts| (acts.change)(&run, change)) else { return };
+        let restarts = playing && matches!(action, Action::Edit(..));
+
+        // Moving the cursor after the edit would clear its notice about dropped faults.
+        if restarts {
+            dispatch.dispatch(Action::Home);
+        }
+        dispatch.dispatch(action);
+        if restarts {
+            dispatch.dispatch(Action::Play);
+        }
+    })
+}
+
+fn families(chosen: Family, on_change: &Callback<Change>) -> Html {
+    html! {
+        <div class="families" role="group" aria-label="Protocol">
+            for family in Family::ALL {
+                <button type="button" aria-pressed={(family == chosen).to_string()}
+                    onclick={on_change.reform(move |_| Change::Family(family))}>{ family.name() }</button>
+            }
+        </div>
+    }
+}
+
+fn variant(family: Family, variants: Variants, on_change: &Callback<Change>) -> Html {
+    let Variants { entries, chosen } = variants;
+    let name = if family == Family::Isolation { "Isolation level" } else { "Variant" };
+    let choices: Vec<AttrValue> = entries.iter().map(|(label, _)| label.clone().into()).collect();
+
+    let apply = on_change.clone();
+    let choose = move |place: usize| {
+        if let Some((_, Some(change))) = entries.get(place) {
+            apply.emit(*change);
+        }
+    };
+    html! {
+        <>
+            <label class="visually-hidden" for="variant">{ name }</label>
+            <SelectField id="variant" {choices} {chosen} onchange={choose} />
+        </>
+    }
+}
+
+fn participants(
+    run: &Run,
+    family: Family,
+    on_change: &Callback<Change>,
+    dispatch: &Dispatch,
+) -> Html {
+    let count = run.trace.setup.participants;
+    let (least, greatest) = run.scenario().info().participants;
+    let noun = family.participant();
+
+    let button = |verb: &str, sign: &'static str, to: u8| {
+        // A disabled button would lose the focus on reaching its limit.
+        let is_allowed = (least..=greatest).contains(&to);
+        let onclick = is_allowed.then(|| on_change.reform(move |_| Change::Participants(to)));
+        html! {
+            <button type="button" aria-label={format!("{verb} a {noun}")}
+                aria-disabled={(!is_allowed).then_some("true")} {onclick}>{ sign }</button>
+        }
+    };
+
+    let on_change = on_change.clone();
+    let dispatch = dispatch.clone();
+    let on_typed = Callback::from(move |typed: Result<u32, String>| match typed {
+        Ok(number) => on_change.emit(Change::Participants(bounded(number))),
+        Err(why) => dispatch.dispatch(Action::Complain(labels::sentence(&why).into())),
+    });
+    html! {
+        <div class="size">
+            { button("Remove", "−", count.saturating_sub(1)) }
+            <label class="visually-hidden" for="participants">{ "Participants" }</label>
+            <span>{ "N =" }</span>
+            { number_field("participants", count.into(), (least.into(), greatest.into()), on_typed) }
+            <span class="size-noun">{ noun }{ if count == 1 { "" } else { "s" } }</span>
+            { button("Add", "+", count.saturating_add(1)) }
+        </div>
+    }
+}
