@@ -1,16 +1,19 @@
 // Runs test files in a few processes, each with one browser. `node --test` alone starts both for every file.
 //
 // Usage: node run.mjs [OPTION=VALUE...] [FILE...]
-// The options go to `node --test`. Without files, all of this folder run. `LANES` is the number of processes.
-import { spawnSync } from 'node:child_process';
+// The options go to Node.js. Without files, all of this folder run. `LANES` is the number of processes.
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { runLane } from './harness/lane.mjs';
+import { PATIENCE_MS } from './harness/patience.mjs';
 import { scratchFolder } from './harness/scratch.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 /** Three lanes keep two cores busy, because tests often wait for the browser. */
 const LANES = Number(process.env.LANES || 3);
+/** Longer than any test, even one that fails after waiting. */
+const SILENCE_MS = PATIENCE_MS + 180_000;
 
 /**
  * Deals the files into lanes of similar length, judged by their size.
@@ -41,6 +44,9 @@ const lanes = dealt.map((files, index) => {
   return lane;
 });
 
-const { status } = spawnSync(process.execPath, ['--test', `--test-concurrency=${LANES}`, ...options, ...lanes], { stdio: 'inherit' });
+// Without the first option, a server that a failed test has left open would keep its lane alive.
+const watch = { silenceMs: SILENCE_MS, print: (line) => process.stdout.write(`${line}\n`) };
+const results = await Promise.all(lanes.map((lane) => runLane(['--test-force-exit', ...options, lane], watch)));
+
 rmSync(folder, { recursive: true });
-process.exitCode = status ?? 1;
+process.exitCode = results.every(Boolean) ? 0 : 1;
