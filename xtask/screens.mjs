@@ -1,13 +1,12 @@
 // Pictures of the built page, to look at: `node xtask/screens.mjs all target/screens` takes many, in light
 // and dark, on a desktop, a laptop and a phone, among them every protocol of the registry with few and with many
-// participants; a third word takes only those whose names hold it. `node xtask/screens.mjs readme
-// docs/screenshot.png` takes the README's.
+// participants; a third word takes only those whose names hold it.
 import { mkdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { launch } from '../tests/e2e/harness/browser.mjs';
 import { startSearch } from '../tests/e2e/harness/check.mjs';
 import { finishAnimations } from '../tests/e2e/harness/patience.mjs';
-import { button, crashMap, showPanel } from '../tests/e2e/harness/play.mjs';
+import { button, crashMap, family, showCrashMap, showPanel } from '../tests/e2e/harness/play.mjs';
 import { serve } from '../tests/e2e/harness/server.mjs';
 import { DIST } from '../tests/e2e/harness/suite.mjs';
 
@@ -80,7 +79,7 @@ const showAnswer = async (page) => {
 /** A name, an address, and what to do before the picture is taken. */
 const SCENES = [
   ['first-visit', '', (page) => page.getByRole('group', { name: 'Outcome' }).waitFor({ timeout: 60_000 })],
-  ['blocked', '#/play/2pc-coordinator-crash@50', (page) => crashMap(page).waitFor()],
+  ['blocked', '#/play/2pc-coordinator-crash@50', showCrashMap],
   ['crash-map', '#/play/2pc-commit@22', (page) => crashMap(page).hover()],
   ['split-brain', '#/play/3pc-split-brain@62'],
   ['no-quorum', '#/play/paxos-commit-majority-down@30'],
@@ -156,11 +155,11 @@ const PARTICIPANTS = [3, 32];
 async function registry() {
   const page = await (await browser.newContext(DEVICES.desktop)).newPage();
   await page.goto(`${server.url}#/play/2pc-commit`);
-  await showTab('Setup')(page);
   const choices = (id) => page.locator(`#${id} option`).allTextContents();
   const found = [];
-  for (const protocol of await choices('protocol')) {
-    await page.locator('#protocol').selectOption(protocol);
+  for (const protocol of await page.getByRole('group', { name: 'Protocol' }).getByRole('button').allTextContents()) {
+    await family(page, protocol).click();
+    await family(page, protocol).and(page.locator('[aria-pressed=true]')).waitFor();
     for (const variant of await choices('variant')) found.push([protocol, variant]);
   }
   await page.context().close();
@@ -169,15 +168,13 @@ async function registry() {
 
 /** A failure-free run with that many participants half way, and the same after its first process crashed. */
 const choose = (protocol, variant, participants, crashes) => async (page) => {
-  await showTab('Setup')(page);
-  await page.locator('#protocol').selectOption(protocol);
+  await family(page, protocol).click();
   await page.locator('#variant').selectOption(variant);
   await page.locator('#participants').fill(String(participants));
   await page.locator('#participants').blur();
   // What the protocol does not take is said, and changes nothing.
-  if (await page.locator('.error').first().isVisible()) return;
+  if (await page.locator('.notice').isVisible()) return;
   await seekTo(0.4)(page);
-  await button(page, 'Close the details').click();
   if (!crashes) return;
   await page.getByRole('button', { name: /^Process / }).first().focus();
   await page.keyboard.press('Enter');
@@ -190,7 +187,7 @@ async function everyProtocol() {
   for (const [protocol, variant] of await registry()) {
     for (const participants of PARTICIPANTS) {
       for (const crashes of [false, true]) {
-        const name = `protocol ${variant} ${participants}${crashes ? ' crash' : ''}`;
+        const name = `protocol ${protocol} ${variant} ${participants}${crashes ? ' crash' : ''}`;
         const file = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
         scenes.push([file, '#/play/2pc-commit', choose(protocol, variant, participants, crashes)]);
       }
@@ -200,21 +197,14 @@ async function everyProtocol() {
 }
 
 
-const [kind, target, wanted = ''] = process.argv.slice(2);
+const [, target, wanted = ''] = process.argv.slice(2);
 const server = await serve(DIST, '/coordinator/');
 const browser = await launch();
 try {
-  if (kind === 'readme') await readme();
-  else await all();
+  await all();
 } finally {
   await browser.close();
   await server.close();
-}
-
-async function readme() {
-  mkdirSync(dirname(target), { recursive: true });
-  const prepare = (page) => crashMap(page).waitFor();
-  await take({ device: 'desktop', colorScheme: 'light', address: '#/play/2pc-commit@22', prepare, file: target });
 }
 
 async function all() {

@@ -78,9 +78,9 @@ pub(crate) fn designs() -> Result<()> {
 pub(crate) fn screens() -> Result<()> {
     let environment = setup::set_up_all(&SITE_TOOLS)?;
     let chrome = browser::chrome().context("there is no Chromium")?;
-    for words in [["readme", "docs/screenshot.png"], ["all", "target/screens"]] {
-        let mut command = environment.command("node")?;
-        run(command.arg("xtask/screens.mjs").args(words).env("CHROME", &chrome))?;
+    let readme: &[&str] = &["xtask/readme_picture.mjs", "docs/screenshot.png"];
+    for words in [readme, &["xtask/screens.mjs", "all", "target/screens"]] {
+        run(environment.command("node")?.args(words).env("CHROME", &chrome))?;
     }
     Ok(())
 }
