@@ -1,6 +1,6 @@
 // The header: its entries, its menu and the Share dialog. Also the way from Play to Check.
 import { readFile } from 'node:fs/promises';
-import { button, link } from './play.mjs';
+import { button, link, showPanel } from './play.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
@@ -23,7 +23,10 @@ export async function goTo(page, name) {
  * Opens Check from Play.
  * @param {Page} page
  */
-export const openCheck = (page) => page.getByRole('link', { name: /^Check every schedule/ }).click();
+export async function openCheck(page) {
+  await showPanel(page, 'Verdict');
+  await link(page, 'Check every schedule').click();
+}
 
 /**
  * Follows a link in the menu of Play or Check.

@@ -39,23 +39,45 @@ export async function cardsShow(scope, state, names = ['p1', 'p2', 'p3']) {
 /** Waits until the outcome has a tag, such as `Blocked` or `Went wrong`. */
 export const endsAs = (scope, tag) => outcome(scope).getByText(tag, { exact: true }).waitFor();
 
-const TAB_OF = { Saga: 'State', Processes: 'State', Verdict: 'Results', Cost: 'Results', 'Cost by N': 'Results', Notes: 'Setup' };
+/** The tab of each panel. The settings have none. */
+const TAB_OF = { List: 'Events', Saga: 'Events', Processes: 'Events', Cost: 'Events', 'Cost by N': 'Events', Verdict: 'Is it safe?' };
 
 /** The button that selects a panel within its tab. */
 export const panelButton = (page, name) => button(page.getByRole('group', { name: 'View', exact: true }), name);
 
-/** Opens a tab, or a panel within a tab. Opens the details first if they are closed. */
+export const settings = (page) => page.getByRole('region', { name: 'More settings' });
+
+/** Opens a tab, a panel within a tab, or the settings (`Setup` or `Notes`). */
 export async function showPanel(page, name) {
+  const opener = button(page, 'More settings');
+  const wantsSettings = ['Setup', 'Notes'].includes(name);
+  if ((await opener.getAttribute('aria-expanded')) !== String(wantsSettings)) await opener.click();
+  if (wantsSettings) return panelButton(page, name === 'Setup' ? 'Options' : name).click();
+
   const parent = TAB_OF[name] ?? name;
-  const opener = button(page, 'Every event and log');
-  await tab(page, parent).or(opener).waitFor();
-  if (await opener.count()) await opener.click();
   await tab(page, parent).click();
   await page.getByRole('tabpanel', { name: parent }).waitFor();
-  // The State tab has no switch unless the run is a saga.
-  if (parent === name || (name === 'Processes' && !(await panelButton(page, name).count()))) return;
-  await panelButton(page, name).click();
+  if (TAB_OF[name] === 'Events') await panelButton(page, name).click();
 }
+
+/** The button that chooses a family of protocols, such as `3PC` or `Saga`. */
+export const family = (page, name) => button(page.getByRole('group', { name: 'Protocol', exact: true }), name);
+
+/** The chips of the run's faults and repairs. */
+export const faultChips = (page) => page.getByRole('list', { name: 'Faults in this run' }).getByRole('listitem');
+
+/** Play's counters. */
+export const counters = (page) => page.getByRole('list', { name: 'Counters' });
+
+/** Opens Play's crash map if it is closed. */
+export async function showCrashMap(page) {
+  const toggle = button(page, 'Crash map');
+  if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
+  await crashMap(page).waitFor();
+}
+
+/** Shows the arrows for single steps in a player. */
+export const showSteps = (scope) => scope.getByTitle('Move by single steps').click();
 
 /** Longer than any run of the library plays. */
 const WHOLE_RUN_MS = 300_000;

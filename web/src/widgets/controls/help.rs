@@ -70,7 +70,7 @@ pub(crate) fn protocol_guide() -> Html {
             <p>
                 { "The coloured bar shows the result of replaying this run with a crash after each step. It covers \
                  one order of events, not all of them, and the width of a result is not its probability. To \
-                 search every order, choose Check every schedule in Play." }
+                 search every order, open “Is it safe?” in Play." }
             </p>
         </>
     }

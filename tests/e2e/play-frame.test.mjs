@@ -1,0 +1,70 @@
+// Library runs fit Play's frame at their end. `SWEEP` opens all of them, rather than a sample.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { SIZES } from './harness/layout.mjs';
+import { settled } from './harness/patience.mjs';
+import { outcome } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const LIBRARY = readFileSync(new URL('../../core/src/scenario/library.txt', import.meta.url), 'utf8');
+/** An entry starts with its id, after a blank line. */
+const ALL = ['2pc-commit', ...[...LIBRARY.matchAll(/\n\n([a-z0-9][\w-]*)/g)].map(([, id]) => id)];
+/** Each family, with the longest causes and the most chips. */
+const SAMPLE = ['2pc-commit', '3pc-split-brain', 'paxos-commit-partition', 'm29-undone-says-done', 'saga-events-stuck', 'kv-no-read-wait', 'kv-write-skew'];
+const RUNS = process.env.SWEEP ? ALL : SAMPLE;
+
+const ON_DESKTOP = ['.families', '.system > select', '.size', '.fault-buttons', '.stage-counters', '.conclusion-outcome', '.conclusion .actions'];
+const ON_PHONE = ['.families', '.size', '.fault-buttons', '.stage-slot', '.narration', '.play-button', '.stage-counters > :first-child > b'];
+const PARTS = `.system > :not(label, [popover]), .system-row > button, .picker, .dashboard > h2, .fault-buttons, .fault-chips li, .stage-slot,
+  .narration, .buttons, .beats, .crash-map-toggle, .crash-map select, .crash-bar, .run-next, .stage-counters > li, .cost-row > a, .tabs,
+  .play-title, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-course, .notice, .site-footer`;
+
+/** Runs in the page. Describes each part that is out of view, overlaps another, or hides some of its text. */
+function flaws({ inView, parts, whole }) {
+  const name = (element) => element.className || element.textContent;
+  const isInside = (box) => box.top >= 0 && box.left >= 0 && box.bottom <= innerHeight && box.right <= innerWidth;
+  const overlap = (a, b) => a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 1 && b.top < a.bottom - 1;
+
+  const hidden = inView.filter((selector) => !isInside(document.querySelector(selector).getBoundingClientRect()));
+  const cut = whole.map((selector) => document.querySelector(selector)).filter((element) => element.scrollHeight > element.clientHeight + 1);
+  const shown = [...document.querySelectorAll(parts)].filter((element) => element.checkVisibility());
+  const pairs = shown.flatMap((one, index) =>
+    shown.slice(0, index).filter((other) => overlap(one.getBoundingClientRect(), other.getBoundingClientRect())).map((other) => [one, other]));
+
+  return [
+    ...hidden.map((selector) => `${selector} is out of view`),
+    ...cut.map((element) => `${name(element)} hides ${element.scrollHeight - element.clientHeight} px`),
+    ...pairs.map(([one, other]) => `${name(one)} overlaps ${name(other)}`),
+  ];
+}
+
+const CHECKS = {
+  desktop: { inView: ON_DESKTOP, whole: ['.conclusion-reasons', '.side-column', '.story'] },
+  laptop: { inView: ON_DESKTOP, whole: ['.side-column', '.story'] },
+  phone: { inView: ON_PHONE, whole: [] },
+};
+
+suite('a library run at its end', (test) => {
+  test('is one of the library', async () => {
+    assert.deepEqual(SAMPLE.filter((id) => !ALL.includes(id)), []);
+  });
+
+  // Several tests, so that a sweep prints its progress.
+  for (let first = 0; first < RUNS.length; first += SAMPLE.length) {
+    const runs = RUNS.slice(first, first + SAMPLE.length);
+    test(`fits every size of window, from ${runs[0]}`, async ({ page, open }) => {
+      const found = [];
+      for (const id of runs) {
+        await open(`#/play/${id}@4294967295`);
+        await outcome(page).waitFor();
+        for (const [size, checks] of Object.entries(CHECKS)) {
+          await page.setViewportSize(SIZES[size].viewport);
+          await settled(page);
+          const here = await page.evaluate(flaws, { ...checks, parts: PARTS });
+          found.push(...here.map((flaw) => `${id} on a ${size}: ${flaw}`));
+        }
+      }
+      assert.deepEqual(found, []);
+    });
+  }
+});

@@ -1,0 +1,184 @@
+// The row that chooses the system, the chips of the faults, the counters and the side column.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
+import { DEVICES } from './harness/layout.mjs';
+import { eventually, settled } from './harness/patience.mjs';
+import {
+  button, cardsShow, counters, crashMap, endsAs, family, faultChips, lastStep, link, outcome, playToEnd, process, seek, settings,
+  showCrashMap, step, tab,
+} from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const MAX_ACTIONS = 4;
+
+const isChosen = (page, name) => family(page, name).and(page.locator('[aria-pressed=true]')).waitFor();
+const chosenVariant = (page) => page.locator('#variant option:checked').textContent();
+const numbers = (page) => counters(page).locator('> li > b').allTextContents();
+const faultFree = (page) => counters(page).locator('small').allTextContents();
+
+/** Performs a new user's actions. Each takes one click or tap. */
+async function perform({ hasTouch }, ...controls) {
+  assert.ok(controls.length <= MAX_ACTIONS);
+  for (const control of controls) await control[hasTouch ? 'tap' : 'click']();
+}
+
+suite('from the home page, in at most four actions', (test) => {
+  for (const [name, device] of Object.entries(DEVICES)) {
+    test(`Paxos Commit runs with five databases on a ${name}`, async ({ page, open }) => {
+      await open();
+      const add = button(page, 'Add a database');
+      await perform(device, family(page, 'Paxos Commit'), add, add);
+
+      await button(page, 'Pause').waitFor();
+      await playToEnd(page);
+      await cardsShow(page, 'Committed', ['p1', 'p5']);
+      await isChosen(page, 'Paxos Commit');
+    }, { ...device, ...MOTION });
+
+    test(`a crash of the coordinator is repeated in 3PC on a ${name}`, async ({ page, open }) => {
+      await open();
+      await playToEnd(page);
+      await perform(device, button(page, 'Crash'), page.getByRole('menuitem', { name: 'Crash Checkout' }), family(page, '3PC'));
+
+      await isChosen(page, '3PC');
+      await playToEnd(page);
+      assert.deepEqual(await faultChips(page).allTextContents(), ['Checkout crashes']);
+      await cardsShow(page, 'Aborted');
+    }, { ...device, ...MOTION });
+
+    test(`the transactions of a store are edited on a ${name}`, async ({ page, open }) => {
+      await open();
+      await perform(device, family(page, 'Isolation'), button(page, 'Edit transactions'));
+
+      const editor = page.getByRole('textbox', { name: 'Transactions' });
+      await editor.and(page.locator(':focus')).waitFor();
+      const box = await editor.boundingBox();
+      assert.ok(box.y >= 0 && box.y + box.height <= device.viewport.height);
+      assert.equal(await page.getByLabel('Isolation level', { exact: true }).count(), 1);
+      await assertAccessible(page);
+    }, device);
+  }
+});
+
+suite('the row that chooses the system', (test) => {
+  test('names the faults that a change drops, and the change can be undone', async ({ page, open }) => {
+    await open('#/play/2pc-participant-crash');
+    await page.getByLabel('Participants').fill('1');
+    await page.keyboard.press('Enter');
+    await page.locator('.notice').getByText(/left out: crash Payment/).waitFor();
+    assert.equal(await faultChips(page).count(), 0);
+
+    await button(page, 'Undo').click();
+    await process(page, 'p3').waitFor();
+    assert.equal(await faultChips(page).count(), 2);
+  });
+
+  test('refuses an impossible N, and keeps the run', async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await page.getByLabel('Participants').fill('65');
+    await page.keyboard.press('Enter');
+    await page.locator('.notice').getByText('Enter a whole number from 1 to 64, not 65.').waitFor();
+    assert.equal(await page.getByLabel('Participants').inputValue(), '3');
+  });
+
+  test('offers a saga in both styles', async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await family(page, 'Saga').click();
+    await eventually(async () => assert.equal(await chosenVariant(page), 'Orchestrated'));
+
+    await page.getByLabel('Variant').selectOption('Choreographed');
+    await process(page, 'O').waitFor({ state: 'detached' });
+    await isChosen(page, 'Saga');
+  });
+});
+
+suite('the stage', (test) => {
+  test('has a chip that jumps to its fault, and one click removes the fault with its repair', async ({ page, open }) => {
+    await open('#/play/2pc-participant-crash@0');
+    await button(page, 'Payment crashes').click();
+    await cardsShow(page, 'Down', ['p2']);
+
+    await button(page, 'Remove “Payment crashes”').click();
+    await eventually(async () => assert.equal(await faultChips(page).count(), 0));
+    await button(page, 'Crash').and(page.locator(':focus')).waitFor();
+  });
+
+  test('counts up, and keeps the fault-free values and their formulas', async ({ page, open }) => {
+    const expected = ['Without faults: 4N = 12', 'Without faults: 4', 'Without faults: 2N+1 = 7'];
+    await open('#/play/2pc-commit@7');
+    assert.deepEqual([await numbers(page), await faultFree(page)], [['3', '1', '0'], expected]);
+
+    await open('#/play/2pc-coordinator-crash@999');
+    await endsAs(page, 'Blocked');
+    assert.deepEqual([await numbers(page), await faultFree(page)], [['9', '–', '3'], expected]);
+    assert.match(await link(page, 'Compare costs').getAttribute('href'), /^compare\.html#.*cost/);
+  });
+
+  for (const [way, press] of Object.entries({ keyboard: (label) => label.press('Enter'), touch: (label) => label.tap() })) {
+    test(`defines a counter by ${way}`, async ({ page, open }) => {
+      await open('#/play/2pc-commit');
+      await press(button(page, 'network hops in a row'));
+      const definition = page.locator('.definition:popover-open');
+      await definition.getByText('Message delays.').waitFor();
+      await definition.getByText(/Gray and Lamport/).waitFor();
+
+      const box = await definition.boundingBox();
+      assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= page.viewportSize().width);
+      await assertAccessible(page);
+    }, way === 'touch' ? DEVICES.phone : {});
+  }
+
+  test('shows the crash map without a fault, on request, and while a crash is moved', async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await crashMap(page).click();
+    await faultChips(page).waitFor();
+    await crashMap(page).waitFor();
+
+    await open('#/play/2pc-lost-vote@999');
+    await endsAs(page, 'Aborted');
+    assert.equal(await crashMap(page).count(), 0);
+    await showCrashMap(page);
+    assert.equal(await page.locator('#crash-map-process option:checked').textContent(), 'What if Checkout crashes?');
+  });
+});
+
+suite('the side column', (test) => {
+  test('lists the beats so far under the title, and then the conclusion', async ({ page, open }) => {
+    await open('#/play/2pc-coordinator-crash@0');
+    const beats = page.getByRole('list', { name: 'The story so far' }).getByRole('button');
+    await button(page, 'Next beat').click();
+    await beats.waitFor();
+    const first = await step(page);
+
+    await button(page, 'Next beat').click();
+    await beats.nth(1).waitFor();
+    await beats.first().click();
+    await eventually(async () => assert.equal(await step(page), first));
+
+    await seek(page, await lastStep(page));
+    await outcome(page).waitFor();
+    assert.equal(await beats.count(), 0);
+    await page.getByRole('heading', { name: /^The coordinator crashes before it decides/ }).waitFor();
+  });
+
+  test('opens the content that each released number names', async ({ page, open }) => {
+    const diagram = page.getByRole('region', { name: 'Sequence diagram' });
+    const contents = [
+      [9, 'Events', page.locator('.event-list')],
+      [1, 'Events', page.locator('.cards')],
+      [2, 'Is it safe?', page.locator('.verdict')],
+      [5, 'Diagram', diagram],
+      [4, null, settings(page).getByLabel('Timeout', { exact: true })],
+      [8, null, settings(page).getByText('Notes in this run')],
+      [18, 'Is it safe?', page.locator('.verdict')],
+    ];
+    for (const [number, name, content] of contents) {
+      await open(`#/play/2pc-commit@5/${number}`);
+      await content.waitFor();
+      if (name) await tab(page, name).and(page.locator('[aria-selected=true]')).waitFor();
+      await settled(page);
+      assert.equal(await diagram.count(), [5, 18].includes(number) ? 1 : 0, `panel ${number}`);
+    }
+  });
+});
