@@ -64,7 +64,11 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     let (button, fault) = match props.button {
         Some(button @ FaultButton::Drop) => (button, MessageFault::Drop),
         Some(button @ FaultButton::Delay) => (button, MessageFault::Delay),
-        _ => return html! { <Popup ..props.clone() /> },
+        _ => {
+            // The open page names processes, so another run or target starts again at the first page.
+            let key = format!("{} {}", props.run.digest, target::code(props.request.target));
+            return html! { <Popup {key} ..props.clone() /> };
+        }
     };
     let (seek, close, request) = (props.dispatch.clone(), props.dispatch.clone(), props.request);
     let on_seek = move |cursor| {

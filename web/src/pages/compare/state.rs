@@ -286,7 +286,9 @@ impl State {
 
     /// Applies an action to one run.
     pub(super) fn act(&mut self, place: usize, action: RunAction) {
-        let Some(pane) = self.panes.get(place) else { return };
+        let Some(pane) = self.panes.get(place).filter(|pane| !pane.state.is_stale(&action)) else {
+            return;
+        };
         if let RunAction::ShowPast(process) = action {
             let of = process.map(|process| (pane.state.run.clone(), process));
             self.diagram |= of.is_some();
@@ -350,6 +352,8 @@ impl Reducible for State {
                     next.past.push(before);
                 }
             }
+            // The list of a run that was just removed can still be on screen.
+            Action::Choose(place, _) if place >= next.panes.len() => {}
             Action::Choose(place, variant) => {
                 let mut refused = None;
                 next.change(|lineup| {

@@ -88,6 +88,9 @@ impl ModelRun {
 
     /// Moves run `place` to `cursor`, and the other run to the corresponding cursor.
     pub fn follow(&mut self, place: usize, cursor: u32) {
+        // A click can come from the diagram of a longer run that this one has replaced.
+        let cursor = cursor.min([&self.own, &self.run][place].end());
+
         if self.cursors[place] != cursor {
             let end = self.rows.partition_point(|row| row[place] <= cursor);
             let row = self.rows[end.saturating_sub(1)];

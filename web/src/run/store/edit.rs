@@ -161,7 +161,8 @@ impl State {
             ));
         }
         let mut draft = self.draft_up_to_here();
-        draft.votes[place] = vote;
+        let Some(changed) = draft.votes.get_mut(place) else { return };
+        *changed = vote;
         match draft.build() {
             Ok(scenario) => self.fork(Run::of(&scenario), self.cursor),
             Err(invalid) => self.refuse(&format!("Cannot apply this change: {invalid}.")),
@@ -279,13 +280,7 @@ impl State {
     }
 
     fn show_run(&mut self, run: Run, cursor: u32) {
-        // Message ids differ between runs, and the selected process may no longer exist.
-        if matches!(self.selection, Selection::Message(_))
-            || run.trace.setup.processes.len() < self.run.trace.setup.processes.len()
-        {
-            self.selection = Selection::None;
-        }
-        self.past_of.take_if(|id| id.index() >= run.trace.setup.processes.len());
+        self.forget_targets(&run.trace.setup);
         self.run = Rc::new(run);
         self.notice = None;
         self.problem = None;

@@ -11,6 +11,10 @@ impl Reducible for State {
     type Action = Action;
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        if self.is_stale(&action) {
+            return self;
+        }
+
         let mut next = (*self).clone();
         next.apply(action);
 

@@ -18,6 +18,7 @@ use crate::{
 };
 
 mod faults;
+mod stale;
 
 fn open(name: &str) -> Rc<State> {
     let entry = entry(name).expect("it is in the library");

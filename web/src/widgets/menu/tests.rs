@@ -11,6 +11,8 @@ use coordinator_core::{
 use super::{Act, Entry, Page, groups, on_page, only};
 use crate::run::store::{Action, MenuRequest, Selection, State};
 
+mod stale_actions;
+
 fn page(colocated: u8, cursor: u32) -> State {
     let protocol = ProtocolId::named("2pc").expect("it is in the registry");
     let draft = Draft::new(protocol, 3).with_option("colocated", colocated);

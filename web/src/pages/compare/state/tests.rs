@@ -199,3 +199,16 @@ fn before_an_audience_all_runs_stop_at_a_note() {
     assert_eq!(press(end, RunAction::PrevNote).row, played.row);
     assert!(!press(played, RunAction::Go(Screen::Play)).is_presented());
 }
+
+#[test]
+fn a_process_of_a_replaced_run_is_ignored() {
+    let state = open("#/compare/2pc-commit,3pc");
+    let past = RunAction::ShowPast(Some(ProcessId(6)));
+    assert!(state.clone().reduce(Action::In(0, past)) == state);
+}
+
+#[test]
+fn a_choice_for_a_removed_run_is_ignored() {
+    let state = open("#/compare/2pc-commit,3pc,2pc-pa").reduce(Action::Remove(2));
+    assert!(state.clone().reduce(Action::Choose(2, "2pc-pc")) == state);
+}

@@ -212,6 +212,8 @@ fn the_model_answer_is_played_under_the_same_faults() {
     let state = state.reduce(Action::Run(RunAction::End));
     let there = with_model(&state);
     assert_eq!(there.cursors, [state.run.run.end(), there.run.end()]);
+    let beyond = state.clone().reduce(Action::SeekModel(there.run.end() + 1));
+    assert_eq!(with_model(&beyond).cursors, there.cursors);
     let state = state.reduce(Action::SeekModel(0));
     assert_eq!((state.run.cursor, with_model(&state).cursors), (0, [0, 0]));
     // It stays beside the run when that changes, and goes when the text is the model's.
