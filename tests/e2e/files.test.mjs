@@ -146,7 +146,6 @@ suite('files', (test) => {
       if (script.startsWith('throw')) expectProblem(/too old/);
       await page.route('**/worker_loader.js*', (route) => route.fulfill({ contentType: 'text/javascript', body: script }));
       await broken(page, open);
-      await page.getByText(/^No crash map\. /).waitFor();
       await settled(page);
       const before = await onStage(page);
       await openShare(page);

@@ -145,7 +145,7 @@ suite('the outcome', (test) => {
     await eventually(async () => assert.match(await fragment(page), /m19-forward-order/));
   }, STILL);
 
-  test('names the safeguard that the worker finds, and explains its term', async ({ page, open }) => {
+  test('names the safeguard of a run, and explains its term', async ({ page, open }) => {
     await open('#/play/saga-events-outbox@999');
     await button(outcome(page), 'What if there were no outbox?').waitFor();
     assert.match(await outcome(page).getByRole('link', { name: 'outbox' }).getAttribute('title'), /same transaction/);

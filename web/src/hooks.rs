@@ -2,6 +2,7 @@
 //!
 //! Hooks observe the state and dispatch actions. They contain no simulation logic.
 
+mod small_runs;
 pub mod target;
 pub mod use_address;
 pub mod use_auto_dismiss;

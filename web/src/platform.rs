@@ -16,4 +16,5 @@ pub(crate) mod progress;
 pub(crate) mod runner;
 pub(crate) mod solutions;
 pub mod storage;
+pub(crate) mod tasks;
 pub mod worker;

@@ -1,16 +1,27 @@
-//! Computes crash maps in a worker.
+//! Computes crash maps: those of small runs in the page, and the others in a worker.
 
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 use coordinator_core::{
     protocol::ProcessId,
     scenario::Scenario,
     story::{CrashMap, CrashMapError, MovedCrash},
 };
-use coordinator_worker::{crash_map, messages::Reply};
+use coordinator_worker::{
+    crash_map,
+    messages::{Reply, Request},
+};
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::{platform::worker::WorkerHandle, run::model::run::Run};
+use super::small_runs::{self, Unfinished};
+use crate::{
+    platform::{
+        tasks,
+        worker::{Answer, WorkerHandle},
+    },
+    run::model::run::Run,
+};
 
 /// The crash that a map is about.
 #[derive(Clone, PartialEq)]
@@ -42,6 +53,15 @@ impl MapQuery {
         Some(Self { moved: Some(Moved { from: run.clone(), crash }), ..without })
     }
 
+    /// Returns the worker's request for this map.
+    pub(super) fn request(&self) -> Request {
+        let name = self.run.trace.setup.name(self.process);
+        self.moved.as_ref().map_or_else(
+            || crash_map::request(self.run.scenario(), name, self.restart),
+            |moved| crash_map::request_moved(moved.from.scenario()),
+        )
+    }
+
     /// Returns the run of the moment after `step` in this query's map.
     pub(crate) fn scenario(&self, map: &CrashMap, step: u32) -> Result<Scenario, CrashMapError> {
         match &self.moved {
@@ -57,12 +77,20 @@ pub(crate) type MapResult = Result<Rc<CrashMap>, String>;
 /// Starts computing a map, and passes the result to the callback.
 pub(crate) type MapSource = Callback<(MapQuery, Callback<MapResult>)>;
 
-/// Parses the worker's reply.
+/// Returns the map in the worker's answer.
+pub(super) fn read(answer: Answer) -> MapResult {
+    match answer {
+        Ok(Reply::CrashMap { json }) => parse(&json),
+        Ok(Reply::Failed(why)) | Err(why) => Err(why),
+        Ok(_) => Err("the background worker sent an unexpected reply".into()),
+    }
+}
+
 fn parse(json: &str) -> MapResult {
     serde_json::from_str(json).map(Rc::new).map_err(|error| error.to_string())
 }
 
-/// Returns the source for runs that the worker can replay.
+/// Returns the source for runs that the worker can replay. The worker starts with the first request.
 #[hook]
 pub(crate) fn use_worker_maps() -> MapSource {
     let (worker, last_steps) = (use_mut_ref(WorkerHandle::default), use_mut_ref(|| 0));
@@ -71,18 +99,8 @@ pub(crate) fn use_worker_maps() -> MapSource {
         if last_steps.replace(query.run.end()) > LONG_RUN && !worker.borrow().is_idle() {
             worker.take();
         }
-        let name = query.run.trace.setup.name(query.process);
-        let request = match &query.moved {
-            Some(moved) => crash_map::request_moved(moved.from.scenario()),
-            None => crash_map::request(query.run.scenario(), name, query.restart),
-        };
-        let answered = done.reform(|answer| match answer {
-            Ok(Reply::CrashMap { json }) => parse(&json),
-            Ok(Reply::Failed(why)) | Err(why) => Err(why),
-            Ok(_) => Err("the background worker sent an unexpected reply".into()),
-        });
         let worker = worker.borrow().clone();
-        worker.ask(&request, answered);
+        worker.ask(&query.request(), done.reform(read));
     })
 }
 
@@ -97,28 +115,51 @@ fn checked(map: Rc<CrashMap>, run: &Run) -> MapResult {
     if is_valid { Ok(map) } else { Err("the reply does not fit this run".into()) }
 }
 
-/// Returns the result for `query`, or `None` until it arrives.
+/// Returns the result for `query`, or `None` until it arrives. `source` is asked only if the page cannot compute the map.
 #[hook]
 pub(crate) fn use_crash_map(query: &MapQuery, source: &MapSource) -> Option<MapResult> {
     let answer = use_state(|| None::<(MapQuery, MapResult)>);
-    let (setter, wanted) = (answer.setter(), use_mut_ref(|| query.clone()));
+    let setter = answer.setter();
+    let wanted = use_mut_ref(|| query.clone());
     let is_known = answer.as_ref().is_some_and(|(asked, _)| asked == query);
+
     use_effect_with((query.clone(), source.clone()), move |(query, source)| {
         wanted.replace(query.clone());
+        let interest = Rc::new(());
+
         // A source that was replaced need not repeat its answer.
-        if is_known {
-            return;
+        if !is_known {
+            let asked = query.clone();
+            let done = Callback::from(move |result: MapResult| {
+                let result = result.and_then(|map| checked(map, &asked.run));
+                if *wanted.borrow() == asked {
+                    setter.set(Some((asked.clone(), result)));
+                }
+            });
+            compute(query.clone(), source.clone(), done, Rc::downgrade(&interest));
         }
-        let asked = query.clone();
-        let done = Callback::from(move |result: MapResult| {
-            let result = result.and_then(|map| checked(map, &asked.run));
-            if *wanted.borrow() == asked {
-                setter.set(Some((asked.clone(), result)));
-            }
-        });
-        source.emit((query.clone(), done));
+        move || drop(interest)
     });
     answer.as_ref().filter(|(asked, _)| asked == query).map(|(_, result)| result.clone())
+}
+
+/// Starts computing a map. Work in the page stops once `interest` has been dropped.
+fn compute(query: MapQuery, source: MapSource, done: Callback<MapResult>, interest: Weak<()>) {
+    if !small_runs::is_small(&query.run) {
+        return source.emit((query, done));
+    }
+
+    spawn_local(async move {
+        let pause = async || {
+            tasks::next().await;
+            interest.strong_count() > 0
+        };
+        match small_runs::crash_map(&query, pause).await {
+            Ok(result) => done.emit(result),
+            Err(Unfinished::TooLarge) => source.emit((query, done)),
+            Err(Unfinished::Cancelled) => {}
+        }
+    });
 }
 
 #[cfg(test)]

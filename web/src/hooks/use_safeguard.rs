@@ -1,4 +1,4 @@
-//! Finds the safeguard of a run in a worker.
+//! Finds the safeguard of a run: in the page if the run is small, and otherwise in a worker.
 //!
 //! The answer is kept outside the components, because it is requested when a run opens and shown when the run ends.
 
@@ -10,10 +10,15 @@ use coordinator_core::{
     story::{self, Fix},
 };
 use coordinator_worker::safeguard::{self, Safeguard};
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
+use super::small_runs::{self, Unfinished};
 use crate::{
-    platform::worker::{Answer, WorkerHandle},
+    platform::{
+        tasks,
+        worker::{Answer, WorkerHandle},
+    },
     run::model::run::Run,
 };
 
@@ -32,6 +37,8 @@ struct Searches {
     is_busy: bool,
     /// The search for the run that was asked about last.
     latest: Option<(Scenario, Search)>,
+    /// Whether the page is searching for the latest run, so that the worker need not.
+    is_in_page: bool,
     /// The fixed run that the user chose to watch last, and its fix.
     fixed: Option<(Scenario, Safeguard)>,
     /// The components to render again when the latest search ends.
@@ -52,15 +59,23 @@ impl Searches {
 
     /// Returns the run to search next, if there is one and the worker is free.
     fn begin(&mut self) -> Option<Scenario> {
-        let (run, _) =
-            self.latest.as_ref().filter(|it| it.1 == Search::Pending && !self.is_busy)?;
+        let (run, search) = self.latest.as_ref()?;
+        if *search != Search::Pending || self.is_busy || self.is_in_page {
+            return None;
+        }
+
         self.is_busy = true;
         Some(run.clone())
     }
 
-    /// Stores an answer, unless another run was asked about since. Returns the components that wait for it.
+    /// Frees the worker, and [stores](Self::store) its answer.
     fn end(&mut self, run: &Scenario, found: Option<Safeguard>) -> Vec<UseForceUpdateHandle> {
         self.is_busy = false;
+        self.store(run, found)
+    }
+
+    /// Stores an answer, unless another run was asked about since. Returns the components that wait for it.
+    fn store(&mut self, run: &Scenario, found: Option<Safeguard>) -> Vec<UseForceUpdateHandle> {
         let Some((_, search)) = self.latest.as_mut().filter(|(asked, _)| asked == run) else {
             return Vec::new();
         };
@@ -92,22 +107,52 @@ pub(crate) fn use_safeguard(run: &Rc<Run>, is_wanted: bool) -> Search {
         known.unwrap_or_else(|| if *may_apply { Search::Pending } else { Search::Ended(None) });
     use_effect_with((run.clone(), search == Search::Pending), move |(run, is_pending)| {
         if *is_pending {
-            await_answer(run.scenario(), update);
+            await_answer(run, update);
         }
     });
     search
 }
 
-fn await_answer(run: &Scenario, update: UseForceUpdateHandle) {
-    match SEARCHES.with_borrow(|it| it.about(run)) {
+fn await_answer(run: &Rc<Run>, update: UseForceUpdateHandle) {
+    match SEARCHES.with_borrow(|searches| searches.about(run.scenario())) {
         Some(Search::Ended(_)) => update.force_update(),
-        Some(Search::Pending) => SEARCHES.with_borrow_mut(|it| it.waiting.push(update)),
+        Some(Search::Pending) => SEARCHES.with_borrow_mut(|searches| searches.waiting.push(update)),
         None => {
-            SEARCHES.with_borrow_mut(|it| {
-                (it.latest, it.waiting) = (Some((run.clone(), Search::Pending)), vec![update]);
+            let is_small = small_runs::is_small(run);
+            SEARCHES.with_borrow_mut(|searches| {
+                searches.latest = Some((run.scenario().clone(), Search::Pending));
+                searches.waiting = vec![update];
+                searches.is_in_page = is_small;
             });
+
+            if is_small {
+                spawn_local(search_in_page(run.clone()));
+            } else {
+                search_latest();
+            }
+        }
+    }
+}
+
+async fn search_in_page(run: Rc<Run>) {
+    let run = run.scenario();
+    let pause = async || {
+        tasks::next().await;
+        SEARCHES.with_borrow(
+            |searches| matches!(&searches.latest, Some((latest, Search::Pending)) if latest == run),
+        )
+    };
+
+    match small_runs::safeguard(run, pause).await {
+        Ok(found) => {
+            let waiting = SEARCHES.with_borrow_mut(|searches| searches.store(run, found));
+            waiting.iter().for_each(UseForceUpdateHandle::force_update);
+        }
+        Err(Unfinished::TooLarge) => {
+            SEARCHES.with_borrow_mut(|searches| searches.is_in_page = false);
             search_latest();
         }
+        Err(Unfinished::Cancelled) => {}
     }
 }
 
