@@ -45,8 +45,7 @@ suite('the address', (test) => {
   test('gets the program that opens a run beside that of the page, and each file once', async ({ page, open }) => {
     const programs = [];
     page.on('request', (request) => {
-      // The crash map and the safeguard have a worker each, and every worker loads its own module.
-      if (/(?<!worker_bg)\.wasm$/.test(request.url())) programs.push(request.url());
+      if (request.url().endsWith('.wasm')) programs.push(request.url());
     });
     await open('#/play/3pc-commit');
     const first = await page.evaluate(() => performance.getEntriesByType('resource')

@@ -1,5 +1,7 @@
 //! A handle to a web worker. The worker starts on the first request and stops when the last handle is dropped.
 
+mod download;
+mod indicator;
 pub mod pool;
 
 use std::{
@@ -10,10 +12,12 @@ use std::{
 
 use coordinator_worker::messages::{Reply, Request, Ticket, decode, encode};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 use yew::prelude::*;
 
 use crate::platform::page;
+use download::ModuleFile;
 
 /// The worker's script, relative to the site root.
 const FILE: &str = "worker_loader.js";
@@ -147,6 +151,10 @@ fn start(requests: &Weak<RefCell<Requests>>) -> Option<Connection> {
 }
 
 fn hear(requests: &Rc<RefCell<Requests>>, event: &MessageEvent) {
+    if let Some(file) = ModuleFile::requested_by(&event.data()) {
+        return supply(requests, file);
+    }
+
     match decode::<Reply>(&event.data()) {
         Err(unread) => fail(requests, &unread.to_string()),
         Ok((_, Reply::Ready)) => {
@@ -171,6 +179,26 @@ fn hear(requests: &Rc<RefCell<Requests>>, event: &MessageEvent) {
             }
         }
     }
+}
+
+/// Gives a worker's script the module that it asked for.
+fn supply(requests: &Rc<RefCell<Requests>>, file: ModuleFile) {
+    let current = |requests: &RefCell<Requests>| {
+        requests.borrow().connection.as_ref().map(|connection| connection.worker.clone())
+    };
+    let Some(worker) = current(requests) else { return };
+    let requests = Rc::downgrade(requests);
+
+    spawn_local(async move {
+        let module = file.load().await;
+
+        // The worker may have been ended or replaced during the download.
+        let Some(requests) = requests.upgrade() else { return };
+        let is_current = current(&requests).as_ref() == Some(&worker);
+        if is_current && module.and_then(|module| worker.post_message(&module)).is_err() {
+            fail(&requests, NO_START);
+        }
+    });
 }
 
 /// Ends the worker and fails every open request; the next request starts another one.

@@ -81,7 +81,6 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     bindgen("app", &work.join("app.wasm"), &["--keep-lld-exports"])?;
     bindgen(runner::MODULE, &wasm::compiled("worker", runner::MODULE), &[])?;
     bindgen("worker", &wasm::compiled("worker", "worker"), &[])?;
-    wasm::write_loader("worker", "worker", &work)?;
 
     fs::write(work.join("style.css"), html::styles()?)?;
     let entries = ["start=web/start.js", "first_paint=web/src/first_paint.js"];
@@ -91,7 +90,6 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
     run(command.args(entries).arg("--format=esm"))?;
     editor::write(environment, &assets)?;
     runner::write(environment, &work, site)?;
-    run(esbuild(environment, site)?.arg("--format=esm").arg(work.join("worker_loader.js")))?;
 
     // Higher levels make the worker neither faster nor smaller after compression.
     let runner = site.join(runner::FOLDER);
@@ -109,6 +107,9 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
             folder,
         )
     })?;
+
+    wasm::write_worker_loader("worker", &site.join("worker_bg.wasm"), &work)?;
+    run(esbuild(environment, site)?.arg("--format=esm").arg(work.join("worker_loader.js")))?;
     Ok(chunks)
 }
 

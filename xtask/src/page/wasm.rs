@@ -40,6 +40,19 @@ pub(super) fn write_loader(binary: &str, module: &str, folder: &Path) -> Result<
     Ok(fs::write(folder.join(format!("{binary}_loader.js")), script)?)
 }
 
+/// Writes `worker_loader.js`, which asks the page for the finished `module` and starts it with the bindings in `NAME.js`.
+/// `web/src/platform/worker/download.rs` answers, and needs the size to show its progress.
+pub(super) fn write_worker_loader(name: &str, module: &Path, folder: &Path) -> Result<()> {
+    let bytes = fs::metadata(module)?.len();
+    let script = format!(
+        "import init from './{name}.js';\n\
+         postMessage({{ module: '{name}_bg.wasm', bytes: {bytes} }});\n\
+         const {{ data }} = await new Promise((resolve) => addEventListener('message', resolve, {{ once: true }}));\n\
+         await init({{ module_or_path: data }});\n"
+    );
+    Ok(fs::write(folder.join("worker_loader.js"), script)?)
+}
+
 /// Optimises a module with `wasm-opt` and copies the result into a folder. The result is cached beside the module.
 pub(crate) fn optimise(
     environment: &Environment,

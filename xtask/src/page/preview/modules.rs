@@ -59,7 +59,10 @@ impl Module {
 
     /// Makes the binary's loader start this module.
     pub(super) fn write_loader(self, folder: &Path) -> Result<()> {
-        wasm::write_loader(self.binary, self.name, folder)
+        match self.binary {
+            "worker" => wasm::write_worker_loader(self.name, &folder.join(self.file()), folder),
+            binary => wasm::write_loader(binary, self.name, folder),
+        }
     }
 }
 
