@@ -7,9 +7,10 @@ import { runParts } from '../../xtask/bench/parts.mjs';
 import { modelAnswer } from '../../xtask/bench/programs.mjs';
 import { LONG } from '../../xtask/bench/runs.mjs';
 import { FUNCTIONS, source } from '../../xtask/bench/sagas.mjs';
+import { MOTION } from './harness/clock.mjs';
 import * as measure from './harness/measure.mjs';
 import { eventually } from './harness/patience.mjs';
-import { card, step } from './harness/play.mjs';
+import { card, playToEnd, step } from './harness/play.mjs';
 import { RUN } from './harness/runner.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -94,6 +95,21 @@ suite('the benchmarks', (test) => {
 
     assert.match(await measure.simulateMany(page, url, 1_000), /^1,000 of 1,000 runs, [\d,]+ per second$/);
   });
+
+  test('measure the time to the crash map, and changes of the protocol and of N', async ({ page, url }) => {
+    assertTimes((await measure.timeLoad(page, url, 'map')).mapped);
+
+    const { protocol, add, remove } = await measure.systemTimers(page, url);
+    assertTimes(await protocol('3PC'), await protocol('2PC'), await add());
+    assert.equal(await card(page, 'p4', '.*').count(), 1);
+    assertTimes(await remove());
+    assert.equal(await card(page, 'p4', '.*').count(), 0);
+  });
+
+  test('measure an idle visit', async ({ page, url }) => {
+    await measure.visitIdly(page, url, () => playToEnd(page));
+    assert.ok(await measure.hasEnded(page));
+  }, MOTION);
 
   test('measure the table of isolation levels', async ({ page, url }) => {
     const { cells, total } = await measure.timeIsolationTable(page, url, 1);

@@ -1,10 +1,12 @@
 // The size of the built page: as it is, and as a web host sends it. What is fetched once the page can
 // be used, or when somebody asks for it, does not count for the first visit.
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 
 export const GOAL_GZIP = 350_000;
+/** The budget for everything that the home page downloads without a click. */
+export const IDLE_VISIT_GZIP = 1_500_000;
 /** The number of files outside the first load that are listed. */
 const LARGEST = 10;
 
@@ -32,6 +34,17 @@ export function firstLoad(folder) {
   return [...firstNames(folder)]
     .map((name) => ({ name, gzip: gzipped(readFileSync(join(folder, name))) }))
     .sort((one, other) => other.gzip - one.gzip);
+}
+
+/**
+ * Returns the gzipped size of the responses to some requests. A file that was requested twice counts twice.
+ * @param {string} folder
+ * @param {string} base The path under which the folder is served.
+ * @param {string[]} paths
+ */
+export function downloaded(folder, base, paths) {
+  const files = paths.filter((path) => path.startsWith(base)).map((path) => join(folder, path.slice(base.length) || 'index.html'));
+  return files.filter((file) => existsSync(file)).reduce((bytes, file) => bytes + gzipped(readFileSync(file)), 0);
 }
 
 /** Returns the page and the files that its head refers to. Scripts are bundled, and import nothing. */

@@ -7,6 +7,7 @@ import { median } from './parts.mjs';
 const PHONE = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, hasTouch: true, isMobile: true };
 const SLOWER = 4;
 const ROUNDS = 3;
+const MAP_GOAL_S = 10;
 /** What a line carries, how long an answer takes to begin, and until when what is wanted, in seconds. */
 const LINES = [
   { kilobits: 1_600, latency: 150, seen: 1.0, usable: 2.8 },
@@ -16,7 +17,7 @@ const LINES = [
 export async function* measureFirstLoad(launch, url) {
   for (const line of LINES) {
     const loads = [];
-    for (let round = 0; round < ROUNDS; round += 1) loads.push(await load(launch, url, line));
+    for (let round = 0; round < ROUNDS; round += 1) loads.push(await load(launch, url, line, 'play'));
     const what = `first load, ${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times`;
     yield timed(`${what}: a run is seen`, loads.map(({ seen }) => seen), line.seen);
     yield timed(`${what}: it can be used`, loads.map(({ usable }) => usable), line.usable);
@@ -25,7 +26,15 @@ export async function* measureFirstLoad(launch, url) {
   }
 }
 
-async function load(launch, url, { kilobits, latency }) {
+/** Measures the time until the home page has its crash map, on the faster line. */
+export async function* measureFirstMap(launch, url) {
+  const [line] = LINES;
+  const times = [];
+  for (let round = 0; round < ROUNDS; round += 1) times.push((await load(launch, url, line, 'map')).mapped);
+  yield timed(`${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times: the crash map`, times, MAP_GOAL_S);
+}
+
+async function load(launch, url, { kilobits, latency }, name) {
   const browser = await launch();
   try {
     const context = await browser.newContext(PHONE);
@@ -38,7 +47,7 @@ async function load(launch, url, { kilobits, latency }) {
       offline: false, latency, downloadThroughput: bytes, uploadThroughput: bytes,
     });
     await debug.send('Emulation.setCPUThrottlingRate', { rate: SLOWER });
-    return await timeLoad(page, url, 'play');
+    return await timeLoad(page, url, name);
   } finally {
     await browser.close();
   }

@@ -9,11 +9,12 @@ import { DIST } from '../../tests/e2e/harness/suite.mjs';
 import { measureBytes } from './bytes.mjs';
 import { measureBatch, measureCompared } from './compared.mjs';
 import { measureDesigns } from './designs.mjs';
-import { measureFirstLoad } from './first_load.mjs';
+import { measureFirstLoad, measureFirstMap } from './first_load.mjs';
+import { measureIdleVisit } from './idle_visit.mjs';
 import { measureIsolation } from './isolation.mjs';
 import { measureLab } from './lab.mjs';
 import { measureMemory } from './memory.mjs';
-import { measureCrashMap, measurePaint, measurePlaying, measureScrubbing, measureTask } from './page.mjs';
+import { measureChanges, measureCrashMap, measurePaint, measurePlaying, measureScrubbing, measureTask } from './page.mjs';
 import { runParts } from './parts.mjs';
 import { measurePrograms } from './programs.mjs';
 import { measureProofs } from './proofs.mjs';
@@ -42,10 +43,13 @@ const parts = {
   bytes: () => measureBytes(DIST),
   paint: () => measurePaint(launch, site.url, control.url),
   'first-load': () => measureFirstLoad(launch, gzipped.url),
+  'first-map': () => measureFirstMap(launch, gzipped.url),
+  'idle-visit': inBrowser(measureIdleVisit),
   lesson: () => measureTask(launch, site.url),
   playback: inBrowser(measurePlaying),
   compare: inBrowser(measureCompared),
   'crash-map': inBrowser(measureCrashMap),
+  changes: inBrowser(measureChanges),
   dragging: inBrowser(measureScrubbing),
   memory: inBrowser(measureMemory),
   'many-runs': inBrowser(measureBatch),

@@ -1,5 +1,5 @@
 // The page in the browser: how soon it shows a run, how smoothly it plays one, how it scrubs a long one.
-import { hasEnded, openRun, play, timeCrashMaps, timeLoad, timelineDragger } from '../../tests/e2e/harness/measure.mjs';
+import { hasEnded, openRun, play, systemTimers, timeCrashMaps, timeLoad, timelineDragger } from '../../tests/e2e/harness/measure.mjs';
 import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
 import { framesShown, recordFrames, workShown } from './frames.mjs';
 import { median } from './parts.mjs';
@@ -11,6 +11,8 @@ const PAINT_GOAL_MS = 300;
 const RECORDED_MS = 5_000;
 const SCRUB_GOAL_MS = 50;
 const CRASH_MAP_GOAL_MS = 100;
+const CHANGE_GOAL_MS = 100;
+const CHANGES = 5;
 const LONG_RUN = 10_000;
 const DRAG_STEPS = 150;
 const CRASH_MAPS = 7;
@@ -89,7 +91,7 @@ export async function* measurePlaying(browser, url, controlUrl) {
 }
 
 /**
- * Measures the time from choosing a process to its crash map, with three participants and a worker that has started.
+ * Measures the time from choosing a process to its crash map, with three participants.
  * @param {import('playwright-core').Browser} browser
  * @param {string} url
  */
@@ -103,6 +105,31 @@ export async function* measureCrashMap(browser, url) {
     measured: `${median(times).toFixed(0)} ms (${times.map((time) => time.toFixed(0)).join(' ')})`,
     ok: median(times) < CRASH_MAP_GOAL_MS,
   };
+}
+
+/**
+ * Measures the time from a click that changes the protocol or N to the first frame with the new run.
+ * @param {import('playwright-core').Browser} browser
+ * @param {string} url
+ */
+export async function* measureChanges(browser, url) {
+  const page = await browser.newPage({ viewport: VIEWPORT });
+  const { protocol, add, remove } = await systemTimers(page, url);
+  const changes = { protocol: [], N: [] };
+  for (let round = 0; round < CHANGES; round += 1) {
+    changes.protocol.push(await protocol('3PC'), await protocol('2PC'));
+    changes.N.push(await add(), await remove());
+  }
+  await page.close();
+
+  for (const [name, times] of Object.entries(changes)) {
+    yield {
+      what: `a change of ${name}`,
+      goal: `under ${CHANGE_GOAL_MS} ms`,
+      measured: `${median(times).toFixed(0)} ms (${times.map((time) => time.toFixed(0)).join(' ')})`,
+      ok: median(times) < CHANGE_GOAL_MS,
+    };
+  }
 }
 
 /** The pointer is dragged along the beats of a long run, to its end and back. */

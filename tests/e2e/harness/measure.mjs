@@ -4,7 +4,7 @@ import { caretAfter } from './editor.mjs';
 import { importRun } from './header.mjs';
 import { block } from './learn.mjs';
 import { PATIENCE_MS } from './patience.mjs';
-import { button, crashMap, lastStep, link, process as processCard, showPanel, slider, step } from './play.mjs';
+import { button, crashMap, lastStep, link, outcome, process as processCard, showPanel, slider, step } from './play.mjs';
 import { downloadInPage, executeInPage } from './runner.mjs';
 import { SAGA, cards, paste, pick } from './saga.mjs';
 
@@ -12,11 +12,13 @@ import { SAGA, cards, paste, pick } from './saga.mjs';
 /** @typedef {{ ms: number, text: string }} Answer The time until a result appeared, and its text. */
 
 const PROCESS = '[role=button][aria-label^="Process "]';
+const CRASH_MAP = '[role=slider][aria-label="Crash map"]';
 const DESIGN_VERDICT = '.design-verdict:is(.is-commit, .is-violation)';
 
 /** The moments of a page's load that {@link timeLoad} reports. Each is marked by an element becoming visible. */
 const LOADS = {
   play: { path: '', moments: { seen: PROCESS, usable: `body > .app ${PROCESS}` } },
+  map: { path: '', moments: { mapped: CRASH_MAP } },
   task: { path: 'learn/tasks/three-phase-commit.html', moments: { first: '[data-block] button', last: 'html[data-live]' } },
   control: { path: 'control.html', moments: { seen: 'circle' } },
 };
@@ -72,6 +74,47 @@ export async function timeLoad(page, url, name) {
   await page.addInitScript(`(${definePaintedWhen})(); (${watch})(${JSON.stringify(moments)});`);
   await page.goto(url + path, { waitUntil: 'commit' });
   return patiently(Object.values(moments).join(' or '), page.evaluate(() => globalThis.loaded));
+}
+
+/**
+ * Opens the home page and does nothing, until it has its crash map and its run has ended with a conclusion.
+ * @param {Page} page
+ * @param {string} url
+ * @param {() => Promise<unknown>} [letPlay] Moves a clock that is stopped.
+ */
+export async function visitIdly(page, url, letPlay) {
+  await page.goto(url);
+  await crashMap(page).waitFor();
+  await letPlay?.();
+  await outcome(page).waitFor();
+  await page.waitForLoadState('networkidle');
+}
+
+/**
+ * Opens two-phase commit in Play. Returns functions that time a change to another protocol, and to one database more or fewer.
+ * @param {Page} page
+ * @param {string} url
+ */
+export async function systemTimers(page, url) {
+  await page.goto(`${url}#/play/2pc-commit@0`);
+  await crashMap(page).waitFor();
+  await page.evaluate(definePaintedWhen);
+
+  // A change has been made when the button is pressed, or when the network view has another number of processes.
+  const click = async (control, cards) => {
+    const count = () => document.querySelectorAll(cards).length;
+    const before = count();
+    const start = performance.now();
+    control.click();
+    return (await globalThis.paintedWhen(() => control.ariaPressed === 'true' || count() !== before)) - start;
+  };
+  const time = (control) => patiently('the changed run', control.evaluate(click, PROCESS));
+
+  return {
+    protocol: (/** @type {string} */ name) => time(button(page.getByRole('group', { name: 'Protocol' }), name)),
+    add: () => time(button(page, 'Add a database')),
+    remove: () => time(button(page, 'Remove a database')),
+  };
 }
 
 /**

@@ -23,9 +23,9 @@ const TYPES = {
 /**
  * Serves `folder` under the path `base`, by default on a free port. The options imitate real hosts: `gzip` compresses,
  * `cleanUrls` redirects `x.html` to `x` and `index.html` to its folder, and `maxAge` allows caching for that many
- * seconds. `onRequest(path)` is awaited before each response.
+ * seconds. `onRequest(path)` is awaited before each response, and `onHalfSent(path, response)` in the middle of each file.
  */
-export async function serve(folder, base, { gzip = false, port = 0, cleanUrls = false, maxAge, onRequest } = {}) {
+export async function serve(folder, base, { gzip = false, port = 0, cleanUrls = false, maxAge, onRequest, onHalfSent } = {}) {
   const server = createServer(async (request, response) => {
     const { pathname, search } = new URL(request.url, 'http://localhost');
     await onRequest?.(pathname);
@@ -43,8 +43,16 @@ export async function serve(folder, base, { gzip = false, port = 0, cleanUrls = 
       const body = await readFile(file ?? '');
       const headers = { 'content-type': TYPES[extname(file)] ?? 'application/octet-stream' };
       if (maxAge) headers['cache-control'] = `max-age=${maxAge}`;
-      if (gzip) response.writeHead(200, { ...headers, 'content-encoding': 'gzip' }).end(gzipSync(body));
-      else response.writeHead(200, headers).end(body);
+      if (gzip) headers['content-encoding'] = 'gzip';
+      const sent = gzip ? gzipSync(body) : body;
+
+      const half = onHalfSent ? Math.floor(sent.length / 2) : 0;
+      response.writeHead(200, headers);
+      if (onHalfSent) {
+        response.write(sent.subarray(0, half));
+        await onHalfSent(pathname, response);
+      }
+      response.end(sent.subarray(half));
     } catch {
       response.writeHead(404, { 'content-type': 'text/plain' }).end('not found');
     }

@@ -1,0 +1,139 @@
+// What a visit downloads, and when. The server counts the requests, so those of workers are included.
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { IDLE_VISIT_GZIP, downloaded, shown } from '../../xtask/bench/bytes.mjs';
+import { assertAccessible } from './harness/axe.mjs';
+import { startSearch } from './harness/check.mjs';
+import { MOTION } from './harness/clock.mjs';
+import { downloadAs, openShare } from './harness/header.mjs';
+import { visitIdly } from './harness/measure.mjs';
+import { eventually, settled } from './harness/patience.mjs';
+import { button, crashMap, endsAs, outcome, playToEnd, said } from './harness/play.mjs';
+import { watch } from './harness/problems.mjs';
+import { serve } from './harness/server.mjs';
+import { sharedBrowser } from './harness/shared-browser.mjs';
+import { DIST } from './harness/suite.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const BASE = '/coordinator/';
+const IS_RELEASE = existsSync(join(DIST, 'offline.json'));
+const JSON_FILE = 'JSON file of the run';
+const browser = sharedBrowser();
+
+const isModule = (/** @type {string} */ path) => path.endsWith('worker_bg.wasm');
+const progress = (/** @type {Page} */ page) => page.getByRole('progressbar', { name: /^Downloading the search/ });
+
+/**
+ * Opens a page on a host that allows no caching. `paths` collects its requests.
+ * @param {import('node:test').TestContext} t
+ * @param {Parameters<typeof serve>[2]} [host]
+ * @param {import('playwright-core').BrowserContextOptions} [options]
+ */
+async function visit(t, host, options) {
+  /** @type {string[]} */
+  const paths = [];
+  const server = await serve(DIST, BASE, { ...host, onRequest: (path) => paths.push(path) });
+  const context = await browser.newContext(options);
+  t.after(async () => {
+    await context.close();
+    await server.close();
+  });
+
+  const problems = watch(context, new URL(server.url).origin);
+  return { page: await context.newPage(), url: server.url, paths, problems };
+}
+
+/** Returns the option that stops the worker's module halfway, and the function that sends the rest. */
+function heldModule() {
+  let release;
+  const released = new Promise((resolve) => { release = resolve; });
+  return { release, onHalfSent: (/** @type {string} */ path) => isModule(path) && released };
+}
+
+describe('a visit', () => {
+  test('to the home page stays within its budget, and needs no worker to crash Checkout', async (t) => {
+    const { page, url, paths, problems } = await visit(t, {}, MOTION);
+    await visitIdly(page, url, () => playToEnd(page));
+    await settled(page);
+
+    // The quick build is neither optimised nor split.
+    if (IS_RELEASE) {
+      const bytes = downloaded(DIST, BASE, paths);
+      assert.ok(bytes < IDLE_VISIT_GZIP, `${shown(bytes)} bytes exceed ${shown(IDLE_VISIT_GZIP)}: ${paths.join(' ')}`);
+    }
+
+    await button(page, 'Now crash Checkout').click();
+    await button(page, 'Pause').waitFor();
+    await playToEnd(page);
+    await endsAs(page, 'Blocked');
+    await settled(page);
+    assert.deepEqual(paths.filter((path) => path.includes('worker')), []);
+    assert.deepEqual(problems, []);
+  });
+
+  test('needs no worker for the safeguard of a small run', async (t) => {
+    const { page, url, paths } = await visit(t);
+    await page.goto(`${url}#/play/saga-events-outbox@999`);
+    await button(outcome(page), 'What if there were no outbox?').waitFor();
+    assert.deepEqual(paths.filter((path) => path.includes('worker')), []);
+  });
+});
+
+describe('the worker', () => {
+  test('shows its progress on a host that compresses, and is downloaded once for all searches', async (t) => {
+    const { release, onHalfSent } = heldModule();
+    const { page, url, paths, problems } = await visit(t, { gzip: true, onHalfSent });
+    await page.goto(`${url}#/check/2pc-coordinator-crash`);
+    await startSearch(page);
+
+    await eventually(async () => {
+      const percent = Number(await progress(page).getAttribute('value'));
+      assert.ok(percent > 10 && percent < 90, `half of the file is not ${percent}%`);
+    });
+    await assertAccessible(page);
+    release();
+    await progress(page).waitFor({ state: 'detached' });
+    await page.getByRole('region', { name: 'Result' }).getByText(/states/).first().waitFor();
+
+    // Exports have another worker.
+    await page.evaluate(() => { location.hash = '#/play/2pc-commit'; });
+    await crashMap(page).waitFor();
+    await downloadAs(page, JSON_FILE);
+    assert.ok(paths.filter((path) => path.endsWith('worker_loader.js')).length > 1);
+    assert.equal(paths.filter(isModule).length, 1);
+    assert.deepEqual(problems, []);
+  });
+
+  test('shows its progress above a dialog, reports a broken download, and tries again', async (t) => {
+    const { release, onHalfSent: hold } = heldModule();
+    let isBroken = true;
+    const onHalfSent = async (path, response) => {
+      if ((await hold(path)) !== false && isBroken) response.destroy();
+    };
+    const { page, url } = await visit(t, { onHalfSent });
+    await page.goto(`${url}#/play/2pc-commit`);
+    await crashMap(page).waitFor();
+
+    const dialog = await openShare(page);
+    await button(dialog, JSON_FILE).click();
+    await progress(page).waitFor();
+    release();
+    await eventually(async () => assert.match(await said(page), /could not start the background worker/));
+    assert.equal(await progress(page).count(), 0);
+
+    isBroken = false;
+    assert.equal(JSON.parse((await downloadAs(page, JSON_FILE)).text).coordinator, 1);
+  });
+
+  test('starts if the host gives its module another media type', async (t) => {
+    const { page, url, problems } = await visit(t);
+    await page.route('**/*worker_bg.wasm', async (route) => route.fulfill({ response: await route.fetch(), contentType: 'text/plain' }));
+    await page.goto(`${url}#/play/2pc-commit`);
+    await crashMap(page).waitFor();
+    assert.equal(JSON.parse((await downloadAs(page, JSON_FILE)).text).coordinator, 1);
+    assert.deepEqual(problems, []);
+  });
+});
