@@ -17,8 +17,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, delayed and \
         reordered. Safety does not depend on timing. A transaction can finish only if its client, its shards and \
         any timestamp service are up and reachable.",
-    how_it_fails: "No level of this store is serialisable. Read committed allows lost updates, read skew and write \
-        skew. A snapshot for each shard prevents lost updates, but allows read skew across shards. One snapshot for \
+    how_it_fails: "Read committed allows lost updates, read skew and write skew. \
+        A snapshot for each shard prevents lost updates, but allows read skew across shards. One snapshot for \
         all shards still allows write skew. A shard that has voted YES holds its write locks until it learns the \
         decision, and a timeout cannot distinguish a deadlock from a slow lock holder. Aborted transactions are not \
         retried.",
