@@ -8,6 +8,7 @@ mod edit;
 mod fault_button;
 mod notice;
 mod reduce;
+mod removal;
 mod stale;
 mod state;
 mod visit;

@@ -11,7 +11,7 @@ use coordinator_core::{
     simulate::{Turn, anchored_at, is_recorded},
 };
 
-use super::{Action, Notice, Selection, State, notice::without_effect};
+use super::{Action, Notice, Selection, State, notice::without_effect, removal::without};
 use crate::run::model::run::Run;
 
 impl State {
@@ -186,23 +186,12 @@ impl State {
         }
     }
 
-    /// Removes an intervention. If it occupied a step, later step triggers are shifted back.
+    /// Removes an intervention, and the repair that undid it.
     fn remove(&mut self, place: usize) {
-        let mut draft = self.run.scenario().draft();
-        if place >= draft.interventions.len() {
+        if place >= self.run.scenario().interventions.len() {
             return;
         }
-        draft.interventions.remove(place);
-        if let Some(step) = self.run.step_of(place) {
-            for intervention in &mut draft.interventions {
-                if let Trigger::Step(at) = &mut intervention.trigger
-                    && *at > step
-                {
-                    *at -= 1;
-                }
-            }
-        }
-        match draft.build() {
+        match without(&self.run, place).build() {
             Ok(scenario) => self.edit(&scenario, &[]),
             Err(invalid) => self.refuse(&format!("Cannot apply this change: {invalid}.")),
         }

@@ -196,7 +196,7 @@ fn a_vote_can_be_changed_until_it_is_cast() {
 }
 
 #[test]
-fn removing_an_act_moves_the_later_ones_up() {
+fn removing_a_crash_removes_its_restart_and_moves_the_later_faults_up() {
     let draft = open("2pc-commit").run.scenario().draft();
     let draft = draft
         .with(Trigger::Step(8), Fault::Crash(P1))
@@ -206,7 +206,7 @@ fn removing_an_act_moves_the_later_ones_up() {
     let state = after(Rc::new(State::new(&link)), [Action::Remove(0)]);
     let moments: Vec<_> =
         state.run.scenario().interventions.iter().map(|act| &act.trigger).collect();
-    assert_eq!(moments, [&Trigger::Step(14), &Trigger::Step(16)]);
+    assert_eq!(moments, [&Trigger::Step(15)]);
 }
 
 #[test]
