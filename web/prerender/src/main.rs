@@ -28,7 +28,7 @@ struct Windows {
 
 const WIDE: Windows = Windows {
     class: "wide-only",
-    rooms: [Size { width: 1_028, height: 587 }, Size { width: 1_434, height: 762 }],
+    rooms: [Size { width: 948, height: 524 }, Size { width: 1_394, height: 695 }],
 };
 const NARROW: Windows = Windows {
     class: "narrow-only",

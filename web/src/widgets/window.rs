@@ -6,14 +6,15 @@ use crate::run::diagram::{Size, round};
 pub fn stage_room() -> Size {
     let Size { width, height } = size();
     if is_wide() {
-        let side = ((width * 24 + 50) / 100).clamp(300, 420);
-        Size { width: width - side - 66, height: height - if height > 800 { 313 } else { 285 } }
+        let side = ((width * 31 + 50) / 100).clamp(320, 480);
+        let caption = ((height * 89 + 500) / 1000).clamp(63, 89);
+        Size { width: width - side - 46, height: height - caption - 296 }
     } else {
         Size { width: width - 18, height: (height - 540).clamp(220, 420) }
     }
 }
 
-/// Estimates the space for the sequence diagram below the network view.
+/// Estimates the space for a sequence diagram.
 pub fn diagram_room() -> Size {
     Size { width: stage_room().width, height: size().height / 3 }
 }

@@ -2,7 +2,10 @@
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::{Convention, ProtocolFamily};
+use coordinator_core::{
+    analysis::formulas,
+    protocol::{Convention, ProtocolFamily},
+};
 use yew::prelude::*;
 
 use super::paxos_commit::{self, PaxosCosts};
@@ -14,16 +17,32 @@ pub(crate) struct ConventionNoteProps {
     pub(crate) convention: Convention,
 }
 
-/// Renders the note, for a commit protocol. The conventions count sagas and stores alike.
+/// Renders the note.
 #[component]
-pub(crate) fn ConventionNote(
-    ConventionNoteProps { run, convention }: &ConventionNoteProps,
-) -> Html {
+pub(crate) fn ConventionNote(props: &ConventionNoteProps) -> Html {
+    let ConventionNoteProps { run, convention } = props;
+    let is_derived = run.capabilities().family() != Some(ProtocolFamily::Transactions)
+        && run.scenario().user_program().is_none()
+        && !paxos_commit::applies_to(run)
+        && formulas::are_derived(run.scenario(), *convention);
+
+    html! {
+        <>
+            { difference(run, *convention) }
+            if is_derived {
+                <p>{ "We derived the formulas for this run; they are not from a paper." }</p>
+            }
+        </>
+    }
+}
+
+/// Compares the count of a commit protocol with Gray and Lamport's. The conventions count sagas and stores alike.
+fn difference(run: &Rc<Run>, convention: Convention) -> Html {
     if run.capabilities().family() != Some(ProtocolFamily::AtomicCommit) {
         return html! {};
     }
     if paxos_commit::applies_to(run) {
-        return html! { <PaxosCosts run={run.clone()} convention={*convention} /> };
+        return html! { <PaxosCosts run={run.clone()} {convention} /> };
     }
 
     let counted = match convention {
