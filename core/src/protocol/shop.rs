@@ -37,6 +37,9 @@ const OTHERS: [(&str, &str); 14] = [
     ("a5", "Acceptor 5"),
 ];
 
+/// The index of a built-in choreography's option `delivery`, which links freeze. Its default bypasses the bus.
+const DELIVERY: usize = 0;
+
 const CLIENTS: [&str; 4] = ["Client 1", "Client 2", "Client 3", "Client 4"];
 const CUSTOMERS: [&str; 4] = ["Customer 1", "Customer 2", "Customer 3", "Customer 4"];
 const SHARDS: [&str; 8] =
@@ -76,8 +79,18 @@ impl Setup {
             return Some(StoryRole::new("", name, *verbs));
         }
 
+        if self.is_order_log(role) {
+            return Some(StoryRole::new("", "Order log", ("", "")));
+        }
+
         let (_, name) = OTHERS.iter().find(|(known, _)| *known == short)?;
         Some(StoryRole::new("", name, ("", "")))
+    }
+
+    /// Returns whether the shop calls a process with this role its order log: it is a bus that passes no events on, and
+    /// only records the ending. A user's program may use its bus in either way.
+    pub(super) fn is_order_log(&self, role: Role) -> bool {
+        role == Role::Bus && self.is_shop() && self.is_built_in() && self.options.get(DELIVERY) == 0
     }
 
     /// Returns the display name of a store's client, shard or timestamp service.

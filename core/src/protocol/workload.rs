@@ -156,6 +156,25 @@ impl Workload {
         copy
     }
 
+    /// Returns the first two keys whose total a condition tests, as in `if checking + savings >= 150`.
+    #[doc(hidden)]
+    pub fn checked_total(&self) -> Option<[u8; 2]> {
+        let added_key = |term: &Term| match term.operand {
+            Operand::Key(key) if !term.is_negative => self.key(key),
+            _ => None,
+        };
+        let pair = |sum: &Sum| {
+            let [first, second] = sum.terms() else { return None };
+            let (first, second) = added_key(first).zip(added_key(second))?;
+            (first != second && first.is_money == second.is_money)
+                .then_some([first.index, second.index])
+        };
+
+        let formulas = self.transactions.iter().flatten().filter_map(Statement::formula);
+        let conditions = formulas.filter_map(Formula::condition);
+        conditions.flat_map(|condition| [&condition.left, &condition.right]).find_map(pair)
+    }
+
     /// Returns the operations without their values, as protocols see them.
     pub fn script(&self) -> Script {
         let operations = |it: &Vec<Statement>| it.iter().map(Statement::operation).collect();

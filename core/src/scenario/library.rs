@@ -160,16 +160,22 @@ pub fn entry_of(scenario: &Scenario) -> Option<&'static Entry> {
 }
 
 /// Returns the first entry with an order of statements that differs from a scenario only in its store, in that order and
-/// in timing. The title and description of such an entry must hold at every level and in every order.
+/// in timing. Failing that, it may also differ in which reads are `FOR UPDATE`. The title and description of such an
+/// entry must hold at every level and in every order.
 pub fn origin_of(scenario: &Scenario) -> Option<&'static Entry> {
-    let essence = |it: &Scenario| {
-        let workload = it.setup().workload()?.with_order(&[]).ok()?;
-        let faults: Vec<_> = it.interventions.iter().map(|it| it.fault).collect();
-        Some((workload, it.votes.clone(), faults))
+    let essence = |run: &Scenario, locks_reads: bool| {
+        let workload = run.setup().workload()?.with_order(&[]).ok()?;
+        let faults: Vec<_> = run.interventions.iter().map(|entry| entry.fault).collect();
+        Some((workload.with_reads_for_update(|_, _, _| locks_reads), run.votes.clone(), faults))
     };
-    let wanted = Some(essence(scenario).filter(|_| scenario.notes.title.is_empty())?);
-    // Parsing only the entries with an order is much faster.
-    LIBRARY.iter().find(|it| it.text.contains("order:") && essence(&it.scenario()) == wanted)
+    let matching = |locks_reads| {
+        let wanted = essence(scenario, locks_reads).filter(|_| scenario.notes.title.is_empty())?;
+        // Parsing only the entries with an order is much faster.
+        let mut ordered = LIBRARY.iter().filter(|entry| entry.text.contains("order:"));
+        ordered.find(|entry| essence(&entry.scenario(), locks_reads).as_ref() == Some(&wanted))
+    };
+
+    matching(false).or_else(|| matching(true))
 }
 
 /// Returns the entry with this name or alias, ignoring case.

@@ -205,8 +205,20 @@ impl<'a> Store<'a> {
         };
         match &self.changed()[..] {
             [] => format!("No value changes{rest}."),
-            keys => format!("The store ends with {}{rest}.", self.values(keys)),
+            keys => format!("{}{rest}.", self.final_values(keys)),
         }
+    }
+
+    /// States the values of the changed keys. If a condition tests their total, one of them alone could look wrong.
+    fn final_values(&self, changed: &[u8]) -> String {
+        let checked = self.history.workload.checked_total();
+        let checked = checked.filter(|pair| changed.iter().all(|key| pair.contains(key)));
+        let with_total = checked.and_then(|pair| {
+            let [first, second] = pair.map(|key| self.history.final_value(key));
+            let total = self.amount(pair[0], first?.checked_add(second?));
+            Some(format!("The total is {total}, with {}", self.values(&pair)))
+        });
+        with_total.unwrap_or_else(|| format!("The store ends with {}", self.values(changed)))
     }
 }
 

@@ -187,6 +187,7 @@ fn is_well_formed(trace: &Trace, cause: &[Cause]) -> bool {
     let is_noise = |it: &Cause| {
         it.sentence.contains("a proposal to")
             || it.sentence.contains("Event bus started")
+            || it.sentence.contains("Order log started")
             || (it.sentence.contains("until the network healed") && !has_partition)
     };
     let is_repeated = |(index, it): (usize, &Cause)| {
