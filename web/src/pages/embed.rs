@@ -131,7 +131,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
     html! {
         <>
             <header class="embed-head">
-                <h1>{ protocol }{ run.title() }</h1>
+                <h1>{ protocol }{ run.heading() }</h1>
                 if run.is_design() {
                     <DesignLink run={run.clone()} target="_blank" />
                 } else {

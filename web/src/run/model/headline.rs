@@ -1,33 +1,35 @@
 //! The title and the subtitle of a run.
 
-use coordinator_core::{analysis::narrate, protocol::ProtocolFamily, scenario::FIRST};
+use coordinator_core::{
+    analysis::narrate,
+    protocol::{Level, ProtocolFamily},
+    scenario::FIRST,
+    story::Beat,
+};
 
-use super::{labels, run::Run};
+use super::{labels, run::Run, subject::Subject};
 
 /// The text above a run.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Headline {
     pub(crate) title: String,
-    /// The description of a library run, or else the protocol, size and faults.
+    /// The description of a library run or of a variation of one, or else the protocol, size and faults.
     pub(crate) about: String,
 }
 
 impl Headline {
     pub(crate) fn of(run: &Run) -> Self {
-        let setting = || format!("{} · {}", run.name(), participants(run));
-        let (title, about) = match (run.entry.or(run.origin), first_fault(run)) {
+        let (title, about) = match (run.entry, &run.subject) {
             (Some(entry), _) if entry.id == FIRST.id => (
                 "One order, three databases. All or nothing?".into(),
                 "Watch two-phase commit keep them consistent. Then break it.".into(),
             ),
             (Some(entry), _) => (run.title(), in_display_words(run, entry.watch_for)),
+            (None, Some(Subject { title, about, .. })) => (title.clone(), about.clone()),
             _ if run.is_design() => {
                 (run.title(), format!("{}, {}", run.protocol(), narrate::faults(&run.trace)))
             }
-            (None, Some(fault)) => {
-                (fault.into(), format!("{}, {}", setting(), narrate::faults(&run.trace)))
-            }
-            (None, None) => (run.title(), setting()),
+            (None, None) => (run.title(), setting(run)),
         };
         Self { title, about }
     }
@@ -35,10 +37,20 @@ impl Headline {
 
 /// Returns the line that names a run in the list of recent runs.
 pub(crate) fn one_line(run: &Run) -> String {
-    match first_fault(run) {
+    match first_fault(run).map(Beat::heading) {
         Some(fault) => format!("{fault} · {}, {}", run.name(), narrate::faults(&run.trace)),
         None if run.is_design() => run.title(),
         None => format!("{} · {}", run.title(), run.name()),
+    }
+}
+
+/// Names the protocol or the isolation level of a run, and its size, as in `2PC · 3 databases`.
+pub(crate) fn setting(run: &Run) -> String {
+    let setup = &run.trace.setup;
+    match Level::of(setup).map(|level| level.name_with(setup.participants)) {
+        Some(level) => format!("Isolation level: {level} · {}", participants(run)),
+        None if run.is_design() => run.protocol().into(),
+        None => format!("{} · {}", run.name(), participants(run)),
     }
 }
 
@@ -52,14 +64,14 @@ pub(crate) fn participants(run: &Run) -> String {
     labels::count(run.scenario().votes.len(), one, many)
 }
 
-/// Describes the first fault of a run that has no title from its author.
-fn first_fault(run: &Run) -> Option<&str> {
-    let beat = run.beats.iter().find(|it| run.fault_of(it).is_some())?;
-    run.scenario().notes.title.is_empty().then(|| beat.heading())
+/// Returns the beat of the first fault of a run that has no title from its author.
+pub(super) fn first_fault(run: &Run) -> Option<&Beat> {
+    let beat = run.beats.iter().find(|beat| run.fault_of(beat).is_some())?;
+    run.scenario().notes.title.is_empty().then_some(beat)
 }
 
 /// Replaces the short names of processes and of a saga's commands with those that the picture shows.
-fn in_display_words(run: &Run, text: &str) -> String {
+pub(super) fn in_display_words(run: &Run, text: &str) -> String {
     let (setup, is_separator) = (&run.trace.setup, |it: char| !it.is_alphanumeric());
     let mut words = labels::with_display_names(setup, text);
     if run.scenario().info().family == ProtocolFamily::Saga {
@@ -75,7 +87,6 @@ fn in_display_words(run: &Run, text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use coordinator_core::{
-        protocol::Level,
         scenario::{Scenario, entry},
         simulate::at_level,
     };

@@ -12,7 +12,7 @@ use coordinator_core::{
     fault::Nature,
     num::bounded,
     protocol::{ProcessId, WorkOutcome},
-    scenario::{Capabilities, Entry, FIRST, Fault, Scenario, entry_of, origin_of},
+    scenario::{Capabilities, Entry, FIRST, Fault, Scenario, entry_of},
     simulate::{simulate, simulate_first_run},
     story::{Beat, Explanation},
     trace::Trace,
@@ -21,6 +21,7 @@ use coordinator_core::{
 use super::{
     labels,
     markers::{Marker, MarkerKind, markers, with_violation},
+    subject::Subject,
     timeline::Timeline,
 };
 use crate::{
@@ -45,8 +46,8 @@ pub struct Run {
     pub notes: Vec<(u32, String)>,
     /// The run's library entry, if any.
     pub entry: Option<&'static Entry>,
-    /// The library entry whose title and description also fit this run, which differs from it in level or order.
-    pub(super) origin: Option<&'static Entry>,
+    /// What the run is about, if neither its author nor the library names it.
+    pub(super) subject: Option<Subject>,
     /// Arranges the picture of the run's protocol, if it has one of its own.
     pub(crate) picture: Option<Arranger>,
     /// Only the first run has none, because it violates nothing.
@@ -77,12 +78,9 @@ impl Run {
         let (beats, markers) = (Beat::all(&trace), markers(&trace));
         let judge = Judge { verdict: Verdict::at, consequences: consequences::at };
         let (picture, judge) = (picture::arranger(&trace), Some(judge));
-        Self {
-            picture,
-            judge,
-            origin: origin_of(scenario),
-            ..Self::plain(trace, entry_of(scenario), beats, markers)
-        }
+        let run = Self { picture, judge, ..Self::plain(trace, entry_of(scenario), beats, markers) };
+
+        Self { subject: Subject::of(&run), ..run }
     }
 
     /// Returns the first run, without linking in other protocols, the library or the evaluation of properties.
@@ -103,7 +101,7 @@ impl Run {
             beats,
             picture: None,
             judge: None,
-            origin: None,
+            subject: None,
             explanation: OnceCell::new(),
             markers,
             digest: trace.digest(),
@@ -178,13 +176,14 @@ impl Run {
         self.scenario().user_program().map_or_else(|| self.protocol(), |program| program.name())
     }
 
-    /// Returns the author's title, the library title, or else a summary of the size and faults.
+    /// Returns the author's title, the library title, the name of a variation or a script, or else a summary of the size
+    /// and faults.
     pub fn title(&self) -> String {
         let title = &self.scenario().notes.title;
         if !title.is_empty() {
             return title.clone();
         }
-        if let Some(entry) = self.entry.or(self.origin) {
+        if let Some(entry) = self.entry {
             return entry.title.into();
         }
         let scenario = self.scenario();
@@ -195,6 +194,10 @@ impl Run {
         if routes::lab::is_workflow(scenario) {
             return format!("A run of {}", self.name());
         }
+        if let Some(subject) = self.subject.as_ref().filter(|subject| subject.is_name) {
+            return subject.title.clone();
+        }
+
         let faults = narrate::faults(&self.trace);
         let participants = labels::count(scenario.votes.len(), "participant", "participants");
         let votes = scenario.votes.iter().zip(self.trace.setup.workers());
@@ -208,6 +211,11 @@ impl Run {
             _ => format!(", {} not {}", others.len(), scenario.info().outcome(WorkOutcome::Done)),
         };
         format!("{participants}{votes}, {faults}")
+    }
+
+    /// Returns the title to show above the run. Unlike [`Self::title`], it describes the first fault instead of counting them.
+    pub(crate) fn heading(&self) -> String {
+        self.subject.as_ref().map_or_else(|| self.title(), |subject| subject.title.clone())
     }
 
     /// Returns the note at `cursor`, or an empty string.

@@ -2,7 +2,9 @@
 
 use coordinator_core::{
     analysis::{
-        history::{Failure, Row, State, Statement, Transaction, Verb, Version, VersionState},
+        history::{
+            Failure, Row, SerialRun, State, Statement, Transaction, Verb, Version, VersionState,
+        },
         verdict::{Anomaly, Occurrence},
     },
     protocol::{Decision, Level, ProcessId},
@@ -249,8 +251,30 @@ impl Client<'_> {
         Some((skew.key, seen, expected))
     }
 
+    /// Returns the total that a client saw, if it only reads two accounts and every serial order keeps their total.
+    fn kept_total(&self) -> Option<Block> {
+        let [first, second, _commit] = &self.transaction.statements[..] else { return None };
+        let account = |read: &Statement| {
+            let key = self.facts.history.workload.key(read.key?)?;
+            (read.verb != Verb::Write && read.state == State::Done && key.is_money()).then_some(key)
+        };
+        let (one, other) =
+            account(first).zip(account(second)).filter(|(one, other)| one != other)?;
+
+        let seen = first.value?.checked_add(second.value?)?;
+        let is_kept = |run: &SerialRun| {
+            let values = run.value(one.index()).zip(run.value(other.index()));
+            values.and_then(|(one, other)| one.checked_add(other)) == Some(seen)
+        };
+        let line = Line::entry("", "Total seen", one.format(seen));
+        (seen == one.initial() + other.initial() && self.facts.serial_runs.iter().all(is_kept))
+            .then(|| Block { class: "", lines: vec![line] })
+    }
+
     fn summary(&self) -> Block {
-        let Some((key, seen, expected)) = self.total() else { return Block::default() };
+        let Some((key, seen, expected)) = self.total() else {
+            return self.kept_total().unwrap_or_default();
+        };
         let value = |it| self.facts.value(key, Some(it));
         let lines = vec![
             Line::entry("is-wrong", "Total seen", value(seen)),

@@ -162,8 +162,23 @@ impl Shard<'_> {
         Some((first.key, actual, expected))
     }
 
+    /// Returns the total that the script's conditions test, if one of its rows is on this shard.
+    fn checked_total(&self) -> Option<Block> {
+        let history = &self.facts.history;
+        let [first, second] = history.workload.checked_total()?.map(|key| history.row(key));
+        let rows = [first?, second?];
+        let is_shown = rows.iter().any(|row| row.shard == self.id)
+            && rows.iter().all(|row| self.facts.is_settled(row));
+
+        let total = rows[0].current().value?.checked_add(rows[1].current().value?);
+        let line = Line::entry("", "Total of both", self.facts.value(rows[0].key, total));
+        is_shown.then(|| Block { class: "", lines: vec![line] })
+    }
+
     fn summary(&self) -> Block {
-        let Some((key, actual, expected)) = self.total() else { return Block::default() };
+        let Some((key, actual, expected)) = self.total() else {
+            return self.checked_total().unwrap_or_default();
+        };
         let value = |it| self.facts.value(key, Some(it));
         let lines = vec![
             Line::entry("is-wrong", "Total of both", value(actual)),

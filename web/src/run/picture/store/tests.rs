@@ -5,6 +5,7 @@ use std::rc::Rc;
 use coordinator_core::{
     protocol::ProtocolFamily,
     scenario::{LIBRARY, Scenario, entry},
+    story::Alternatives,
 };
 
 use super::*;
@@ -108,6 +109,21 @@ fn every_other_anomaly_and_failure_is_visible() {
     ] {
         let ending = ending(id);
         assert!(ending[card].contains(words), "{id}: {ending:?}");
+    }
+}
+
+#[test]
+fn a_fix_shows_the_total_that_was_wrong() {
+    for (id, words) in [
+        ("kv-write-skew", "Total of both $50"),
+        ("kv-write-skew-across-shards", "Total of both $50"),
+        ("kv-read-skew", "Total seen $200"),
+    ] {
+        let all = Alternatives::of(&library(id).trace).expect("it is a store");
+        let fix = all.rows.first().filter(|row| row.is_fix).expect("it has a fix");
+
+        let ending = frames(&Run::of(fix.scenario()).into()).pop().unwrap_or_default().join(" ");
+        assert!(ending.contains(words), "{id}: {ending}");
     }
 }
 

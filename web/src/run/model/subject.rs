@@ -1,0 +1,173 @@
+//! The title of a run that is not in the library, such as a fix or a replay under other rules.
+//!
+//! It is derived from the scenario alone. It therefore survives a reload, and an edit cannot leave a false one behind.
+
+#[cfg(test)]
+mod tests;
+mod titles;
+
+use std::mem::discriminant;
+
+use coordinator_core::{
+    analysis::narrate,
+    event::Event,
+    fault::Nature,
+    protocol::{
+        OutcomeStatus, Phase, ProcessId, ProtocolFamily, Workload,
+        workload::{Key, Statement},
+    },
+    scenario::{Entry, Fault, Scenario, entry, origin_of},
+    simulate::simulate,
+    story::{Beat, Fix},
+};
+
+use super::{
+    headline::{first_fault, in_display_words, setting},
+    labels,
+    run::Run,
+    words::listed,
+};
+
+/// The maximum number of keys that a title names.
+const MAX_KEYS: usize = 3;
+
+/// What a run is about.
+#[derive(Clone, Debug)]
+pub(super) struct Subject {
+    pub(super) title: String,
+    pub(super) about: String,
+    /// Whether the title also names the run in lists, which otherwise count its participants and faults.
+    pub(super) is_name: bool,
+}
+
+impl Subject {
+    /// Returns the subject of a run. Returns `None` if the run already has a name, or has neither faults nor a script.
+    pub(super) fn of(run: &Run) -> Option<Self> {
+        if run.entry.is_some() || run.is_design() || !run.scenario().notes.title.is_empty() {
+            return None;
+        }
+
+        Self::at_another_level(run).or_else(|| Self::of_fix(run)).or_else(|| Self::described(run))
+    }
+
+    /// Describes a run by its script or its first fault.
+    fn described(run: &Run) -> Option<Self> {
+        let fault = || first_fault(run).map(|beat| fault_title(run, beat));
+        let title = script_title(run).or_else(fault).or_else(|| transactions(run))?;
+        let about = format!("{}, {}", setting(run), narrate::faults(&run.trace));
+
+        // A store's participants are its shards, but a reader would count its clients.
+        let is_name = run.scenario().info().family == ProtocolFamily::Transactions;
+        Some(Self { title, about, is_name })
+    }
+
+    /// Returns the words of the library run that differs from a store's run only in its level, order or locks.
+    fn at_another_level(run: &Run) -> Option<Self> {
+        let origin = origin_of(run.scenario())?;
+        let mut about = in_display_words(run, origin.watch_for);
+        if has_locking_reads(run.scenario()) && !has_locking_reads(&origin.scenario()) {
+            about.push_str(" Reads FOR UPDATE lock their rows.");
+        }
+
+        Some(Self { title: origin.title.into(), about, is_name: true })
+    }
+
+    /// Returns the words for the fix of a library run's mistake.
+    fn of_fix(run: &Run) -> Option<Self> {
+        let scenario = run.scenario();
+        let (_, fixes) = titles::FIXES.iter().find(|(id, _)| *id == scenario.info().id)?;
+        let is_fixed = |origin: &Entry| {
+            let broken = origin.scenario();
+            // Comparing the faults first saves nearly every replay.
+            is_alike(&broken, scenario)
+                && Fix::of(&simulate(&broken)).is_some_and(|fix| fix.scenario() == scenario)
+        };
+
+        fixes.iter().find_map(|(id, title)| {
+            let origin = entry(id).filter(|origin| is_fixed(origin))?;
+            let about = format!("This is the run “{}”, with its mistake fixed.", origin.title);
+            Some(Self { title: (*title).into(), about, is_name: true })
+        })
+    }
+}
+
+/// Returns whether two scenarios have the same votes, and the same kinds of faults and repairs at the same processes.
+fn is_alike(one: &Scenario, other: &Scenario) -> bool {
+    let faults = |scenario: &Scenario| -> Vec<_> {
+        let all = scenario.interventions.iter().map(|intervention| intervention.fault);
+        all.filter(|fault| fault.nature() != Nature::Order)
+            .map(|fault| (discriminant(&fault), fault.process().copied()))
+            .collect()
+    };
+    one.votes == other.votes && faults(one) == faults(other)
+}
+
+fn has_locking_reads(scenario: &Scenario) -> bool {
+    let is_locking = |statement: &Statement| matches!(statement, Statement::ReadForUpdate(_));
+    Workload::of(&scenario.setup())
+        .is_some_and(|workload| workload.transactions().iter().flatten().any(is_locking))
+}
+
+/// Returns the title for the script of a library run, if a store runs it with the same votes and faults.
+fn script_title(run: &Run) -> Option<String> {
+    let accesses = |scenario: &Scenario| {
+        let workload = Workload::of(&scenario.setup())?;
+        let access = |statement: &Statement| {
+            (workload.key(statement.key()).cloned(), statement.formula().cloned())
+        };
+        let transactions = workload.transactions().iter();
+        Some(transactions.map(|statements| statements.iter().map(access).collect()).collect())
+    };
+    let own: Vec<Vec<_>> = accesses(run.scenario())?;
+
+    let is_same = |origin: Scenario| {
+        is_alike(&origin, run.scenario()) && accesses(&origin).as_ref() == Some(&own)
+    };
+    let mut scripts = titles::SCRIPTS.iter();
+    let (_, title) = scripts.find(|(id, _)| entry(id).map(Entry::scenario).is_some_and(is_same))?;
+    Some((*title).into())
+}
+
+/// Describes a store's script, as in `2 transactions on x and y`.
+fn transactions(run: &Run) -> Option<String> {
+    let workload = Workload::of(&run.trace.setup)?;
+    let keys: Vec<_> = workload.keys().iter().map(Key::name).collect();
+
+    let count = labels::count(workload.transactions().len(), "transaction", "transactions");
+    let keys =
+        if keys.len() > MAX_KEYS { format!("{} keys", keys.len()) } else { listed(&keys, "and") };
+    Some(format!("{count} on {keys}"))
+}
+
+/// Describes a fault. A coordinator's crash also gets its moment, which compares it across commit protocols.
+fn fault_title(run: &Run, beat: &Beat) -> String {
+    let setup = &run.trace.setup;
+    let is_commit = run.scenario().info().family == ProtocolFamily::AtomicCommit;
+    let coordinator = setup
+        .leaders()
+        .into_iter()
+        .next()
+        .filter(|_| is_commit && run.scenario().user_program().is_none());
+
+    let crashed = coordinator.filter(|id| run.fault_of(beat) == Some(Fault::Crash(*id)));
+    let title = crashed.and_then(|id| {
+        let moment = moment(run.trace.events_until(beat.first_step), id)?;
+        Some(format!("{} crashes {moment} it decides", setup.display_name(id)))
+    });
+    title.unwrap_or_else(|| beat.heading().into())
+}
+
+/// Returns `after` if a coordinator decides in these events, and `before` if it neither decides nor announces a decision.
+fn moment(events: &[Event], coordinator: ProcessId) -> Option<&'static str> {
+    let decides = |event: &Event| {
+        matches!(event, Event::Changed { process, status, .. }
+            if *process == coordinator && matches!(status.outcome_status, OutcomeStatus::Decided(_)))
+    };
+    let announces = |event: &Event| matches!(event, Event::Sent { from, phase: Phase::Decision, .. } if *from == coordinator);
+
+    if events.iter().any(decides) {
+        Some("after")
+    } else {
+        (!events.iter().any(announces)).then_some("before")
+    }
+}
