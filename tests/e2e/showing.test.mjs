@@ -73,6 +73,17 @@ suite('a run that is shown to others', (test) => {
     assert.match(await fragment(page), /^#\/play\//);
   }, { viewport: { width: 1280, height: 720 } });
 
+  test('names its protocol or level on every slide, and a store’s anomaly on the last', async ({ page, open }) => {
+    await open('#/present/paxos-commit-leader-crash@0');
+    await page.getByText('Paxos Commit · 3 databases').waitFor();
+
+    await open('#/present/kv-write-skew@0');
+    await page.getByText('Isolation level: Snapshot · 1 shard').waitFor();
+    await page.keyboard.press('End');
+    await page.getByText('Write skew. Snapshot allows this.').waitFor();
+    assert.equal(await page.locator('.present-caption').getByText('Both commit').count(), 1);
+  }, { viewport: { width: 1280, height: 720 } });
+
   test('is presented on a phone by taps', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@0');
     await button(page, 'Menu').tap();

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::{
     run::{
-        model::at_cursor::AtCursor,
+        model::{at_cursor::AtCursor, headline, run::Run},
         store::{Dispatch, State},
     },
     widgets::{
@@ -28,21 +28,42 @@ pub fn Present(props: &PresentProps) -> Html {
     let state = &props.state;
     let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    let is_over = cursor == run.end();
+    let anomaly = is_over.then(|| anomaly(run)).flatten();
+
     html! {
-        <Presentation title={run.title()} progress={Progress::of(state)} dispatch={Dispatch::from(state.dispatcher())}>
+        <Presentation title={run.heading()} progress={Progress::of(state)} dispatch={Dispatch::from(state.dispatcher())}>
+            <p class="present-setting">{ headline::setting(run) }</p>
             <div class="present-stage">
                 <div>
                     <Stage at={at.clone()} playing={state.playing} speed_percent={state.speed_percent()}
                         selection={state.selection} whole=true dispatch={Dispatch::Pane(Callback::noop())} />
                 </div>
             </div>
-            <div class="present-caption" role="status">
+            <div class={classes!("present-caption", anomaly.is_some().then_some("has-anomaly"))} role="status">
                 { summary(&at) }
-                { caption(&at, state.playing) }
-                if cursor == run.end() {
+                { anomaly.clone().unwrap_or_else(|| caption(&at, state.playing)) }
+                if is_over {
                     { outcome(run) }
                 }
             </div>
         </Presentation>
     }
+}
+
+/// Renders the name of a store's anomaly, if the run has one. It replaces the last caption, which would repeat the outcome.
+fn anomaly(run: &Run) -> Option<Html> {
+    let explanation = run.explanation();
+    let allowed = explanation.allowed.as_deref().unwrap_or_default();
+    let words = format!("{}. {allowed}", explanation.anomaly.as_ref()?);
+    let note = run.note_at(run.end());
+
+    Some(html! {
+        <div class="narration">
+            <p class="now-words">{ words.trim_end() }</p>
+            if !note.is_empty() {
+                <p class="caption">{ note }</p>
+            }
+        </div>
+    })
 }

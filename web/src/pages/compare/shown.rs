@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{compare::Parting, num::bounded};
+use coordinator_core::{compare::Parting, num::bounded, protocol::Level};
 use yew::prelude::*;
 
 use super::state::State;
@@ -102,9 +102,12 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     };
     let crowded = (run.trace.setup.processes.len() > FEW).then_some("is-crowded");
     let long = (caption.chars().count() > LONG_CAPTION).then_some("is-long");
+    // The names of the other stores include their levels.
+    let level =
+        (Level::of(&run.trace.setup) == Some(Level::Serialisable)).then_some(" (serialisable)");
     html! {
         <section class={classes!("shown-run", crowded)} aria-label={run.protocol()}>
-            <h2>{ run.protocol() }</h2>
+            <h2>{ run.protocol() }{ level }</h2>
             <div class="present-stage">
                 <div>
                     <Stage at={at.clone()} playing={state.playing} speed_percent={state.speed_percent()}
