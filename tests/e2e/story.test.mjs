@@ -95,10 +95,11 @@ suite('the outcome', (test) => {
     await cardsShow(page, 'Aborted');
   }, MOTION);
 
-  test('draws the bus of a choreography below its services, where it can be crashed', async ({ page, open }) => {
+  test('draws the order log of a choreography below its services, where it can be crashed', async ({ page, open }) => {
     await open('#/play/m21-no-outbox@3');
     const [bus, payment] = [process(page, 'bus'), process(page, 's2')];
-    await bus.getByText('Only records the ending').waitFor();
+    await bus.getByText('Records the ending').waitFor();
+    assert.doesNotMatch(await bus.innerText(), /bus/i);
     assert.ok((await bus.boundingBox()).y > (await payment.boundingBox()).y);
     assert.equal(await stage(page).getByText('never sent').count(), 0);
     await page.keyboard.press('End');

@@ -19,6 +19,7 @@ pub mod recent_runs;
 pub mod run;
 pub mod search_state;
 pub(crate) mod stake;
+mod subject;
 pub(crate) mod system;
 pub mod timeline;
 pub(crate) mod track;

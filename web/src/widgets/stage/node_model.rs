@@ -62,7 +62,7 @@ impl NodeModel {
         } else if tone == Tone::Idle && data.as_ref().is_some_and(|it| it.is_changed) {
             tone = Tone::Committed;
         }
-        let is_named_by_role = setup.display_name(id).eq_ignore_ascii_case(role.name());
+        let is_named_by_role = setup.display_name(id).eq_ignore_ascii_case(setup.role_name(id));
         if density == Density::Full && role.leads() && !is_named_by_role && state.len() <= 18 {
             state = format!("{}, {state}", role.name());
         }

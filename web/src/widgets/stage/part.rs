@@ -2,14 +2,17 @@
 
 use yew::prelude::*;
 
-use crate::run::{diagram::Rect, picture::Part};
+use crate::{
+    run::{diagram::Rect, picture::Part},
+    widgets::rich_text::with_whole_amounts,
+};
 
 /// Renders a part. Its text ends with a space, which separates it from the next for screen readers.
 pub(super) fn part(it: &Part) -> Html {
     let style = it.place.map(|place| format!("position:absolute;{}", position(place)));
     html! {
         <div class={it.class.clone()} title={it.hint.clone()} {style}>
-            if !it.text.is_empty() { { format!("{} ", it.text) } }
+            if !it.text.is_empty() { { with_whole_amounts(&format!("{} ", it.text)) } }
             { for it.children.iter().map(part) }
         </div>
     }

@@ -73,7 +73,7 @@ impl<'a> Chain<'a> {
         };
         let task = match detail {
             Detail::Full if self.story.is_through_bus => "Passes events on, and records the ending",
-            Detail::Full => "Only records the ending",
+            Detail::Full => "Records the ending",
             _ => "Ending",
         };
         let state = if self.at.snapshot.processes[id.index()].up {
@@ -89,7 +89,7 @@ impl<'a> Chain<'a> {
             (Tone::Down, "Crashed".into())
         };
         Card {
-            class: "saga-bus",
+            class: if self.story.is_through_bus { "saga-bus" } else { "saga-bus is-log" },
             state: Some(state),
             body: restarts(self.at, id).into_iter().collect(),
         }

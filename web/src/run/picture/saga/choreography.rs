@@ -1,4 +1,4 @@
-//! The picture of a choreography: a chain of services, with the bus as a pipe below them.
+//! The picture of a choreography: a chain of services, with the bus or the order log as a pipe below them.
 
 use coordinator_core::{
     analysis::saga_progress::{self, Delivery, SagaEvent},

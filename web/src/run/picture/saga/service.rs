@@ -1,7 +1,10 @@
 //! The card of a saga's service: its state, its data and the keys that it has saved.
 
 use coordinator_core::{
-    analysis::saga_progress::{self, Backward, Forward, Key, KeyState, Row, SagaState, Stock},
+    analysis::{
+        consequences::Consequence,
+        saga_progress::{self, Backward, Forward, Key, KeyState, Row, SagaState, Stock},
+    },
     event::Event,
     num::bounded,
     protocol::{Decision, ProcessId},
@@ -241,16 +244,30 @@ impl<'a> Service<'a> {
         }
     }
 
-    fn class(&self, saga: u8, step: &Row) -> &'static str {
+    /// Returns whether a step's effect contradicts the outcome of its saga, or was repeated.
+    fn is_wrong(&self, saga: u8, step: &Row) -> bool {
         let (done, undone) = counts(step);
-        let is_wrong = match self.at.sagas()[usize::from(saga)].state {
+        match self.at.sagas()[usize::from(saga)].state {
             _ if done > 1 || undone > 1 => true,
             SagaState::Ended(Decision::Commit) => done <= undone,
             SagaState::Ended(Decision::Abort) => done != undone,
             _ => false,
-        };
+        }
+    }
+
+    fn class(&self, saga: u8, step: &Row) -> &'static str {
+        let (done, undone) = counts(step);
+        // The latest outcome may hide the harm: a saga can change its outcome, or not have one yet. Interference
+        // between customers harms the stock instead of a step.
+        let is_harmed = |harm: &Consequence| harm.process == self.id && harm.property != "ISO";
+        let is_only_suspect = self.at.consequences().iter().any(is_harmed)
+            && (done, undone) != (0, 0)
+            && !self.steps().any(|(saga, step)| self.is_wrong(saga, step));
+
         match () {
-            () if is_wrong && self.harm().is_some() => "is-wrong",
+            () if is_only_suspect || (self.is_wrong(saga, step) && self.harm().is_some()) => {
+                "is-wrong"
+            }
             () if done > undone => "is-done",
             () => "",
         }

@@ -213,6 +213,32 @@ fn a_saga_without_a_mistake_never_shows_harm() {
 }
 
 #[test]
+fn the_effect_of_a_harmed_service_is_red() {
+    let mut harmed = 0;
+    for entry in LIBRARY.iter().filter(|entry| entry.scenario().info().family.info().has_steps) {
+        let run = run(entry.id);
+        let (at, drawing) = (AtCursor::new(&run, run.end()), drawn(&run, run.end()));
+
+        for harm in at.consequences() {
+            let (_, card) = drawing.cards.iter().find(|(id, _)| *id == harm.process).unwrap();
+            let is_red = card.body.iter().any(|row| has_class(row, "is-wrong"));
+            assert!(is_red, "{}: {}", entry.id, harm.text);
+            harmed += 1;
+        }
+    }
+    assert!(harmed > 10, "{harmed}");
+}
+
+#[test]
+fn only_a_process_that_passes_events_on_is_called_the_bus() {
+    for (id, name) in [("m21-no-outbox", "Order log"), ("course-19-3-2-as-taught", "Event bus")] {
+        let setup = &run(id).trace.setup;
+        assert_eq!(setup.display_name(ProcessId(0)), name);
+        assert_eq!(setup.role_name(ProcessId(0)), name.to_lowercase());
+    }
+}
+
+#[test]
 fn a_workflow_keeps_its_names_and_has_no_keys() {
     let run = run("workflow-parallel");
     let found = words(&drawn(&run, run.end()));
