@@ -154,7 +154,13 @@ fn fault_title(run: &Run, beat: &Beat) -> String {
         let moment = moment(run.trace.events_until(beat.first_step), id)?;
         Some(format!("{} crashes {moment} it decides", setup.display_name(id)))
     });
-    title.unwrap_or_else(|| beat.heading().into())
+    title.unwrap_or_else(|| first_clause(beat).into())
+}
+
+/// Returns a beat's heading, or its first sentence if the heading is a mere label such as `Failure`.
+fn first_clause(beat: &Beat) -> &str {
+    let sentence = beat.caption.split(". ").next().filter(|_| beat.heading() == beat.title);
+    sentence.map_or_else(|| beat.heading(), |sentence| sentence.trim_end_matches('.'))
 }
 
 /// Returns `after` if a coordinator decides in these events, and `before` if it neither decides nor announces a decision.

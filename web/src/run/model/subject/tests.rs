@@ -73,9 +73,9 @@ fn every_variation_of_a_library_run_has_a_title_that_claims_no_outcome() {
         for scenario in fixed.into_iter().chain(other).chain(alternatives(&origin)) {
             let run = reloaded(&scenario);
             let title = Headline::of(&run).title;
-            println!("{} -> {} :: {title}", entry.id, run.entry.map_or("", |e| e.id));
-            let is_story =
-                run.subject.is_some() && !claims.iter().any(|claim| title.contains(claim));
+            let is_story = run.subject.is_some()
+                && title.contains(' ')
+                && !claims.iter().any(|claim| title.contains(claim));
             if title != Run::of(&scenario).heading() || !(is_story || run.entry.is_some()) {
                 wrong.push((entry.id, title));
             }

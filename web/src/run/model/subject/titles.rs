@@ -4,7 +4,7 @@
 type Title = (&'static str, &'static str);
 
 /// The titles of fixes, by protocol. Each states the right rule where its library run states the wrong one. A fix that
-/// is itself in the library needs none.
+/// is itself in the library needs none, and two runs with the same fix share one.
 pub(super) const FIXES: &[(&str, &[Title])] = &[
     ("2pc", TWO_PHASE),
     ("3pc", THREE_PHASE),
@@ -18,12 +18,10 @@ const TWO_PHASE: &[Title] = &[
     ("m2-commit-before-force", "COMMIT is sent after the decision is on disk"),
     ("m3-forgets-commit", "A commit is remembered until all ACKs arrive"),
     ("m4-aborts-alone", "A participant in doubt does not decide alone"),
-    ("m5-majority", "The coordinator commits only if every vote is YES"),
     ("m6-no-collecting-record", "Presumed commit with a collecting record"),
     ("m7-locks-lost", "Locks are reacquired after a restart"),
     ("m24-presumes-while-counting", "The coordinator presumes nothing while it counts the votes"),
     ("m25-acks-unknown", "COMMIT is acknowledged only after the log has been read"),
-    ("m26-error-as-ack", "An error is not treated as an ACK"),
     ("m27-ignores-read", "A READ vote is not treated as YES"),
 ];
 
@@ -32,39 +30,27 @@ const THREE_PHASE: &[Title] = &[
     ("3pc-naive-lost-ack", "The coordinator does not abort after a lost ACK"),
     ("3pc-recovered-site-votes", "A recovered participant does not take over"),
     ("3pc-without-view-rule", "With the view rule, two crashes"),
-    ("course-19-2-2-one-naive", "Coordinator crash after one PRE-COMMIT (with an election)"),
-    ("m8-timeouts-as-truth", "3PC participants hold an election on a timeout"),
     ("m9-aborts-without-acks", "The coordinator does not abort when an ACK is missing"),
-    ("m10-old-coordinator", "Messages from the old coordinator are ignored"),
-    ("m13-fresh-voter", "A recovered participant does not help to decide the outcome"),
 ];
 
 const PAXOS: &[Title] = &[
     ("course-19-2-5-as-taught", "The leader does not propose commit for everyone"),
-    ("m10-ignores-mbal", "An acceptor keeps its promise and refuses an older ballot"),
     ("m11-answer-before-force", "An acceptor replies after its write is on disk"),
-    ("m12-free-choice-prepared", "A leader proposes “aborted” for a participant that never voted"),
 ];
 
 const SAGAS: &[Title] = &[
     ("x13-charged-twice", "A command with an idempotency key arrives twice"),
     ("m14-refunded-twice", "A compensation is idempotent"),
-    ("m15-no-direction", "A step and its compensation have separate keys"),
     ("m16-key-after-effect", "The key is stored together with the effect"),
-    ("m17-no-tombstone", "A tombstone for a late step"),
-    ("m18-unknown-not-undone", "A step that times out is also undone"),
-    ("m19-forward-order", "Compensations run in reverse order"),
-    ("m20-gives-up", "A compensation is never abandoned"),
-    ("m23-after-the-pivot", "A step after the pivot is never abandoned"),
     ("m28-undo-overtakes-work", "A compensation waits for its step"),
     ("m29-undone-says-done", "A compensated step is refused"),
-    ("m30-log-not-resumed", "The saga is resumed after a restart"),
-    ("checkout-no-lock", "Two customers, one item and a lock"),
     ("checkout-lost-update", "Two items and a lock"),
 ];
 
-const STORES: &[Title] =
-    &[("kv-m7-locks-lost", "A shard keeps its locks until the decision, even after a restart")];
+const STORES: &[Title] = &[
+    ("kv-m7-locks-lost", "A shard reacquires its locks after a restart"),
+    ("kv-early-release", "Locks are kept until the decision"),
+];
 
 /// The titles for the scripts of stores that have no order of statements. They hold at every level and in every order.
 pub(super) const SCRIPTS: &[Title] = &[
