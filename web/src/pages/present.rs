@@ -56,13 +56,13 @@ fn anomaly(run: &Run) -> Option<Html> {
     let explanation = run.explanation();
     let allowed = explanation.allowed.as_deref().unwrap_or_default();
     let words = format!("{}. {allowed}", explanation.anomaly.as_ref()?);
-    let note = run.note_at(run.end());
+    let authors_note = run.note_at(run.end());
 
     Some(html! {
         <div class="narration">
             <p class="now-words">{ words.trim_end() }</p>
-            if !note.is_empty() {
-                <p class="caption">{ note }</p>
+            if !authors_note.is_empty() {
+                <p class="caption">{ authors_note }</p>
             }
         </div>
     })
