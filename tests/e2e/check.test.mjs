@@ -44,6 +44,7 @@ suite('every schedule', (test) => {
     await answer(page).getByText(/with N = 3, every combination of votes, at most 1 crash, synchronous timing/).waitFor();
     await button(page, 'Open in Play').click();
     await stage(page).waitFor();
+    await showPanel(page, 'Story');
     await page.keyboard.press('End');
     await endsAs(page, 'Blocked');
     await eventually(async () => assert.match(await fragment(page), /^#\/play\/1/));
@@ -176,6 +177,7 @@ suite('every schedule', (test) => {
     await eventually(async () => assert.match(await said(page), /Searched more than [\d,]+ states|Now checking the next size up/));
     await link(page, 'Play').click();
     await stage(page).waitFor();
+    await showPanel(page, 'Verdict');
     await link(page, 'Check every schedule (running)').click();
     await button(page, 'Stop').click();
     await answer(page).getByRole('heading', { name: 'Inconclusive: the search was stopped early.' }).waitFor();
@@ -238,11 +240,13 @@ suite('a run with faults', (test) => {
     await settled(page);
     const before = await listed.count();
     assert.ok(before > 1, `${before} faults`);
-    await button(page, 'Minimise').click();
+    await button(page, 'Remove needless faults').click();
     await eventually(async () => assert.match(await said(page), /enough to produce the same outcome/));
     await eventually(async () => assert.ok((await listed.count()) < before));
+    await showPanel(page, 'Story');
     await page.keyboard.press('End');
     await endsAs(page, 'Blocked');
+    await showPanel(page, 'Setup');
     await button(page, 'Undo').click();
     await eventually(async () => assert.equal(await listed.count(), before));
   });
@@ -256,7 +260,7 @@ suite('a run with faults', (test) => {
     const order = page.locator('summary', { hasText: /^Order of events \(\d+\)$/ });
     assert.deepEqual([await faults(page).count(), await order.count()], [1, 1]);
     await button(page, 'Open in Play').click();
-    await eventually(async () => assert.match(await library(page).textContent(), /, 1 fault$/));
+    await eventually(async () => assert.match(await library(page).getAttribute('aria-label'), /, 1 fault\. Other examples$/));
     await showPanel(page, 'Setup');
     const listed = page.getByRole('button', { name: /^Remove: / });
     await eventually(async () => assert.equal(await listed.count(), 1));
@@ -266,8 +270,7 @@ suite('a run with faults', (test) => {
 
   test('leads to the search through every schedule', async ({ page, open }) => {
     await open('#/play/2pc-partition');
-    await showPanel(page, 'Setup');
-    await button(page, 'Check every schedule').click();
+    await openCheck(page);
     await startButton(page);
     await eventually(async () => assert.match(await fragment(page), /^#\/check\/./));
     await settled(page);

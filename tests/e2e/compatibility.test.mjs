@@ -54,13 +54,13 @@ nodeTest('every page, exercise and interview question still exists', () => {
 suite('data saved by 0.1.2', (test) => {
   test('play, check, embed and compare links open', async ({ page, url }) => {
     await page.goto(url + links.play);
-    await shows(page, lecture.title);
     await shows(page, lecture.notes[0].text);
     await becomes(() => slider(page).inputValue(), '9');
     await page.getByRole('button', { name: 'Notes', pressed: true }).waitFor();
     // An open panel would stay in the next URL.
-    await button(page, 'Close the details').click();
-    await page.getByRole('tablist').waitFor({ state: 'detached' });
+    await button(page, 'Close the settings').click();
+    await page.getByRole('tab', { name: 'Story', selected: true }).waitFor();
+    await shows(page, lecture.title);
 
     await page.goto(url + links.check);
     // A page rebuilds its URL from its state after an edit, so anything that it did not read would be missing.
@@ -250,11 +250,11 @@ suite('data saved by 0.1.4', (test) => {
     await button(page, 'Run').click();
     await page.getByRole('button', { name: 'Messages', pressed: true }).waitFor();
 
-    for (const path of ['#/play/2pc-commit', 'learn/tasks/two-phase-commit.html']) {
-      await page.goto(url + path);
-      if (path.startsWith('learn')) await live(page);
-      await page.getByRole('button', { name: 'Sequence diagram', pressed: true }).first().waitFor();
-    }
+    await page.goto(`${url}#/play/2pc-commit`);
+    await page.getByRole('region', { name: 'Sequence diagram', exact: true }).waitFor();
+    await page.goto(`${url}learn/tasks/two-phase-commit.html`);
+    await live(page);
+    await page.getByRole('button', { name: 'Sequence diagram', pressed: true }).first().waitFor();
   }, STILL);
 });
 

@@ -6,7 +6,7 @@ import { MOTION } from './harness/clock.mjs';
 import { markedLines, setSource, source } from './harness/editor.mjs';
 import { DEVICES, cardFlaws, clipped } from './harness/layout.mjs';
 import { eventually } from './harness/patience.mjs';
-import { playToEnd } from './harness/play.mjs';
+import { playToEnd, showPanel } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -114,12 +114,11 @@ suite('a design', (test) => {
       await page.locator('.design-value.is-wrong', { hasText: markup }).waitFor();
       await assertOwnWords();
     }
-    await press(page, 'Every event and log');
-    for (const name of ['Events', 'Setup', 'State', 'Results']) {
-      await page.getByRole('tab', { name }).click();
+    for (const name of ['List', 'Setup', 'Processes', 'Verdict']) {
+      await showPanel(page, name);
       await assertOwnWords();
     }
-    await page.getByRole('link', { name: 'Edit in the Lab' }).click();
+    await page.getByRole('tabpanel').getByRole('link', { name: 'Edit in the Lab' }).click();
     await says(page, `Broken: ${markup}`);
   }, STILL);
 

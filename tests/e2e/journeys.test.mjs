@@ -7,7 +7,9 @@ import { sharedLink } from './harness/header.mjs';
 import { block } from './harness/learn.mjs';
 import { PASTED } from './harness/pasted.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button, card, cardsShow, choose, endsAs, lastStep, library, link, onStage, seek, stage, step } from './harness/play.mjs';
+import {
+  button, card, cardsShow, choose, counters, endsAs, lastStep, library, link, onStage, seek, showSteps, stage, step,
+} from './harness/play.mjs';
 import { check, download, file } from './harness/programs.mjs';
 import { DEFECTS, SAGA, calls, cards, pick, template, verdict } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
@@ -18,14 +20,11 @@ import { suite } from './harness/suite.mjs';
 const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
 
 /**
- * Waits until the counters show these values, from left to right.
+ * Waits until the counters of messages, hops and synced writes show these values.
  * @param {Page} page
- * @param {Record<string, string>} expected
+ * @param {string[]} expected
  */
-function countersShow(page, expected) {
-  const read = (all) => all.map((it) => [it.querySelector('dt').firstChild.data.trim(), it.querySelector('dd').textContent]);
-  return becomes(() => page.locator('.live-counters > div').evaluateAll(read), Object.entries(expected));
-}
+const countersShow = (page, expected) => becomes(() => counters(page).locator('li > b').allTextContents(), expected);
 
 /**
  * Skips to the end of the run, and waits for its outcome.
@@ -63,12 +62,14 @@ async function startOverAt(page, cursor) {
 suite('a journey', (test) => {
   test('through Play counts the messages, breaks the run with each fault button, and shares it', async ({ page, open }) => {
     await open();
-    await countersShow(page, { Messages: '0 of 12', 'Message delays': '– of 4', 'Forced writes': '0 of 7' });
+    await countersShow(page, ['0', '0', '0']);
+    const faultFree = async () => (await counters(page).locator('li > small').allTextContents()).map((text) => text.split(' ').at(-1));
+    await becomes(faultFree, ['12', '4', '7']);
     await seek(page, 22);
-    await countersShow(page, { Messages: '6 of 12', 'Message delays': '– of 4', 'Forced writes': '3 of 7' });
+    await countersShow(page, ['6', '2', '3']);
     await runsTo(page, 'Committed');
     await cardsShow(page, 'Committed');
-    await countersShow(page, { Messages: '12', 'Message delays': '4', 'Forced writes': '7' });
+    await countersShow(page, ['12', '4', '7']);
 
     await seek(page, 22);
     await inject(page, 'Drop', 'YES from Payment to Checkout');
@@ -90,7 +91,8 @@ suite('a journey', (test) => {
     await runsTo(page, 'Blocked');
     await cardsShow(page, 'Crashed', ['C']);
     await cardsShow(page, 'Blocked');
-    await countersShow(page, { Messages: '9', Retries: '6', 'Message delays': '–', 'Forced writes': '3' });
+    await countersShow(page, ['9', '–', '3']);
+    await button(counters(page), '6 retries').waitFor();
 
     const shown = async () => [await step(page), await lastStep(page), await onStage(page)];
     const [before, shared] = [await shown(), await sharedLink(page)];
@@ -101,7 +103,6 @@ suite('a journey', (test) => {
     await becomes(shown, before);
     await endsAs(page, 'Blocked');
 
-    // Only a run with faults has this button.
     await seek(page, 22);
     await choose(page, button(page, 'Duplicate'), 'YES from Payment to Checkout');
     await stage(page).getByRole('button', { name: /^Message YES from Payment/ }).nth(1).waitFor();
@@ -129,7 +130,7 @@ suite('a journey', (test) => {
     await open('#/play/kv-lost-update@999');
     await card(stage(page), 's1', 'Lost an update, balance \\$110 Should be \\$120 .*').waitFor();
 
-    await button(page.getByRole('group', { name: 'Isolation level' }), 'Snapshot').click();
+    await page.getByRole('combobox', { name: 'Isolation level' }).selectOption('Snapshot');
     await page.waitForURL(/kv-first-updater-wins/);
     await seek(page, await lastStep(page));
     await card(stage(page), 'T2', 'Aborted.*').waitFor();
@@ -203,6 +204,7 @@ if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
 
   test('through an embedded run steps to its end', async ({ page, open }) => {
     await open('embed.html#/embed/2pc-abort');
+    await showSteps(page);
     await button(page, 'Next step').click();
     await becomes(() => step(page), 1);
 

@@ -5,7 +5,7 @@ import { assertAccessible } from './harness/axe.mjs';
 import { DEVICES, cardFlaws } from './harness/layout.mjs';
 import { act, block, exercises, fix, live, predict, prove, reached, record, stepTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, card } from './harness/play.mjs';
+import { button, card, showSteps } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
@@ -160,6 +160,7 @@ suite('Learn', (test) => {
     await eventually(async () => assert.ok((await wide(first)) > before));
     assert.deepEqual([await wide(second), await slider(second).inputValue()], [beside, place]);
 
+    await showSteps(first);
     await first.getByRole('button', { name: 'Next step' }).focus();
     await page.keyboard.press('Enter');
     await process(first, 'p1').press('Enter');

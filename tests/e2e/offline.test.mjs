@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
+import { openCheck } from './harness/header.mjs';
 import { live } from './harness/learn.mjs';
 import { PATIENCE_MS } from './harness/patience.mjs';
-import { link, process } from './harness/play.mjs';
+import { process } from './harness/play.mjs';
 import { EXAMPLES, RUN, downloadInPage, executeInPage } from './harness/runner.mjs';
 import { serve } from './harness/server.mjs';
 import { sharedBrowser } from './harness/shared-browser.mjs';
@@ -28,7 +29,7 @@ test('the site is downloaded on request, has the stated size, and then works off
   await offer.waitFor();
   await assertAccessible(page);
   // Another screen has another footer, and Python has a cache of its own.
-  await link(page, 'Check every schedule').click();
+  await openCheck(page);
   await page.getByText('Advanced', { exact: true }).waitFor();
   await page.evaluate(downloadInPage);
   const stated = Number(/\((\d+) MB\)/.exec(await offer.textContent())[1]) * 1e6;

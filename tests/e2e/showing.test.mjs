@@ -5,7 +5,7 @@ import { assertAccessible } from './harness/axe.mjs';
 import { stopClock } from './harness/clock.mjs';
 import { closeShare, downloadAs, openShare } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { addressAfter, button, fragment, seek, showPanel, slider, step, tapThrough } from './harness/play.mjs';
+import { addressAfter, button, fragment, seek, showPanel, showSteps, slider, step, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const caption = (page) => page.locator('.caption');
@@ -130,6 +130,7 @@ suite('a run that is shown to others', (test) => {
     }, snippet);
     const there = page.frameLocator('iframe');
     await eventually(async () => assert.equal(await there.getByRole('slider').getAttribute('max'), '12'));
+    await showSteps(there);
     await there.getByRole('button', { name: 'Next step' }).click();
     await eventually(async () => assert.equal(await there.getByRole('slider').inputValue(), '1'));
     await eventually(async () => {
@@ -178,6 +179,7 @@ suite('a run that is shown to others', (test) => {
     await download.saveAs(path);
     await file.goto(pathToFileURL(path).href);
     await file.getByRole('slider').waitFor();
+    await showSteps(file);
     await file.getByRole('button', { name: 'Next step' }).click();
     await eventually(async () => assert.equal(await file.getByRole('slider').inputValue(), '1'));
     assert.ok(await file.title());

@@ -134,7 +134,7 @@ async function progress() {
 /** Leaves the details open in Play and in a lesson. */
 async function details() {
   await open('#/play/2pc-abort');
-  await button(page, 'Sequence diagram').click();
+  await showPanel(page, 'Diagram');
   await page.waitForFunction(() => localStorage.getItem('coordinator-details'));
   await open('learn/tasks/two-phase-commit.html');
   await live(page);
