@@ -23,7 +23,7 @@ suite('the address', (test) => {
       await other.goto(page.url());
       await stage(other).waitFor();
       assert.deepEqual(await told(other), here);
-      assert.equal(await tab(other, 'Results').getAttribute('aria-selected'), 'true');
+      assert.equal(await tab(other, 'Is it safe?').getAttribute('aria-selected'), 'true');
       await other.close();
     });
   });
@@ -63,7 +63,7 @@ suite('the address', (test) => {
     await showPanel(page, 'Verdict');
     await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-partition@12/2'));
     await page.reload();
-    await eventually(async () => assert.equal(await tab(page, 'Results').getAttribute('aria-selected'), 'true'));
+    await eventually(async () => assert.equal(await tab(page, 'Is it safe?').getAttribute('aria-selected'), 'true'));
     assert.equal(await step(page), 12);
   });
 

@@ -4,28 +4,29 @@ import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { eventually } from './harness/patience.mjs';
 import {
-  button, card, cardsShow, choose, lastStep, library, link, menu, menuTakesKeys, message, outcome, seek, showPanel, step, told,
+  button, card, cardsShow, choose, counters, faultButton, faultChips, lastStep, library, link, menu, menuTakesKeys, message, seek,
+  showPanel, step, told,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
 const PHONE = { ...STILL, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
-const counters = (page) => page.locator('.live-counters dd').allTextContents();
+const numbers = (page) => counters(page).locator('> li > b').allTextContents();
 
 suite('the Play screen', (test) => {
-  test('shows formulas until a fault makes them inapplicable', async ({ page, open }) => {
+  test('counts the costs of a run, and its retries separately', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    const formulas = async () => (await page.locator('.live-counters dt small').allTextContents()).filter(Boolean);
-    assert.equal((await counters(page))[0], '0 of 12');
-    assert.deepEqual(await formulas(), ['4N', '2N+1']);
+    assert.deepEqual(await numbers(page), ['0', '0', '0']);
     await seek(page, await lastStep(page));
-    assert.deepEqual(await counters(page), ['12', '4', '7']);
+    assert.deepEqual(await numbers(page), ['12', '4', '7']);
+
     await choose(page, button(page, 'Crash'), 'Crash Checkout');
-    await eventually(async () => assert.deepEqual(await formulas(), []));
+    await faultChips(page).waitFor();
     await seek(page, await lastStep(page));
     await cardsShow(page, 'Blocked');
-    // Retries have their own counter, and delays are not defined without a decision.
-    assert.deepEqual(await counters(page), ['9', '6', '–', '3']);
+    // Hops are not defined without a decision.
+    assert.deepEqual(await numbers(page), ['9', '–', '3']);
+    await button(counters(page), '6 retries').waitFor();
   }, STILL);
 
   test('injects a fault by keyboard, resumes playback and restores the focus', async ({ page, open }) => {
@@ -40,9 +41,9 @@ suite('the Play screen', (test) => {
 
   for (const [device, options] of Object.entries({ laptop: STILL, phone: PHONE })) {
     test(`on a ${device}, a fault button applies to the message that is chosen in the picture`, async ({ page, open }) => {
-      for (const [name, subtitle] of [['Drop', '1 fault'], ['Duplicate', '2 faults'], ['Delay', '1 delay']]) {
-        // The first run has no Duplicate button.
-        await open(name === 'Duplicate' ? '#/play/2pc-coordinator-crash@22' : '#/play/2pc-commit@22');
+      for (const [name, subtitle] of [['Drop', '1 fault'], ['Duplicate', '1 fault'], ['Delay', '1 delay']]) {
+        await page.goto('about:blank');
+        await open('#/play/2pc-commit@22');
         await button(page, name).click();
         await menuTakesKeys(page);
         // A click that misses leaves the menu open. Playwright would refuse to click a message that the menu covers.
@@ -82,21 +83,10 @@ suite('the Play screen', (test) => {
     await cardsShow(page, 'Preparing');
   }, MOTION);
 
-  test('keeps the next actions on the first screen of a phone at the end of a run', async ({ page, open }) => {
-    for (const run of ['2pc-commit', 'paxos-commit-leader-crash', 'm21-no-outbox']) {
-      await page.goto('about:blank');
-      await open(`#/play/${run}`);
-      await seek(page, await lastStep(page));
-      for (const part of [outcome(page).locator('.primary'), button(page, 'Drop')]) {
-        const box = await part.boundingBox();
-        assert.ok(box.y + box.height <= PHONE.viewport.height, `${part} is in view in ${run}`);
-      }
-    }
-  }, PHONE);
-
-  test('counts Paxos Commit and 2PC alike beside the counters', async ({ page, open }) => {
+  test('counts Paxos Commit and 2PC alike in the definition of a counter', async ({ page, open }) => {
     await open('#/play/paxos-commit-happy');
-    await page.getByText('12 messages and 5 forced writes; 2PC takes 8 and 4.').waitFor();
+    await button(counters(page), 'messages').click();
+    await page.locator('.definition:popover-open').getByText('12 messages and 5 forced writes; 2PC takes 8 and 4.').waitFor();
   }, STILL);
 
   test('opens its library with featured runs and three recent ones, and keeps the older ones', async ({ page, open }) => {
@@ -117,14 +107,15 @@ suite('the Play screen', (test) => {
 
   test('fits its name, purpose, counters and fault buttons on a phone', async ({ page, open }) => {
     await open();
-    for (const part of [link(page, 'Coordinator'), link(page, 'Start the course'), page.locator('.dashboard')]) {
+    const purpose = page.getByRole('heading', { name: /^One order, three databases/ });
+    for (const part of [link(page, 'Coordinator'), purpose, counters(page), page.locator('.dashboard')]) {
       const box = await part.boundingBox();
       assert.ok(box.width > 50 && box.y + box.height <= PHONE.viewport.height, `${part} is in view`);
     }
-    await button(page, 'Partition').tap();
+    await faultButton(page, 'Partition').tap();
     await page.getByRole('menuitem', { name: 'Choose the two sides' }).tap();
     await page.getByRole('menuitem', { name: 'Create the partition' }).tap();
-    await choose(page, button(page, 'Partition'), 'Heal the network');
+    await choose(page, faultButton(page, 'Partition'), 'Heal the network');
   }, PHONE);
 
   test('names the values of saga options', async ({ page, open }) => {

@@ -31,7 +31,7 @@ async function openWithoutProgram(page, url) {
 
 /** What stands where, of what both the drawn page and the live one have. */
 const places = (page) => page.evaluate(() => {
-  const seen = [...document.querySelectorAll('.node, .picker, .screens, .scene, .play-headline, .dashboard, .closer, .transport')];
+  const seen = [...document.querySelectorAll('.node, .picker, .screens, .scene, .system-row, .play-title, .dashboard, .cost-row, .tabs, .transport')];
   const rows = seen.filter((element) => element.checkVisibility()).map((element) => {
     const { x, y, width, height } = element.getBoundingClientRect();
     return [element.className.split(' ')[0], ...[x, y, width, height].map(Math.round)];

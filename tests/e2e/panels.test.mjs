@@ -1,9 +1,8 @@
 // The panels that compare and explain: counters, sagas, the library.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { openCheck } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, choose, fragment, library, panelButton, pill, process, seek, showPanel, step, tab } from './harness/play.mjs';
+import { button, choose, family, fragment, library, panelButton, pill, process, seek, showPanel, step, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const field = (page) => page.getByRole('searchbox', { name: 'Find a run' });
@@ -41,11 +40,11 @@ suite('the panels', (test) => {
     await showPanel(page, 'Verdict');
     await page.keyboard.press('ArrowRight');
     await eventually(async () => assert.equal(await step(page), 7));
-    assert.equal(await tab(page, 'Results').getAttribute('aria-selected'), 'true');
+    assert.equal(await tab(page, 'Is it safe?').getAttribute('aria-selected'), 'true');
     // With the focus on them they are tabs as any others.
-    await tab(page, 'Results').focus();
+    await tab(page, 'Is it safe?').focus();
     await page.keyboard.press('ArrowRight');
-    await eventually(async () => assert.equal(await tab(page, 'Setup').getAttribute('aria-selected'), 'true'));
+    await eventually(async () => assert.equal(await tab(page, 'Story').getAttribute('aria-selected'), 'true'));
     assert.equal(await step(page), 7);
   });
 
@@ -79,7 +78,7 @@ suite('the panels', (test) => {
 
   test('commit protocols have no panel of sagas', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await showPanel(page, 'State');
+    await showPanel(page, 'Processes');
     assert.equal(await panelButton(page, 'Saga').count(), 0);
   });
 
@@ -131,13 +130,11 @@ suite('the panels', (test) => {
     await eventually(async () => assert.deepEqual(await faults.allTextContents(), anchored));
     await page.getByLabel('Participants', { exact: true }).fill('5');
     await page.keyboard.press('Tab');
-    await eventually(async () => assert.match(await library(page).textContent(), /5 participants, 2 faults$/));
+    await eventually(async () => assert.match(await library(page).getAttribute('title'), /5 participants, 2 faults$/));
     assert.deepEqual(await faults.allTextContents(), anchored);
     assert.equal(await page.locator('.fault.refused').count(), 0);
-    const protocol = page.getByRole('combobox', { name: 'Protocol' });
-    const names = await protocol.locator('option').allTextContents();
-    await protocol.selectOption({ index: names.indexOf('Paxos Commit') });
-    await eventually(async () => assert.match(await library(page).textContent(), /1 of 2 faults does not happen here$/));
+    await family(page, 'Paxos Commit').click();
+    await eventually(async () => assert.match(await library(page).getAttribute('title'), /1 of 2 faults does not happen here$/));
     const why = /^1 of 2 faults does not happen here: drop the 1st YES from p2 to L \(/;
     await page.locator('.notice').getByText(why).waitFor();
     await page.locator('.faults > .remark').getByText(why).waitFor();
@@ -147,16 +144,15 @@ suite('the panels', (test) => {
   test('another protocol keeps the faults that it has a place for, and says which it has not', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash');
     await showPanel(page, 'Setup');
-    const protocol = page.getByRole('combobox', { name: 'Protocol' });
-    await protocol.focus();
-    await protocol.selectOption({ index: 1 });
+    const protocol = family(page, '3PC');
+    await protocol.press('Enter');
     await eventually(async () => assert.match(await library(page).textContent(), /3PC/));
     await page.getByRole('heading', { name: 'Faults in this run' }).waitFor();
     await settled(page);
     assert.ok(await protocol.evaluate((it) => it === document.activeElement), 'the focus stays');
     assert.equal(await page.locator('.fault').count(), 1);
-    const sagas = await protocol.locator('option').allTextContents();
-    await protocol.selectOption({ index: sagas.findIndex((name) => /choreographed/i.test(name)) });
+    await family(page, 'Saga').click();
+    await page.getByLabel('Variant', { exact: true }).selectOption('Choreographed');
     await page.locator('.notice').getByText(/^1 fault from the previous run is left out/).waitFor();
     await button(page, 'Undo').click();
     await eventually(async () => assert.equal(await page.locator('.fault').count(), 1));
@@ -219,10 +215,10 @@ suite('the panels', (test) => {
       await route.continue();
     });
     await open('#/play/2pc-commit@30');
-    await openCheck(page);
+    await button(page, 'Present').click();
     await page.getByText('Loading…').waitFor();
     go();
-    await page.locator('main.check-screen').waitFor();
+    await page.locator('main.present').waitFor();
     await eventually(async () => assert.equal(await page.evaluate(() => document.activeElement.tagName), 'MAIN'));
   });
 });

@@ -6,26 +6,27 @@ import { eventually } from './harness/patience.mjs';
 import { button, lastStep, playToEnd, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const levels = (page) => page.getByRole('group', { name: 'Isolation level' });
-const isAt = (page, name) => levels(page).getByRole('button', { name, exact: true, pressed: true }).waitFor();
+const levels = (page) => page.getByRole('combobox', { name: 'Isolation level' });
+const isAt = (page, name) => eventually(async () => assert.equal(await levels(page).locator(':checked').textContent(), name));
 const runNext = (page, name) => button(page.getByRole('group', { name: 'Run next' }), name);
 
 suite('a run of the store', (test) => {
   test('switches its level by keyboard, with undo and a link', async ({ page, open }) => {
     await open('#/play/kv-lost-update');
     await isAt(page, 'Read committed');
-    await button(levels(page), 'Snapshot').press('Enter');
+    await levels(page).press('ArrowDown');
     await page.waitForURL(/kv-first-updater-wins/);
-    await button(levels(page), 'Serialisable').press('Space');
+    await levels(page).press('ArrowDown');
+    await isAt(page, 'Serialisable');
     await page.waitForURL((url) => !url.hash.includes('kv-first-updater-wins'));
     await page.keyboard.press('Control+z');
     await isAt(page, 'Snapshot');
-    await button(levels(page), 'No isolation').click();
+    await levels(page).selectOption('No isolation');
     await page.waitForURL((url) => !url.hash.includes('kv-first-updater-wins'));
     await page.reload();
     await isAt(page, 'No isolation');
     await page.getByRole('heading', { name: 'Two deposits at once' }).waitFor();
-    await button(levels(page), 'Read committed').click();
+    await levels(page).selectOption('Read committed');
     await page.waitForURL(/kv-lost-update/);
   }, { reducedMotion: 'reduce' });
 
@@ -45,12 +46,15 @@ suite('a run of the store', (test) => {
 
   test('fits five levels and their descriptions on a phone', async ({ page, open }) => {
     await open('#/play/kv-write-skew-across-shards');
-    await button(levels(page), 'Global snapshot').tap();
+    await levels(page).selectOption('Global snapshot');
     await isAt(page, 'Global snapshot');
-    const fits = (all) => all.map((it) => it.scrollWidth <= it.clientWidth && it.getBoundingClientRect().right <= innerWidth);
-    assert.deepEqual(await levels(page).getByRole('button').evaluateAll(fits), Array(5).fill(true));
+    assert.equal(await levels(page).locator('option').count(), 5);
+
     await button(page, 'About the isolation levels').tap();
-    await page.getByRole('definition').filter({ hasText: 'latest committed value' }).waitFor();
+    const descriptions = page.locator('#level-help');
+    await descriptions.getByText('latest committed value').waitFor();
+    const fits = (element) => element.scrollWidth <= element.clientWidth && element.getBoundingClientRect().right <= innerWidth;
+    for (const part of [levels(page), descriptions]) assert.ok(await part.evaluate(fits), `${part} fits`);
     await assertAccessible(page);
   }, { reducedMotion: 'reduce', viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 });

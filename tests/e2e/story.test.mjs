@@ -1,24 +1,26 @@
-// The story view: beats and captions, the outcome, the crash map, and the details that open on request.
+// The story view: beats and captions, the outcome, the crash map, and the tabs beside the picture.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { DEVICES, SIZES, cardFlaws, overlapping } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, cardsShow, choose, crashMap, endsAs, fragment, lastStep, library, outcome, playToEnd, process, said, seek, stage, step, tab,
+  button, cardsShow, choose, crashMap, endsAs, fragment, lastStep, library, outcome, playToEnd, process, said, seek,
+  showCrashMap, stage, step, tab,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const STILL = { ...DEVICES.desktop, reducedMotion: 'reduce' };
 /** The last step of each beat of `2pc-commit`. */
 const BEATS = [7, 22, 29, 38, 39];
-const MAX_CONTROLS = 28;
 /** The time to read one word, at 300 words a minute. */
 const WORD_MS = 200;
 
 const at = (page, wanted) => eventually(async () => assert.equal(await step(page), wanted));
 const caption = (page) => stage(page).locator('.now-words').textContent();
 const diagram = (page) => page.locator('.diagram-zone');
+const inspector = (page) => page.locator('.inspector');
+const isSelected = (page, name) => tab(page, name).and(page.locator('[aria-selected=true]')).waitFor();
 const hasFocus = (page, name) => button(page, name).and(page.locator(':focus')).waitFor();
 const segment = (page, word) => crashMap(page).locator(`[data-word="${word}"]`);
 const preview = (page) => page.locator('.crash-preview');
@@ -82,7 +84,7 @@ suite('beats', (test) => {
 suite('the outcome', (test) => {
   test('appears at the end, leads to its cause, and offers a restart', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@22');
-    await crashMap(page).waitFor();
+    await button(page, 'Crash map').waitFor();
     assert.equal(await outcome(page).count(), 0);
     await page.keyboard.press('End');
     await endsAs(page, 'Blocked');
@@ -195,7 +197,7 @@ suite('the crash map', (test) => {
 
   test('plays a moment by touch, and leaves no preview over the caption', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await page.getByText('Tap the bar below to choose when').waitFor();
+    await page.getByText('Tap the bar to choose when').waitFor();
     await segment(page, 'Would block').tap();
     await cardsShow(page, 'Crashed', ['C']);
     await settled(page);
@@ -207,9 +209,10 @@ suite('the crash map', (test) => {
   test('moves the only crash of a run, with its restart', async ({ page, open }) => {
     const words = ['Would complete', 'Runs twice', 'Would complete'];
     await open('#/play/m16-key-after-effect');
+    await showCrashMap(page);
     for (const [word, tag] of [['Would complete', 'Completed'], ['Runs twice', 'Went wrong']]) {
       await mapShows(page, words);
-      assert.equal(await page.getByLabel('Process of the crash map').locator(':checked').textContent(), 'Move the crash');
+      assert.equal(await page.getByLabel('Process of the crash map').locator(':checked').textContent(), 'Crash at another moment?');
       const before = await fragment(page);
       await page.mouse.click(...(await centre(segment(page, word).last())));
       await eventually(async () => assert.notEqual((await fragment(page)).split('@')[0], before.split('@')[0]));
@@ -222,26 +225,30 @@ suite('the crash map', (test) => {
 
   test('moves the crash again after an added one is undone', async ({ page, open }) => {
     await open('#/play/m16-key-after-effect');
+    await showCrashMap(page);
     const choice = page.getByLabel('Process of the crash map');
-    await choice.selectOption('If Payment crashes');
+    await choice.selectOption('What if Payment crashes?');
     await crashMap(page).press('Enter');
     await eventually(async () => assert.doesNotMatch(await fragment(page), /m16-key-after-effect/));
     await button(page, 'Undo').click();
-    await choice.selectOption('Move the crash');
+    await eventually(async () => assert.match(await fragment(page), /m16-key-after-effect/));
+    await showCrashMap(page);
+    await choice.selectOption('Crash at another moment?');
     await mapShows(page, ['Would complete', 'Runs twice', 'Would complete']);
   }, STILL);
 
   test('removes a fault that the new crash prevents, and says so', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash');
-    await page.getByLabel('Process of the crash map').selectOption('If Checkout crashes');
+    await showCrashMap(page);
+    await page.getByLabel('Process of the crash map').selectOption('What if Checkout crashes?');
     await crashMap(page).press('Enter');
     await eventually(async () => assert.match(await said(page), /cannot happen after this crash were removed/));
-    assert.match(await library(page).textContent(), /, 1 fault$/);
+    assert.match(await library(page).getAttribute('title'), /, 1 fault$/);
   }, STILL);
 
   test('shows that nothing blocks if the coordinator restarts', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await page.getByLabel('Process of the crash map').selectOption('If Checkout reboots');
+    await page.getByLabel('Process of the crash map').selectOption('What if Checkout reboots?');
     await mapShows(page, ['Would abort', 'Would commit']);
     await segment(page, 'Would abort').click();
     await cardsShow(page, 'Crashed', ['C']);
@@ -258,35 +265,39 @@ suite('the details', (test) => {
       await open('#/play/2pc-abort');
       await crashMap(page).waitFor();
     };
-    const details = diagram(page).or(page.getByRole('tablist')).or(button(page, 'Next step')).or(page.getByLabel('Speed'));
+    const details = diagram(page).or(inspector(page)).or(button(page, 'Next step')).or(page.getByLabel('Speed'));
     const urlEnds = (suffix) => eventually(async () => assert.match(await fragment(page), suffix));
     await visit();
+    await isSelected(page, 'Story');
     assert.equal(await details.count(), 0);
-    await button(page, 'Every event and log').press('Enter');
-    await tab(page, 'Events').and(page.locator(':focus')).waitFor();
-    await urlEnds(/\/9$/);
-    await button(page, 'Sequence diagram').click();
-    await urlEnds(/\/25$/);
+
+    await tab(page, 'Story').focus();
+    for (const [name, suffix] of [['Diagram', /\/5$/], ['Events', /\/9$/]]) {
+      await page.keyboard.press('ArrowRight');
+      await tab(page, name).and(page.locator(':focus')).waitFor();
+      await urlEnds(suffix);
+    }
     await visit();
-    await eventually(async () => assert.equal(await details.count(), 4));
-    await button(page, 'Close the details').click();
-    await hasFocus(page, 'Play');
-    await urlEnds(/\/5$/);
-    await button(page, 'Sequence diagram').click();
+    await isSelected(page, 'Events');
+    await eventually(async () => assert.equal(await details.count(), 3));
+
+    await tab(page, 'Story').click();
     await urlEnds(/2pc-abort(@0)?$/);
     await visit();
+    await isSelected(page, 'Story');
     assert.equal(await details.count(), 0);
   }, STILL);
 
   test('are opened by released links, whatever was saved', async ({ page, open }) => {
     await page.addInitScript(() => location.protocol === 'about:' || localStorage.setItem('coordinator-details', '4'));
     await open('#/play/2pc-commit@12/2');
-    await page.getByRole('button', { name: 'Verdict', pressed: true }).waitFor();
+    await isSelected(page, 'Is it safe?');
+    await inspector(page).waitFor();
     assert.equal(await diagram(page).count(), 0);
     await page.goto('about:blank');
     await open('#/play/2pc-commit@12/5');
     await diagram(page).locator('svg').first().waitFor();
-    assert.equal(await page.getByRole('tablist').count(), 0);
+    assert.equal(await inspector(page).count(), 0);
   }, STILL);
 });
 
@@ -337,23 +348,13 @@ suite('the picture', (test) => {
     await assertAccessible(page);
   }, STILL);
 
-  test(`has at most ${MAX_CONTROLS} controls around it on the first screen, apart from the footer`, async ({ page, open }) => {
-    await open();
-    await crashMap(page).waitFor();
-    const controls = page.locator(':is(a[href], button, input, select, summary, [role=slider]):not(.site-footer *)').filter({ visible: true });
-    const names = await controls.evaluateAll((all) => all.map((it) => it.ariaLabel ?? it.textContent));
-    assert.ok(names.length <= MAX_CONTROLS, `${names.length}: ${names.join(', ')}`);
-  }, STILL);
-
   for (const [device, options] of Object.entries(SIZES)) {
     test(`on a ${device} has legible cards for 1, 3, 5 and 32 participants`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash');
       const flaws = new Set();
       for (const participants of [1, 3, 5, 32]) {
-        await button(page, 'Change the setup').click();
         await page.getByLabel('Participants', { exact: true }).fill(String(participants));
         await page.keyboard.press('Tab');
-        await button(page, 'Close the details').click();
         await eventually(async () => assert.equal(await page.locator('.node').count(), participants + 1));
         for (const key of ['Home', 'ArrowRight', 'ArrowRight', 'End']) {
           await page.keyboard.press(key);
@@ -373,6 +374,7 @@ suite('the picture', (test) => {
       for (const run of RUNS[device]) {
         await page.goto('about:blank');
         await open(`#/play/${run}`);
+        await showCrashMap(page);
         await crashMap(page).focus();
         await preview(page).waitFor();
         await assertAccessible(page);

@@ -63,6 +63,9 @@ export async function showPanel(page, name) {
 /** The button that chooses a family of protocols, such as `3PC` or `Saga`. */
 export const family = (page, name) => button(page.getByRole('group', { name: 'Protocol', exact: true }), name);
 
+/** A button that injects a fault. A chip can have the same name. */
+export const faultButton = (page, name) => button(page.getByRole('group', { name: 'Inject a fault' }), name);
+
 /** The chips of the run's faults and repairs. */
 export const faultChips = (page) => page.getByRole('list', { name: 'Faults in this run' }).getByRole('listitem');
 
