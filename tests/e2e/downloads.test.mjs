@@ -107,7 +107,7 @@ describe('the worker', () => {
     assert.deepEqual(problems, []);
   });
 
-  test('shows its progress above a dialog, reports a broken download, and tries again', async (t) => {
+  test('shows its progress for an export, reports a broken download, and tries again', async (t) => {
     const { release, onHalfSent: hold } = heldModule();
     let isBroken = true;
     const onHalfSent = async (path, response) => {
