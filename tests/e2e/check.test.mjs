@@ -44,7 +44,6 @@ suite('every schedule', (test) => {
     await answer(page).getByText(/with N = 3, every combination of votes, at most 1 crash, synchronous timing/).waitFor();
     await button(page, 'Open in Play').click();
     await stage(page).waitFor();
-    await showPanel(page, 'Story');
     await page.keyboard.press('End');
     await endsAs(page, 'Blocked');
     await eventually(async () => assert.match(await fragment(page), /^#\/play\/1/));

@@ -18,9 +18,9 @@ use crate::{
     widgets::controls::import::DropTarget,
 };
 
-/// CSS that marks Play's link to Check while a search is running.
-const RUNNING: &str =
-    r#"a[data-screen="Check"]::after { content: " (running)"; font-weight: 400; }"#;
+/// CSS that marks Play's link to Check, and its tab, while a search is running.
+const RUNNING: &str = r#"a[data-screen="Check"]::after { content: " (running)"; font-weight: 400; }
+    #tab-safety::after { content: " …" / ""; }"#;
 
 /// The properties of [`Unseen`].
 #[derive(Clone, PartialEq, Properties)]

@@ -13,7 +13,7 @@ use crate::{
     run::{
         model::{
             at_cursor::AtCursor,
-            panel::{Column, Details},
+            panel::{Column, Details, Panel},
             system::Family,
         },
         store::{Action, Dispatch, State},
@@ -31,7 +31,7 @@ use crate::{
         system_row::SystemRow,
     },
 };
-use story::{Headline, story};
+use story::{Headline, start_course, story};
 use tabs::Tabs;
 
 /// The properties of [`Play`].
@@ -94,11 +94,14 @@ pub fn Play(props: &PlayProps) -> Html {
 fn system(state: &State, dispatch: &Dispatch) -> Html {
     let run = &state.run;
     let is_open = state.column() == Column::Settings;
-    let toggle =
-        show(dispatch, if is_open { Details::default() } else { Column::Settings.details() });
+    let details = if is_open { Details::default() } else { Column::Settings.details() };
 
-    // If the editor is not rendered yet, the settings give it the focus when they are.
-    let edit = show(dispatch, Column::Settings.details()).reform(|event| {
+    // The settings take the focus from the button that opens them, which Safari does not focus itself.
+    let toggle = dispatch.on_click(Action::ShowPanel(details.number())).reform(|event| {
+        focus::give_first(".more-settings");
+        event
+    });
+    let edit = dispatch.on_click(Action::ShowPanel(Panel::Setup.number())).reform(|event| {
         _ = focus::give_first("#script") || focus::give_first(".edit-transactions");
         event
     });
@@ -116,19 +119,13 @@ fn system(state: &State, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// Returns a callback that shows some details instead of the causal past.
-fn show(dispatch: &Dispatch, details: Details) -> Callback<MouseEvent> {
-    let dispatch = dispatch.clone();
-    Callback::from(move |_| {
-        dispatch.dispatch(Action::ShowPast(None));
-        dispatch.dispatch(Action::ShowPanel(details.number()));
-    })
-}
-
 /// Renders the picture between the faults and the counters.
 fn stage(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
     let run = &state.run;
     let family = Family::of(run.scenario());
+    // Play's count favours Paxos Commit, which is modelled without acknowledgements.
+    let compare =
+        if family == Some(Family::PaxosCommit) { "Compare fairly" } else { "Compare costs" };
 
     html! {
         <div class="story">
@@ -145,7 +142,7 @@ fn stage(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
                 <div class="cost-row">
                     <StageCounters at={at.clone()} convention={state.view.convention} acts={state.acts} />
                     if family.is_some_and(|family| family != Family::Isolation) {
-                        <a href={routes::compare::cost_url(run.scenario().votes.len())}>{ "Compare costs" }</a>
+                        <a href={routes::compare::cost_url(run.scenario().votes.len())}>{ compare }</a>
                     }
                 </div>
             }
@@ -176,6 +173,7 @@ fn side_column(
                 <div id="panel" class="side-panel" role="tabpanel" aria-labelledby={column.id()}>
                     { if column == Column::Story { story(state, dispatch) } else { details() } }
                 </div>
+                { start_course(&state.run) }
             }
         </div>
     }

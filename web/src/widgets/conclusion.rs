@@ -18,6 +18,7 @@ use crate::{
         model::{labels, run::Run},
         store::{Action, Dispatch},
     },
+    widgets::rich_text::with_whole_amounts,
 };
 use terms::Terms;
 
@@ -162,7 +163,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
                 </details>
             } else {
                 { tag }
-                <p class="conclusion-outcome">{ &explanation.outcome }</p>
+                <p class="conclusion-outcome">{ with_whole_amounts(&explanation.outcome) }</p>
                 <div class="conclusion-reasons">{ reasons }</div>
             }
             { actions::actions(props, fix, safeguard) }

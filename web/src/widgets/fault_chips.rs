@@ -38,14 +38,17 @@ pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) ->
     }
 
     let omitted = places.len().saturating_sub(MAX_CHIPS);
-    let list_all = dispatch.on_click(Action::ShowPanel(Panel::Setup.number()));
+    let list_all = dispatch.on_click(Action::ShowPanel(Panel::Setup.number())).reform(|event| {
+        _ = focus::give_first("#faults") || focus::give_first(".more-faults");
+        event
+    });
     html! {
         <>
             <style>{ STYLE }</style>
             <ul class="fault-chips" aria-label="Faults in this run">
                 { for places.iter().take(MAX_CHIPS).map(|place| chip(run, *place, dispatch)) }
                 if omitted > 0 {
-                    <li class="is-idle"><button type="button" onclick={list_all}>{ format!("{omitted} more") }</button></li>
+                    <li class="is-idle"><button type="button" class="more-faults" onclick={list_all}>{ format!("{omitted} more") }</button></li>
                 }
             </ul>
         </>

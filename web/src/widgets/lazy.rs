@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::Convention;
+use coordinator_core::{protocol::Convention, scenario::FIRST};
 use yew::prelude::*;
 
 use super::{
@@ -72,7 +72,7 @@ fn Slot(props: &SlotProps) -> Html {
         (Ok(render), widget) => render.emit(widget.clone()),
         (Err(status), Lazy::Panel(..) | Lazy::Files(_) | Lazy::Problem(..)) => placeholder(status),
         // The first run has a map, whose room is kept so that the picture does not move.
-        (Err(_), Lazy::CrashMap(run, _)) if run.scenario().is_undisturbed() => {
+        (Err(_), Lazy::CrashMap(run, _)) if run.entry.is_some_and(|entry| entry.id == FIRST.id) => {
             html! { <div class="crash-map" /> }
         }
         _ => html! {},

@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::{
     controls::notices::notice,
     outcome_line::outcome,
+    rich_text::with_whole_amounts,
     stage::{Stage, quorum},
 };
 use crate::{
@@ -97,7 +98,7 @@ pub(crate) fn caption(at: &AtCursor, playing: bool) -> Html {
         (Caption::of(at, playing), at.run.note_at(at.cursor));
     html! {
         <div class={classes!("narration", (text.len() > LONG_CAPTION).then_some("is-long"))}>
-            <p class="now-words">{ text }</p>
+            <p class="now-words">{ with_whole_amounts(&text) }</p>
             if !authors_note.is_empty() {
                 <p class="caption">{ authors_note }</p>
             } else if !remark.is_empty() {

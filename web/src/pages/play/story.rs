@@ -49,17 +49,19 @@ pub(super) fn story(state: &State, dispatch: &Dispatch) -> Html {
         on_line: None,
     };
 
+    if state.shows_outcome() {
+        lazy(Lazy::Conclusion(conclusion()))
+    } else {
+        html! { <Beats run={run.clone()} {told} dispatch={dispatch.clone()} /> }
+    }
+}
+
+/// Renders the link to the course, if the run is that of the home page.
+pub(super) fn start_course(run: &Run) -> Html {
     html! {
-        <>
-            if state.shows_outcome() {
-                { lazy(Lazy::Conclusion(conclusion())) }
-            } else {
-                <Beats run={run.clone()} {told} dispatch={dispatch.clone()} />
-            }
-            if is_first(run) {
-                <a class="start-course" href={routes::learn::page("tasks", "two-phase-commit")}>{ "Start the course" }</a>
-            }
-        </>
+        if is_first(run) {
+            <a class="start-course" href={routes::learn::page("tasks", "two-phase-commit")}>{ "Start the course" }</a>
+        }
     }
 }
 

@@ -22,10 +22,6 @@ pub(super) fn Tabs(TabsProps { chosen, dispatch }: &TabsProps) -> Html {
     let chosen = *chosen;
     let dispatch = dispatch.clone();
     let show = Callback::from(move |column: Column| {
-        // The causal past would hold the column on the diagram.
-        if column != Column::Diagram {
-            dispatch.dispatch(Action::ShowPast(None));
-        }
         dispatch.dispatch(Action::ShowPanel(column.details().number()));
     });
 

@@ -154,7 +154,10 @@ pub(crate) fn changed(run: &Run, change: Change) -> Option<Edited> {
     let target = match change {
         Change::Level(level) => return at_level(&run.trace, level),
         Change::Family(family) if family == own => return None,
-        Change::Family(Family::Isolation) => entry(FIRST_STORE)?.scenario().draft(),
+        Change::Family(Family::Isolation) => {
+            let Draft { environment, seed, .. } = **scenario;
+            Draft { environment, seed, ..entry(FIRST_STORE)?.scenario().draft() }
+        }
         Change::Family(family) => {
             let mut draft = in_variant(scenario, family.variants().next()?.id)?;
             if own == Family::Isolation {
@@ -168,7 +171,7 @@ pub(crate) fn changed(run: &Run, change: Change) -> Option<Edited> {
             return Some(edited(scenario, resize));
         }
     };
-    Some(edited(scenario, |draft| *draft = target))
+    Some(edited(scenario, |draft| *draft = Draft { notes: scenario.notes.clone(), ..target }))
 }
 
 /// Converts a run to a variant with that variant's own options, so that it costs the same however it was reached.
@@ -244,6 +247,20 @@ mod tests {
     fn a_fault_of_a_removed_participant_is_reported() {
         let edited = changed(&library("2pc-participant-crash"), Change::Participants(1));
         assert_eq!(edited.expect("the change applies").left_out.len(), 2);
+    }
+
+    #[test]
+    fn the_title_the_notes_and_the_timing_survive_a_change() {
+        let mut draft = Run::first().scenario().draft();
+        draft.notes.title = "My lecture".into();
+        draft.environment.timeout_ticks += 7;
+        let run = Run::of(&draft.clone().build().expect("it is valid"));
+
+        let families = Family::ALL[1..].iter().copied().map(Change::Family);
+        for change in families.chain([Change::Variant("2pc-pa"), Change::Participants(2)]) {
+            let new = after(&run, change).scenario().draft();
+            assert_eq!((new.notes, new.environment), (draft.notes.clone(), draft.environment));
+        }
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
-    scenario::{LeftOut, Link, Scenario},
+    scenario::{LeftOut, Link, Scenario, entry_of},
 };
 
 use super::State;
@@ -69,10 +69,18 @@ impl State {
     }
 }
 
-/// Describes the faults that an edit dropped or that have no effect. Returns `None` if all take effect.
+/// Describes the faults and transactions that an edit dropped, and the faults that have no effect. Returns `None` if
+/// there are none.
 pub(super) fn without_effect(before: &Scenario, run: &Run, left_out: &[LeftOut]) -> Option<Notice> {
-    let left = narrate::left_out(before, run.scenario(), left_out);
-    let left = left.map(|words| words + " Use Undo to restore the previous run.");
+    let has_lost_script = before.info().script.is_some()
+        && run.scenario().info().script.is_none()
+        && entry_of(before).is_none();
+    let script = has_lost_script.then(|| "The store’s transactions are left out.".to_owned());
+
+    let left: Vec<_> =
+        script.into_iter().chain(narrate::left_out(before, run.scenario(), left_out)).collect();
+    let left =
+        (!left.is_empty()).then(|| left.join(" ") + " Use Undo to restore the previous run.");
     let words: Vec<String> = left.into_iter().chain(narrate::without_effect(&run.trace)).collect();
     (!words.is_empty()).then(|| Notice::that_stays(words.join(" ")))
 }

@@ -73,7 +73,11 @@ impl State {
                 self.playing = false;
                 self.dialog = dialog;
             }
-            Action::ShowPanel(panel) => self.view.panel = panel,
+            Action::ShowPanel(panel) => {
+                self.view.panel = panel;
+                // The causal past is drawn in the diagram, and would keep that open.
+                self.past_of = self.past_of.filter(|_| self.details().diagram);
+            }
             Action::Say(sentence) => self.say(sentence),
             Action::Complain(sentence) => self.refuse(&sentence),
             Action::Forget(sentence) => {

@@ -8,7 +8,7 @@ use coordinator_core::protocol::{
 };
 use yew::prelude::*;
 
-use crate::{platform::page, routes, run::model::run::Run};
+use crate::{platform::page, routes, run::model::run::Run, widgets::rich_text::with_whole_amounts};
 
 struct Term {
     family: ProtocolFamily,
@@ -115,14 +115,14 @@ impl Terms {
         let left = self.left.borrow();
         let found = left.iter().filter_map(|term| Some((find(text, term.word)?, *term)));
         let Some(((start, end), term)) = found.min_by_key(|(place, _)| *place) else {
-            return text.to_owned().into();
+            return with_whole_amounts(text);
         };
         drop(left);
         self.left.borrow_mut().retain(|it| it.word != term.word);
         let href = page::root() + &routes::learn::page("concepts", term.concept);
         html! {
             <>
-                { &text[..start] }
+                { with_whole_amounts(&text[..start]) }
                 <a class="term" {href} title={term.meaning} target={self.new_tab.then_some("_blank")}>{ &text[start..end] }</a>
                 { self.explained(&text[end..]) }
             </>

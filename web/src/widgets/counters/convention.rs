@@ -53,7 +53,7 @@ fn difference(run: &Rc<Run>, convention: Convention) -> Html {
             "This count includes every synced write, but no final acknowledgement."
         }
         Convention::GrayLamport => {
-            return html! { <p>{ "This is Gray and Lamport’s count, as in Compare." }</p> };
+            return html! { <p>{ "This is Gray and Lamport’s count. In Compare, a database always starts the commit." }</p> };
         }
     };
     html! {

@@ -67,14 +67,18 @@ pub(crate) fn Definition(DefinitionProps { measure, label, children }: &Definiti
     static COUNT: AtomicU32 = AtomicU32::new(0);
     let id = use_memo((), |()| format!("definition-{}", COUNT.fetch_add(1, Ordering::Relaxed)));
 
+    // The further paragraphs may need simulations, so they wait until they are wanted.
+    let was_opened = use_state_eq(|| false);
+    let opened = was_opened.setter();
+
     let (term, meaning) = measure.meaning();
     let href = page::root() + &routes::learn::page("concepts", measure.concept());
     html! {
         <>
-            <button type="button" class="defined" popovertarget={(*id).clone()}>{ label }</button>
+            <button type="button" class="defined" popovertarget={(*id).clone()} onclick={move |_| opened.set(true)}>{ label }</button>
             <div id={(*id).clone()} class="definition" popover="auto">
                 <p><b>{ term }{ ". " }</b>{ meaning }</p>
-                { children.clone() }
+                if *was_opened { { children.clone() } }
                 <a {href}>{ "More in the glossary" }</a>
             </div>
         </>

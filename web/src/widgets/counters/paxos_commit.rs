@@ -83,7 +83,7 @@ pub(crate) fn PaxosCosts(PaxosCostsProps { run, convention }: &PaxosCostsProps) 
         count(paxos.forced_writes, "forced write", "forced writes"),
     );
     html! {
-        <p class="counters-note">
+        <p>
             { gap }{ "As Gray and Lamport count, a fault-free commit takes " }
             <b>{ format!("{messages} and {writes}; 2PC takes {} and {}.", two_phase.messages, two_phase.forced_writes) }</b>
             if is_started_by_leader(run) {

@@ -39,6 +39,13 @@ const STYLE: &str = concat!(
     include_str!("cost_chart.css"),
 );
 
+/// Each button that opens the settings, and the element that then takes the focus from it.
+const OPENERS: [(&str, &str); 3] = [
+    (".more-settings", "#settings-title"),
+    (".edit-transactions", "#script"),
+    (".more-faults", "#faults"),
+];
+
 /// Renders the details that are open.
 pub fn inspector(
     state: &State,
@@ -59,7 +66,7 @@ pub fn inspector(
             if let Some(chosen) = chosen {
                 <section class="inspector" aria-label={if column == Column::Settings { column.name() } else { "Inspector" }}>
                     <div class="panel-bar">
-                        if column == Column::Settings { <SettingsTitle dispatch={dispatch.clone()} /> }
+                        if column == Column::Settings { <SettingsTitle {chosen} dispatch={dispatch.clone()} /> }
                         if column == Column::Safety { { search_offer(state, dispatch) } }
                         { switch(state, chosen, dispatch) }
                     </div>
@@ -78,20 +85,19 @@ pub fn inspector(
 
 #[derive(PartialEq, Properties)]
 struct SettingsTitleProps {
+    chosen: Panel,
     dispatch: Dispatch,
 }
 
 /// Renders the heading of the settings and the button that closes them. It takes the focus from the button that opened
 /// them, which also scrolls them into view on a phone.
 #[component]
-fn SettingsTitle(SettingsTitleProps { dispatch }: &SettingsTitleProps) -> Html {
-    use_effect_with((), |()| {
+fn SettingsTitle(SettingsTitleProps { chosen, dispatch }: &SettingsTitleProps) -> Html {
+    use_effect_with(*chosen, |_| {
         let has_focus =
             |selector| focus::active().is_some_and(|active| active.matches(selector) == Ok(true));
-        let wants_script = has_focus(".edit-transactions");
-        if wants_script || has_focus(".more-settings") {
-            focus::show_first(".inspector");
-            focus::give_first(if wants_script { "#script" } else { "#settings-title" });
+        if let Some((_, target)) = OPENERS.into_iter().find(|(opener, _)| has_focus(opener)) {
+            focus::give_first(target);
         }
     });
 
@@ -109,11 +115,18 @@ fn SettingsTitle(SettingsTitleProps { dispatch }: &SettingsTitleProps) -> Html {
 
 /// Says that one run proves nothing, and leads to the search of all of them.
 fn search_offer(state: &State, dispatch: &Dispatch) -> Html {
+    // The run that the search finds should open with its story.
+    let dispatch = dispatch.clone();
+    let leave = Dispatch::Pane(Callback::from(move |action| {
+        dispatch.dispatch(action);
+        dispatch.dispatch(Action::ShowPanel(Column::Story.details().number()));
+    }));
+
     html! {
         <p class="search-offer">
             <span>{ "One run can show a bug, but not that there is none." }</span>
             if state.run.capabilities().can_search().is_ok() {
-                { link_to_screen("Check every schedule", false, Screen::Check, state, dispatch) }
+                { link_to_screen("Check every schedule", false, Screen::Check, state, &leave) }
             } else {
                 <DesignLink run={state.run.clone()} />
             }

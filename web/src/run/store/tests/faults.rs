@@ -109,3 +109,18 @@ fn what_is_planned_for_later_is_said_in_passing() {
     let why = refused.notice.clone().expect("it is up").words;
     assert_eq!(after(refused.clone(), [Action::Forget(why)]).notice, refused.notice, "it stays");
 }
+
+#[test]
+fn leaving_an_edited_store_says_that_its_transactions_are_left_out() {
+    let store = open("kv-lost-update");
+    let script =
+        |draft: &mut Draft| *draft = draft.clone().with_script("T1: r(x)").expect("it is valid");
+    let own = after(store.clone(), [edit(&store, script)]);
+
+    let protocol = ProtocolId::named("2pc").expect("it is in the registry");
+    let leave = |state: &Rc<State>| {
+        after(state.clone(), [edit(state, |draft| *draft = draft.carried_to(protocol))])
+    };
+    assert_eq!(said(&leave(&store)), None);
+    assert!(said(&leave(&own)).is_some_and(|words| words.contains("transactions are left out")));
+}
