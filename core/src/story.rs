@@ -31,6 +31,7 @@ mod mistake;
 mod outcome;
 mod reaction;
 mod recovery;
+mod rescue;
 mod safeguard;
 mod saga;
 mod source_mark;

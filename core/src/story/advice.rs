@@ -22,14 +22,19 @@ pub struct Advice {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", tsify(optional))]
     pub alternatives: Option<Alternatives>,
+    /// How a run without a safeguard got past its faults.
+    #[serde(skip)]
+    observed: Option<String>,
 }
 
 impl Advice {
     /// Finds the fix and the safeguards of a run, with a bounded number of replays.
     pub fn of(trace: &Trace) -> Self {
+        let safeguards = Safeguard::all(trace);
         Self {
             fix: Fix::of(trace),
-            safeguards: Safeguard::all(trace),
+            observed: safeguards.is_empty().then(|| Safeguard::observed(trace)).flatten(),
+            safeguards,
             alternatives: Alternatives::of(trace),
         }
     }
@@ -56,6 +61,8 @@ impl fmt::Display for Advice {
             for other in others {
                 writeln!(f, "  Also: {} ({})", other.sentence, other.mistake)?;
             }
+        } else if let Some(sentence) = &self.observed {
+            writeln!(f, "\nWhat saved it:\n  {sentence}")?;
         }
         self.alternatives.iter().try_for_each(|it| write!(f, "\n{it}"))
     }

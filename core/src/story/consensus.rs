@@ -117,7 +117,7 @@ fn reported<'a>(
     all
 }
 
-/// Describes the confirmations on which a process decided, and an older ballot that those acceptors rejected.
+/// Describes the confirmations on which a process decided, and what became of other ballots.
 fn chosen(run: Run<'_>, index: usize, votes: Votes) -> Option<Link<'_>> {
     let trace = run.trace;
     let reaction = &run.reactions[index];
@@ -133,8 +133,22 @@ fn chosen(run: Run<'_>, index: usize, votes: Votes) -> Option<Link<'_>> {
         decision: reaction.decision?,
     };
 
-    let parts = [fact].into_iter().chain(rejected(run, votes)).map(Statement::Consensus).collect();
+    let facts = [fact].into_iter().chain(rejected(run, votes)).chain(repeated(run, index, votes));
+    let parts = facts.map(Statement::Consensus).collect();
     Some(Link::Fact(index, reaction.main_step(), Statement::Several(parts)))
+}
+
+/// Describes the last newer ballot in which a leader reached the same decision, since the acceptors then hold that ballot.
+fn repeated(Run { trace, reactions, .. }: Run<'_>, index: usize, chosen: Votes) -> Option<Fact> {
+    let decision = reactions[index].decision;
+    reactions[index..].iter().rev().filter(|later| later.decision == decision).find_map(|later| {
+        match trace.setup.paxos_message(&later.message(trace)?.name)? {
+            PaxosMessage::Stored(Votes { ballot, .. }) if ballot > chosen.ballot => {
+                Some(Fact::Repeated { leader: later.process, ballot })
+            }
+            _ => None,
+        }
+    })
 }
 
 /// Describes the rejection of an older ballot that proposed the opposite of the chosen votes, unless the run has a violation.

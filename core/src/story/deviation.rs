@@ -252,7 +252,14 @@ const fn is_receipt(event: &Event) -> bool {
     matches!(event, Event::Sent { phase: Phase::Receipt, .. })
 }
 
-impl Omitted<'_> {
+impl<'a> Omitted<'a> {
+    /// Returns a reply or an order that the process did something else in place of, with its receivers.
+    pub(super) fn replaced_message(self) -> Option<(&'a str, ProcessSet)> {
+        let Duty::Send { name, to, is_retry: false } = self.duty else { return None };
+        let is_question = matches!(Keyword::of(name), Some(Keyword::Inquiry | Keyword::Poll));
+        (self.is_replaced && !is_question).then_some((name, to))
+    }
+
     /// Returns the clause that follows what the process did. `is_consequence` says that what precedes it is the reason.
     pub(super) fn words(self, trace: &Trace, is_consequence: bool) -> String {
         let setup = &trace.setup;

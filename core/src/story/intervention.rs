@@ -105,11 +105,19 @@ impl<'a> Disturbance<'a> {
                 )
             }
             Self::Partition { from, to, both_ways, missed } => {
-                let (from, to) = (group(setup, from), group(setup, to));
-                let effect = missed.map(|(name, who)| {
-                    format!(", so {} missed {}", group(setup, who), message(trace, name))
+                // The side that missed the message comes last, so that it is named only once.
+                let is_reversed = both_ways && missed.is_some_and(|(_, who)| who == from);
+                let (from, to) = if is_reversed { (to, from) } else { (from, to) };
+                let effect = missed.map_or_else(String::new, |(name, who)| {
+                    let who = if who == to {
+                        "which".into()
+                    } else {
+                        format!("so {}", group(setup, who))
+                    };
+                    format!(", {who} missed {}", message(trace, name))
                 });
-                let effect = effect.unwrap_or_default();
+
+                let (from, to) = (group(setup, from), group(setup, to));
                 if both_ways {
                     format!("A partition separated {from} from {to}{effect}")
                 } else {

@@ -150,7 +150,13 @@ impl Statement<'_> {
                 let has_no_log =
                     matches!(predicate.input, Some(Input::Restarted { last_record: None, .. }));
                 let who = subject(&trace.setup, *who);
-                format!("{who} {}{}", predicate.acts(trace), omitted.words(trace, has_no_log))
+                let instead = match (predicate.last_receivers(), omitted.replaced_message()) {
+                    (Some(receivers), Some((name, to))) if receivers == to => {
+                        format!(", instead of {}", message(trace, name))
+                    }
+                    _ => omitted.words(trace, has_no_log),
+                };
+                format!("{who} {}{instead}", predicate.acts(trace))
             }
             Self::Saga(fact) => fact.words(trace) + &omitted.words(trace, false),
             _ => omitted.words(trace, false),

@@ -22,6 +22,8 @@ use crate::{
 pub(super) enum Fact {
     /// The participants that had received PRE-COMMIT.
     Informed(ProcessSet),
+    /// The coordinator committed without the acknowledgements of these participants.
+    Suspected { who: ProcessId, silent: ProcessSet },
     /// A process took over, and decided from its own state and those of the processes that answered.
     Terminated { who: ProcessId, heard: ProcessSet, knew: ProcessSet, decision: Decision },
 }
@@ -59,13 +61,17 @@ pub(super) fn chain<'a>(
         deviation.iter().map(|wrong| Link::Reaction(wrong.reaction)).collect();
     let others =
         deciding.iter().filter(|index| deviation.is_none_or(|wrong| wrong.reaction != **index));
-    essential.extend(others.map(|index| terminated(run, *index).unwrap_or(Link::Reaction(*index))));
+    essential.extend(others.map(|&index| {
+        terminated(run, index).or_else(|| suspected(run, index)).unwrap_or(Link::Reaction(index))
+    }));
 
     let informed = trace.setup.workers().into_iter().filter(|id| knew(trace, *id, step)).collect();
     let informed =
         Link::State(step.saturating_sub(1), Statement::ThreePhase(Fact::Informed(informed)));
     // A termination says who knew.
-    let is_told = essential.iter().any(|link| matches!(link, Link::Fact(..)));
+    let is_told = essential
+        .iter()
+        .any(|link| matches!(link, Link::Fact(.., Statement::ThreePhase(Fact::Terminated { .. }))));
     let mut optional = Vec::new();
     if is_told { &mut optional } else { &mut essential }.push(informed);
 
@@ -152,6 +158,26 @@ fn terminated(run: Run<'_>, index: usize) -> Option<Link<'_>> {
         .then(|| Link::Fact(index, reaction.main_step(), Statement::ThreePhase(fact)))
 }
 
+/// Describes a coordinator that commits when its wait for the acknowledgements of PRE-COMMIT times out.
+fn suspected(Run { trace, reactions, .. }: Run<'_>, index: usize) -> Option<Link<'_>> {
+    let reaction = &reactions[index];
+    let who = reaction.process;
+    let is_acknowledgement = |message: &&MessageView| {
+        (message.to, Keyword::of(&message.name)) == (who, Some(Keyword::Ack))
+            && matches!(message.fate, Fate::Received(at) if at < reaction.step)
+    };
+    let heard = trace.messages.iter().filter(is_acknowledgement).map(|message| message.from);
+    let silent = trace.setup.workers().without(heard.collect());
+
+    // Under quorum rules, a commit rests on the answers rather than on the silence.
+    let suspects = trace.scenario.info().id == "3pc"
+        && trace.setup.leaders().contains(who)
+        && reaction.is_timeout()
+        && reaction.decision == Some(Decision::Commit);
+    let fact = Statement::ThreePhase(Fact::Suspected { who, silent });
+    (suspects && !silent.is_empty()).then(|| Link::Fact(index, reaction.main_step(), fact))
+}
+
 impl Fact {
     pub(super) fn words(self, trace: &Trace) -> String {
         let setup = &trace.setup;
@@ -173,6 +199,11 @@ impl Fact {
                     "PRE-COMMIT, which says that every vote was YES, had reached {who}, but not {others}"
                 )
             }
+            Self::Suspected { who, silent } => format!(
+                "{} timed out waiting for {}, took the silence for a crash, and decided to commit",
+                setup.display_name(who),
+                group(setup, silent)
+            ),
             Self::Terminated { who, heard, knew, decision } => {
                 let name = setup.display_name(who);
                 let verb = decision.name();

@@ -4,6 +4,7 @@ mod abstractions;
 mod advice;
 mod anomalies;
 mod cause;
+mod conclusion;
 mod contract;
 mod cost;
 mod custom;

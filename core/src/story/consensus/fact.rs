@@ -43,6 +43,11 @@ pub(in crate::story) enum Fact {
         leader: ProcessId,
         proposal: Votes,
     },
+    /// A leader reached the same decision in a newer ballot.
+    Repeated {
+        leader: ProcessId,
+        ballot: u8,
+    },
     BrokePromise {
         who: ProcessId,
         promised: u8,
@@ -97,8 +102,11 @@ impl Fact {
                 )
             }
             Self::Rejected { by, leader, proposal } => rejected(trace, by, leader, proposal),
+            Self::Repeated { leader, ballot } => {
+                format!("{} later reached the same decision in ballot {ballot}", name(leader))
+            }
             Self::BrokePromise { who, promised, accepted, from } => format!(
-                "{} had promised to reject ballots older than {promised}, but stored ballot {accepted} from {} instead of rejecting it",
+                "{} had promised to reject ballots older than {promised}, but did not reject {}'s ballot {accepted}",
                 name(who),
                 name(from)
             ),

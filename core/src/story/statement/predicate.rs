@@ -6,7 +6,7 @@ use crate::{
     analysis::stored_votes::StoredVotes,
     event::Event,
     protocol::{
-        Decision, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome,
+        Decision, Level, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome,
         vocabulary::commit::Keyword,
     },
     story::{
@@ -129,6 +129,15 @@ impl<'a> Predicate<'a> {
         }
         Self { input, response: Response::Acted(actions) }
     }
+
+    /// Returns the receivers of the last action, if that is a first sending that no partition stopped.
+    pub(super) fn last_receivers(&self) -> Option<ProcessSet> {
+        let Response::Acted(actions) = &self.response else { return None };
+        match *actions.last()? {
+            Action::Sent { to, lost, is_retry: false, .. } if lost.is_empty() => Some(to),
+            _ => None,
+        }
+    }
 }
 
 pub(in crate::story) fn input<'a>(
@@ -237,6 +246,12 @@ fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
         {
             true
         }
+        // The record of a saga's end has the name of its decision.
+        Event::Wrote { forced: true, .. }
+            if saga::is_built_in(trace) && reaction.decision.is_some() =>
+        {
+            true
+        }
         Event::Wrote { .. } => {
             saga::is_built_in(trace)
                 && (reaction.effects().nth(1).is_some() || reaction.decision.is_some())
@@ -244,10 +259,13 @@ fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
         }
         Event::Sent { message, .. } => {
             // With several sagas, the reply shows which of them the work was for.
-            saga::is_built_in(trace)
+            let reports_work = saga::is_built_in(trace)
                 && trace.setup.leaders().len() == 1
-                && matches!(trace.messages[message.index()].fate, Fate::Received(_))
-                && Deed::of(trace, reaction).is_some()
+                && Deed::of(trace, reaction).is_some();
+            let MessageView { to, fate, .. } = trace.messages[message.index()];
+            let is_read = |event: &Event| matches!(event, Event::Noted { note: Note::Read { transaction, .. }, .. } if *transaction == to.0);
+            let reports_read = Level::of(&trace.setup).is_some() && reaction.has(is_read);
+            (reports_work || reports_read) && matches!(fate, Fate::Received(_))
         }
         _ => false,
     }

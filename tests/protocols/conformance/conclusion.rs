@@ -1,0 +1,76 @@
+//! The conclusion of every library run fits beside its picture, and agrees with it.
+
+use coordinator_core::{
+    analysis::stored_votes::{Activity, StoredVotes},
+    scenario::LIBRARY,
+    simulate::simulate,
+    story::{Advice, Explanation, Fix, Safeguard},
+    trace::Trace,
+};
+use coordinator_tests::library;
+
+/// The room in Play's side column in a window of 1440 × 900, in characters.
+const MAX_OUTCOME: usize = 100;
+const MAX_CAUSE: usize = 620;
+const MAX_FIX: usize = 230;
+const MAX_STATEMENTS: usize = 6;
+
+fn in_shop(id: &str) -> Trace {
+    simulate(&library(id)).with_shop_names()
+}
+
+fn length<'a>(texts: impl IntoIterator<Item = &'a String>) -> usize {
+    texts.into_iter().map(|text| text.chars().count()).sum()
+}
+
+#[test]
+fn the_conclusion_of_every_library_run_fits_its_column() {
+    let mut failures = Vec::new();
+    for entry in LIBRARY {
+        let trace = in_shop(entry.id);
+        let explanation = Explanation::of(&trace);
+        let sentences = explanation.cause.iter().map(|cause| &cause.sentence);
+        let fix = Fix::of(&trace).map_or(0, |fix| length([&fix.wrong, &fix.right, &fix.sentence]));
+
+        let sizes = [
+            (length([&explanation.outcome]), MAX_OUTCOME),
+            (length(sentences.chain(&explanation.allowed)), MAX_CAUSE),
+            (explanation.cause.len(), MAX_STATEMENTS),
+            (fix, MAX_FIX),
+        ];
+        if sizes.iter().any(|(size, limit)| size > limit) {
+            failures.push(format!("{}: {sizes:?}\n{}", entry.id, explanation.summary()));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn a_cause_names_every_ballot_in_which_a_leader_decided() {
+    for entry in LIBRARY {
+        let trace = in_shop(entry.id);
+        let Some(votes) = StoredVotes::at(&trace, trace.len()) else { continue };
+        let summary = Explanation::of(&trace).summary();
+
+        let decided =
+            votes.leaders().iter().filter(|leader| matches!(leader.activity, Activity::Decided(_)));
+        for ballot in decided.filter_map(|leader| leader.ballot).filter(|ballot| *ballot > 0) {
+            assert!(summary.contains(&format!("ballot {ballot}")), "{}\n{summary}", entry.id);
+        }
+    }
+}
+
+#[test]
+fn a_run_that_no_known_mistake_breaks_still_says_what_saved_it() {
+    for (id, wanted) in [
+        ("paxos-commit-partition", "Standby could decide while Acceptor 1 was out of reach"),
+        ("saga-events-stuck", "until it reached Payment"),
+    ] {
+        let advice = Advice::of(&in_shop(id)).to_string();
+        assert!(advice.contains("What saved it") && advice.contains(wanted), "{id}\n{advice}");
+    }
+
+    for id in ["paxos-commit-happy", "saga-events-duplicate", "m21-no-outbox"] {
+        assert_eq!(Safeguard::observed(&in_shop(id)), None, "{id}");
+    }
+}
