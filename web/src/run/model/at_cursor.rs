@@ -79,9 +79,10 @@ impl AtCursor {
         self.messages.get_or_init(|| {
             let (all, start) =
                 (&self.run.trace.messages, self.beat().map_or(0, |it| it.first_step - 1));
-            // A store's last frame is about its data, which the messages of the last commit would crowd.
-            let is_result =
-                self.cursor == self.run.trace.len() && Level::of(&self.run.trace.setup).is_some();
+            // The last frame of a store or of acceptors is about their data, which delivered messages would crowd.
+            let setup = &self.run.trace.setup;
+            let shows_data = Level::of(setup).is_some() || !setup.acceptors().is_empty();
+            let is_result = self.cursor == self.run.trace.len() && shows_data;
             let (mut shown, mut ended) = (Vec::new(), Vec::new());
             for (id, it) in (0..).zip(all).take_while(|(_, it)| it.sent_in < self.cursor) {
                 let Some(end) = it.fate.step().filter(|end| *end < self.cursor) else {

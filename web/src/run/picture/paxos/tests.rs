@@ -58,6 +58,14 @@ fn ending(id: &str) -> Vec<String> {
 }
 
 #[test]
+fn no_delivered_message_covers_the_votes_at_the_end() {
+    let run = Rc::new(Run::of(
+        &entry("paxos-commit-partition").expect("it is in the library").scenario(),
+    ));
+    assert_eq!(AtCursor::new(&run, run.end()).messages(), []);
+}
+
+#[test]
 fn the_table_shows_what_each_acceptor_holds_and_what_is_chosen() {
     assert_eq!(
         ending("paxos-commit-two-leaders"),

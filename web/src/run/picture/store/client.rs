@@ -168,12 +168,13 @@ impl Client<'_> {
             if let Some(lost) = lost.find(|it| it.key == row.key) {
                 return Some(("is-wrong", format!("overwrites {}", facts.name(lost.writer))));
             }
-            let mut skews = facts.all(Anomaly::WriteSkew);
-            let is_skewed = skews.any(|it| {
-                [(it.writer, Some(it.key)), (it.reader, it.other_key)]
-                    .contains(&(me, statement.key))
-            });
-            return is_skewed.then(|| ("is-wrong", "after a stale read".into()));
+            let missed_by = |skew: &Occurrence| {
+                let own = (me, statement.key);
+                let other = (own == (skew.writer, Some(skew.key))).then_some(skew.reader);
+                other.or_else(|| (own == (skew.reader, skew.other_key)).then_some(skew.writer))
+            };
+            let other = facts.all(Anomaly::WriteSkew).find_map(missed_by)?;
+            return Some(("is-wrong", format!("not seen by {}", facts.name(other))));
         }
         if let Some(dirty) = self.dirty_read(statement) {
             let is_undone = row.version(Some(dirty.writer))?.state == VersionState::Undone;
@@ -191,8 +192,11 @@ impl Client<'_> {
             Some(Decision::Commit) => facts.anomalies.iter().any(missed),
             Some(Decision::Abort) => self.has_lost_race(row.key),
         };
-        matters
-            .then(|| ("is-waiting", format!("stale: became {}", facts.value(row.key, newer.value))))
+        let commits = facts.commit_step(me).zip(newer.writer.and_then(|by| facts.commit_step(by)));
+        let change =
+            if commits.is_some_and(|(own, other)| own < other) { "later" } else { "stale:" };
+        let value = facts.value(row.key, newer.value);
+        matters.then(|| ("is-waiting", format!("{change} became {value}")))
     }
 
     /// Returns whether the transaction failed because another had updated this key.
@@ -215,6 +219,12 @@ impl Client<'_> {
         row.versions.iter().rfind(|it| it.writer.is_none_or(|by| snapshot.includes.contains(by)))
     }
 
+    /// Returns the transaction's first statement on a key, if that is a finished read.
+    fn first_read(&self, key: u8) -> Option<&Statement> {
+        let first = self.transaction.statements.iter().find(|own| own.key == Some(key))?;
+        (first.verb != Verb::Write && first.state == State::Done).then_some(first)
+    }
+
     /// Returns the values in the snapshot, for the keys that the transaction uses.
     fn snapshot(&self) -> Block {
         let facts = self.facts;
@@ -225,11 +235,12 @@ impl Client<'_> {
         let is_used =
             |row: &&Row| self.transaction.statements.iter().any(|it| it.key == Some(row.key));
         let value = |row: &Row| {
-            Some(format!(
-                "{}\u{a0}{}",
-                facts.key(row.key),
-                facts.value(row.key, self.seen(row)?.value)
-            ))
+            let seen = self.seen(row)?.value;
+            let read = self.first_read(row.key).filter(|read| read.value != seen);
+            let mismatch = read.map_or_else(String::new, |read| {
+                format!(" (but it read {})", facts.value(row.key, read.value))
+            });
+            Some(format!("{}\u{a0}{}{mismatch}", facts.key(row.key), facts.value(row.key, seen)))
         };
         let values: Vec<_> = facts.history.rows.iter().filter(is_used).filter_map(value).collect();
         let text = if values.is_empty() { "not taken".into() } else { values.join(", ") };

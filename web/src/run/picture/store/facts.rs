@@ -58,6 +58,12 @@ impl<'a> Facts<'a> {
         self.anomalies.iter().filter(move |it| it.anomaly == anomaly)
     }
 
+    /// Returns the index of the step in which a client decided to commit, if it has.
+    pub(super) fn commit_step(&self, client: ProcessId) -> Option<u32> {
+        let commit = self.history.transactions.get(client.index())?.statements.last()?;
+        commit.executed_in.filter(|_| self.history.committed().contains(client))
+    }
+
     pub(super) fn is_deadlocked(&self, client: ProcessId) -> bool {
         self.history.deadlock().iter().any(|it| it.waiter == client)
     }

@@ -128,6 +128,26 @@ fn a_fix_shows_the_total_that_was_wrong() {
 }
 
 #[test]
+fn a_read_is_stale_only_if_its_value_changed_before_the_reader_committed() {
+    let ending = ending("kv-write-skew-across-shards");
+    let [first, second] = [&ending[0], &ending[1]];
+    assert!(!first.contains("stale") && first.contains("later became −$50"), "{first}");
+    assert!(first.contains("not seen by Client 2"), "{first}");
+    assert!(second.contains("stale: became −$50"), "{second}");
+}
+
+#[test]
+fn a_snapshot_says_so_if_a_read_returned_another_value() {
+    let reader = &ending("kv-no-read-wait")[1];
+    assert!(reader.contains("savings\u{a0}$150 (but it read $100)"), "{reader}");
+
+    for run in stores().filter(|run| !run.scenario().to_text().contains("\nmistake:")) {
+        let words = frames(&run).concat().join(" ");
+        assert!(!words.contains("but it read"), "{}", run.title());
+    }
+}
+
+#[test]
 fn only_runs_with_an_anomaly_or_a_violation_are_ever_red() {
     for run in stores() {
         let picture = arrange(&run, room(ROOMS[0])).expect("it fits");
