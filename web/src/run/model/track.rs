@@ -15,7 +15,10 @@ pub(crate) const LENGTH: u32 = 10_000;
 const BASE: u32 = 10;
 const MAX_STEPS: u32 = 12;
 
-/// The room for a character of a title and for the gap after a title, on the narrowest bar that has an outline.
+/// The least widths in pixels of a narrow and of a wide bar, which the style sheets repeat.
+pub(crate) const NARROW: u32 = 480;
+pub(crate) const WIDE: u32 = 760;
+/// The room for a character of a title and for the gap after a title, on a wide bar.
 const CHARACTER: u32 = 90;
 const GAP: u32 = 80;
 
@@ -59,15 +62,17 @@ impl Track {
         if position == 0 { before } else { (before + 1).min(last) }
     }
 
-    /// Chooses the titles for a bar that has no room for all, and returns their positions. None overlaps another, or
-    /// that of the beat that begins at the step `current`.
+    /// Chooses the titles for a bar of `pixels` that has no room for all, and returns their positions. None overlaps
+    /// another, or that of the beat that begins at the step `current`.
     pub(crate) fn outline<'a>(
         &self,
         beats: &'a [Beat],
         current: Option<u32>,
+        pixels: u32,
     ) -> Vec<(u32, &'a str)> {
         let extent = |beat: &Beat, character: u32| {
             let width = GAP + character * bounded::<u32>(beat.title.chars().count() as u64);
+            let width = scaled(width, pixels, WIDE);
             let left = self.position(beat.first_step - 1).min(LENGTH.saturating_sub(width));
             left..left + width
         };
@@ -134,12 +139,22 @@ mod tests {
     fn the_outline_of_a_long_run_names_its_turns() {
         let entry = LIBRARY.iter().find(|it| it.id == "paxos-commit-two-leaders");
         let run = Run::of(&entry.expect("it is in the library").scenario());
-        let outline = Track::new(&run.beats, (0, run.end())).outline(&run.beats, None);
+        let outline = Track::new(&run.beats, (0, run.end())).outline(&run.beats, None, WIDE);
         let titles: Vec<_> = outline.iter().map(|it| it.1).collect();
         for title in ["Vote lost", "Ballot 1", "Ballot 2", "Chosen"] {
             assert!(titles.contains(&title), "{titles:?}");
         }
         assert!(!titles.contains(&"Delivery"), "{titles:?}");
+    }
+
+    #[test]
+    fn a_narrow_bar_names_a_beat_besides_the_last_one() {
+        for entry in LIBRARY {
+            let run = Run::of(&entry.scenario());
+            let last = run.beats.last().map(|beat| beat.first_step);
+            let outline = Track::new(&run.beats, (0, run.end())).outline(&run.beats, last, NARROW);
+            assert!(run.beats.len() < 4 || !outline.is_empty(), "{}", entry.id);
+        }
     }
 
     #[test]

@@ -13,7 +13,7 @@ use crate::run::{
     diagram::round,
     model::{
         run::Run,
-        track::{LENGTH, Track, percent},
+        track::{LENGTH, NARROW, Track, WIDE, percent},
     },
     store::{Action, Dispatch},
 };
@@ -120,13 +120,21 @@ fn Beats(BeatsProps { run, track, current }: &BeatsProps) -> Html {
         );
         html! { <div {class} style={track.span(it.first_step - 1, it.last_step)} title={it.caption.clone()}>{ &it.title }</div> }
     };
+    let outline = |class: &'static str, pixels| -> Html {
+        let title = |(left, title): (u32, &str)| {
+            html! { <span {class} style={format!("left:{}", percent(left))}>{ title }</span> }
+        };
+        track.outline(&run.beats, *current, pixels).into_iter().map(title).collect()
+    };
+
     html! {
         <div aria-hidden="true">
             { for run.beats.iter().filter(is_shown).map(beat) }
             if (MAX_TITLES.1 + 1..=MAX_BEATS).contains(&run.beats.len()) {
-                for (left, title) in track.outline(&run.beats, *current) {
-                    <span class="beats-outline" style={format!("left:{}", percent(left))}>{ title }</span>
-                }
+                { outline("beats-outline", WIDE) }
+            }
+            if run.beats.len() <= MAX_BEATS {
+                { outline("beats-sparse", NARROW) }
             }
             for (cursor, _) in &run.notes {
                 <i class="mark-note" style={format!("left:{}", percent(track.position(*cursor)))} />
