@@ -15,7 +15,7 @@ pub(crate) const LENGTH: u32 = 10_000;
 const BASE: u32 = 10;
 const MAX_STEPS: u32 = 12;
 
-/// The least widths in pixels of a narrow and of a wide bar, which the style sheets repeat.
+/// The widths in pixels for which the outlines of a narrow and of a wide bar are laid out.
 pub(crate) const NARROW: u32 = 480;
 pub(crate) const WIDE: u32 = 760;
 /// The room for a character of a title and for the gap after a title, on a wide bar.

@@ -133,7 +133,7 @@ fn Beats(BeatsProps { run, track, current }: &BeatsProps) -> Html {
             if (MAX_TITLES.1 + 1..=MAX_BEATS).contains(&run.beats.len()) {
                 { outline("beats-outline", WIDE) }
             }
-            if run.beats.len() <= MAX_BEATS {
+            if (MAX_TITLES.0 + 1..=MAX_BEATS).contains(&run.beats.len()) {
                 { outline("beats-sparse", NARROW) }
             }
             for (cursor, _) in &run.notes {
