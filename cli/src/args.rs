@@ -113,8 +113,8 @@ measure, value, runs, a line for each value of each cost.";
 const COST: &str = "\
 JSON: protocol, participants, faults (the number of crashes tolerated; null if not configurable), no_votes, \
 read_only, fail_at, colocated, convention (id, name, about), measured and formula {messages, delays, forced_writes, \
-write_delays}, expression and substituted (the formulas of the same quantities, as published and with the values \
-substituted), remark, link. A formula is null if none has been published.";
+write_delays}, expression and substituted (the formulas of the same quantities, as written and with the values \
+substituted), remark, link. A formula is null if there is none for the run.";
 
 const LIST: &str = "\
 Search by symptom or question, with the words in any order: `coordinator list in-doubt locks after failover`.
@@ -161,7 +161,7 @@ pub(crate) enum Command {
     Compare(Compare),
     /// Repeats a run with many random seeds and reports how often it commits, blocks or violates a property.
     Batch(Batch),
-    /// Measures a failure-free run and compares its costs with the published formulas.
+    /// Measures a failure-free run and compares its costs with the formulas.
     Cost(Cost),
     /// Exports a run for use in other tools.
     Export(Export),

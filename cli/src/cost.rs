@@ -1,9 +1,9 @@
-//! `coordinator cost`: the measured and published costs of a failure-free run.
+//! `coordinator cost`: the measured costs of a failure-free run, and their formulas.
 
 use coordinator_core::{
     analysis::{
         costs::{Counts, MeasuredCosts},
-        formulas::expected,
+        formulas::{are_derived, expected},
     },
     protocol::{
         Convention, Costs, Described, Formula, Options, ProtocolInfo, Variant, WorkOutcome,
@@ -20,7 +20,7 @@ use crate::{
     base_url::BaseUrl,
 };
 
-/// Measures the run that a convention describes, and prints the published formulas next to the measurements.
+/// Measures the run that a convention describes, and prints the formulas next to the measurements.
 pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
     let (protocol, variant) =
         ProtocolId::variant(&args.protocol).ok_or_else(|| unknown(&args.protocol))?;
@@ -44,6 +44,7 @@ pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
         formula: Quantities::of(&costs, |formula| formula.value),
         expression: Quantities::of(&costs, |formula| formula.expression),
         substituted: Quantities::of(&costs, |formula| formula.substituted.clone()),
+        is_derived: are_derived(&link.scenario, args.convention),
         remark: costs.remark,
         link: base.join(&link.address()),
     };
@@ -150,6 +151,9 @@ struct Report {
     formula: Quantities<Option<u32>>,
     expression: Quantities<Option<&'static str>>,
     substituted: Quantities<Option<String>>,
+    /// Whether the formulas are ours. Only the text says so, because the JSON fields are released.
+    #[serde(skip)]
+    is_derived: bool,
     remark: Option<&'static str>,
     link: String,
 }
@@ -212,6 +216,8 @@ impl Report {
             || format!("{} voting NO, {} read-only", self.no_votes, self.read_only),
             |fail_at| format!("participant {fail_at} refuses its work"),
         );
+        let is_ours = self.is_derived && self.formula.each().into_iter().any(Option::is_some);
+        let heading = if is_ours { "formula (ours)" } else { "formula" };
         let mut lines = vec![
             format!(
                 "{} ({}), failure-free: N = {}{faults}, {votes}{machines}",
@@ -219,7 +225,7 @@ impl Report {
             ),
             format!("Counting convention {name} ({id}): {about}."),
             String::new(),
-            format!("  {:14}{:>8}  {}", "", "measured", "formula"),
+            format!("  {:14}{:>8}  {heading}", "", "measured"),
         ];
         let names = ["messages", "delays", "forced writes", "write delays"];
         let measured = self.measured.each();
@@ -239,6 +245,11 @@ impl Report {
                 },
             );
             lines.push(format!("  {name:14}{measured:8}  {formula}"));
+        }
+        if is_ours {
+            lines.push(
+                "\nWe derived these formulas; the convention's source does not give them.".into(),
+            );
         }
         if let Some(remark) = self.remark {
             lines.push(format!("\n{remark}"));

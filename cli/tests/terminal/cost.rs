@@ -117,3 +117,20 @@ fn a_reader_sees_the_convention_beside_the_numbers() {
     }
     assert!(!text.contains("differs"), "{text}");
 }
+
+#[test]
+fn formulas_that_we_derived_are_labelled_as_ours() {
+    for (line, is_ours) in [
+        ("cost 2pc --convention gl06", false),
+        ("cost paxos-commit --convention gl06", false),
+        ("cost 3pc --convention bhg", false),
+        ("cost paxos-commit", false),
+        ("cost 3pc --convention gl06", true),
+        ("cost 2pc-pa --no-votes 1", true),
+        ("cost saga-orchestrated", true),
+    ] {
+        let text = say(&line.split(' ').collect::<Vec<_>>()).out;
+        assert_eq!(text.contains("formula (ours)"), is_ours, "{line}:\n{text}");
+    }
+    assert_eq!(cost("3pc --convention gl06").get("is_derived"), None);
+}
