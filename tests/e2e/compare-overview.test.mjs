@@ -21,9 +21,9 @@ suite('the overview of Compare', (test) => {
     await heading(page, TITLE).waitFor();
     await eventually(async () => {
       assert.deepEqual(await page.locator('.map-row').allTextContents(), [
-        'Two-phase commit Blocks at 24 of 39 moments12 messages 3 are final replies',
-        'Three-phase commit Blocks at none of 54 moments18 messages 3 are final replies',
-        'Paxos Commit Blocks at none of 43 moments13 messages no final replies12 if a database starts',
+        'Two-phase commit Blocks at 24 of 39 moments8 messages',
+        'Three-phase commit Blocks at none of 54 moments14 messages',
+        'Paxos Commit Blocks at none of 43 moments12 messages',
       ]);
     });
     await assertAccessible(page);
@@ -86,7 +86,7 @@ suite('the overview of Compare', (test) => {
       });
     }
     await assertAccessible(page);
-    await link(page, 'Run them side by side').tap();
+    await link(page, 'Side by side').tap();
     await heading(page, 'The coordinator crashes after the votes').waitFor();
     await page.goBack();
     await heading(page, TITLE).waitFor();

@@ -5,7 +5,7 @@ import { MOTION } from './harness/clock.mjs';
 import { closeShare, compareRun, downloadAs, openShare } from './harness/header.mjs';
 import { tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { addressAfter, button, card, cardsShow, fragment, link, menu, menuTakesKeys, showPanel, showSteps, tapThrough } from './harness/play.mjs';
+import { addressAfter, button, card, cardsShow, fragment, link, menu, menuTakesKeys, showPanel, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const CRASH = 'compare.html#/compare/2pc-coordinator-crash,3pc,paxos-commit';
@@ -221,8 +221,8 @@ suite('runs beside each other', (test) => {
     await closeShare(page);
     await page.evaluate((html) => { document.body.innerHTML = html; }, snippet);
     const there = page.frameLocator('iframe');
-    await showSteps(there);
-    await there.getByRole('button', { name: 'Next step' }).click();
+    await there.getByRole('button', { name: 'Next beat' }).press('Shift+ArrowRight');
+    assert.equal(await there.getByRole('button', { name: /^Next / }).count(), 1, 'one pair of arrows');
     await eventually(async () => assert.equal(await there.getByRole('slider').inputValue(), '4'));
     await there.getByRole('button', { name: /^Process p1, / }).first().click();
     assert.equal(await there.getByRole('menu').count(), 0);

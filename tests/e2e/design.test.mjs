@@ -122,6 +122,13 @@ suite('a design', (test) => {
     await says(page, `Broken: ${markup}`);
   }, STILL);
 
+  test('is refused by Compare, which sets its command as code', async ({ page, open }) => {
+    await open('lab.html#/design/outbox-dual-write');
+    await says(page, 'Broken: Every order ships');
+    await open(`compare.html#/compare/${(await share(page)).split('#/lab/')[1]}`);
+    await page.getByRole('alert').locator('code', { hasText: 'coordinator design check' }).waitFor();
+  }, STILL);
+
   test('marks the crash of a changed run above the line that it prevents', async ({ page, open }) => {
     await open('lab.html#/design');
     await setSource(page, BUG.replace('saved placed', 'assume no crashes\n  saved placed'));

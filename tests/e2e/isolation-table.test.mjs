@@ -24,7 +24,7 @@ async function assertTable(page, expected) {
 suite('isolation levels and their anomalies', (test) => {
   test('the table is computed for one shard and for two, and a cell opens its run', async ({ page, open }) => {
     await open('compare.html#/compare');
-    await link(page, TITLE).click();
+    await link(page, 'Isolation').click();
     await assertTable(page, 'xxxx .xxx ...x ...x ....');
     await assertAccessible(page);
     await button(page, 'Snapshot per shard, read skew: Prevented').click();

@@ -122,7 +122,7 @@ suite('a journey', (test) => {
     await open('compare.html');
     for (const text of ['24 of 39', 'none of 54', 'none of 43']) await page.getByText(`Blocks at ${text} moments`).waitFor();
 
-    await link(page, 'Run them side by side').click();
+    await link(page, 'Side by side').click();
     await page.getByRole('row', { name: /^Outcome / }).filter({ hasText: /undecided.*aborted.*committed/ }).waitFor();
   });
 

@@ -1,9 +1,10 @@
-//! The Compare page: an overview of results, and a view that plays several protocols under one fault list. Only this
-//! page loads its chunk.
+//! The Compare page: tables of failures, costs and isolation levels, and a view that plays several protocols under one
+//! fault list. Only this page loads its chunk.
 
 pub mod action;
 pub mod batch;
 mod controls;
+mod cost;
 mod examples;
 pub mod frame;
 mod headline;
@@ -16,6 +17,7 @@ mod showing;
 mod shown;
 pub mod state;
 mod table;
+mod views;
 mod walk;
 
 use yew::prelude::*;
@@ -26,10 +28,7 @@ use crate::{
         use_hash_change::use_hash_change, use_keys::use_run_keys, use_theme::use_theme,
     },
     platform::page,
-    routes::{
-        compare::{is_isolation_table, is_overview, settings::Settings},
-        lab::is_recording,
-    },
+    routes::{compare::settings::Settings, lab::is_recording},
     run::store::Dispatch,
     widgets::{
         conclusion::Look,
@@ -39,6 +38,7 @@ use crate::{
 };
 use batch::ManyRuns;
 use controls::{choices, top_bar, transport};
+use cost::CostView;
 use headline::headline;
 use hooks::{first_state, use_address, use_playback};
 use isolation::IsolationTable;
@@ -47,6 +47,7 @@ use overview::Overview;
 use pane::PaneView;
 use state::{Action, State};
 use table::table;
+use views::View;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("compare/compare.css");
@@ -59,28 +60,10 @@ pub fn Compare() -> Html {
     use_hash_change(move |fragment| setter.set(View::of(&fragment)));
     use_focus_on_screen(*view, ());
     match *view {
-        View::Overview => html! { <Overview /> },
+        View::Failures => html! { <Overview /> },
+        View::Cost => html! { <CostView /> },
         View::Isolation => html! { <IsolationTable /> },
         View::SideBySide => html! { <SideBySide /> },
-    }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum View {
-    Overview,
-    Isolation,
-    SideBySide,
-}
-
-impl View {
-    fn of(fragment: &str) -> Self {
-        if is_isolation_table(fragment) {
-            Self::Isolation
-        } else if is_overview(fragment) {
-            Self::Overview
-        } else {
-            Self::SideBySide
-        }
     }
 }
 

@@ -6,7 +6,9 @@
 //!
 //! `#/compare`, or no fragment at all, is the overview. `#/compare?cell=3pc.F4` selects a cell of its table.
 //! `#/compare?table=isolation` is the table of isolation levels, with `shards=2` and `cell=kv-snapshot.WRITE-SKEW`.
+//! `#/compare?table=cost` is the cost view, whose settings are in the module `cost`.
 
+pub(crate) mod cost;
 pub mod lineup;
 pub mod settings;
 
@@ -264,7 +266,10 @@ pub(crate) fn isolation_table() -> String {
 
 /// Returns the URL of the costs of a commit with 2 to 32 participants, relative to the site's root.
 pub fn cost_url(participants: usize) -> String {
-    format!("{COMPARE_PAGE}{OVERVIEW}?table=cost&n={}", participants.clamp(2, 32))
+    format!(
+        "{COMPARE_PAGE}{OVERVIEW}?table=cost&n={}",
+        participants.clamp(cost::FEWEST.into(), cost::MOST.into())
+    )
 }
 
 /// Returns the settings in a fragment's query, such as `shards=2`.

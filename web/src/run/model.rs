@@ -3,6 +3,7 @@
 pub mod at_cursor;
 pub mod branches;
 pub(crate) mod caption;
+pub(crate) mod commit_cost;
 pub mod cost_curves;
 pub mod fault_matrix;
 pub(crate) mod headline;

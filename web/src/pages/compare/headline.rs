@@ -7,13 +7,14 @@ use yew::prelude::*;
 use super::{
     examples,
     state::{Pane, State},
+    views::View,
 };
 use crate::{platform::focus, run::model::labels};
 
 /// The maximum number of faults that a headline names.
 const MAX_CLAUSES: usize = 3;
 
-/// Renders the headline and the list of other scenarios.
+/// Renders the headline, the list of other scenarios and the switch of views.
 pub(super) fn headline(state: &State) -> Html {
     let close = Callback::from(|event: MouseEvent| {
         if let Ok(Some(list)) = event.target_unchecked_into::<Element>().closest("details") {
@@ -28,6 +29,7 @@ pub(super) fn headline(state: &State) -> Html {
                 <summary>{ "Other scenarios" }</summary>
                 <div onclick={close}>{ examples::links() }</div>
             </details>
+            { View::SideBySide.switch() }
         </div>
     }
 }

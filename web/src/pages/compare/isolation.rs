@@ -6,7 +6,10 @@ mod results;
 use coordinator_core::{analysis::verdict::Anomaly, explore::LevelCell, protocol::Level};
 use yew::prelude::*;
 
-use super::overview::{STYLE, order, show_selection, use_page_title};
+use super::{
+    overview::{STYLE, order, show_selection, use_page_title},
+    views::View,
+};
 use crate::{
     hooks::{
         use_hash_change::use_hash_change,
@@ -27,7 +30,7 @@ use crate::{
 use answer::{explanation, look};
 use results::{Progress, Results, use_results};
 
-pub(super) const TITLE: &str = "Which level prevents which anomaly?";
+const TITLE: &str = "Which level prevents which anomaly?";
 
 /// Renders the table for one number of shards, and the explanation of the selected cell.
 #[component]
@@ -65,16 +68,16 @@ pub(super) fn IsolationTable() -> Html {
                         { "A model checker tries every order of two transactions, here in your browser. Select a result to watch it. " }
                         <a href={lesson()}>{ "The lesson on isolation levels" }</a>
                     </p>
-                    { sizes(shown, &select) }
+                    { View::Isolation.switch() }
                 </div>
+                { sizes(shown, &select) }
                 <section aria-labelledby="isolation-title">
                     { table(&results, shown, &select) }
                     <div aria-live="polite" style={row.map(order)}>{ explanation(shown, results.of(shown)) }</div>
                 </section>
                 <p class="about">
                     { "This store is serialisable because it holds its locks until two-phase commit ends. PostgreSQL’s SERIALIZABLE \
-                        takes no such locks, and allows read skew and write skew across shards. Predicates and phantoms are not modelled. " }
-                    <a href={compare::overview()}>{ "Which protocol survives which failure?" }</a>
+                        takes no such locks, and allows read skew and write skew across shards. Predicates and phantoms are not modelled." }
                 </p>
                 { footer() }
             </main>

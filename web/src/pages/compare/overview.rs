@@ -6,7 +6,7 @@ mod maps;
 
 use yew::prelude::*;
 
-use super::{examples, isolation};
+use super::{examples, views::View};
 use crate::{
     hooks::{
         use_hash_change::use_hash_change,
@@ -67,7 +67,7 @@ pub(super) fn Overview() -> Html {
                         { "Every result comes from running the protocol. Select one to see why. " }
                         <a href={routes::learn::page("reference", "comparison")}>{ "When to choose which protocol" }</a>
                     </p>
-                    <a class="go is-main" href={examples::first_url()}>{ "Run them side by side" }</a>
+                    { View::Failures.switch() }
                 </div>
                 <CrashMaps />
                 <section aria-labelledby="every-order">
@@ -150,11 +150,6 @@ fn further() -> Html {
     ];
     html! {
         <div class="overview-links">
-            <nav aria-labelledby="isolation-levels">
-                <h3 id="isolation-levels">{ "Isolation levels" }</h3>
-                <p class="about">{ "An atomic commit does not keep concurrent transactions apart. That takes an isolation level." }</p>
-                <ul><li><a href={compare::isolation_table()}>{ isolation::TITLE }</a></li></ul>
-            </nav>
             <nav aria-labelledby="side-by-side">
                 <h3 id="side-by-side">{ "Watch them side by side" }</h3>
                 { examples::links() }

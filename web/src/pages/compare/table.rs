@@ -11,7 +11,7 @@ use super::{
     name_of,
     state::{Pane, State},
 };
-use crate::{routes, run::model::labels, widgets::counters::paxos_commit};
+use crate::{routes::compare::cost_url, run::model::labels, widgets::counters::paxos_commit};
 
 /// Renders the table and the list of values shared by all runs.
 pub(super) fn table(state: &State) -> Html {
@@ -55,7 +55,7 @@ fn counting(state: &State) -> Html {
             { format!("Costs in all runs are counted using the {} convention: {}.", CONVENTION.name(), CONVENTION.about()) }
             if state.panes.iter().any(is_paxos) && !state.panes.iter().all(is_paxos) {
                 { " This favours Paxos Commit, which is modelled without final ACKs or forced commit records. " }
-                <a href={routes::learn::page("reference", "comparison")}>{ "Without those ACKs and records" }</a>
+                <a href={cost_url(state.lineup.faults_of().votes.len())}>{ "Without those ACKs and records" }</a>
                 { ", 2PC is cheaper." }
             }
             if state.panes.iter().any(|pane| paxos_commit::is_started_by_leader(&pane.state.run)) {

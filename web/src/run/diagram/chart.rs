@@ -35,15 +35,20 @@ impl Axes {
     }
 
     /// Converts a data point to pixel coordinates.
-    pub fn at(self, (x, y): (u32, u32)) -> Point {
+    pub fn at(self, point: (u32, u32)) -> Point {
+        self.within(PLOT, point)
+    }
+
+    /// Converts a data point to pixel coordinates in any plot area.
+    pub(crate) fn within(self, plot: Rect, (x, y): (u32, u32)) -> Point {
         let part = |value: u32, greatest: u32, pixels: i32| {
             let pixels = i64::from(value) * i64::from(pixels) / i64::from(greatest.max(1));
             // A value too large for an `i32` is placed far outside the chart.
             i32::try_from(pixels).unwrap_or(i32::MAX / 2)
         };
         Point {
-            x: PLOT.x + part(x, self.across, PLOT.size.width),
-            y: PLOT.bottom() - part(y, self.up, PLOT.size.height),
+            x: plot.x + part(x, self.across, plot.size.width),
+            y: plot.bottom() - part(y, self.up, plot.size.height),
         }
     }
 
@@ -54,11 +59,20 @@ impl Axes {
 
     /// Returns an SVG path through `points`, with gaps for missing values.
     pub fn path(self, points: impl IntoIterator<Item = (u32, Option<u32>)>) -> String {
+        self.path_within(PLOT, points)
+    }
+
+    /// Returns that path in any plot area.
+    pub(crate) fn path_within(
+        self,
+        plot: Rect,
+        points: impl IntoIterator<Item = (u32, Option<u32>)>,
+    ) -> String {
         let mut begins = true;
         let piece = |(x, y): (u32, Option<u32>)| {
             let letter = if begins { 'M' } else { 'L' };
             begins = y.is_none();
-            let Point { x, y } = self.at((x, y?));
+            let Point { x, y } = self.within(plot, (x, y?));
             Some(format!("{letter}{x} {y}"))
         };
         points.into_iter().filter_map(piece).collect()
@@ -80,18 +94,23 @@ fn tick(greatest: u32) -> u32 {
 
 /// Spreads labels vertically so that they do not overlap but stay next to the plot.
 pub fn spread(heights: &[i32]) -> Vec<i32> {
+    spread_above(heights, PLOT.bottom(), LABEL)
+}
+
+/// Spreads labels at least `gap` apart, with none below `bottom`.
+pub(crate) fn spread_above(heights: &[i32], bottom: i32, gap: i32) -> Vec<i32> {
     let mut order: Vec<usize> = (0..heights.len()).collect();
     order.sort_by_key(|place| heights[*place]);
     let mut spread = heights.to_vec();
     let mut free = i32::MIN;
     for place in &order {
         spread[*place] = spread[*place].max(free);
-        free = spread[*place] + LABEL;
+        free = spread[*place] + gap;
     }
-    let mut lowest = PLOT.bottom();
+    let mut lowest = bottom;
     for place in order.iter().rev() {
         spread[*place] = spread[*place].min(lowest);
-        lowest = spread[*place] - LABEL;
+        lowest = spread[*place] - gap;
     }
     spread
 }

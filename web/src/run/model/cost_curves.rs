@@ -1,4 +1,4 @@
-//! Published and simulated costs as a function of the number of participants.
+//! Formulas and simulated costs as a function of the number of participants.
 
 use coordinator_core::{
     analysis::costs::MeasuredCosts,
@@ -76,9 +76,9 @@ pub struct Curve {
     pub variant: &'static Variant,
     /// The options of the run that the convention describes.
     pub options: Options,
-    /// The published formula; absent if the convention gives none.
+    /// The formula; absent if the convention gives none.
     pub expression: Option<&'static str>,
-    /// The published values for 1, 2, … participants.
+    /// The formula's values for 1, 2, … participants.
     pub published: Vec<Option<u32>>,
     /// The index of the curve's line. Variants of equal cost share a line.
     pub line: usize,
@@ -107,7 +107,7 @@ pub fn line_names(curves: &[Curve]) -> Vec<&'static str> {
 }
 
 impl Question {
-    /// Returns a curve for each built-in variant with a published formula.
+    /// Returns a curve for each built-in variant with a formula.
     pub fn curves(self) -> Vec<Curve> {
         let mut curves: Vec<Curve> = Vec::new();
         let protocols = ProtocolId::all().filter(|it| it.info().family == self.family);

@@ -74,7 +74,7 @@ pub fn notice(said: &str, dispatch: &Dispatch) -> Html {
     let dismiss = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Dismiss));
     html! {
         <div class="notice">
-            <p>{ said.to_owned() }</p>
+            <p>{ quoting(said) }</p>
             <IconButton icon={Icon::Cross} name="Close this message" onclick={dismiss} />
         </div>
     }

@@ -53,11 +53,6 @@ pub(crate) fn is_started_by_leader(run: &Run) -> bool {
     applies_to(run) && initiator == Some(Initiator::Coordinator as u8)
 }
 
-/// Returns the messages of the paper's commit, which a participant starts, if the leader starts `run`.
-pub(crate) fn messages_if_a_participant_starts(run: &Run) -> Option<u32> {
-    is_started_by_leader(run).then(|| both(run))?.map(|[paxos, _]| paxos.messages)
-}
-
 #[derive(PartialEq, Properties)]
 pub(crate) struct PaxosCostsProps {
     pub(crate) run: Rc<Run>,
@@ -132,7 +127,7 @@ mod tests {
     #[test]
     fn only_a_run_that_the_leader_starts_differs_from_the_library() {
         let by_leader = run("initiator: coordinator\nparticipants: 3");
-        assert_eq!(messages_if_a_participant_starts(&by_leader), Some(12));
-        assert_eq!(messages_if_a_participant_starts(&run("participants: 3")), None);
+        assert!(is_started_by_leader(&by_leader));
+        assert!(!is_started_by_leader(&run("participants: 3")));
     }
 }

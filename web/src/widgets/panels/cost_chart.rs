@@ -1,5 +1,6 @@
-//! Charts each protocol's published and simulated costs against the number of participants.
+//! Charts each protocol's formulas and simulated costs against the number of participants.
 
+pub(crate) mod lines;
 mod plot;
 
 use std::rc::Rc;
@@ -21,10 +22,8 @@ use crate::{
     },
     widgets::controls::field::{SelectField, segments},
 };
+use lines::STYLE;
 use plot::Plot;
-
-/// The styles, bundled with this code to keep them out of the first load.
-const STYLE: &str = include_str!("cost_chart/plot.css");
 
 /// The properties of [`CostChart`].
 #[derive(Clone, PartialEq, Properties)]

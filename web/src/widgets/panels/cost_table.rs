@@ -1,4 +1,4 @@
-//! The costs of the run, beside the published formulas.
+//! The costs of the run, beside their formulas.
 
 use std::rc::Rc;
 
@@ -46,6 +46,8 @@ pub fn CostTable(props: &CostTableProps) -> Html {
     let so_far = at.costs(*convention);
     let expected = formulas::expected(&run.trace, *convention);
     let family = run.scenario().info().family;
+    let is_ours = expected.messages.is_some() && formulas::are_derived(run.scenario(), *convention);
+    let heading = if is_ours { "formula (ours)" } else { "formula" };
     let row = |(name, about): (Html, &'static str), of: Of, formula: Option<&Formula>| {
         let (now, end) = (of(&so_far.total), of(&whole.total));
         html! {
@@ -66,7 +68,7 @@ pub fn CostTable(props: &CostTableProps) -> Html {
                         <th scope="col">{ "Cost of this run" }</th>
                         <th scope="col">{ "so far" }</th>
                         <th scope="col">{ "whole run" }</th>
-                        <th scope="col">{ "published" }</th>
+                        <th scope="col">{ heading }</th>
                     </tr>
                 </thead>
                 <tbody>
@@ -175,7 +177,7 @@ pub(super) fn conventions(family: ProtocolFamily, chosen: Convention, dispatch: 
 /// An accessor for one count.
 type Of = fn(&Counts) -> u32;
 
-/// Renders the non-zero counts that have no published formula.
+/// Renders the non-zero counts that have no formula.
 fn extras(so_far: &Counts, whole: &Counts) -> Html {
     let rows: [(&str, &str, Of); 8] = [
         ("lazy writes", "forced-write", |it| it.lazy_writes),

@@ -3,24 +3,24 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    analysis::costs::MeasuredCosts,
     compare::as_variant,
-    protocol::{Convention, ProcessId},
+    num::bounded,
+    protocol::ProcessId,
     scenario::{FIRST, Link},
     story::{CrashMap, Ending},
 };
 use yew::prelude::*;
 
-use super::cases::PROTOCOLS;
+use super::{super::cost, cases::PROTOCOLS};
 use crate::{
     hooks::use_crash_map::{MapQuery, MapSource, use_crash_map, use_worker_maps},
     platform::page,
-    routes,
-    run::model::run::Run,
-    widgets::{
-        counters::paxos_commit,
-        crash_map::{self, Bar},
+    routes::{
+        self,
+        compare::{cost::CostSettings, cost_url},
     },
+    run::model::{commit_cost::Row, run::Run},
+    widgets::crash_map::{self, Bar},
 };
 
 /// The number of protocols, from the first, that have a coordinator and votes.
@@ -30,16 +30,28 @@ const COMMIT_PROTOCOLS: usize = 3;
 #[component]
 pub(super) fn CrashMaps() -> Html {
     let source = use_worker_maps();
+    let participants = FIRST.scenario().votes.len();
+    let rows = use_memo(participants, |participants| {
+        Row::all(CostSettings::default().with_participants(bounded(*participants)))
+    });
+    let messages = |variant: &str| {
+        let row = rows.iter().find(|row| row.contender.variant == variant);
+        row.and_then(|row| row.cost).expect("every protocol has a cost by default").counts.messages
+    };
+
     html! {
         <section aria-labelledby="crash-maps">
             <style>{ crash_map::STYLE }</style>
             <h3 id="crash-maps">{ "If the coordinator crashes and stays down" }</h3>
             <p class="about">
                 { "Each bar is one run with three participants, coloured by the result of a crash at that moment; grey \
-                   means abort. Widths are not probabilities. Messages are counted without a crash." }
+                   means abort. Widths are not probabilities. Messages are those of a commit, as Gray and Lamport count: \
+                   a database starts it, and the decision is not acknowledged. Play shows more, because it counts \
+                   acknowledgements and the coordinator starts these runs. " }
+                <a href={cost_url(participants)}>{ cost::TITLE }</a>
             </p>
             for protocol in &PROTOCOLS[..COMMIT_PROTOCOLS] {
-                <MapRow name={protocol.name} variant={protocol.variant} source={source.clone()} />
+                <MapRow name={protocol.name} variant={protocol.variant} messages={messages(protocol.variant)} source={source.clone()} />
             }
         </section>
     }
@@ -49,11 +61,12 @@ pub(super) fn CrashMaps() -> Html {
 struct MapRowProps {
     name: &'static str,
     variant: &'static str,
+    messages: u32,
     source: MapSource,
 }
 
 #[component]
-fn MapRow(MapRowProps { name, variant, source }: &MapRowProps) -> Html {
+fn MapRow(MapRowProps { name, variant, messages, source }: &MapRowProps) -> Html {
     let run = use_memo(*variant, |variant| {
         let draft = as_variant(&FIRST.scenario(), variant).expect("the variant is built in");
         Run::of(&draft.build().expect("every commit protocol can run the first transaction"))
@@ -76,7 +89,7 @@ fn MapRow(MapRowProps { name, variant, source }: &MapRowProps) -> Html {
                 Some(Err(why)) => crash_map::placeholder(Some(&why)),
                 None => crash_map::placeholder(None),
             } }
-            { messages(&run) }
+            <p>{ format!("{messages} messages") }</p>
         </div>
     }
 }
@@ -87,18 +100,4 @@ fn blocking(map: &CrashMap) -> String {
         0 => format!("Blocks at none of {all} moments"),
         blocked => format!("Blocks at {blocked} of {all} moments"),
     }
-}
-
-/// Renders the number of messages, as Play counts them, and how many are final ACKs, because Paxos Commit is modelled
-/// without them.
-fn messages(run: &Run) -> Html {
-    let count = |convention| MeasuredCosts::of(&run.trace, run.end(), convention).total.messages;
-    let (without_acks, all) = (count(Convention::Bernstein), count(Convention::RStar));
-    let acks = match all.saturating_sub(without_acks) {
-        0 => "no final replies".into(),
-        acks => format!("{acks} are final replies"),
-    };
-    let other = paxos_commit::messages_if_a_participant_starts(run)
-        .map(|count| html! { <><br />{ format!("{count} if a database starts") }</> });
-    html! { <p>{ format!("{all} messages ") }<small>{ acks }{ other }</small></p> }
 }

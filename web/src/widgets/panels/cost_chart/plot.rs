@@ -2,13 +2,19 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{num::bounded, protocol::WorkOutcome};
+use coordinator_core::{
+    analysis::formulas::are_derived,
+    num::bounded,
+    protocol::{Convention, WorkOutcome},
+    scenario::Draft,
+};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
+use super::lines::{Chart, Line, Marker};
 use crate::{
     run::{
-        diagram::chart::{Axes, PLOT, SIZE, spread},
+        diagram::chart::{PLOT, SIZE},
         model::{
             cost_curves::{Curve, MOST, Question, SIMULATED, line_names, simulated_with},
             run::Run,
@@ -57,7 +63,7 @@ pub(super) fn Plot(props: &PlotProps) -> Html {
                 <figcaption>{ &title }</figcaption>
                 { chart((&title, question.family.info().size), &curves, &points, here.as_ref()) }
             </figure>
-            { key(&curves, run, here.as_ref()) }
+            { key(&curves, question.convention, run, here.as_ref()) }
             <details>
                 <summary>{ "Show as a table" }</summary>
                 { table(&title, &curves, &points, here.as_ref()) }
@@ -113,102 +119,58 @@ fn letter(line: usize) -> char {
     u8::try_from(line).ok().and_then(|line| b'A'.checked_add(line)).map_or('?', char::from)
 }
 
+/// Renders one line for all variants of equal cost. `across` names the axis, and ends with its variable.
 fn chart(
     (title, across): (&str, &'static str),
     curves: &[Curve],
     points: &Points,
     here: Option<&Here>,
 ) -> Html {
-    let number = here.map(|it| u32::from(it.number));
-    let here = number.zip(here.and_then(|it| it.value));
-    let published = |curve: &Curve| -> Vec<(u32, Option<u32>)> {
-        (1..).zip(curve.published.iter().copied()).collect()
-    };
-    let measured: Vec<Vec<(u32, u32)>> = (0..curves.len())
-        .map(|nth| {
-            let values = SIMULATED.iter().zip(simulated(points, nth));
-            values.filter_map(|(number, value)| Some((u32::from(*number), (*value)?))).collect()
-        })
-        .collect();
-    let known = curves.iter().flat_map(&published).filter_map(|(x, y)| Some((x, y?)));
-    let all = known.chain(measured.iter().flatten().copied()).chain(here);
-    let axes = Axes::holding(all.chain([(u32::from(MOST), 0)]));
-    // One line, and one label, for all variants of equal cost.
-    let mut lines: Vec<(usize, String, (u32, u32))> = Vec::new();
-    for (curve, measured) in curves.iter().zip(&measured) {
-        let line = published(curve);
-        let last = line.iter().rev().find_map(|(x, y)| Some((*x, (*y)?)));
-        if let Some(end) = last.or_else(|| measured.last().copied())
-            && lines.iter().all(|(known, ..)| *known != curve.line)
-        {
-            lines.push((curve.line, axes.path(line), end));
+    let line = |(index, name): (usize, &'static str)| {
+        let own = || curves.iter().enumerate().filter(move |(_, curve)| curve.line == index);
+        let measured = own().flat_map(|(nth, _)| SIMULATED.iter().zip(simulated(points, nth)));
+        let values =
+            own().take(1).flat_map(|(_, curve)| (1..).zip(curve.published.iter().copied()));
+        Line {
+            label: html! { <><tspan>{ letter(index) }</tspan>{ " " }{ name }</> },
+            class: None,
+            dashes: DASHES[index % DASHES.len()],
+            values: values.collect(),
+            dots: measured
+                .filter_map(|(number, value)| Some((u32::from(*number), (*value)?)))
+                .collect(),
         }
-    }
-    let ends: Vec<_> = lines.iter().map(|(_, _, end)| axes.at(*end).y + 8).collect();
-    let heights = spread(&ends);
-    let names = line_names(curves);
-    html! {
-        <svg role="img" aria-label={format!("{title}. The table below contains the same data.")}
-            viewBox={format!("0 0 {} {}", SIZE.width, SIZE.height)}>
-            { frame(axes, across) }
-            for ((line, path, end), y) in lines.iter().zip(heights) {
-                <g key={*line} class="chart-line">
-                    <path d={path.clone()} stroke-dasharray={DASHES[line % DASHES.len()]} />
-                    <text x={(axes.at(*end).x + 10).to_string()} y={y.to_string()}>
-                        <tspan>{ letter(*line) }</tspan>{ " " }{ names[*line] }
-                    </text>
-                </g>
-            }
-            for at in measured.iter().flatten().map(|it| axes.at(*it)) {
-                <circle cx={at.x.to_string()} cy={at.y.to_string()} r="5" />
-            }
-            { number.map(|number| of_run(axes, number, here, across)) }
-        </svg>
-    }
-}
+    };
+    let variable = across.rsplit(' ').next().unwrap_or_default();
+    let marker = here.map(|here| Marker {
+        number: here.number.into(),
+        label: Some(format!("{variable} = {}", here.number)),
+        value: here.value,
+    });
 
-/// Marks the open run's participant count and its cost, if any. `across` ends with the axis variable.
-fn of_run(axes: Axes, number: u32, here: Option<(u32, u32)>, across: &str) -> Html {
-    let x = axes.at((number, 0)).x;
-    let letter = across.rsplit(' ').next().unwrap_or_default();
-    // In the right half, put the label left of the line, so that it does not overlap the names of the curves.
-    let is_left = x < PLOT.x + PLOT.size.width / 2;
-    let (beside, anchor) = if is_left { (x + 8, "start") } else { (x - 8, "end") };
-    html! {
-        <g class="chart-here">
-            <path d={format!("M{x} {}V{}", PLOT.y, PLOT.bottom())} />
-            <text x={beside.to_string()} y={(PLOT.y + 14).to_string()} text-anchor={anchor}>{ format!("{letter} = {number}") }</text>
-            if let Some(at) = here.map(|it| axes.at(it)) {
-                <path d={format!("M{} {}l11 11l-11 11l-11 -11z", at.x, at.y - 11)} />
-            }
-        </g>
-    }
-}
-
-/// Renders the axes and their labels.
-fn frame(axes: Axes, name: &'static str) -> Html {
-    let across = SIMULATED.into_iter().map(u32::from).filter(|it| ![2, 3, 5].contains(it));
-    html! {
-        <g class="chart-frame">
-            for value in axes.ticks() {
-                <path key={value} d={format!("M{} {}h{}", PLOT.x, axes.at((0, value)).y, PLOT.size.width)} />
-                <text x={(PLOT.x - 10).to_string()} y={(axes.at((0, value)).y + 8).to_string()}
-                    text-anchor="end">{ value }</text>
-            }
-            for value in across {
-                <text x={axes.at((value, 0)).x.to_string()} y={(PLOT.bottom() + 28).to_string()}
-                    text-anchor="middle">{ value }</text>
-            }
-            <text x={PLOT.right().to_string()} y={(PLOT.bottom() + 55).to_string()}
-                text-anchor="end">{ name }</text>
-        </g>
-    }
+    let chart = Chart {
+        label: format!("{title}. The table below contains the same data."),
+        size: SIZE,
+        plot: PLOT,
+        text: 20,
+        range: (0, MOST.into()),
+        marks: SIMULATED
+            .into_iter()
+            .map(u32::from)
+            .filter(|mark| ![2, 3, 5].contains(mark))
+            .collect(),
+        axis_name: Some(across),
+        lines: line_names(curves).into_iter().enumerate().map(line).collect(),
+        marker,
+    };
+    chart.view()
 }
 
 /// Renders the legend, highlighting the run's variant.
-fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
+fn key(curves: &[Curve], convention: Convention, run: &Run, here: Option<&Here>) -> Html {
     let scenario = run.scenario();
     let own = scenario.info().variant_of(&scenario.options).id;
+    let is_ours = |curve: &Curve| are_derived(&Draft::new(curve.protocol, 2), convention);
     html! {
         <ul class="chart-key">
             for curve in curves {
@@ -219,14 +181,14 @@ fn key(curves: &[Curve], run: &Run, here: Option<&Here>) -> Html {
                     <b>{ letter(curve.line) }</b>
                     <span>{ term(of_variant(curve.variant.id), curve.variant.name) }</span>
                     if let Some(expression) = curve.expression {
-                        <span class="expression">{ expression }</span>
+                        <span class="expression">{ expression }{ is_ours(curve).then_some(" (ours)") }</span>
                     } else {
                         <span class="nothing">{ "measured only (no formula)" }</span>
                     }
                 </li>
             }
             <li class="about">
-                { "Lines show the published formulas, and points show simulated failure-free runs. " }
+                { "Lines show the formulas, and points show simulated failure-free runs. We derived those marked “ours”. " }
                 { match here {
                     Some(Here { value: Some(_), .. }) => "The diamond marks this run.",
                     Some(_) => "The formulas do not apply to this run, so the chart marks only its participant count, not its cost.",

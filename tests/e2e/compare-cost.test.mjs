@@ -1,0 +1,87 @@
+// Compare's view of costs, and the switch between the views.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { goTo } from './harness/header.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, fragment, link } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const COST = 'compare.html#/compare?table=cost';
+const DESKTOP = { viewport: { width: 1280, height: 720 } };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+
+/** @type {(page: Page, protocol: string) => import('playwright-core').Locator} */
+const messages = (page, protocol) => page.getByRole('row', { name: protocol }).getByRole('cell').first();
+
+/** @type {(locator: import('playwright-core').Locator, text: string) => Promise<void>} */
+const shows = (locator, text) => eventually(async () => assert.equal(await locator.textContent(), text));
+
+/** @type {(page: Page, name: string, text: string) => Promise<void>} */
+async function enter(page, name, text) {
+  const field = page.getByRole('spinbutton', { name });
+  await field.fill(text);
+  await field.press('Enter');
+}
+
+suite('the costs in Compare', (test) => {
+  for (const [device, options] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
+    test(`give the messages at N = 10 within four actions on a ${device}`, async ({ page, open }) => {
+      await open();
+      // On a phone this is two actions, because the header's entries are in a list.
+      await goTo(page, 'Compare');
+      await link(page, 'Cost').click();
+      await page.getByRole('slider', { name: 'Databases' }).fill('10');
+
+      await shows(messages(page, 'Two-phase commit'), '29 = 3N−1');
+      await shows(messages(page, 'Three-phase commit'), '49 = 5N−1 (ours)');
+      const box = await messages(page, 'Three-phase commit').boundingBox();
+      assert.ok(box.y + box.height <= options.viewport.height, 'both are in view without scrolling');
+      assert.ok(await page.getByRole('main').evaluate((main) => main.scrollWidth <= main.clientWidth));
+      await assertAccessible(page);
+    }, options);
+  }
+
+  test('keep an edited network in the URL, refuse an invalid one, and open a row in Play', async ({ page, open }) => {
+    await open(COST);
+    const time = page.getByRole('definition').first();
+    await shows(time, '163 ms');
+    await page.getByRole('radio', { name: 'One region' }).check();
+    await shows(time, '7 ms');
+    await enter(page, 'ms a hop', '2.5');
+    await shows(time, '13 ms');
+    await enter(page, 'ms a hop', '0');
+    await shows(page.getByRole('alert'), 'For a hop, enter 0.1 to 1000 ms, with at most one decimal place.');
+    assert.equal(await fragment(page), '#/compare?table=cost&n=5&network=region&region=2.5,1');
+
+    await link(page, 'Watch Paxos Commit').click();
+    await page.waitForURL(/#\/play\//);
+    await page.getByRole('button', { name: /^Process p5, / }).first().waitFor();
+    await page.goBack();
+    await shows(time, '13 ms');
+  });
+
+  test('count acknowledgements once a presumption is added, and leave Paxos Commit out', async ({ page, open }) => {
+    await open(COST);
+    const chart = page.getByRole('img', { name: /^Messages, as databases are added/ });
+    await chart.getByText('Paxos Commit').waitFor();
+    await page.getByText('Add a variant').click();
+    await page.getByRole('checkbox', { name: '2PC, presumed abort' }).check();
+    await shows(messages(page, 'Paxos Commit'), 'Not comparable: it is modelled without acknowledgements');
+    await button(page, 'Show an abort').click();
+
+    await page.getByText(/^With 5 databases, presumed abort aborts with 4 fewer messages than 2PC/).waitFor();
+    assert.equal(await chart.getByText('Paxos Commit').count(), 0);
+    await assertAccessible(page);
+  });
+
+  test('are one of four views, which share a switch', async ({ page, open }) => {
+    await open(COST);
+    const views = page.getByRole('navigation', { name: 'Comparisons' });
+    for (const name of ['Side by side', 'Isolation', 'Failures', 'Cost']) {
+      await link(views, name).click();
+      await shows(views.locator('[aria-current]'), name);
+    }
+  });
+});

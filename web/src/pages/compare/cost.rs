@@ -1,0 +1,85 @@
+//! The view of Compare that shows what a commit costs as participants and distance grow.
+
+mod charts;
+mod controls;
+mod counting;
+mod survival;
+mod table;
+
+use yew::prelude::*;
+
+use super::{
+    overview::{self, use_page_title},
+    views::View,
+};
+use crate::{
+    hooks::{
+        use_hash_change::use_hash_change,
+        use_pasted_link::{follow, use_pasted_link},
+        use_theme::use_theme,
+    },
+    platform::page,
+    routes::compare::cost::CostSettings,
+    run::model::commit_cost::{Contender, Growth, Row, headline},
+    widgets::controls::{footer::footer, header::header, help::Help, screens::screens},
+};
+use charts::{GrowthChart, times};
+use controls::Controls;
+
+/// The styles, bundled with this code to keep them out of the first load.
+const STYLE: &str = include_str!("cost.css");
+pub(super) const TITLE: &str = "What does a commit cost?";
+
+/// Renders the table, the charts and their controls.
+#[component]
+pub(super) fn CostView() -> Html {
+    let (theme, on_theme) = use_theme();
+    let state = use_state_eq(|| CostSettings::parse(&page::fragment()));
+    let setter = state.setter();
+    let url = use_hash_change(move |fragment| setter.set(CostSettings::parse(&fragment)));
+    use_pasted_link(follow);
+
+    let settings = *state;
+    let title = if settings.aborts { "What does an abort cost?" } else { TITLE };
+    use_page_title(title);
+
+    let rows = use_memo(settings, |settings| Row::all(*settings));
+    let curves = use_memo(Growth::key(settings), |settings| Growth::all(*settings));
+    let change = Callback::from(move |settings: CostSettings| {
+        url.replace(&settings.to_string());
+        state.set(settings);
+    });
+
+    html! {
+        <div class="app">
+            <style>{ overview::STYLE }{ STYLE }</style>
+            { header(screens("Compare", "2pc-commit"), html! {}, theme, &on_theme) }
+            <main class="overview cost-view" tabindex="-1">
+                <div class="overview-head">
+                    <h2 id="cost-title">{ title }</h2>
+                    <p aria-live="polite">{ headline(settings, &rows) }</p>
+                    { View::Cost.switch() }
+                </div>
+                <Controls {settings} change={change.clone()} />
+                { table::table(settings, &rows, &curves) }
+                <div class="cost-charts">
+                    <GrowthChart participants={settings.participants} rows={rows.clone()} {curves} />
+                    { times(settings, &rows) }
+                </div>
+                { counting::counting(settings, &change) }
+                { footer() }
+            </main>
+            <Help />
+        </div>
+    }
+}
+
+/// Returns the class that gives a variant its protocol's colour.
+fn colour(contender: &Contender) -> &'static str {
+    match contender.variant {
+        "2pc" | "2pc-pa" | "2pc-pc" => "of-2pc",
+        "3pc" => "of-3pc",
+        "paxos-commit" | "faster-paxos-commit" => "of-paxos",
+        _ => "of-saga",
+    }
+}

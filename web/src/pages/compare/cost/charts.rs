@@ -1,0 +1,122 @@
+//! The charts of messages by participants, and of time.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use super::colour;
+use crate::{
+    hooks::use_element_size::use_element_size,
+    routes::compare::cost::{CostSettings, FEWEST, MOST, Time},
+    run::{
+        diagram::{Rect, Size},
+        model::commit_cost::{Cost, Growth, Row},
+    },
+    widgets::panels::cost_chart::lines::{self, Chart, Line, Marker},
+};
+
+const GROWTH: &str = "Messages, as databases are added";
+/// The most participants on the chart while few are selected, so that the lines stay apart.
+const FEW: u32 = 10;
+/// The narrowest chart that has room for the full names.
+const WIDE: i32 = 480;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct GrowthChartProps {
+    pub(super) participants: u8,
+    pub(super) rows: Rc<Vec<Row>>,
+    pub(super) curves: Rc<Vec<Growth>>,
+}
+
+/// Renders the chart at the size of its box, so that its text is never scaled.
+#[component]
+pub(super) fn GrowthChart(props: &GrowthChartProps) -> Html {
+    let area = use_node_ref();
+    let size = use_element_size(&area, || Size { width: 600, height: 220 });
+    let is_wide = size.width >= WIDE;
+    let names = if is_wide { 186 } else { 72 };
+    let plot = Size { width: size.width - 40 - names, height: size.height - 34 };
+
+    let number = u32::from(props.participants);
+    let range = (FEWEST.into(), if number <= FEW { FEW } else { MOST.into() });
+    let is_apart = |edge: &u32| edge.abs_diff(number) * 12 > range.1 - range.0;
+    let line = |curve: &Growth| {
+        let contender = curve.contender;
+        let cost =
+            props.rows.iter().find(|row| row.contender == contender).and_then(|row| row.cost);
+        let points = curve.points.iter().filter(|(size, _)| *size <= range.1);
+        Line {
+            label: html! { if is_wide { { contender.name } } else { { contender.short_name } } },
+            class: Some(colour(contender)),
+            dashes: dashes(curve),
+            values: points.map(|(size, messages)| (*size, Some(*messages))).collect(),
+            dots: cost.map(|cost| (number, cost.counts.messages)).into_iter().collect(),
+        }
+    };
+
+    let chart = Chart {
+        label: format!("{GROWTH}. The table above gives the formula of each line."),
+        size,
+        plot: Rect { x: 40, y: 10, size: plot },
+        text: 14,
+        range,
+        marks: [range.0, range.1].into_iter().filter(is_apart).chain([number]).collect(),
+        axis_name: None,
+        lines: props.curves.iter().map(line).collect(),
+        marker: Some(Marker { number, label: None, value: None }),
+    };
+    html! {
+        <section class="chart" aria-labelledby="cost-growth">
+            <style>{ lines::STYLE }</style>
+            <h3 id="cost-growth">{ GROWTH }</h3>
+            <div ref={area} class="cost-plot">{ chart.view() }</div>
+        </section>
+    }
+}
+
+/// Returns the dash pattern that tells a variant from its protocol, whose colour it has.
+fn dashes(curve: &Growth) -> &'static str {
+    match curve.contender.variant {
+        "2pc-pc" => "2 4",
+        _ if curve.contender.is_optional() => "8 5",
+        _ => "",
+    }
+}
+
+/// Renders a bar for the time of each comparable row.
+pub(super) fn times(settings: CostSettings, rows: &[Row]) -> Html {
+    let costs = || rows.iter().filter_map(|row| Some((row.contender, row.cost?)));
+    let longest = costs().map(|(_, cost)| cost.time).max().unwrap_or(Time(0));
+    let title = if settings.convention().counts_acknowledgements() {
+        "Time until the outcome is known, and acknowledged if required"
+    } else {
+        "Time until the outcome is known"
+    };
+
+    html! {
+        <section aria-labelledby="cost-time">
+            <h3 id="cost-time">{ title }</h3>
+            <dl class="cost-times">
+                for (contender, cost) in costs() {
+                    <div key={contender.variant} class={colour(contender)}>
+                        <dt>{ contender.name }</dt>
+                        <dd>{ bar(cost, settings.latencies().hop, longest) }{ format!("{} ms", cost.time) }</dd>
+                    </div>
+                }
+            </dl>
+            <p class="about">{ "Each block is one hop, and the pale end is disk writes. Simulated, without queues or local work." }</p>
+        </section>
+    }
+}
+
+fn bar(cost: Cost, hop: Time, longest: Time) -> Html {
+    let hops = cost.counts.delays;
+    let travel = (hops * hop.0).min(cost.time.0);
+    let part = |time: u32| format!("--share:calc({time}/{})", longest.0.max(1));
+    html! {
+        <>
+            <span class="cost-hops" style={format!("{};--hops:{}", part(travel), hops.max(1))} />
+            <span class="cost-writes" style={part(cost.time.0 - travel)} />
+        </>
+    }
+}

@@ -1,0 +1,64 @@
+//! The table of costs, with a link to each row's run.
+
+use yew::prelude::*;
+
+use super::{colour, survival::Survival};
+use crate::{
+    routes::{self, compare::cost::CostSettings},
+    run::model::commit_cost::{Cost, Growth, Row},
+    widgets::counters::definition::{Measure, definition},
+};
+
+const MESSAGES: &str = "Messages";
+const HOPS: &str = "Network hops in a row";
+const WRITES: &str = "Synced disk writes, in all";
+const CRASH: &str = "If the coordinator crashes";
+
+pub(super) fn table(settings: CostSettings, rows: &[Row], curves: &[Growth]) -> Html {
+    html! {
+        <div class="cost-table">
+            <table aria-labelledby="cost-title">
+                <thead>
+                    <tr>
+                        <th scope="col">{ "Protocol" }</th>
+                        <th scope="col">{ definition(Measure::Messages, MESSAGES) }</th>
+                        <th scope="col">{ definition(Measure::Hops, HOPS) }</th>
+                        <th scope="col">{ definition(Measure::Writes, WRITES) }</th>
+                        <th scope="col">{ CRASH }</th>
+                        <th scope="col"><span class="visually-hidden">{ "Run" }</span></th>
+                    </tr>
+                </thead>
+                <tbody>{ for rows.iter().map(|shown| row(settings, shown, curves)) }</tbody>
+            </table>
+        </div>
+    }
+}
+
+fn row(settings: CostSettings, row: &Row, curves: &[Growth]) -> Html {
+    let Row { contender, link, cost } = row;
+    let Survival { class, words, detail } = Survival::of(contender.variant);
+    let curve = curves.iter().find(|curve| curve.contender == *contender);
+
+    html! {
+        <tr key={contender.variant}>
+            <th scope="row" class={colour(contender)}>{ contender.name }</th>
+            if let Some(cost) = cost {
+                <td><b>{ cost.counts.messages }</b>{ curve.and_then(|curve| formula(settings, cost, curve)) }</td>
+                <td><b>{ cost.counts.delays }</b></td>
+                <td><b>{ cost.counts.forced_writes }</b></td>
+            } else {
+                <td colspan="3">{ "Not comparable: it is modelled without acknowledgements" }</td>
+            }
+            <td class="cost-crash" data-of={CRASH}><span {class}>{ words }</span>{ " " }{ detail }</td>
+            <td class="cost-watch">
+                <a href={routes::watch(link)} aria-label={format!("Watch {}", contender.name)}>{ "Watch" }</a>
+            </td>
+        </tr>
+    }
+}
+
+fn formula(settings: CostSettings, cost: &Cost, curve: &Growth) -> Option<Html> {
+    let formula = curve.formula((settings.participants.into(), cost.counts.messages))?;
+    let origin = if cost.is_formula_ours { " (ours)" } else { "" };
+    Some(html! { format!(" = {formula}{origin}") })
+}

@@ -1,0 +1,72 @@
+//! The views of Compare, and the switch between them.
+
+use yew::prelude::*;
+
+use super::examples;
+use crate::routes::compare::{
+    self,
+    cost::{CostSettings, is_cost},
+    is_isolation_table, is_overview,
+};
+
+/// The styles, bundled with this code to keep them out of the first load.
+const STYLE: &str = include_str!("views.css");
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum View {
+    Failures,
+    Cost,
+    Isolation,
+    SideBySide,
+}
+
+impl View {
+    const ALL: [Self; 4] = [Self::Failures, Self::Cost, Self::Isolation, Self::SideBySide];
+
+    /// Returns the view that a fragment opens.
+    pub(super) fn of(fragment: &str) -> Self {
+        if is_isolation_table(fragment) {
+            Self::Isolation
+        } else if is_cost(fragment) {
+            Self::Cost
+        } else if is_overview(fragment) {
+            Self::Failures
+        } else {
+            Self::SideBySide
+        }
+    }
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Failures => "Failures",
+            Self::Cost => "Cost",
+            Self::Isolation => "Isolation",
+            Self::SideBySide => "Side by side",
+        }
+    }
+
+    fn url(self) -> String {
+        match self {
+            Self::Failures => compare::overview(),
+            Self::Cost => compare::cost_url(CostSettings::default().participants.into()),
+            Self::Isolation => compare::isolation_table(),
+            Self::SideBySide => examples::first_url(),
+        }
+    }
+
+    /// Renders the switch. This view is not a link, because following it would discard its settings.
+    pub(super) fn switch(self) -> Html {
+        html! {
+            <nav class="view-switch" aria-label="Comparisons">
+                <style>{ STYLE }</style>
+                for view in Self::ALL {
+                    if view == self {
+                        <span aria-current="page">{ view.name() }</span>
+                    } else {
+                        <a href={view.url()}>{ view.name() }</a>
+                    }
+                }
+            </nav>
+        }
+    }
+}

@@ -1,0 +1,195 @@
+//! What a commit or an abort costs in each protocol, measured on simulated runs under one counting convention.
+
+mod growth;
+mod headline;
+#[cfg(test)]
+mod tests;
+
+use coordinator_core::{
+    analysis::{
+        costs::{Counts, MeasuredCosts},
+        formulas,
+    },
+    event::Event,
+    num::bounded,
+    protocol::{Convention, Described, OutcomeStatus, Phase, WorkOutcome},
+    protocols::ProtocolId,
+    scenario::{Draft, Environment, Latency, Link, View},
+    simulate::simulate,
+    trace::Trace,
+};
+
+use crate::routes::compare::cost::{CostSettings, Latencies, OPTIONAL, Time};
+pub(crate) use growth::Growth;
+pub(crate) use headline::headline;
+
+/// The timeout, in hops that each follow a forced write. No process waits that long in a run without faults.
+const TIMEOUT_HOPS: u32 = 5;
+/// The time for which processes may retry without progress, in timeouts.
+const PATIENCE_TIMEOUTS: u32 = 10;
+
+/// A variant that can have a row.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Contender {
+    pub(crate) variant: &'static str,
+    pub(crate) name: &'static str,
+    /// The name on a narrow chart.
+    pub(crate) short_name: &'static str,
+}
+
+impl Contender {
+    /// Returns the variants that the settings show.
+    pub(crate) fn shown(settings: CostSettings) -> impl Iterator<Item = &'static Self> {
+        CONTENDERS.iter().filter(move |row| !row.is_optional() || settings.has(row.variant))
+    }
+
+    pub(crate) fn is_optional(&self) -> bool {
+        OPTIONAL.contains(&self.variant)
+    }
+
+    /// Returns whether the variant sends everything that a convention counts. Paxos Commit is modelled without
+    /// acknowledgements, so a count that includes them would favour it.
+    fn is_comparable(&self, convention: Convention) -> bool {
+        !(convention.counts_acknowledgements() && self.variant.ends_with("paxos-commit"))
+    }
+
+    /// Simulates the run without faults that the settings describe.
+    fn simulate(&self, settings: CostSettings) -> Trace {
+        let (protocol, variant) = ProtocolId::variant(self.variant).expect("it is built in");
+        let mut draft = Draft::new(protocol, settings.participants);
+
+        let described = Described { convention: settings.convention(), colocated: false };
+        draft.options = protocol.info().options_of(variant);
+        (protocol.info().describe)(&mut draft.options, described);
+        draft.environment = environment(settings.latencies());
+        if let Some(vote) = draft.votes.last_mut().filter(|_| settings.aborts) {
+            *vote = WorkOutcome::Refused;
+        }
+
+        simulate(&draft.build().expect("the settings are within a scenario's limits"))
+    }
+}
+
+const fn contender(
+    variant: &'static str,
+    name: &'static str,
+    short_name: &'static str,
+) -> Contender {
+    Contender { variant, name, short_name }
+}
+
+/// The variants, in the order of their rows.
+pub(crate) static CONTENDERS: [Contender; 8] = [
+    contender("2pc", "Two-phase commit", "2PC"),
+    contender("2pc-pa", "2PC, presumed abort", "2PC PA"),
+    contender("2pc-pc", "2PC, presumed commit", "2PC PC"),
+    contender("3pc", "Three-phase commit", "3PC"),
+    contender("paxos-commit", "Paxos Commit", "Paxos"),
+    contender("faster-paxos-commit", "Faster Paxos Commit", "Faster"),
+    contender("saga-orchestrated", "Saga, orchestrated", "Saga"),
+    contender("saga-choreographed", "Saga, choreographed", "Choreo."),
+];
+
+/// The run of one variant.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Row {
+    pub(crate) contender: &'static Contender,
+    /// The run, which Play opens with the same convention.
+    pub(crate) link: Link,
+    /// The costs, unless they are not comparable with those of the other rows.
+    pub(crate) cost: Option<Cost>,
+}
+
+/// The measured costs of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Cost {
+    pub(crate) counts: Counts,
+    /// The time until the last process learns the outcome, or until the last acknowledgement if those count.
+    pub(crate) time: Time,
+    /// Whether the convention's source has no formula for the messages.
+    pub(crate) is_formula_ours: bool,
+}
+
+impl Row {
+    /// Simulates a run for each variant that the settings show.
+    pub(crate) fn all(settings: CostSettings) -> Vec<Self> {
+        Contender::shown(settings).map(|contender| Self::of(contender, settings)).collect()
+    }
+
+    fn of(contender: &'static Contender, settings: CostSettings) -> Self {
+        let convention = settings.convention();
+        let trace = contender.simulate(settings);
+
+        let cost = contender.is_comparable(convention).then(|| Cost {
+            counts: MeasuredCosts::of(&trace, trace.len(), convention).total,
+            time: Time(duration(&trace, convention) * tick(settings.latencies()).0),
+            is_formula_ours: formulas::are_derived(&trace.scenario, convention),
+        });
+        let view = View { convention, ..View::default() };
+        Self { contender, link: Link { view, ..Link::new(trace.scenario) }, cost }
+    }
+}
+
+/// Returns the length of a tick: the longest time that divides both durations.
+fn tick(Latencies { hop, write }: Latencies) -> Time {
+    let (mut divisor, mut rest) = (hop.0, write.0);
+    while rest > 0 {
+        (divisor, rest) = (rest, divisor % rest);
+    }
+    Time(divisor)
+}
+
+/// Returns the timing of a network, with timeouts in proportion to it and no local work.
+fn environment(latencies: Latencies) -> Environment {
+    let tick = tick(latencies).0;
+    let hop = latencies.hop.0 / tick;
+    let write = latencies.write.0 / tick;
+    let timeout = TIMEOUT_HOPS * (hop + write);
+
+    Environment {
+        latency: Latency::Constant(bounded(hop)),
+        force_ticks: bounded(write),
+        work_ticks: 0,
+        timeout_ticks: bounded(timeout),
+        patience_ticks: PATIENCE_TIMEOUTS * timeout,
+        slow: None,
+    }
+}
+
+/// Returns the ticks until the last event that a convention waits for.
+///
+/// A process shows its decision only once the record is written. If the convention does not count that write, the
+/// process learned the outcome when its last message arrived.
+fn duration(trace: &Trace, convention: Convention) -> u32 {
+    let mut learned_at = vec![0; trace.setup.processes.len()];
+    let mut end = 0;
+
+    for step in 0..trace.len() {
+        let now = trace.at(step + 1).0;
+        for event in trace.events_of(step) {
+            match event {
+                Event::Received { process, message } => {
+                    learned_at[process.index()] = now;
+                    let is_ack = trace.messages[message.index()].phase == Phase::Acknowledgement;
+                    if is_ack && convention.counts_acknowledgements() {
+                        end = now;
+                    }
+                }
+                Event::Wrote { process, purpose, forced: true, .. } => {
+                    let leads = trace.setup.processes[process.index()].role.leads();
+                    if convention.counts(*purpose, leads) {
+                        learned_at[process.index()] = now;
+                    }
+                }
+                Event::Changed { process, status, was }
+                    if matches!(status.outcome_status, OutcomeStatus::Decided(_))
+                        && status.outcome_status != *was =>
+                {
+                    end = end.max(learned_at[process.index()]);
+                }
+                _ => {}
+            }
+        }
+    }
+    end
+}

@@ -1,0 +1,145 @@
+use coordinator_core::story::Ending;
+
+use super::*;
+
+const EVERY_VARIANT: [&str; 2] = [
+    "add=faster-paxos-commit,saga-choreographed",
+    "add=2pc-pa,2pc-pc,faster-paxos-commit,saga-choreographed",
+];
+
+fn settings(query: &str) -> CostSettings {
+    CostSettings::parse(&format!("#/compare?table=cost&{query}"))
+}
+
+/// Returns the messages, hops, writes and milliseconds of each row.
+fn table(query: &str) -> Vec<String> {
+    let text = |Cost { counts, time, .. }| {
+        format!("{} {} {} {time}", counts.messages, counts.delays, counts.forced_writes)
+    };
+    Row::all(settings(query)).iter().map(|row| row.cost.map_or_else(|| "-".into(), text)).collect()
+}
+
+/// Checks that each row's link replays to the selected outcome without a timeout, at the cost that the row shows.
+fn check_rows(query: &str) {
+    let settings = settings(query);
+    let Latencies { hop, write } = settings.latencies();
+    let ending = if settings.aborts { Ending::Aborted } else { Ending::Committed };
+
+    for Row { contender, link, cost } in Row::all(settings) {
+        let which = format!("{} with {query}", contender.variant);
+        let link = Link::parse(&link.address()).expect("the link is valid");
+        let trace = simulate(&link.scenario);
+        assert_eq!(Ending::of_run(&trace), ending, "{which}");
+        assert!(
+            !trace.events.iter().any(|event| matches!(event, Event::TimedOut { .. })),
+            "{which}"
+        );
+
+        let Some(Cost { counts, time, .. }) = cost else { continue };
+        assert_eq!(
+            MeasuredCosts::of(&trace, trace.len(), link.view.convention).total,
+            counts,
+            "{which}"
+        );
+
+        // In an abort, the chain of messages and the chain of writes can differ, and a NO vote can wait for a record
+        // that Gray and Lamport do not count.
+        let travel = counts.delays * hop.0;
+        let both = travel + counts.write_delays * write.0;
+        let range = if settings.aborts { travel..=both + write.0 } else { both..=both };
+        assert!(range.contains(&time.0), "{which}: {time} ms, {counts:?}");
+    }
+}
+
+fn check_network(network: &str) {
+    for size in [2, 32] {
+        for outcome in ["commit", "abort"] {
+            for variants in EVERY_VARIANT {
+                check_rows(&format!("n={size}&outcome={outcome}&{variants}&{network}"));
+            }
+        }
+    }
+}
+
+#[test]
+fn every_row_has_its_outcome_on_each_network() {
+    for network in ["centre", "region", "regions"] {
+        check_network(&format!("network={network}"));
+    }
+}
+
+#[test]
+fn every_row_has_its_outcome_with_extreme_latencies() {
+    for latencies in ["0.1,0", "0.1,100", "100,0.1", "0.1,1000", "1000,0", "1000,999"] {
+        check_network(&format!("regions={latencies}"));
+    }
+}
+
+#[test]
+fn the_default_counts_as_gray_and_lamport_do() {
+    assert_eq!(table(""), ["14 4 6 163", "24 6 11 244", "20 5 7 203", "10 10 11 411"]);
+    assert_eq!(table("network=centre")[0], "14 4 6 3.8");
+}
+
+#[test]
+fn a_presumption_counts_acknowledgements_and_leaves_paxos_commit_out() {
+    let query = "add=2pc-pc,faster-paxos-commit";
+    assert_eq!(
+        table(query),
+        ["20 4 11 163", "15 3 7 123", "30 6 16 244", "-", "-", "10 10 11 411"]
+    );
+
+    let curves = Growth::all(Growth::key(settings(query)));
+    let drawn: Vec<_> = curves.iter().map(|curve| curve.contender.variant).collect();
+    assert_eq!(drawn, ["2pc", "2pc-pc", "3pc", "saga-orchestrated"]);
+}
+
+#[test]
+fn formulas_fit_the_runs_and_say_whose_they_are() {
+    let formulas = |query| -> Vec<String> {
+        let settings = settings(query);
+        let costs = Row::all(settings).into_iter().filter_map(|row| row.cost);
+        let text = |(curve, cost): (&Growth, Cost)| {
+            let formula = curve.formula((settings.participants.into(), cost.counts.messages));
+            formula.expect("it is linear") + if cost.is_formula_ours { " ours" } else { "" }
+        };
+        Growth::all(Growth::key(settings)).iter().zip(costs).map(text).collect()
+    };
+    assert_eq!(formulas("n=7"), ["3N−1", "5N−1 ours", "4N", "2N ours"]);
+    assert_eq!(formulas("n=7&count=rstar"), ["4N", "6N ours", "2N ours"]);
+    assert_eq!(formulas("n=7&outcome=abort&add=2pc-pa")[..2], ["4N−2 ours", "3N−1 ours"]);
+}
+
+#[test]
+fn a_formula_that_misses_a_run_is_not_shown() {
+    let points = [2, 5, 10, 20, 32].map(|size| (size, size + 1));
+    let curve = Growth { contender: &CONTENDERS[0], points };
+    assert_eq!(curve.formula((3, 4)).as_deref(), Some("N+1"));
+    assert_eq!(curve.formula((3, 5)), None);
+}
+
+#[test]
+fn the_headline_names_only_comparable_rows() {
+    for (query, expected) in [
+        (
+            "",
+            "Paxos Commit survives a coordinator crash for 6 more messages and 40 ms more than 2PC",
+        ),
+        ("count=rstar", "3PC commits with 10 more messages than 2PC, and 81 ms later"),
+        ("add=2pc-pa", "presumed abort commits with as many messages as 2PC, and in the same time"),
+        (
+            "add=2pc-pa,2pc-pc",
+            "presumed commit commits with 5 fewer messages than 2PC, and 40 ms sooner",
+        ),
+        (
+            "add=2pc-pa,2pc-pc&outcome=abort",
+            "presumed abort aborts with 4 fewer messages than 2PC, and 42 ms sooner",
+        ),
+    ] {
+        let settings = settings(query);
+        assert_eq!(
+            headline(settings, &Row::all(settings)),
+            format!("With 5 databases, {expected}.")
+        );
+    }
+}
