@@ -89,13 +89,13 @@ impl References<'_> {
     }
 
     /// Returns the URL that compares a run with other runs or variants. An empty list leads to Compare's overview, and
-    /// `isolation` to its table of levels.
+    /// `isolation` and `cost` to those views.
     fn compare(&self, list: &str) -> Result<String, String> {
         if list.is_empty() {
             return Ok(format!("{TO_ROOT}compare.html#/compare"));
         }
-        if list == "isolation" {
-            return Ok(format!("{TO_ROOT}compare.html#/compare?table=isolation"));
+        if matches!(list, "isolation" | "cost") {
+            return Ok(format!("{TO_ROOT}compare.html#/compare?table={list}"));
         }
         for (place, name) in list.split(',').enumerate() {
             if place == 0 || ProtocolId::variant(name).is_none() {
