@@ -5,7 +5,7 @@ import { MOTION } from './harness/clock.mjs';
 import { closeShare, compareRun, downloadAs, openShare } from './harness/header.mjs';
 import { tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { addressAfter, button, card, cardsShow, fragment, link, menu, menuTakesKeys, showPanel, tapThrough } from './harness/play.mjs';
+import { addressAfter, button, card, cardsShow, fragment, link, menu, menuTakesKeys, showPanel, showSteps, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const CRASH = 'compare.html#/compare/2pc-coordinator-crash,3pc,paxos-commit';
@@ -32,6 +32,7 @@ suite('runs beside each other', (test) => {
     await open(CALM);
     const messages = () => page.locator('.pane .live-counters > :first-child dd b').allTextContents();
     assert.deepEqual(await messages(), ['0', '0']);
+    assert.equal(await page.getByRole('button', { name: /^Next / }).count(), 1, 'one pair of arrows');
     await page.keyboard.press('End');
     await eventually(async () => assert.equal((await messages())[0], '12'));
     assert.ok(Number((await messages())[1]) > 12);
@@ -221,8 +222,8 @@ suite('runs beside each other', (test) => {
     await closeShare(page);
     await page.evaluate((html) => { document.body.innerHTML = html; }, snippet);
     const there = page.frameLocator('iframe');
-    await there.getByRole('button', { name: 'Next beat' }).press('Shift+ArrowRight');
-    assert.equal(await there.getByRole('button', { name: /^Next / }).count(), 1, 'one pair of arrows');
+    await showSteps(there);
+    await there.getByRole('button', { name: 'Next step' }).click();
     await eventually(async () => assert.equal(await there.getByRole('slider').inputValue(), '4'));
     await there.getByRole('button', { name: /^Process p1, / }).first().click();
     assert.equal(await there.getByRole('menu').count(), 0);

@@ -18,7 +18,7 @@ use crate::{
         header::header,
         icon::{Icon, IconButton},
         screens::screens,
-        transport::buttons,
+        transport::{buttons, stepper},
     },
 };
 
@@ -48,13 +48,13 @@ pub(super) fn top_bar(
     header(screens("Compare", &code), tools, theme, on_theme)
 }
 
-/// Renders the shared playback bar, with `more` at its end. Its arrows move by beats, and its slider by single steps.
+/// Renders the shared playback bar, with `more` at its end.
 pub(super) fn transport(state: &State, in_all: &Dispatch, more: Html) -> Html {
     let ends = (state.row == 0, state.row == state.end());
     html! {
         <footer class="transport" aria-label="Playback">
             <div class="transport-row">{ buttons(state.playing, ends, in_all) }{ slider(state, in_all) }</div>
-            <div class="steps"><span class="shared-tick">{ format!("tick {}", state.at().0) }</span>{ more }</div>
+            <div class="steps">{ stepper(format!("tick {}", state.at().0), ends, in_all) }{ more }</div>
         </footer>
     }
 }
