@@ -152,8 +152,7 @@ suite('the panels', (test) => {
     assert.ok(await protocol.evaluate((it) => it === document.activeElement), 'the focus stays');
     assert.equal(await page.locator('.fault').count(), 1);
     await family(page, 'Saga').click();
-    await page.getByLabel('Variant', { exact: true }).selectOption('Choreographed');
-    await page.locator('.notice').getByText(/^1 fault from the previous run is left out/).waitFor();
+    await page.locator('.notice').getByText(/^Left out, .*: crash Checkout/).waitFor();
     await button(page, 'Undo').click();
     await eventually(async () => assert.equal(await page.locator('.fault').count(), 1));
     await page.getByRole('button', { name: /^Remove: / }).click();

@@ -66,7 +66,7 @@ suite('the row that chooses the system', (test) => {
     await open('#/play/2pc-participant-crash');
     await page.getByLabel('Participants').fill('1');
     await page.keyboard.press('Enter');
-    await page.locator('.notice').getByText(/left out: crash Payment/).waitFor();
+    await page.locator('.notice').getByText(/^Left out, .*: crash Payment; recover Payment/).waitFor();
     assert.equal(await faultChips(page).count(), 0);
 
     await button(page, 'Undo').click();
@@ -97,7 +97,7 @@ suite('the stage', (test) => {
   test('has a chip that jumps to its fault, and one click removes the fault with its repair', async ({ page, open }) => {
     await open('#/play/2pc-participant-crash@0');
     await button(page, 'Payment crashes').click();
-    await cardsShow(page, 'Down', ['p2']);
+    await cardsShow(page, 'Crashed', ['p2']);
 
     await button(page, 'Remove “Payment crashes”').click();
     await eventually(async () => assert.equal(await faultChips(page).count(), 0));

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     protocol::Decision,
-    story::{Alternatives, Cause, Ending, Explanation, Fix},
+    story::{Alternatives, Cause, Ending, Explanation, Fix, Safeguard},
 };
 use yew::prelude::*;
 
@@ -117,6 +117,14 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
         // The fix for a store without locks is one of the alternatives.
         _ => ((*fix).as_ref().filter(|_| alternatives.is_none()), None),
     };
+
+    // Without a mistake that would break the run, its own events may still show what saved it.
+    let observed = use_memo(run.clone(), |run| Safeguard::observed(&run.trace));
+    let is_observed = *offer == Offer::Everything && search == Search::Ended(None);
+    let saved = safeguard
+        .map(|found| &found.sentence)
+        .or_else(|| (*observed).as_ref().filter(|_| is_observed));
+
     let explanation = run.explanation();
     let Look { class, word, .. } = Look::of_run(run);
     let word = explanation.anomaly.clone().unwrap_or_else(|| labels::capitalized(word));
@@ -135,10 +143,10 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
             for aside in asides { <p class="about">{ &aside.sentence }</p> }
             if let Some(fix) = fix {
                 { fix_section(props, fix, &terms) }
-            } else if let Some(safeguard) = safeguard {
+            } else if let Some(saved) = &saved {
                 <div class="conclusion-fix">
                     <b>{ "What saved it" }</b>
-                    <p class="conclusion-safeguard">{ terms.explained(&safeguard.sentence) }</p>
+                    <p class="conclusion-safeguard">{ terms.explained(saved) }</p>
                 </div>
             }
             if let Some(all) = &*alternatives {
@@ -158,7 +166,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
             <style>{ STYLE }</style>
             if *folded {
                 <details>
-                    <summary>{ tag }{ " " }<b>{ &explanation.outcome }</b>{ " " }<u>{ "Why?" }</u></summary>
+                    <summary>{ tag }{ " " }<b>{ with_whole_amounts(&explanation.outcome) }</b>{ " " }<u>{ "Why?" }</u></summary>
                     { reasons }
                 </details>
             } else {
@@ -226,7 +234,7 @@ fn Outcome(OutcomeProps { run }: &OutcomeProps) -> Html {
     let (explanation, fix) = (run.explanation(), use_fix(run, true));
     html! {
         <>
-            <p class={classes!("tag", "ending", Look::of(run, explanation.result).class)}>{ &explanation.outcome }</p>
+            <p class={classes!("tag", "ending", Look::of_run(run).class)}>{ with_whole_amounts(&explanation.outcome) }</p>
             if let Some(fix) = (*fix).as_ref().filter(|it| it.variant().is_none()) {
                 <style>{ STYLE }</style>
                 { rules(fix.wrong.clone().into(), fix.right.clone().into()) }

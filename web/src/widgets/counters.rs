@@ -82,6 +82,7 @@ pub(crate) fn StageCounters(
         Some(Totals::of(&((*acts)?.without_faults)(run.scenario())?, *convention))
     });
     let fault_free = (*fault_free).as_ref();
+    let has_retries = now.retries > 0;
     let retries = labels::count(now.retries as usize, "retry", "retries");
 
     let counter = |measure,
@@ -95,7 +96,7 @@ pub(crate) fn StageCounters(
                 <Definition {measure} label={if now == Some(1) { one } else { many }}>
                     { lazy(Lazy::Convention(at.run.clone(), *convention)) }
                 </Definition>
-                if is_messages && totals.retries > 0 {
+                if is_messages && has_retries {
                     <span class="retries">{ " + " }{ definition(Measure::Retries, &retries) }</span>
                 }
                 <small>{ usual.map(without_faults) }</small>
@@ -121,6 +122,8 @@ fn number(value: Option<u32>) -> String {
 }
 
 fn without_faults(Total { value, formula }: &Total) -> String {
-    let formula = formula.map(|formula| format!("{formula} = ")).unwrap_or_default();
+    // The formulas of sagas call the number of steps `n`, which is the N above the picture.
+    let formula =
+        formula.map(|formula| format!("{} = ", formula.replace('n', "N"))).unwrap_or_default();
     format!("Without faults: {formula}{value}")
 }

@@ -120,7 +120,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
         <>
             <style>{ STYLE }</style>
             { choices(run, moving.is_some(), choice, &on_choose) }
-            <p class="crash-hint">{ "Tap the bar to choose when" }</p>
+            <p class="crash-hint">{ "Tap to choose when" }</p>
             { match result {
                 Some(Ok(map)) => html! { <Bar run={query.run} moved={query.moved} {map} {marked} {on_play} /> },
                 Some(Err(why)) => placeholder(Some(&why)),

@@ -13,7 +13,7 @@ use coordinator_core::{
     event::Event,
     fault::Nature,
     protocol::{
-        OutcomeStatus, Phase, ProcessId, ProtocolFamily, Workload,
+        OutcomeStatus, Phase, ProcessId, ProtocolFamily, WorkOutcome, Workload,
         workload::{Key, Statement},
     },
     scenario::{Entry, Fault, Scenario, entry, origin_of},
@@ -22,7 +22,7 @@ use coordinator_core::{
 };
 
 use super::{
-    headline::{first_fault, in_display_words, setting},
+    headline::{first_fault, in_display_words, participants, setting},
     labels,
     run::Run,
     words::listed,
@@ -41,7 +41,7 @@ pub(super) struct Subject {
 }
 
 impl Subject {
-    /// Returns the subject of a run. Returns `None` if the run already has a name, or has neither faults nor a script.
+    /// Returns the subject of a run. Returns `None` if the run already has a name, or only its votes set it apart.
     pub(super) fn of(run: &Run) -> Option<Self> {
         if run.entry.is_some() || run.is_design() || !run.scenario().notes.title.is_empty() {
             return None;
@@ -50,10 +50,13 @@ impl Subject {
         Self::at_another_level(run).or_else(|| Self::of_fix(run)).or_else(|| Self::described(run))
     }
 
-    /// Describes a run by its script or its first fault.
+    /// Describes a run by its script, its first fault or its system.
     fn described(run: &Run) -> Option<Self> {
         let fault = || first_fault(run).map(|beat| fault_title(run, beat));
-        let title = script_title(run).or_else(fault).or_else(|| transactions(run))?;
+        let title = script_title(run)
+            .or_else(fault)
+            .or_else(|| transactions(run))
+            .or_else(|| system(run))?;
         let about = format!("{}, {}", setting(run), narrate::faults(&run.trace));
 
         // A store's participants are its shards, but a reader would count its clients.
@@ -137,6 +140,14 @@ fn transactions(run: &Run) -> Option<String> {
     let keys =
         if keys.len() > MAX_KEYS { format!("{} keys", keys.len()) } else { listed(&keys, "and") };
     Some(format!("{count} on {keys}"))
+}
+
+/// Names the built-in protocol and the size of a run in which every participant agrees.
+fn system(run: &Run) -> Option<String> {
+    let scenario = run.scenario();
+    let is_plain = scenario.user_program().is_none()
+        && scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done);
+    is_plain.then(|| format!("{}, with {}", scenario.info().name, participants(run)))
 }
 
 /// Describes a fault. A coordinator's crash also gets its moment, which compares it across commit protocols.

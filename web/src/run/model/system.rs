@@ -3,7 +3,7 @@
 use coordinator_core::{
     protocol::{Level, Variant, WorkOutcome},
     protocols::ProtocolId,
-    scenario::{Draft, Scenario, entry},
+    scenario::{Draft, Fault, Scenario, entry},
     simulate::{Edited, at_level, edited},
 };
 
@@ -168,10 +168,20 @@ pub(crate) fn changed(run: &Run, change: Change) -> Option<Edited> {
         Change::Variant(id) => in_variant(scenario, id)?,
         Change::Participants(count) => {
             let resize = |draft: &mut Draft| draft.votes.resize(count.into(), WorkOutcome::Done);
-            return Some(edited(scenario, resize));
+            return Some(without_idle_heals(edited(scenario, resize)));
         }
     };
-    Some(edited(scenario, |draft| *draft = Draft { notes: scenario.notes.clone(), ..target }))
+    let replace = |draft: &mut Draft| *draft = Draft { notes: scenario.notes.clone(), ..target };
+    Some(without_idle_heals(edited(scenario, replace)))
+}
+
+/// Drops the heals of a run that has lost all its partitions. A heal names no process, so every edit keeps it.
+fn without_idle_heals(mut edited: Edited) -> Edited {
+    let all = &mut edited.draft.interventions;
+    if !all.iter().any(|kept| matches!(kept.fault, Fault::Cut { .. })) {
+        all.retain(|kept| kept.fault != Fault::Heal);
+    }
+    edited
 }
 
 /// Converts a run to a variant with that variant's own options, so that it costs the same however it was reached.
@@ -182,10 +192,7 @@ fn in_variant(scenario: &Scenario, id: &str) -> Option<Draft> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
-        scenario::{Fault, LIBRARY},
-        story::Ending,
-    };
+    use coordinator_core::{scenario::LIBRARY, story::Ending};
 
     use super::*;
 
@@ -261,6 +268,12 @@ mod tests {
             let new = after(&run, change).scenario().draft();
             assert_eq!((new.notes, new.environment), (draft.notes.clone(), draft.environment));
         }
+    }
+
+    #[test]
+    fn a_heal_leaves_with_its_partition() {
+        let saga = after(&library("2pc-partition"), Change::Family(Family::Saga));
+        assert!(saga.scenario().is_undisturbed());
     }
 
     #[test]

@@ -85,15 +85,16 @@ impl State {
             return;
         }
         let at_end = self.cursor == self.run.end() && self.cursor > 0;
-        let before = self.run.scenario().clone();
+        let old = self.run.clone();
+        let before = old.scenario();
         self.remember();
         self.show(scenario, if at_end { u32::MAX } else { self.cursor });
         // Another protocol starts a new check: the votes were chosen for the previous one.
         self.settings.budget.all_votes |= scenario.protocol != before.protocol;
-        if !scenario.plays_as(&before) {
+        if !scenario.plays_as(before) {
             self.by_hand = Rc::default();
         }
-        self.notice = without_effect(&before, &self.run, left_out);
+        self.notice = without_effect(&old, &self.run, left_out);
     }
 
     fn intervene(&mut self, trigger: Trigger, fault: Fault) {
@@ -129,7 +130,7 @@ impl State {
         let cursor = if now { step + 1 } else { self.cursor };
         let planned = format!("Scheduled for step {} ({what}).", step + 1);
         self.fork(run, cursor);
-        let without_effect = without_effect(&scenario, &self.run, &[]);
+        let without_effect = without_effect(&self.run, &self.run, &[]);
         if without_effect.is_some() {
             self.notice = without_effect;
         } else if !now {

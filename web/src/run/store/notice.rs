@@ -4,11 +4,14 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
-    scenario::{LeftOut, Link, Scenario, entry_of},
+    scenario::{LeftOut, Link},
 };
 
 use super::State;
 use crate::run::model::run::Run;
+
+/// The maximum number of dropped faults that a notice names.
+const MAX_NAMED: usize = 4;
 
 /// A message about the last action.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,16 +74,34 @@ impl State {
 
 /// Describes the faults and transactions that an edit dropped, and the faults that have no effect. Returns `None` if
 /// there are none.
-pub(super) fn without_effect(before: &Scenario, run: &Run, left_out: &[LeftOut]) -> Option<Notice> {
+pub(super) fn without_effect(old: &Run, run: &Run, left_out: &[LeftOut]) -> Option<Notice> {
+    let before = old.scenario();
     let has_lost_script = before.info().script.is_some()
         && run.scenario().info().script.is_none()
-        && entry_of(before).is_none();
+        && old.entry.is_none();
     let script = has_lost_script.then(|| "The store’s transactions are left out.".to_owned());
 
-    let left: Vec<_> =
-        script.into_iter().chain(narrate::left_out(before, run.scenario(), left_out)).collect();
+    let left: Vec<_> = script.into_iter().chain(dropped(old, run, left_out)).collect();
     let left =
         (!left.is_empty()).then(|| left.join(" ") + " Use Undo to restore the previous run.");
     let words: Vec<String> = left.into_iter().chain(narrate::without_effect(&run.trace)).collect();
     (!words.is_empty()).then(|| Notice::that_stays(words.join(" ")))
+}
+
+/// Names the interventions that an edit dropped, as the picture of the old run names them.
+fn dropped(old: &Run, run: &Run, left_out: &[LeftOut]) -> Option<String> {
+    // The author of a program needs the reason, such as a timer that no longer exists.
+    if run.scenario().user_program().is_some() {
+        return narrate::left_out(old.scenario(), run.scenario(), left_out);
+    }
+
+    let name = |dropped: &LeftOut| {
+        narrate::fault(&old.trace.setup, old.scenario().info(), &dropped.intervention.fault)
+    };
+    let mut names: Vec<_> = left_out.iter().take(MAX_NAMED).map(name).collect();
+    if left_out.len() > MAX_NAMED {
+        names.push(format!("{} more", left_out.len() - MAX_NAMED));
+    }
+    (!names.is_empty())
+        .then(|| format!("Left out, for lack of a counterpart in this run: {}.", names.join("; ")))
 }

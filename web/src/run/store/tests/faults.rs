@@ -15,9 +15,7 @@ fn another_protocol_says_which_faults_it_has_no_place_for() {
     let left = after(state.clone(), [carry("saga-choreographed")]);
     assert!(
         said(&left).is_some_and(|words| {
-            words.starts_with(
-            "1 fault from the previous run is left out: crash C (Saga, choreographed has no process C).",
-        )
+            words.starts_with("Left out, for lack of a counterpart in this run: crash Checkout.")
         }),
         "{:?}",
         said(&left)
