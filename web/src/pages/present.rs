@@ -40,7 +40,7 @@ pub fn Present(props: &PresentProps) -> Html {
                         selection={state.selection} whole=true dispatch={Dispatch::Pane(Callback::noop())} />
                 </div>
             </div>
-            <div class={classes!("present-caption", anomaly.is_some().then_some("has-anomaly"))} role="status">
+            <div class="present-caption" role="status">
                 { summary(&at) }
                 { anomaly.clone().unwrap_or_else(|| caption(&at, state.playing)) }
                 if is_over {
