@@ -10,11 +10,13 @@ use crate::{
 
 /// Returns whether the formulas for a run were derived for Coordinator, rather than taken from the convention's source.
 ///
-/// The sources give totals for a commit in 2PC, Paxos Commit and, in the book by Bernstein et al., 3PC. The other
-/// formulas apply their counting rules to further protocols and votes.
+/// The sources give figures for a commit in 2PC and Paxos Commit. R* adds the presumptions, and Bernstein et al. add
+/// 3PC. The other formulas apply their counting rules to further protocols and votes.
 pub fn are_derived(run: &Draft, convention: Convention) -> bool {
+    let has_presumption =
+        run.info().option("presumption").is_some_and(|place| run.options.get(place) != 0);
     let is_covered = match run.info().id {
-        "2pc" => true,
+        "2pc" => convention == Convention::RStar || !has_presumption,
         "3pc" => convention == Convention::Bernstein,
         "paxos-commit" => convention == Convention::GrayLamport,
         _ => false,

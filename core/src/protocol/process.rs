@@ -118,7 +118,9 @@ impl Setup {
         if self.timestamp_service() == Some(id) {
             return "timestamp service";
         }
-        let name = |role| if self.is_order_log(role) { "order log" } else { role.name() };
+        let name = |role| {
+            if self.is_shop() && self.is_order_log(role) { "order log" } else { role.name() }
+        };
         self.processes.get(id.index()).map_or("", |process| name(process.role))
     }
 

@@ -90,7 +90,7 @@ impl Setup {
     /// Returns whether the shop calls a process with this role its order log: it is a bus that passes no events on, and
     /// only records the ending. A user's program may use its bus in either way.
     pub(super) fn is_order_log(&self, role: Role) -> bool {
-        role == Role::Bus && self.is_shop() && self.is_built_in() && self.options.get(DELIVERY) == 0
+        role == Role::Bus && self.is_built_in() && self.options.get(DELIVERY) == 0
     }
 
     /// Returns the display name of a store's client, shard or timestamp service.

@@ -57,7 +57,17 @@ fn majority(trace: &Trace) -> Option<String> {
         })?;
 
     let then = trace.snapshot(step);
+    let has_confirmed = |id: ProcessId| {
+        trace.messages.iter().any(|sent| {
+            let has_arrived = matches!(sent.fate, Fate::Received(at) if at <= step);
+            (sent.from, sent.to) == (id, learner) && has_arrived && is_confirmation(sent)
+        })
+    };
     let is_away = |id: &ProcessId| {
+        // An acceptor that fails after its confirmation has left is still one of the majority.
+        if has_confirmed(*id) {
+            return false;
+        }
         let is_linked = then.connected(learner, *id) && then.connected(*id, learner);
         !then.processes[id.index()].up || !(is_linked || setup.share_host(learner, *id))
     };

@@ -9,9 +9,9 @@ const POINT_TO_POINT: &str = "Only events are counted, not their transport-level
 Sending events through a bus would add one message for every event except the last.";
 const PUBLISHED: &str = "Each event counts as one message to the bus and one to its subscriber, except the last event, which has no subscriber. Transport-level acknowledgements are not counted.";
 
-const FAN_OUT: &str = "If step k fails, the published formula counts only the first k events. This run sends more: \
-    the failure goes to the bus and to each of the k−1 earlier services, and each of those reports its compensation \
-    to the bus. Transport-level acknowledgements are not counted.";
+const FAN_OUT: &str = "If step k fails, the usual formula counts only the first k events. This run sends more: \
+    the failure goes to the process that records the ending and to each of the k−1 earlier services, and each of \
+    those reports its compensation to that process. Transport-level acknowledgements are not counted.";
 
 /// Returns the formulas that apply to a case.
 pub(super) fn costs(case: &Case) -> Costs {
