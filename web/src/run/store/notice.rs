@@ -8,7 +8,7 @@ use coordinator_core::{
 };
 
 use super::State;
-use crate::run::model::run::Run;
+use crate::run::model::{labels, run::Run};
 
 /// The maximum number of dropped faults that a notice names.
 const MAX_NAMED: usize = 4;
@@ -102,6 +102,6 @@ fn dropped(old: &Run, run: &Run, left_out: &[LeftOut]) -> Option<String> {
     if left_out.len() > MAX_NAMED {
         names.push(format!("{} more", left_out.len() - MAX_NAMED));
     }
-    (!names.is_empty())
-        .then(|| format!("Left out, for lack of a counterpart in this run: {}.", names.join("; ")))
+    let list = labels::with_display_names(&old.trace.setup, &names.join("; "));
+    (!names.is_empty()).then(|| format!("Left out, for lack of a counterpart in this run: {list}."))
 }

@@ -44,7 +44,8 @@ pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) 
                 if !is_as_play {
                     { "By default, Play also counts acknowledgements and each database’s record of the outcome, so its numbers can be higher. " }
                 }
-                { "We derived the formulas marked “ours”; the others are published." }
+                { "A saga counts its commands and replies, or its events without receipts. " }
+                { "We derived the formulas marked “ours”; the others follow from the papers’ figures." }
             </p>
         </div>
     }

@@ -262,6 +262,7 @@ impl<'a> Service<'a> {
         let is_harmed = |harm: &Consequence| harm.process == self.id && harm.property != "ISO";
         let is_only_suspect = self.at.consequences().iter().any(is_harmed)
             && (done, undone) != (0, 0)
+            && self.steps().filter(|(_, step)| counts(step) != (0, 0)).count() == 1
             && !self.steps().any(|(saga, step)| self.is_wrong(saga, step));
 
         match () {

@@ -167,7 +167,9 @@ impl Shard<'_> {
         let history = &self.facts.history;
         let [first, second] = history.workload.checked_total()?.map(|key| history.row(key));
         let rows = [first?, second?];
-        let is_shown = rows.iter().any(|row| row.shard == self.id)
+        // Among further keys, “both” would not say which.
+        let is_shown = history.workload.keys().len() == rows.len()
+            && rows.iter().any(|row| row.shard == self.id)
             && rows.iter().all(|row| self.facts.is_settled(row));
 
         let total = rows[0].current().value?.checked_add(rows[1].current().value?);

@@ -21,6 +21,18 @@ const SYNTAX: [(&str, &str); 5] = [
     ("order: T1 T2 T1", "Says whose statement runs next. A commit takes a turn too."),
 ];
 
+const NOT_SQL: &str =
+    "a script is not SQL: write each transaction on a line, as in T1: r(cash) w(cash = cash + 10)";
+
+fn looks_like_sql(text: &str) -> bool {
+    let is_keyword = |word: &str| {
+        ["BEGIN", "DELETE", "INSERT", "SELECT", "UPDATE"]
+            .iter()
+            .any(|keyword| word.eq_ignore_ascii_case(keyword))
+    };
+    text.lines().filter_map(|line| line.trim_start().split([' ', ';']).next()).any(is_keyword)
+}
+
 /// Renders the script editor, if the protocol runs a script.
 pub(super) fn script(props: &Choices) -> Html {
     let scenario = props.run.scenario();
@@ -33,6 +45,7 @@ pub(super) fn script(props: &Choices) -> Html {
         control: "script".into(),
         edited: match run.scenario().draft().with_script(&text) {
             Ok(scripted) => Ok(edited(run.scenario(), |draft| *draft = scripted)),
+            Err(_) if looks_like_sql(&text) => Err(NOT_SQL.into()),
             Err(error) => Err(error.to_string()),
         },
         typed: Some(text.into()),
@@ -58,5 +71,16 @@ pub(super) fn script(props: &Choices) -> Html {
                 </details>
             }
         </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sql_is_told_from_a_script() {
+        assert!(looks_like_sql("begin;\nUPDATE accounts SET cash = 1;"));
+        assert!(!looks_like_sql("updates = 1\nT1: r(updates for update)"));
     }
 }
