@@ -103,7 +103,7 @@ fn chip(run: &Run, place: usize, dispatch: &Dispatch) -> Html {
 fn label(run: &Run, fault: &Fault) -> String {
     let setup = &run.trace.setup;
     let message = |named: &MessageRef| match run.trace.message(*named) {
-        Some(id) => setup.message_label(&run.trace.messages[id.index()].name).to_string(),
+        Some(id) => labels::capitalized(&setup.message_label(&run.trace.messages[id.index()].name)),
         None => "Message".into(),
     };
 

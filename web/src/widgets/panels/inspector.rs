@@ -97,6 +97,7 @@ fn SettingsTitle(SettingsTitleProps { chosen, dispatch }: &SettingsTitleProps) -
         let has_focus =
             |selector| focus::active().is_some_and(|active| active.matches(selector) == Ok(true));
         if let Some((_, target)) = OPENERS.into_iter().find(|(opener, _)| has_focus(opener)) {
+            focus::show_first(".inspector");
             focus::give_first(target);
         }
     });
