@@ -79,10 +79,7 @@ impl AtCursor {
         self.messages.get_or_init(|| {
             let (all, start) =
                 (&self.run.trace.messages, self.beat().map_or(0, |it| it.first_step - 1));
-            // The last frame of a store or of acceptors is about their data, which delivered messages would crowd.
-            let setup = &self.run.trace.setup;
-            let shows_data = Level::of(setup).is_some() || !setup.acceptors().is_empty();
-            let is_result = self.cursor == self.run.trace.len() && shows_data;
+            let is_result = shows_result(&self.run, self.cursor);
             let (mut shown, mut ended) = (Vec::new(), Vec::new());
             for (id, it) in (0..).zip(all).take_while(|(_, it)| it.sent_in < self.cursor) {
                 let Some(end) = it.fate.step().filter(|end| *end < self.cursor) else {
@@ -159,4 +156,11 @@ impl AtCursor {
     pub fn blocked(&self) -> ProcessSet {
         self.run.trace.blocked_at(self.cursor)
     }
+}
+
+/// Returns whether a cursor is the last frame of a store or of acceptors. That frame is about their data, so it omits the
+/// delivered messages.
+pub(crate) fn shows_result(run: &Run, cursor: u32) -> bool {
+    let setup = &run.trace.setup;
+    cursor == run.end() && (Level::of(setup).is_some() || !setup.acceptors().is_empty())
 }

@@ -11,7 +11,7 @@ use super::{
     of_button::or_setup,
 };
 use crate::run::{
-    model::at_cursor::AtCursor,
+    model::at_cursor::{AtCursor, shows_result},
     store::{Action, MessageFault},
 };
 
@@ -62,10 +62,12 @@ impl<'a> Breakable<'a> {
         self.later.iter().find_map(|id| self.frame_of(*id))
     }
 
-    /// Returns the frame in which a message is sent. A frame leaves out the receipts that have arrived.
+    /// Returns the frame in which a message is sent, or its step if that frame omits it. A frame leaves out the receipts that have arrived.
     fn frame_of(&self, id: MessageId) -> Option<u32> {
         let message = self.message(id);
-        (message.phase != Phase::Receipt).then(|| self.at.run.timeline.next_frame(message.sent_in))
+        let frame = self.at.run.timeline.next_frame(message.sent_in);
+        let cursor = if shows_result(&self.at.run, frame) { message.sent_in + 1 } else { frame };
+        (message.phase != Phase::Receipt).then_some(cursor)
     }
 
     fn message(&self, id: MessageId) -> &MessageView {

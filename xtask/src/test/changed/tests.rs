@@ -76,8 +76,16 @@ fn parts_add_up_and_a_whole_step_absorbs_them() {
     let (compare, embed) = ("web/src/pages/compare/a.css", "web/src/pages/embed/a.css");
     assert_eq!(
         end_to_end(&[compare, embed]),
-        ["compare-overview", "compare", "files", "isolation-table", "many-runs", "showing"]
-            .map(|name| format!("{name}.test.mjs"))
+        [
+            "compare-cost",
+            "compare-overview",
+            "compare",
+            "files",
+            "isolation-table",
+            "many-runs",
+            "showing"
+        ]
+        .map(|name| format!("{name}.test.mjs"))
     );
     assert_eq!(of(&[compare, "web/src/lib.rs", embed])["e2e"], None);
 }
@@ -121,11 +129,12 @@ fn the_rules_name_only_steps_and_targets_that_exist() {
 #[test]
 fn every_end_to_end_file_is_assigned() {
     /// The files that depend on no lesson, style sheet or importer.
-    const CODE_ONLY: [&str; 8] = [
+    const CODE_ONLY: [&str; 9] = [
         "address",
         "benchmarks",
         "harness",
         "hosting",
+        "lane",
         "navigation-races",
         "offline",
         "runner",
