@@ -7,12 +7,15 @@ import { runLane } from './harness/lane.mjs';
 import { PATIENCE_MS } from './harness/patience.mjs';
 import { scratchFolder } from './harness/scratch.mjs';
 
-const STALL = 'setInterval(() => {}, 1000)';
+/** The start of every script. `stall` keeps the process alive. */
+const START = `const say = (line) => fs.writeSync(1, line + '\\n');
+  const stall = () => { say('stalling'); setInterval(() => {}, 1000); };
+  say('started');`;
 
 /** Runs a script as a lane. Returns whether it passed, and how often it was started. */
 async function run(script, silenceMs) {
   const lines = [];
-  const hasPassed = await runLane(['-e', `console.log('started'); ${script}`], { silenceMs, print: (line) => lines.push(line) });
+  const hasPassed = await runLane(['-e', START + script], { silenceMs, print: (line) => lines.push(line) });
   return { hasPassed, starts: lines.filter((line) => line === 'started').length };
 }
 
@@ -24,8 +27,7 @@ async function runStalling(t, script) {
     if (line === 'started') starts += 1;
     if (line === 'stalling') setImmediate(() => t.mock.timers.tick(1000));
   };
-  const stall = `const stall = () => { console.log('stalling'); ${STALL}; };`;
-  const hasPassed = await runLane(['-e', `console.log('started'); ${stall} ${script}`], { silenceMs: 1000, print });
+  const hasPassed = await runLane(['-e', START + script], { silenceMs: 1000, print });
   return { hasPassed, starts };
 }
 
@@ -49,6 +51,6 @@ describe('a lane', () => {
   });
 
   test('does not run again after a failed test', async (t) => {
-    assert.deepEqual(await runStalling(t, `console.log('  ✖ a test'); stall()`), { hasPassed: false, starts: 1 });
+    assert.deepEqual(await runStalling(t, `say('  ✖ a test'); stall()`), { hasPassed: false, starts: 1 });
   });
 });

@@ -24,7 +24,7 @@ use crate::{
             branches::Branches, files_menu::FilesMenu, help::protocol_guide, levels::level_help,
             library::Library, notices::problem_panel, run_next::RunNext, share::run::ShareRun,
         },
-        counters::convention::ConventionNote,
+        counters::{convention::ConventionNote, definition::meaning},
         crash_map::tool::CrashMapTool,
         design_guide::DesignGuide,
         design_link::DesignLink,
@@ -77,7 +77,9 @@ fn widget(widget: Lazy) -> Html {
         Lazy::CrashMap(run, dispatch) => html! { <CrashMapTool {run} {dispatch} /> },
         Lazy::Menu(props) => html! { <ActionMenu ..props /> },
         Lazy::MessageMenu(props) => html! { <MessageMenu ..props /> },
-        Lazy::Convention(run, convention) => html! { <ConventionNote {run} {convention} /> },
+        Lazy::Definition(measure, run, convention) => {
+            meaning(measure, html! { <ConventionNote {run} {convention} /> })
+        }
         Lazy::Library(props) => html! { <Library ..props /> },
         Lazy::Branches(props) => html! { <Branches ..props /> },
         Lazy::Files(props) => html! { <FilesMenu ..props /> },

@@ -15,7 +15,7 @@ use crate::run::{
     model::{at_cursor::AtCursor, labels, run::Run},
     store::Acts,
 };
-use definition::{Definition, Measure, definition};
+use definition::{Defined, Measure, definition};
 use tally::{SoFar, Total, Totals};
 
 /// The properties of [`Counters`].
@@ -85,6 +85,10 @@ pub(crate) fn StageCounters(
     let has_retries = now.retries > 0;
     let retries = labels::count(now.retries as usize, "retry", "retries");
 
+    let defined = |measure, label: &str| {
+        let definition = lazy(Lazy::Definition(measure, at.run.clone(), *convention));
+        html! { <Defined label={label.to_owned()}>{ definition }</Defined> }
+    };
     let counter = |measure,
                    [one, many]: [&'static str; 2],
                    now: Option<u32>,
@@ -93,11 +97,9 @@ pub(crate) fn StageCounters(
         html! {
             <li>
                 <b>{ number(now) }</b>{ " " }
-                <Definition {measure} label={if now == Some(1) { one } else { many }}>
-                    { lazy(Lazy::Convention(at.run.clone(), *convention)) }
-                </Definition>
+                { defined(measure, if now == Some(1) { one } else { many }) }
                 if is_messages && has_retries {
-                    <span class="retries">{ " + " }{ definition(Measure::Retries, &retries) }</span>
+                    <span class="retries">{ " + " }{ defined(Measure::Retries, &retries) }</span>
                 }
                 <small>{ usual.map(without_faults) }</small>
             </li>

@@ -13,6 +13,7 @@ use super::{
         branches::BranchesProps, exports::ExportsProps, library::LibraryProps,
         share::run::DialogProps,
     },
+    counters::definition::Measure,
     menu::{ActionMenuProps, MessageMenuProps},
 };
 use crate::{
@@ -37,7 +38,7 @@ pub(crate) enum Lazy {
     CrashMap(Rc<Run>, Dispatch),
     Menu(ActionMenuProps),
     MessageMenu(MessageMenuProps),
-    Convention(Rc<Run>, Convention),
+    Definition(Measure, Rc<Run>, Convention),
     Library(LibraryProps),
     Branches(BranchesProps),
     Files(ExportsProps),
@@ -70,7 +71,10 @@ fn Slot(props: &SlotProps) -> Html {
     let renderer = use_context::<Renderer>().unwrap_or(Err(LOADING));
     match (renderer, &props.widget) {
         (Ok(render), widget) => render.emit(widget.clone()),
-        (Err(status), Lazy::Panel(..) | Lazy::Files(_) | Lazy::Problem(..)) => placeholder(status),
+        (
+            Err(status),
+            Lazy::Panel(..) | Lazy::Definition(..) | Lazy::Files(_) | Lazy::Problem(..),
+        ) => placeholder(status),
         // The first run has a map, whose room is kept so that the picture does not move.
         (Err(_), Lazy::CrashMap(run, _)) if run.entry.is_some_and(|entry| entry.id == FIRST.id) => {
             html! { <div class="crash-map" /> }

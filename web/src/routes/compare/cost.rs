@@ -154,6 +154,7 @@ impl CostSettings {
         let default = Self::default();
 
         let participants = value("n").and_then(|number| number.parse::<u64>().ok());
+        // A number that is too large means the largest N.
         let participants = participants.map(|number| u8::try_from(number).unwrap_or(MOST));
         let network = Network::ALL.into_iter().find(|network| is("network", network.id()));
         let latencies = |network: Network| {

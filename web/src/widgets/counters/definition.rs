@@ -48,38 +48,45 @@ impl Measure {
 
 /// Renders a label that opens the definition of a measure.
 pub(crate) fn definition(measure: Measure, label: &str) -> Html {
-    html! { <Definition {measure} label={label.to_owned()} /> }
+    html! { <Defined label={label.to_owned()}>{ meaning(measure, html! {}) }</Defined> }
 }
 
-#[derive(PartialEq, Properties)]
-pub(crate) struct DefinitionProps {
-    pub(crate) measure: Measure,
-    pub(crate) label: AttrValue,
-    /// Further paragraphs, about the run at hand.
-    #[prop_or_default]
-    pub(crate) children: Html,
-}
-
-/// Renders a label and its popover.
-#[component]
-pub(crate) fn Definition(DefinitionProps { measure, label, children }: &DefinitionProps) -> Html {
-    // A page can have several players, each with its own counters.
-    static COUNT: AtomicU32 = AtomicU32::new(0);
-    let id = use_memo((), |()| format!("definition-{}", COUNT.fetch_add(1, Ordering::Relaxed)));
-
-    // The further paragraphs may need simulations, so they wait until they are wanted.
-    let was_opened = use_state_eq(|| false);
-    let opened = was_opened.setter();
-
+/// Renders the definition of a measure, followed by `more` about the run at hand.
+pub(crate) fn meaning(measure: Measure, more: Html) -> Html {
     let (term, meaning) = measure.meaning();
     let href = page::root() + &routes::learn::page("concepts", measure.concept());
     html! {
         <>
+            <p><b>{ term }{ ". " }</b>{ meaning }</p>
+            { more }
+            <a {href}>{ "More in the glossary" }</a>
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+pub(super) struct DefinedProps {
+    pub(super) label: AttrValue,
+    /// The definition.
+    pub(super) children: Html,
+}
+
+/// Renders a label and its popover.
+#[component]
+pub(super) fn Defined(DefinedProps { label, children }: &DefinedProps) -> Html {
+    // A page can have several players, each with its own counters.
+    static COUNT: AtomicU32 = AtomicU32::new(0);
+    let id = use_memo((), |()| format!("definition-{}", COUNT.fetch_add(1, Ordering::Relaxed)));
+
+    // A definition may need simulations, so it waits until it is wanted.
+    let was_opened = use_state_eq(|| false);
+    let opened = was_opened.setter();
+
+    html! {
+        <>
             <button type="button" class="defined" popovertarget={(*id).clone()} onclick={move |_| opened.set(true)}>{ label }</button>
             <div id={(*id).clone()} class="definition" popover="auto">
-                <p><b>{ term }{ ". " }</b>{ meaning }</p>
                 if *was_opened { { children.clone() } }
-                <a {href}>{ "More in the glossary" }</a>
             </div>
         </>
     }

@@ -16,6 +16,8 @@ use crate::{
     widgets::controls::icon::{Icon, icon},
 };
 
+/// The styles, bundled with this code to keep them out of the first load.
+const STYLE: &str = include_str!("event_list.css");
 /// The height of a row, which must match the style sheet.
 const ROW: i32 = 44;
 /// The number of characters that fit in a row at the normal font size.
@@ -91,33 +93,36 @@ pub fn EventList(props: &EventListProps) -> Html {
     let exists = |step: &u32| (from..to).contains(&bounded(*step));
     let current = props.cursor.checked_sub(1).filter(exists);
     html! {
-        <div
-            ref={list}
-            class="event-list"
-            role="listbox"
-            tabindex="0"
-            aria-label="Events of the run"
-            aria-activedescendant={current.map(|step| format!("event-{step}"))}
-            {onkeydown}
-        >
-            { spacer(from * ROW) }
-            <div class="event-rows">
-                // Rows are keyed by position, so that one that scrolls out of view is reused for one that scrolls in.
-                for step in from..to {
-                    <EventRow
-                        key={step - from}
-                        run={props.run.clone()}
-                        step={bounded::<u32>(step)}
-                        when={place(step, props.cursor)}
-                        dispatch={props.dispatch.clone()}
-                    />
+        <>
+            <style>{ STYLE }</style>
+            <div
+                ref={list}
+                class="event-list"
+                role="listbox"
+                tabindex="0"
+                aria-label="Events of the run"
+                aria-activedescendant={current.map(|step| format!("event-{step}"))}
+                {onkeydown}
+            >
+                { spacer(from * ROW) }
+                <div class="event-rows">
+                    // Rows are keyed by position, so that one that scrolls out of view is reused for one that scrolls in.
+                    for step in from..to {
+                        <EventRow
+                            key={step - from}
+                            run={props.run.clone()}
+                            step={bounded::<u32>(step)}
+                            when={place(step, props.cursor)}
+                            dispatch={props.dispatch.clone()}
+                        />
+                    }
+                </div>
+                { spacer((steps - to) * ROW) }
+                if to == steps {
+                    <p class="event-end">{ narrate::end(&props.run.trace) }</p>
                 }
             </div>
-            { spacer((steps - to) * ROW) }
-            if to == steps {
-                <p class="event-end">{ narrate::end(&props.run.trace) }</p>
-            }
-        </div>
+        </>
     }
 }
 
