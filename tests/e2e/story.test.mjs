@@ -197,7 +197,7 @@ suite('the crash map', (test) => {
 
   test('plays a moment by touch, and leaves no preview over the caption', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await page.getByText('Tap the bar to choose when').waitFor();
+    await page.getByText('Tap to choose when').waitFor();
     await segment(page, 'Would block').tap();
     await cardsShow(page, 'Crashed', ['C']);
     await settled(page);
