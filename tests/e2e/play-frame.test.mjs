@@ -10,12 +10,15 @@ const LIBRARY = readFileSync(new URL('../../core/src/scenario/library.txt', impo
 /** An entry starts with its id, after a blank line. */
 const ALL = ['2pc-commit', ...[...LIBRARY.matchAll(/\n\n([a-z0-9][\w-]*)/g)].map(([, id]) => id)];
 /** Each family, with the longest causes and the most chips. */
-const SAMPLE = ['2pc-commit', '3pc-split-brain', 'paxos-commit-partition', 'm29-undone-says-done', 'saga-events-stuck', 'kv-no-read-wait', 'kv-write-skew'];
+const SAMPLE = ['2pc-commit', '3pc-split-brain', 'paxos-commit-partition', 'm29-undone-says-done', 'saga-events-stuck', 'kv-no-read-wait',
+  'm10-old-coordinator', 'workflow-parallel'];
 const RUNS = process.env.SWEEP ? ALL : SAMPLE;
 
-const ON_DESKTOP = ['.families', '.system > select', '.size', '.fault-buttons', '.stage-counters', '.conclusion-outcome', '.conclusion .actions'];
-const ON_PHONE = ['.families', '.size', '.fault-buttons', '.stage-slot', '.narration', '.play-button', '.stage-counters > :first-child > b'];
-const PARTS = `.system > :not(label, [popover]), .system-row > button, .picker, .dashboard > h2, .fault-buttons, .fault-chips li, .stage-slot,
+/** A user's own protocol shows its name instead of the controls. */
+const SYSTEM = ['.families', '.system > select', '.size'].map((control) => `${control}, .own-system`);
+const ON_DESKTOP = [...SYSTEM, '.fault-buttons', '.stage-counters', '.conclusion-outcome', '.conclusion .actions'];
+const ON_PHONE = [...SYSTEM, '.fault-buttons', '.stage-slot', '.narration', '.play-button', '.stage-counters > :first-child > b'];
+const PARTS = `.own-system, .system > :not(label, [popover]), .system-row > button, .picker, .dashboard > h2, .fault-buttons, .fault-chips li, .stage-slot,
   .narration, .buttons, .beats, .crash-map-toggle, .crash-map select, .crash-bar, .run-next, .stage-counters > li, .cost-row > a, .tabs,
   .play-title, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-course, .notice, .site-footer`;
 
