@@ -32,6 +32,7 @@ use crate::{
         lazy::Lazy,
         menu::{ActionMenu, MessageMenu},
         panels::inspector::inspector,
+        scene::summary,
         space_time::legend,
     },
 };
@@ -66,6 +67,7 @@ impl Later {
 fn widget(widget: Lazy) -> Html {
     match widget {
         Lazy::Panel(state, at, dispatch, worker) => inspector(&state, &at, &dispatch, &worker),
+        Lazy::Summary(at) => summary(&at),
         Lazy::Legend => legend(None),
         Lazy::Guide(run) if run.is_design() => html! { <DesignGuide run={Some(run)} /> },
         Lazy::Guide(_) => html! { <>{ protocol_guide() }{ legend(None) }</> },

@@ -27,7 +27,7 @@ use crate::{
         dashboard::dashboard,
         lazy::{Lazy, lazy},
         menu::ActionMenuProps,
-        scene::{Place, problem, scene_with},
+        scene::lean_scene,
         system_row::SystemRow,
     },
 };
@@ -130,7 +130,7 @@ fn stage(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
     html! {
         <div class="story">
             { dashboard(at, dispatch) }
-            { scene_with(state, at, dispatch, Place::Page, problem(state, dispatch)) }
+            { lean_scene(state, at, dispatch) }
             <div class="transport" role="group" aria-label="Transport">
                 { beat_controls(state, (0, run.end()), dispatch) }
                 { lazy(Lazy::CrashMap(run.clone(), dispatch.clone())) }

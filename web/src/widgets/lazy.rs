@@ -28,6 +28,7 @@ use crate::{
 #[derive(Clone, PartialEq)]
 pub(crate) enum Lazy {
     Panel(Rc<State>, Rc<AtCursor>, Dispatch, WorkerHandle),
+    Summary(Rc<AtCursor>),
     Legend,
     Guide(Rc<Run>),
     DesignLink(Rc<Run>),

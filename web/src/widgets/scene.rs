@@ -34,20 +34,26 @@ pub enum Place {
 
 /// Renders the network view with its caption and overlays.
 pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
-    scene_with(state, at, dispatch, place, overlays(state, dispatch))
+    scene_with(state, at, dispatch, place, summary(at), overlays(state, dispatch))
 }
 
-/// Like [`scene`], for a page that chooses the overlays itself.
-pub(crate) fn scene_with(
+/// Like [`scene`], for Play. It shows notices elsewhere, and its first run needs no summary, which therefore loads later.
+pub(crate) fn lean_scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
+    let summary = html! { <div>{ lazy(Lazy::Summary(at.clone())) }</div> };
+    scene_with(state, at, dispatch, Place::Page, summary, problem(state, dispatch))
+}
+
+fn scene_with(
     state: &State,
     at: &Rc<AtCursor>,
     dispatch: &Dispatch,
     place: Place,
+    summary: Html,
     overlays: Html,
 ) -> Html {
     html! {
         <section class="scene" aria-label="Network view" role={(place == Place::Text).then_some("group")}>
-            { summary(at) }
+            { summary }
             <div class="stage-slot">
                 <Stage
                     at={at.clone()}
@@ -77,7 +83,7 @@ pub(crate) fn overlays(state: &State, dispatch: &Dispatch) -> Html {
 }
 
 /// Renders the error from opening a run, if there is one.
-pub(crate) fn problem(state: &State, dispatch: &Dispatch) -> Html {
+fn problem(state: &State, dispatch: &Dispatch) -> Html {
     let panel = |problem| lazy(Lazy::Problem(problem, dispatch.clone()));
     state.problem.clone().map(panel).unwrap_or_default()
 }
