@@ -5,7 +5,6 @@ import { eventually } from './harness/patience.mjs';
 import { button, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const TITLE = 'Which level prevents which anomaly?';
 const STILL = { reducedMotion: 'reduce' };
 
 const heading = (page, name) => page.getByRole('heading', { name });
