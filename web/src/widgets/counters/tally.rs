@@ -75,7 +75,8 @@ impl SoFar {
         let counts = at.costs(convention).total;
 
         // The measured chain grows only at decisions, so the counter follows the messages until it gets there.
-        let hops = longest_chain(trace, at.cursor).min(totals.hops.value).max(counts.delays);
+        let hops =
+            longest_chain(trace, at.cursor, convention).min(totals.hops.value).max(counts.delays);
         let mut kinds = at.run.markers.iter().map(|marker| &marker.kind);
         let decides =
             totals.hops.value > 0 || kinds.any(|kind| matches!(kind, MarkerKind::Decided(..)));
@@ -96,15 +97,16 @@ fn retries(trace: &Trace, cursor: u32) -> u32 {
     bounded(trace.messages.iter().filter(is_retry).count())
 }
 
-/// Returns the length of the longest causal chain of messages between machines, including those in flight.
-fn longest_chain(trace: &Trace, cursor: u32) -> u32 {
+/// Returns the length of the longest causal chain of counted messages, including those in flight.
+fn longest_chain(trace: &Trace, cursor: u32, convention: Convention) -> u32 {
     let mut of_process = vec![0; trace.setup.processes.len()];
     let mut of_message = vec![0; trace.messages.len()];
 
     for event in trace.events_until(cursor) {
         match *event {
-            Event::Sent { message, from, .. } => {
-                let is_hop = !trace.messages[message.index()].local;
+            Event::Sent { message, from, phase, .. } => {
+                let is_hop =
+                    !trace.messages[message.index()].local && convention.counts_messages(phase);
                 of_message[message.index()] = of_process[from.index()] + u32::from(is_hop);
             }
             Event::Received { message, process } => {
@@ -145,6 +147,16 @@ mod tests {
     fn hops_count_up_to_their_total_unless_nothing_is_decided() {
         assert_eq!(hops("2pc-commit"), [0, 1, 2, 3, 4].map(Some));
         assert_eq!(hops("2pc-coordinator-crash"), [None]);
+    }
+
+    #[test]
+    fn a_receipt_is_no_hop() {
+        let run = library("saga-events-bus");
+        let totals = Totals::of(&run.trace, Convention::RStar);
+        for cursor in 0..=run.end() {
+            let now = SoFar::of(&AtCursor::new(&run, cursor), Convention::RStar, &totals);
+            assert_eq!(now.hops, Some(now.messages), "step {cursor}");
+        }
     }
 
     #[test]
