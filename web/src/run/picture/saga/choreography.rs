@@ -213,7 +213,7 @@ impl Choreography {
     }
 
     /// Draws the arrow of an event that has arrived, or has failed to.
-    fn arrow(&self, at: &AtCursor, event: &SagaEvent, drawing: &mut Drawing) {
+    fn arrow(&self, at: &AtCursor, event: &SagaEvent, is_relayed: bool, drawing: &mut Drawing) {
         let Some((class, remark)) = chain::remark(event) else { return };
         let (route, font) = (self.route(event.source, event.target), self.layout.font);
         let head = route.head(if self.detail == Detail::Tiny { 7 } else { tenths(font, 7) });
@@ -233,7 +233,10 @@ impl Choreography {
             // Over narrow cards the labels would overlap, so only that of an event that is stuck remains.
             () if is_narrow && event.delivery == Delivery::Delivered => return,
             () if event.target == self.bus => {
-                (Point { x: middle.x + width / 2 + 10, ..middle }, Size { width, height })
+                // The arrows of the first service's other events are to its right.
+                let is_first = at.run.vote_place(event.source) == Some(0);
+                let side = if is_first && is_relayed { -1 } else { 1 };
+                (Point { x: middle.x + side * (width / 2 + 10), ..middle }, Size { width, height })
             }
             () if self.is_spaced => {
                 (middle, Size { width: (route.to.x - route.from.x).abs(), height: height + font })
@@ -246,12 +249,47 @@ impl Choreography {
                 Size { width, height },
             ),
         };
-        let lines = [Part::text("saga-arrow-name", &event.label), Part::text("", remark)];
-        add_panel(
-            drawing,
-            Part::group("saga-arrow-label", lines).with(class.0).at(Rect::around(center, size)),
-        );
+        add_panel(drawing, label(event, remark).with(class.0).at(Rect::around(center, size)));
     }
+
+    /// Draws an event between two services as one arrow down to the bus, and another up to its receiver.
+    fn relay(&self, chain: &Chain<'_>, event: &SagaEvent, drawing: &mut Drawing) {
+        let Some(((line, tip), remark)) = chain::remark(event) else { return };
+        let source = self.layout.card(event.source);
+        let target = self.layout.card(event.target);
+        let bus = self.layout.card(self.bus).y;
+
+        // The legs of a forward event are nearer to each other, so that those of a backward one fit around them.
+        let share = if event.source < event.target { 3 } else { 6 };
+        let inwards = (target.x - source.x).signum() * source.size.width / share;
+        let start = Point { x: source.center().x + inwards, y: source.bottom() };
+        let end = Point { x: target.center().x - inwards, y: target.bottom() };
+
+        let down = Route::straight(start, Point { y: bus, ..start });
+        let up = (event.sends > 0).then(|| Route::straight(Point { y: bus, ..end }, end));
+        for leg in [down].into_iter().chain(up) {
+            drawing.paths.push((line, leg.path()));
+            drawing.paths.push((tip, leg.head(tenths(self.layout.font, 7))));
+        }
+
+        // There is room for one label between two neighbours, and a compensation is the later event.
+        let is_next = event.source.0.abs_diff(event.target.0) == 1;
+        let is_answered =
+            event.source < event.target && chain.latest(event.target, event.source).is_some();
+        if self.is_spaced && is_next && !is_answered {
+            let center = Point { x: start.x.midpoint(end.x), y: start.y.midpoint(bus) };
+            let size =
+                Size { width: (end.x - start.x).abs(), height: tenths(self.layout.font, LABEL) };
+            add_panel(drawing, label(event, remark).with(line).at(Rect::around(center, size)));
+        }
+    }
+}
+
+fn label(event: &SagaEvent, remark: String) -> Part {
+    Part::group(
+        "saga-arrow-label",
+        [Part::text("saga-arrow-name", &event.label), Part::text("", remark)],
+    )
 }
 
 impl Picture for Choreography {
@@ -267,6 +305,8 @@ impl Picture for Choreography {
         let mut drawing = Drawing::default();
         let Some(chain) = Chain::new(at) else { return drawing };
         let services = at.run.trace.setup.workers();
+        // A grid has no room for two arrows for each event.
+        let is_relayed = chain.story.is_through_bus && self.detail != Detail::Tiny;
         drawing.cards.push((self.bus, chain.bus(self.bus, self.detail)));
         for id in services {
             drawing
@@ -274,7 +314,7 @@ impl Picture for Choreography {
                 .push((id, chain.service(id, &Service::new(at, id, self.detail, &self.layout))));
             let next = Some(ProcessId(id.0 + 1)).filter(|it| services.contains(*it));
             let to_bus = (next.is_none() || chain.story.is_through_bus).then_some(self.bus);
-            let ends = next.into_iter().chain(to_bus);
+            let ends = next.filter(|_| !is_relayed).into_iter().chain(to_bus);
             let is_free = |to: &ProcessId| chain.latest(id, *to).and_then(chain::remark).is_none();
             drawing
                 .paths
@@ -283,7 +323,11 @@ impl Picture for Choreography {
         for event in
             chain.story.events.iter().filter(|it| chain.latest(it.source, it.target) == Some(it))
         {
-            self.arrow(at, event, &mut drawing);
+            if is_relayed && event.target != self.bus {
+                self.relay(&chain, event, &mut drawing);
+            } else {
+                self.arrow(at, event, is_relayed, &mut drawing);
+            }
         }
         if let Some(place) = self.list {
             add_panel(&mut drawing, chain.list().at(place));

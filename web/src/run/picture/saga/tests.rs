@@ -286,3 +286,15 @@ fn cards_stay_apart_and_no_route_passes_under_one() {
         }
     }
 }
+
+#[test]
+fn an_event_that_passes_through_the_bus_is_drawn_as_two_arrows() {
+    let arrows = |id| {
+        let run = run(id);
+        let paths = drawn(&run, run.end()).paths;
+        paths.iter().filter(|(class, _)| class.starts_with("saga-arrow")).count()
+    };
+    // Of three events, the last one ends at the bus.
+    assert_eq!(arrows("saga-events-completed"), 3);
+    assert_eq!(arrows("saga-events-bus"), 5);
+}
