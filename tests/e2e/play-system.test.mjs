@@ -82,6 +82,14 @@ suite('the row that chooses the system', (test) => {
     assert.equal(await page.getByLabel('Participants').inputValue(), '3');
   });
 
+  test('shows the N of the run again if its variant refuses another', async ({ page, open }) => {
+    await open('#/play/checkout');
+    await page.getByLabel('Participants').fill('9');
+    await page.keyboard.press('Enter');
+    await page.locator('.notice').getByText(/a checkout has three steps/).waitFor();
+    await eventually(async () => assert.equal(await page.getByLabel('Participants').inputValue(), '3'));
+  });
+
   test('offers a saga in both styles', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await family(page, 'Saga').click();

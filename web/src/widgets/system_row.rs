@@ -31,13 +31,18 @@ pub(crate) struct SystemRowProps {
 #[component]
 pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
     let SystemRowProps { run, acts, dispatch, .. } = props;
+    let update = use_force_update();
     let Some(family) = Family::of(run.scenario()) else {
         return html! {
             <p class="own-system"><b>{ run.name() }</b>{ lazy(Lazy::DesignLink(run.clone())) }</p>
         };
     };
 
-    let on_change = apply(props);
+    // A refused change leaves the run as it is, so only another render resets the field of N.
+    let on_change = apply(props).reform(move |change| {
+        update.force_update();
+        change
+    });
     let variants = acts.map_or_else(
         || Variants { entries: vec![(family.label(run.protocol()), None)], chosen: 0 },
         |acts| (acts.variants)(run, family),
