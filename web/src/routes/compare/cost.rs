@@ -79,7 +79,7 @@ impl Latencies {
     }
 }
 
-/// How far apart the machines are.
+/// The distance between the machines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Network {
     DataCentre,

@@ -1,4 +1,4 @@
-//! What a commit or an abort costs in each protocol, measured on simulated runs under one counting convention.
+//! The cost of a commit or an abort in each protocol, measured on simulated runs under one counting convention.
 
 mod growth;
 mod headline;

@@ -46,7 +46,7 @@ pub struct Run {
     pub notes: Vec<(u32, String)>,
     /// The run's library entry, if any.
     pub entry: Option<&'static Entry>,
-    /// What the run is about, if neither its author nor the library names it.
+    /// The derived title and description, if neither the author nor the library names the run.
     pub(super) subject: Option<Subject>,
     /// Arranges the picture of the run's protocol, if it has one of its own.
     pub(crate) picture: Option<Arranger>,

@@ -31,7 +31,7 @@ use super::{
 /// The maximum number of keys that a title names.
 const MAX_KEYS: usize = 3;
 
-/// What a run is about.
+/// The title and description of a run.
 #[derive(Clone, Debug)]
 pub(super) struct Subject {
     pub(super) title: String,

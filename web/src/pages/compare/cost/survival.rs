@@ -1,4 +1,4 @@
-//! What each variant does if its coordinator crashes, according to the fault matrix.
+//! The result of a coordinator's crash in each variant, according to the fault matrix.
 
 use coordinator_core::{
     explore::fault_matrix::{FaultClass, ROWS},
