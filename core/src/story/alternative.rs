@@ -10,17 +10,20 @@ use super::{
     beats::fault,
     fix::link,
     mistake,
-    store::{Harm, Measure, Store},
+    store::{Flaw, Harm, Measure, Store},
     variation::without_idle_interventions,
     words::agree,
 };
 use crate::{
-    analysis::{history::Failure, verdict::Verdict},
+    analysis::{
+        history::{Failure, Verb},
+        verdict::Verdict,
+    },
     fault::Nature,
-    protocol::{Level, ProcessSet, Workload},
+    protocol::{Level, ProcessSet, Workload, vocabulary::commit::Keyword},
     scenario::{Draft, Notes, Scenario},
     simulate::{at_level, in_order, simulate_to_end},
-    trace::Trace,
+    trace::{MessageView, Trace},
 };
 
 /// The results of one order of statements under other rules of isolation.
@@ -64,6 +67,49 @@ pub struct Alternative {
     scenario: Scenario,
     #[serde(skip)]
     needs_retry: bool,
+    /// Whether the row would be a fix, but its replay lacks a fault of the run.
+    #[serde(skip)]
+    is_unconfirmed: bool,
+    #[serde(skip)]
+    policy: Option<Policy>,
+}
+
+/// The reaction of a client whose statement gets no answer in time. It follows from the store's way of ending deadlocks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Policy {
+    Resend,
+    Abort,
+}
+
+impl Policy {
+    /// Returns the policy that a run shows, if any.
+    fn of(run: &Store<'_>) -> Option<Self> {
+        let is_resent = |message: &MessageView| {
+            message.again
+                && matches!(Keyword::of(&message.name), Some(Keyword::Read | Keyword::Write))
+        };
+        let mut failures = run.history.transactions.iter().filter_map(|own| own.failure());
+        if run.trace.messages.iter().any(is_resent) {
+            return Some(Self::Resend);
+        }
+        failures
+            .any(|(statement, why)| why == Failure::Timeout && statement.verb != Verb::Commit)
+            .then_some(Self::Abort)
+    }
+
+    /// Names the policy in each row that shows it, if the run and its replays show both. A reader would otherwise
+    /// attribute its effect to the level.
+    fn mention(run: &Store<'_>, rows: &mut [Alternative]) {
+        let all: Vec<_> = rows.iter().filter_map(|row| row.policy).chain(Self::of(run)).collect();
+        if all.contains(&Self::Resend) && all.contains(&Self::Abort) {
+            for row in rows {
+                row.summary += row.policy.map_or("", |policy| match policy {
+                    Self::Resend => " (these clients resend on a timeout)",
+                    Self::Abort => " (these clients abort on a timeout)",
+                });
+            }
+        }
+    }
 }
 
 impl Alternatives {
@@ -87,13 +133,16 @@ impl Alternatives {
         let drafts = with_locking_reads(&run).map(|draft| (None, draft)).into_iter().chain(levels);
         let mut rows: Vec<_> =
             drafts.filter_map(|(level, draft)| Alternative::of(&run, level, draft)).collect();
+        Policy::mention(&run, &mut rows);
         if run.harm.is_none() {
             return Some(Self { heading: "The same order under other rules".into(), rows });
         }
 
-        rows.sort_by_key(|row| !row.is_fix);
+        rows.sort_by_key(|row| (!row.is_fix, !row.is_unconfirmed));
         let levels = || rows.iter().filter(|row| row.is_fix && row.level.is_some());
-        let retry = if levels().all(|row| row.needs_retry) { " and retry" } else { "" };
+        let finished = || levels().filter(|row| row.result.is_settled());
+        let needs_retry = finished().next().is_some() && finished().all(|row| row.needs_retry);
+        let retry = if needs_retry { " and retry" } else { "" };
         let locks = rows.iter().any(|row| row.is_fix && row.level.is_none());
         let heading = match (locks, levels().any(|row| row.level > Some(run.level))) {
             (true, true) => format!("The fix: lock the reads, or raise the level{retry}"),
@@ -108,6 +157,20 @@ impl Alternatives {
     pub fn parts(&self) -> (&[Alternative], &[Alternative]) {
         let fixes = self.rows.iter().take_while(|row| row.is_fix).count();
         self.rows.split_at(if fixes == 0 { self.rows.len() } else { fixes })
+    }
+
+    /// Returns the rows in groups, each with its heading. No group is empty.
+    pub fn groups(&self) -> impl Iterator<Item = (&str, &[Alternative])> {
+        let (first, others) = self.parts();
+        let (unconfirmed, others) =
+            others.split_at(others.partition_point(|row| row.is_unconfirmed));
+        [
+            (&*self.heading, first),
+            ("Prevents it too, but a fault of this run does not happen", unconfirmed),
+            ("Not a fix", others),
+        ]
+        .into_iter()
+        .filter(|(_, rows)| !rows.is_empty())
     }
 }
 
@@ -137,19 +200,24 @@ impl Alternative {
             (Some(level), Some(anomaly)) => anomaly.is_prevented_by(level, shards),
             (level, _) => level.is_none_or(|level| level == Level::Serialisable),
         };
-        let is_luck = result.is_settled() && run.harm.as_ref().is_some_and(|harm| !is_enough(harm));
+        let flaw = Flaw::even_if_blocked(&trace, &verdict);
+        let has_ended =
+            result.is_settled() || matches!(result, Ending::Blocked | Ending::Undecided);
+        let prevents = has_ended && flaw.is_none() && run.harm.as_ref().is_some_and(is_enough);
 
-        let summary = match (&replay.harm, result) {
-            (Some(harm), _) => {
-                let anomaly = harm.flaw.anomaly().filter(|anomaly| {
-                    run.harm.as_ref().is_some_and(|own| own.flaw.anomaly() == Some(*anomaly))
-                });
-                anomaly
-                    .map_or_else(|| harm.flaw.label(), |anomaly| format!("Same {}", anomaly.name()))
+        let summary = match (flaw, result) {
+            (Some(flaw), _) => {
+                let own = run.harm.as_ref().and_then(|harm| harm.flaw.anomaly());
+                let same = flaw.anomaly().filter(|anomaly| own == Some(*anomaly));
+                same.map_or_else(|| flaw.label(), |anomaly| format!("Same {}", anomaly.name()))
             }
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
+            (_, Ending::Blocked) if prevents => "No anomaly, but waits for a repair".into(),
+            (_, Ending::Undecided) if prevents => "No anomaly, but does not finish".into(),
             (_, Ending::Blocked) => "Blocks".into(),
-            _ if is_luck => "Allowed, but not in this order".into(),
+            _ if result.is_settled() && run.harm.is_some() && !prevents => {
+                "Allowed, but not in this order".into()
+            }
             _ if result.is_settled() && victims.is_empty() => success(run, &replay),
             _ if result.is_settled() => retry(run, &replay, victims),
             _ => "Does not finish".into(),
@@ -161,10 +229,12 @@ impl Alternative {
             result,
             summary: if has_all_faults { summary } else { summary + " (fewer faults)" },
             link: link(&trace.scenario, &trace),
-            is_fix: run.harm.is_some() && has_all_faults && result.is_settled() && !is_luck,
+            is_fix: prevents && has_all_faults,
             level,
             scenario: trace.scenario.clone(),
             needs_retry: !victims.is_empty(),
+            is_unconfirmed: prevents && !has_all_faults,
+            policy: Policy::of(&replay),
         })
     }
 
@@ -207,7 +277,9 @@ fn retry(run: &Store<'_>, replay: &Store<'_>, victims: ProcessSet) -> String {
     let harm = run.harm.as_ref().filter(|_| retried == run.history.committed());
     let right = harm.and_then(|harm| harm.measure.as_ref()?.expected_text(run));
     let then = right.map(|value| format!("; then {value}")).unwrap_or_default();
-    format!("{} must retry{then}", replay.clients(victims))
+    // Without an anomaly the row compares outcomes, so a client that it leaves out would seem to commit.
+    let who = if run.harm.is_some() { victims } else { replay.aborted() };
+    format!("{} must retry{then}", replay.clients(who))
 }
 
 /// Says who waits in a replay without harm, and gives the number that the original run is about.
@@ -238,11 +310,8 @@ fn success(run: &Store<'_>, replay: &Store<'_>) -> String {
 impl fmt::Display for Alternatives {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let width = self.rows.iter().map(|row| row.name.len()).max().unwrap_or_default();
-        let (first, others) = self.parts();
-        for (heading, rows) in [(&*self.heading, first), ("Not a fix", others)] {
-            if !rows.is_empty() {
-                writeln!(f, "{heading}:")?;
-            }
+        for (heading, rows) in self.groups() {
+            writeln!(f, "{heading}:")?;
             for Alternative { name, summary, link, .. } in rows {
                 writeln!(f, "  {name:<width$}  {summary}\n  {:width$}  {link}", "")?;
             }

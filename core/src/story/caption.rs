@@ -300,7 +300,10 @@ fn describe(trace: &Trace, steps: Range<u32>, detail: Detail) -> Vec<Sentence<'_
         sentences.extend(deliveries(trace, events()));
     }
     if sentences.is_empty() {
-        sentences.extend(events().filter_map(|event| narrated(trace, event)));
+        // The beat in which a saga's work ends describes it.
+        let is_told_later = |event: &Event| matches!(event, Event::WorkBegan { work, .. } if *work != Work::Prepare);
+        let rest = events().filter(|event| !is_told_later(event));
+        sentences.extend(rest.filter_map(|event| narrated(trace, event)));
     }
     if sentences.is_empty() {
         sentences.push(Sentence::Nothing);

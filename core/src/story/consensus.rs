@@ -207,7 +207,18 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
 
     let takes_over = trace.setup.leaders().into_iter().next() != Some(leader);
     let asked = promises.clone().map(|promise| promise.from).collect();
-    let fact = Fact::Proposed { leader, takes_over, ballot: votes.ballot, asked, found };
+    let holds_all = |promise: &&MessageView| {
+        let own = reported(trace, [*promise].into_iter());
+        let holds =
+            |id| own.iter().any(|(voter, vote, _)| (*voter, Some(vote.ballot)) == (id, newest));
+        match found {
+            Found::AllYes => trace.setup.workers().into_iter().all(holds),
+            Found::Against(who) => who.into_iter().all(holds),
+            Found::Missing { .. } => true,
+        }
+    };
+    let at = promises.clone().filter(holds_all).map(|promise| promise.from).collect();
+    let fact = Fact::Proposed { leader, takes_over, ballot: votes.ballot, asked, at, found };
     let start = promises.map(|promise| promise.sent_in).min()?;
     let held = matches!(found, Found::Missing { .. }).then(|| held(run, missing, start)).flatten();
     Some((link(run, index, fact), held))

@@ -3,8 +3,12 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    SourceMark, SourceMarkKind, beats::fault, reaction::Reaction, saga, statement::message,
-    words::push_new,
+    SourceMark, SourceMarkKind,
+    beats::fault,
+    reaction::Reaction,
+    saga,
+    statement::message,
+    words::{number, push_new},
 };
 use crate::{
     event::{Event, Planned},
@@ -249,11 +253,13 @@ impl Crashed<'_> {
         sentence.extend(self.after.map(|it| format!(" after it {}", it.words(trace))));
         let but = if self.after.is_some() { ", but" } else { "" };
         let before = match &self.before {
-            Some(Planned::Write { name, .. }) => Some(Moment::Logged(name)),
-            Some(Planned::Send { to, name }) => Some(Moment::Sent(name, *to)),
+            Some(Planned::Write { name, .. }) => Some(unsaved(trace, name)),
+            Some(Planned::Send { to, name }) => {
+                Some(format!("it {}", Moment::Sent(name, *to).words(trace)))
+            }
             Some(Planned::Work(_)) | None => None,
         };
-        sentence.extend(before.map(|it| format!("{but} before it {}", it.words(trace))));
+        sentence.extend(before.map(|clause| format!("{but} before {clause}")));
         if self.is_disk_error {
             sentence += ", because its disk reported an error";
         }
@@ -274,12 +280,19 @@ impl Crashed<'_> {
     }
 }
 
+/// Returns the clause for a record that a crash prevented. A saga's work comes before the record that gives it effect.
+fn unsaved(trace: &Trace, name: &str) -> String {
+    use SagaRecord::{Effect, EffectAndEvent, EffectAndKey};
+    match trace.setup.saga_record(name) {
+        Some((
+            Effect | EffectAndEvent | EffectAndKey,
+            call @ (Call::Step(step) | Call::Compensation(step)),
+        )) => format!("{} took effect", saga::call(trace, step, call != Call::Step(step))),
+        _ => format!("it {}", Moment::Logged(name).words(trace)),
+    }
+}
+
 /// Returns whether a name is that of a receipt in the built-in choreography. A lost receipt only causes a retry.
 fn is_receipt(trace: &Trace, name: &str) -> bool {
     matches!(trace.setup.saga_message(name), Some(SagaMessage::Receipt(..)))
-}
-
-fn number(count: usize) -> String {
-    let word = ["two", "three", "four", "five"].get(count.wrapping_sub(2));
-    word.map_or_else(|| format!("{count}"), |word| (*word).into())
 }

@@ -112,8 +112,10 @@ impl Broken<'_> {
         let all: Vec<Mistake> = mistake::enabled(run).collect();
         let mut sets = all.chunks(1).chain((all.len() > 1).then_some(&all[..]));
         sets.find_map(|set| {
-            let replay =
-                self.mended_by(&set.iter().fold(run.draft(), |run, it| it.removed_from(&run)))?;
+            let choices = set.iter().fold(run.draft(), |run, it| it.removed_from(&run));
+            // The right rules may be slower, so that a crash at a given time comes too early for the other faults.
+            let replay = self.if_mended(self.faults.under(&choices));
+            let replay = replay.or_else(|| self.if_mended(self.faults.aligned_under(&choices)))?;
             // Two settings can make the same mistake.
             let mut rules: Vec<_> = set.iter().map(|it| it.rules).collect();
             rules.sort_by_key(|it| it.id);
@@ -127,9 +129,17 @@ impl Broken<'_> {
 
     /// Returns the nearest variant that finishes, or else the nearest that blocks instead of violating a property.
     fn as_variant(&self) -> Option<Fix> {
+        // A variant is replayed without the mistakes, and must not get the credit for their removal.
+        let corrected = Variation::without_mistakes(self.trace);
+        if self.ending == Ending::Violated
+            && corrected.is_some_and(|replay| replay.ending != self.ending)
+        {
+            return None;
+        }
+
         let mut blocking = None;
         for (variant, choices) in variants::near(&mistake::without_any(&self.trace.scenario)) {
-            let Some(replay) = self.mended_by(&choices) else { continue };
+            let Some(replay) = self.if_mended(self.faults.under(&choices)) else { continue };
             let fix =
                 || self.fix([variant.wrong, variant.right], &replay, Change::Variant(variant.name));
             match replay.ending {
@@ -141,9 +151,9 @@ impl Broken<'_> {
         blocking
     }
 
-    /// Returns the replay under other choices, if it has the same faults and ends better.
-    fn mended_by(&self, choices: &Draft) -> Option<Variation> {
-        let replay = self.faults.under(choices)?;
+    /// Returns a replay if it has the same faults and ends better.
+    fn if_mended(&self, replay: Option<Variation>) -> Option<Variation> {
+        let replay = replay?;
         let is_better = match replay.ending {
             Ending::Violated | Ending::Anomaly | Ending::Unknown => false,
             Ending::Blocked | Ending::Undecided => self.ending != Ending::Blocked,

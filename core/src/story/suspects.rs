@@ -318,7 +318,12 @@ impl Run<'_> {
         let is_ignored = |reaction: &Reaction<'_>| is_ignored(self.trace, reaction);
         let ignored = last(&is_ignored);
         if self.trace.setup.is_built_in() && self.verdict.violated().is_none() {
-            return [vote, ignored].into_iter().flatten().collect();
+            // A correct process may queue a request, so only an inquiry is known to go unanswered.
+            let asks = |index: &usize| {
+                let message = self.reactions[*index].message(self.trace);
+                message.is_some_and(|message| message.phase == Phase::Recovery)
+            };
+            return [vote, ignored.filter(asks)].into_iter().flatten().collect();
         }
 
         if let Some(index) = self.idle_service() {

@@ -14,7 +14,10 @@ use super::{
 };
 use crate::{
     event::Event,
-    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome, vocabulary::commit::Keyword},
+    protocol::{
+        Decision, Phase, ProcessId, ProcessSet, WorkOutcome,
+        vocabulary::commit::{Keyword, three_phase::QUORUM_PRE_COMMITTED},
+    },
     trace::{Fate, MessageView, Trace},
 };
 
@@ -110,16 +113,16 @@ fn turning_point(run: Run<'_>, deciding: &[usize]) -> Option<usize> {
     }
 }
 
-/// Returns whether a process had sent or received PRE-COMMIT before a step.
+/// Returns whether a process had logged, sent or received PRE-COMMIT before a step.
 fn knew(trace: &Trace, id: ProcessId, step: u32) -> bool {
     let tells = |message: &MessageView| {
         (message.from == id && message.sent_in < step)
             || (message.to == id && matches!(message.fate, Fate::Received(at) if at < step))
     };
-    trace
-        .messages
-        .iter()
-        .any(|message| tells(message) && Keyword::of(&message.name) == Some(Keyword::PreCommit))
+    let is_pre_commit = |name: &str| Keyword::of(name) == Some(Keyword::PreCommit);
+    let logs = |event: &Event| matches!(event, Event::Wrote { process, name, .. } if *process == id && is_pre_commit(name));
+    trace.messages.iter().any(|message| tells(message) && is_pre_commit(&message.name))
+        || trace.events_until(step).iter().any(logs)
 }
 
 /// Returns the last reaction, up to this one and since its last restart, in which a process asked for the others' states.
@@ -149,6 +152,7 @@ fn terminated(run: Run<'_>, index: usize) -> Option<Link<'_>> {
     let heard = answers.clone().map(|answer| answer.from).collect();
     let mut informed: ProcessSet = answers
         .filter(|answer| knew(trace, answer.from, answer.sent_in))
+        .filter(|answer| decision == Decision::Abort || reports_pre_commit(&answer.name))
         .map(|answer| answer.from)
         .collect();
     informed.set(who, knew(trace, who, run.reactions[start].step));
@@ -156,6 +160,11 @@ fn terminated(run: Run<'_>, index: usize) -> Option<Link<'_>> {
     let fact = Fact::Terminated { who, heard, knew: informed, decision };
     (informed.is_empty() == (decision == Decision::Abort))
         .then(|| Link::Fact(index, reaction.main_step(), Statement::ThreePhase(fact)))
+}
+
+fn reports_pre_commit(answer: &str) -> bool {
+    Keyword::of(answer) == Some(Keyword::State)
+        && answer.split(' ').nth(1).is_none_or(|state| state == QUORUM_PRE_COMMITTED)
 }
 
 /// Describes a coordinator that commits when its wait for the acknowledgements of PRE-COMMIT times out.
@@ -183,7 +192,7 @@ impl Fact {
         let setup = &trace.setup;
         match self {
             Self::Informed(who) if who.is_empty() => {
-                "PRE-COMMIT, which says that every vote was YES, had reached nobody".into()
+                "PRE-COMMIT, which says that every vote was YES, had reached no participant".into()
             }
             Self::Informed(who) if who == setup.workers() => {
                 format!(
@@ -213,16 +222,17 @@ impl Fact {
                     format!("heard from {}", group(setup, heard))
                 };
                 let state = match (heard.len(), knew.is_empty()) {
-                    (0, true) => "It did not know".into(),
-                    (0, false) => "It knew".into(),
-                    (1, true) => "Neither of them knew".into(),
-                    (_, true) => "None of them knew".into(),
-                    (_, false) => format!("{} knew", subject(setup, knew)),
+                    (0, true) => "It did not know of PRE-COMMIT".into(),
+                    (0, false) => "It knew of PRE-COMMIT".into(),
+                    (1, true) => "Neither of them knew of PRE-COMMIT".into(),
+                    (_, true) => "None of them knew of PRE-COMMIT".into(),
+                    _ if knew.contains(who) => {
+                        format!("{} knew of PRE-COMMIT", subject(setup, knew))
+                    }
+                    _ => format!("{} reported the pre-commit state", subject(setup, knew)),
                 };
                 let decider = if heard.is_empty() { "it" } else { name };
-                format!(
-                    "{name} took over, and {asked}. {state} of PRE-COMMIT, so {decider} decided to {verb}"
-                )
+                format!("{name} took over, and {asked}. {state}, so {decider} decided to {verb}")
             }
         }
     }

@@ -56,9 +56,7 @@ impl Variation {
         mistake::enabled(&trace.scenario).next()?;
         let faults = Faults::of(trace)?;
         let choices = mistake::without_any(&trace.scenario);
-
-        let aligned = faults.with_anchored_crashes().and_then(|anchored| anchored.under(&choices));
-        aligned.filter(|replay| replay.has_all_faults).or_else(|| faults.under(&choices))
+        faults.aligned_under(&choices).or_else(|| faults.under(&choices))
     }
 }
 
@@ -76,6 +74,11 @@ impl<'a> Faults<'a> {
         let draft = Draft { interventions, notes: Notes::default(), ..trace.scenario.draft() };
         let steps = taken.iter().map(|taken| taken.step).collect();
         Some(Self { trace, scenario: anchored(&draft.build().ok()?), steps })
+    }
+
+    /// Like [`Self::under`], with each crash at a given time tied to an event. Returns `None` unless every fault happens.
+    pub(super) fn aligned_under(&self, choices: &Draft) -> Option<Variation> {
+        self.with_anchored_crashes()?.under(choices).filter(|replay| replay.has_all_faults)
     }
 
     /// Returns the same faults with each crash at a given time tied to an event, or `None` if there is no such crash.

@@ -78,6 +78,12 @@ pub(super) const fn agree<'a>(set: ProcessSet, one: &'a str, many: &'a str) -> &
     if set.len() == 1 { one } else { many }
 }
 
+/// Spells out a count from two to nine. A digit would run into a name such as `T3`.
+pub(super) fn number(count: usize) -> String {
+    let words = ["two", "three", "four", "five", "six", "seven", "eight", "nine"];
+    words.get(count.wrapping_sub(2)).map_or_else(|| count.to_string(), |word| (*word).into())
+}
+
 /// Appends an item unless the list already has it.
 pub(super) fn push_new<T: PartialEq>(items: &mut Vec<T>, item: T) {
     if !items.contains(&item) {

@@ -14,6 +14,7 @@ mod kv;
 mod paxos_commit;
 mod readers;
 mod sagas;
+mod sentences;
 mod store_story;
 mod strategies;
 mod three_phase;

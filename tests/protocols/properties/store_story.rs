@@ -109,7 +109,7 @@ fn assert_agrees_with_its_link(row: &Alternative, original: &Trace) {
     let context = format!("{}: {}\n{}", row.name, row.summary, original.scenario.to_text());
     let is_unlocked = row.level() == Some(Level::NoIsolation) && row.result == Ending::Anomaly;
     assert!(Ending::of_run(&replay) == row.result || is_unlocked && is_wrong(&replay), "{context}");
-    assert!(replay.refused.is_empty() && (!row.is_fix || FINE.contains(&row.result)), "{context}");
+    assert!(replay.refused.is_empty() && !(row.is_fix && is_wrong(&replay)), "{context}");
     assert_eq!(
         Level::of(&replay.setup),
         row.level().or_else(|| Level::of(&original.setup)),

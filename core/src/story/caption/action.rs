@@ -94,7 +94,7 @@ pub(super) enum Basis {
     Logged,
     /// Acceptors have confirmed the votes.
     Chosen,
-    /// The process had made it before a crash.
+    /// The process had made it before a crash, and restarts with it.
     Restored,
 }
 
@@ -199,10 +199,8 @@ fn basis(trace: &Trace, step: u32, id: ProcessId, decision: Decision) -> Basis {
     };
     let earlier = past(trace, step, id).find_map(Event::new_decision);
     // A write can reach the disk although the process crashes before it learns so.
-    let has_record = || {
-        own().any(|event| matches!(event, Event::Recovered { .. }))
-            && past(trace, step, id).any(is_record)
-    };
+    let has_record = || past(trace, step, id).any(is_record);
+    let restarts = own().any(|event| matches!(event, Event::Recovered { .. }));
 
     let heard = trace.messages.iter().filter_map(|message| match message.fate {
         Fate::Received(at) if at <= step && message.to == id => Some((at, &*message.name)),
@@ -211,7 +209,7 @@ fn basis(trace: &Trace, step: u32, id: ProcessId, decision: Decision) -> Basis {
     let heard =
         heard.max_by_key(|(at, _)| *at).and_then(|(_, name)| trace.setup.paxos_message(name));
 
-    if earlier.map_or_else(has_record, |earlier| earlier == decision) {
+    if restarts && earlier.map_or_else(has_record, |earlier| earlier == decision) {
         Basis::Restored
     } else if matches!(heard, Some(PaxosMessage::Stored(_))) {
         Basis::Chosen

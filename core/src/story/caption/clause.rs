@@ -64,7 +64,12 @@ fn add<'a>(all: &mut Vec<Clause<'a>>, id: ProcessId, action: Action<'a>, known: 
     let current = known.iter().max().copied().filter(|it| all[*it].who == who);
     for (place, clause) in all.iter_mut().enumerate().filter(|(_, it)| it.who == who) {
         let is_current = current == Some(place);
-        if clause.actions.iter_mut().any(|it| absorb(it, action, is_current)) {
+        // A message must not move before the record or the work that it reports.
+        let last_deed = clause.actions.iter().rposition(|earlier| !is_waiting(earlier));
+        let mut earlier = clause.actions.iter_mut().enumerate();
+        if earlier
+            .any(|(nth, earlier)| absorb(earlier, action, is_current && Some(nth) > last_deed))
+        {
             if is_current {
                 learn(&mut clause.after, known);
             }
@@ -80,15 +85,15 @@ fn add<'a>(all: &mut Vec<Clause<'a>>, id: ProcessId, action: Action<'a>, known: 
     place
 }
 
-/// Merges a repetition into an earlier action, and a message to another receiver into one of the current clause.
-fn absorb<'a>(earlier: &mut Action<'a>, action: Action<'a>, is_current: bool) -> bool {
+/// Merges a repetition into an earlier action, and a message to another receiver into one that `is_latest`.
+fn absorb<'a>(earlier: &mut Action<'a>, action: Action<'a>, is_latest: bool) -> bool {
     match (earlier, action) {
         (
             Action::Send { name, meaning, to, again },
             Action::Send { name: next, meaning: same, to: more, again: is_retry },
         ) => {
             let is_same = *name == next && *meaning == same;
-            let is_merged = is_same && (is_current || more.without(*to).is_empty());
+            let is_merged = is_same && (is_latest || more.without(*to).is_empty());
             if is_merged {
                 (*to, *again) = (to.union(more), *again && is_retry);
             }
@@ -96,6 +101,10 @@ fn absorb<'a>(earlier: &mut Action<'a>, action: Action<'a>, is_current: bool) ->
         }
         (earlier, _) => *earlier == action,
     }
+}
+
+const fn is_waiting(action: &Action<'_>) -> bool {
+    matches!(action, Action::TimeOut(_) | Action::Send { .. })
 }
 
 /// Joins the clauses of processes that do the same, unless that would move one before its cause.
@@ -110,7 +119,6 @@ fn merged(all: Vec<Clause<'_>>, detail: Detail) -> Vec<Clause<'_>> {
             }
         }
         // Processes that only time out and ask each other do so side by side.
-        let is_waiting = |it: &Action<'_>| matches!(it, Action::TimeOut(_) | Action::Send { .. });
         let gap = usize::from(!clause.actions.iter().all(is_waiting));
         let first =
             clause.after.iter().filter_map(|it| places.get(*it)).max().map_or(0, |it| it + gap);

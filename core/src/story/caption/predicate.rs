@@ -24,7 +24,7 @@ use crate::{
     story::{
         outcome::order::shop_action,
         saga,
-        words::{agree, group},
+        words::{agree, group, number},
     },
     trace::Trace,
 };
@@ -250,13 +250,9 @@ impl Subject<'_> {
         match (counts.values().min(), counts.values().max()) {
             (Some(2), Some(2)) => if is_retry { " twice more" } else { " twice" }.into(),
             (Some(least), Some(most @ 3..)) if least == most => {
-                // A digit would run into a name such as `T3`.
-                let word = ["three", "four", "five", "six", "seven", "eight", "nine"]
-                    .get(*most as usize - 3);
-                let most = word.map_or_else(|| most.to_string(), ToString::to_string);
-                format!(" {most} {}times", if is_retry { "more " } else { "" })
+                format!(" {} {}times", number(*most), if is_retry { "more " } else { "" })
             }
-            (_, Some(2_u32..)) => " repeatedly".into(),
+            (_, Some(2..)) => " repeatedly".into(),
             _ => if is_retry { " again" } else { "" }.to_string(),
         }
     }

@@ -130,17 +130,15 @@ fn a_title_names_something_that_happens_in_its_beat() {
 }
 
 #[test]
-fn a_decision_is_called_new_only_if_the_process_did_not_have_it() {
+fn a_decision_is_called_new_unless_the_process_restarts_with_it() {
     for_each_beat(|trace, beat, caption| {
         actions(caption).into_iter().all(|(_, id, action)| {
             let Action::Decide(decision, basis) = action else { return true };
             let own = |end| events(trace, 0..end).filter(move |it| it.1.process() == Some(id));
             let earlier = own(beat.first_step - 1).filter_map(|it| it.1.new_decision()).last();
-            if basis == Basis::Restored {
-                own(beat.last_step).any(|it| matches!(it.1, Event::Recovered { .. }))
-            } else {
-                earlier != Some(decision)
-            }
+            let restarts =
+                trace.events_of(beat.first_step - 1).contains(&Event::Recovered { process: id });
+            if basis == Basis::Restored { restarts } else { !restarts || earlier != Some(decision) }
         })
     });
 }

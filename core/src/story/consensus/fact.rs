@@ -26,6 +26,8 @@ pub(in crate::story) enum Fact {
         takes_over: bool,
         ballot: u8,
         asked: ProcessSet,
+        /// The acceptors in `asked` whose own report shows all that the leader found.
+        at: ProcessSet,
         found: Found,
     },
     /// A majority confirmed values, which were not YES for the participants in `against`.
@@ -79,12 +81,17 @@ impl Fact {
                 format!("{} voted YES, and sent {their} to the acceptors", subject(setup, who))
             }
             Self::Held { who, has_voted, holders } => held(trace, who, has_voted, holders),
-            Self::Proposed { leader, takes_over, ballot, asked, found } => {
+            Self::Proposed { leader, takes_over, ballot, asked, at, found } => {
                 let start =
                     if takes_over { "took over with" } else { "had no result yet, and began" };
-                let (leader, asked) = (name(leader), names(asked));
+                let place = match at.len() {
+                    _ if at == asked => format!("At {}", names(at)),
+                    0 => format!("It heard from {}, and between them", names(asked)),
+                    _ => format!("It heard from {}, and at {}", names(asked), names(at)),
+                };
                 format!(
-                    "{leader} {start} a new attempt, ballot {ballot}. At {asked} it found {}",
+                    "{} {start} a new attempt, ballot {ballot}. {place} it found {}",
+                    name(leader),
                     found.words(trace)
                 )
             }

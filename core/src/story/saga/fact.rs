@@ -7,7 +7,7 @@ use crate::{
     protocol::{Decision, ProcessId, ProcessSet},
     story::{
         statement::message,
-        words::{agree, list, subject},
+        words::{agree, list, number, subject},
     },
     trace::Trace,
 };
@@ -44,10 +44,11 @@ pub(in crate::story) enum Fact<'a> {
         had_reply: bool,
         next: Next<'a>,
     },
-    /// A service did not repeat the work for a message that it had handled before.
+    /// A service did not repeat the work for a message that it had handled before, or whose work `is_running`.
     Recognised {
         who: ProcessId,
         name: &'a str,
+        is_running: bool,
     },
     NothingToUndo {
         who: ProcessId,
@@ -141,14 +142,13 @@ impl Fact<'_> {
             Self::GaveUp { who, name: it, had_reply, next } => {
                 gave_up(trace, who, it, had_reply, next)
             }
-            Self::Recognised { who, name: it } => {
-                let proof =
-                    if has_events { "its record of the first" } else { "the request's key" };
-                format!(
-                    "{} received {} again, found {proof}, and did not repeat the work",
-                    name(who),
-                    label(it)
-                )
+            Self::Recognised { who, name: it, is_running } => {
+                let response = match (is_running, has_events) {
+                    (true, _) => " while it was still working on it, and ignored the copy",
+                    (_, true) => ", found its record of the first, and did not repeat the work",
+                    _ => ", found the request's key, and did not repeat the work",
+                };
+                format!("{} received {} again{response}", name(who), label(it))
             }
             Self::NothingToUndo { who, step, guard } => nothing_to_undo(trace, who, step, guard),
             Self::TurnedAway { who, name: it } => {
@@ -273,7 +273,7 @@ fn effects(trace: &Trace, all: &[(ProcessId, Job)]) -> String {
 
 fn retried(trace: &Trace, who: ProcessId, name: &str, had_reply: bool, times: usize) -> String {
     let (who, name) = (trace.setup.display_name(who), message(trace, name));
-    let again = if times > 1 { format!("{times} more times") } else { "again".into() };
+    let again = if times > 1 { format!("{} more times", number(times)) } else { "again".into() };
     match (is_choreographed(trace), had_reply) {
         (true, _) => {
             format!("{who} got no confirmation that {name} had arrived, and published it {again}")

@@ -48,6 +48,8 @@ struct Memory<'a> {
     sent: Option<(&'a str, bool)>,
     received: Vec<(ProcessId, &'a str)>,
     is_working: bool,
+    /// The sender and the name of the message that began the latest work.
+    started_by: Option<(ProcessId, &'a str)>,
 }
 
 impl<'a> History<'a> {
@@ -114,6 +116,11 @@ impl<'a> History<'a> {
                 self.add(step, fact);
             }
         }
+        self.remember(reaction, sent.map(|(name, ..)| name));
+    }
+
+    fn remember(&mut self, reaction: &Reaction<'a>, sent: Option<&'a str>) {
+        let (trace, who) = (self.trace, reaction.process);
         let memory = &mut self.processes[who.index()];
         if let Some((message, (name, had_reply))) =
             reaction.message(trace).zip(memory.sent.as_mut())
@@ -121,10 +128,22 @@ impl<'a> History<'a> {
             let calls = (trace.setup.saga_message(name), trace.setup.saga_message(&message.name));
             *had_reply |= matches!(calls, (Some(SagaMessage::Command(own)), Some(SagaMessage::Reply(call, _))) if own == call);
         }
-        memory.sent = sent.map(|(name, ..)| (name, false)).or(memory.sent);
+        memory.sent = sent.map(|name| (name, false)).or(memory.sent);
         memory.is_working &=
             matches!(reaction.input, Event::Received { .. } | Event::TimedOut { .. });
-        memory.is_working |= reaction.has(|it| matches!(it, Event::WorkBegan { .. }));
+        if reaction.has(|event| matches!(event, Event::WorkBegan { .. })) {
+            memory.is_working = true;
+            memory.started_by = reaction.message(trace).map(|input| (input.from, &*input.name));
+        }
+
+        // Work that begins again at once shows that its copy was queued, not ignored.
+        if let Event::WorkEnded { work, .. } = *reaction.input
+            && reaction.has(|event| *event == Event::WorkBegan { process: who, work })
+        {
+            self.entries.retain(|entry| {
+                !matches!(entry.fact, Fact::Recognised { who: same, is_running: true, .. } if same == who)
+            });
+        }
     }
 
     /// Adds a fact, or counts it in an earlier one.
@@ -209,6 +228,12 @@ impl<'a> History<'a> {
             }
             _ => return None,
         };
+        let Memory { is_working, started_by, .. } = self.processes[who.index()];
+        if is_working && started_by == Some((message.from, name)) {
+            let fact = Fact::Recognised { who, name, is_running: true };
+            return reaction.effects().next().is_none().then_some(fact);
+        }
+
         let only_answers = reaction.effects().next().is_some()
             && !reaction.has(|it| {
                 matches!(it, Event::Wrote { .. } | Event::WorkBegan { .. } | Event::Noted { .. })
@@ -219,7 +244,11 @@ impl<'a> History<'a> {
         if self.settled.contains(&(job, true)) && !says_done {
             return Some(Fact::TurnedAway { who, name });
         }
-        (is_known && self.effects.contains(&job)).then_some(Fact::Recognised { who, name })
+        (is_known && self.effects.contains(&job)).then_some(Fact::Recognised {
+            who,
+            name,
+            is_running: false,
+        })
     }
 
     fn note(

@@ -24,6 +24,12 @@ impl Flaw {
     /// Returns the flaw of a built-in store's run. If the verdict has a violation, this is the flaw behind it, or `None`
     /// if the property is not about isolation. Otherwise a run that ends blocked is about its blocking, and has none.
     pub(in crate::story) fn of(trace: &Trace, verdict: &Verdict) -> Option<Self> {
+        let is_told = verdict.blocked.is_empty() || violation(verdict).is_some();
+        is_told.then(|| Self::even_if_blocked(trace, verdict))?
+    }
+
+    /// Like [`Self::of`], but also returns the flaw of a run that ends blocked.
+    pub(in crate::story) fn even_if_blocked(trace: &Trace, verdict: &Verdict) -> Option<Self> {
         Level::of(&trace.setup)?;
         let all = Occurrence::all(trace, trace.len());
         let first = |is_match: &dyn Fn(&Occurrence) -> bool| {
@@ -39,9 +45,7 @@ impl Flaw {
         let is_dirty = |it: &Occurrence| it.anomaly == Anomaly::DirtyRead;
         let among_committed = || first(&|it| !is_dirty(it)).or_else(|| Self::cycle(trace));
         let Some(property) = violation(verdict) else {
-            return among_committed()
-                .or_else(|| first(&is_dirty))
-                .filter(|_| verdict.blocked.is_empty());
+            return among_committed().or_else(|| first(&is_dirty));
         };
         match (Anomaly::named(property.id), &property.reason) {
             (Some(anomaly), _) => first(&|it| it.anomaly == anomaly),

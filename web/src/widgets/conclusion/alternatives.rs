@@ -16,7 +16,7 @@ pub(super) fn section(props: &ConclusionProps, all: &Alternatives) -> Html {
         all.rows.iter().filter_map(Alternative::level).chain(own).collect();
     levels.sort_unstable();
     let has_locking_reads = all.rows.iter().any(|it| it.level().is_none());
-    let ((first, others), shards) = (all.parts(), props.run.trace.setup.participants);
+    let shards = props.run.trace.setup.participants;
     let list = |heading: &str, rows: &[Alternative]| {
         html! {
             <>
@@ -29,8 +29,7 @@ pub(super) fn section(props: &ConclusionProps, all: &Alternatives) -> Html {
     };
     html! {
         <div class="conclusion-fix">
-            { list(&all.heading, first) }
-            if !others.is_empty() { { list("Not a fix", others) } }
+            for (heading, rows) in all.groups() { { list(heading, rows) } }
             <details class="conclusion-meanings">
                 <summary>{ "What do these mean?" }</summary>
                 for level in levels { <p><b>{ level.name_with(shards) }{ ". " }</b>{ level.about() }</p> }

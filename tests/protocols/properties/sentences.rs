@@ -1,0 +1,269 @@
+//! The sentences of an explanation agree with the events of runs that have one to three random faults.
+
+use coordinator_core::{
+    analysis::{
+        history::{Failure, History, Verb},
+        stored_votes::StoredVotes,
+        verdict::{ON_REQUEST, Occurrence, Verdict},
+    },
+    event::Event,
+    fault::Fault,
+    protocol::{Decision, Level, Phase, ProcessSet, Work},
+    scenario::{Draft, Notes, Scenario, Trigger},
+    simulate::simulate,
+    story::{Alternatives, Beat, BeatKind, Cause, Ending, Explanation, Fix},
+    trace::{Fate, MessageView, Trace},
+};
+use proptest::{
+    collection::vec,
+    prelude::*,
+    sample::{Index, select},
+    test_runner::{RngSeed, TestRunner},
+};
+
+const SAGAS: [&str; 3] = [
+    "protocol: saga-orchestrated",
+    "protocol: saga-choreographed",
+    "protocol: saga-choreographed-bus\nvotes: yes, no",
+];
+const STORES: [&str; 3] = [
+    "protocol: kv-no-locks\nparticipants: 1\nscript: T1: r(n) w(n); T2: r(n) w(n); order: T1 T2 T1 T1 T2 T2",
+    "protocol: kv-read-committed\nparticipants: 1\nscript: T1: r(n) w(n); T2: r(n) w(n)",
+    "protocol: kv\nparticipants: 1\nscript: T1: w(x); T2: w(y)",
+];
+
+/// Adds a fault after a step of a run, unless the run then refuses one of its faults.
+fn with_fault(trace: Trace, (kind, place): (u8, Index)) -> Trace {
+    let step = u32::try_from(1 + place.index(trace.steps.len().min(50))).expect("it is small");
+    let latest = trace.messages.iter().rfind(|message| message.sent_in < step);
+    let Some(message) = latest.or(trace.messages.first()).map(MessageView::named) else {
+        return trace;
+    };
+    let actor = trace.events_of(step - 1).iter().find_map(Event::process).unwrap_or(message.from);
+    let now = Trigger::Step(step);
+    let later = Trigger::Tick(trace.steps[step as usize - 1].at.0 + 20);
+    let (from, to) = (ProcessSet::one(message.from), ProcessSet::one(message.to));
+
+    let draft = Draft { notes: Notes::default(), ..trace.scenario.draft() };
+    let draft = match kind {
+        0 => draft.with(Trigger::Sent(message), Fault::Drop(message)),
+        1 => draft.with(Trigger::Sent(message), Fault::Duplicate(message)),
+        2 => draft.with(now, Fault::Cut { from, to, both_ways: true }),
+        3 => draft.with(now, Fault::Crash(actor)),
+        _ => draft.with(now, Fault::Crash(actor)).with(later, Fault::Recover(actor)),
+    };
+    let replay = draft.build().ok().map(|scenario| simulate(&scenario));
+    replay.filter(|replay| replay.refused.is_empty()).unwrap_or(trace)
+}
+
+/// Checks some scenarios, each time with other random faults.
+fn for_each_run(scenarios: &[&'static str], holds: impl Fn(&Trace) -> bool) {
+    let config = ProptestConfig {
+        cases: crate::cases() / 2,
+        rng_seed: RngSeed::Fixed(1),
+        max_shrink_iters: 0,
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    };
+    let runs = (select(scenarios.to_vec()), vec((0..6u8, any::<Index>()), 1..=3));
+    let result = TestRunner::new(config).run(&runs, |(text, faults)| {
+        let calm = simulate(&Scenario::from_text(text).expect("it is valid"));
+        let trace = faults.into_iter().fold(calm, with_fault);
+        prop_assert!(holds(&trace), "{}\n{}", trace.scenario.to_text(), Explanation::of(&trace));
+        Ok(())
+    });
+    result.unwrap_or_else(|failure| panic!("{failure}"));
+}
+
+/// Returns the statements of a run's cause that contain some words.
+fn statements(trace: &Trace, words: &str) -> Vec<Cause> {
+    let mut cause = Explanation::of(trace).cause;
+    cause.retain(|statement| statement.sentence.contains(words));
+    cause
+}
+
+#[test]
+fn a_decision_is_kept_only_by_a_process_that_restarts_with_it() {
+    for_each_run(&["protocol: 2pc-pa\nvotes: yes, no", "protocol: 2pc-pc"], |trace| {
+        let beats = Beat::all(trace);
+        let mut keeping = beats.iter().filter(|beat| beat.caption.contains("earlier decision"));
+        keeping.all(|beat| matches!(beat.kind(), BeatKind::Fault(_)))
+    });
+}
+
+#[test]
+fn a_request_that_is_answered_later_is_not_called_ignored() {
+    for_each_run(&STORES[2..], |trace| {
+        statements(trace, " nothing.").iter().all(|statement| {
+            let is_received = Fate::Received(statement.step - 1);
+            let mut requests = trace.messages.iter().filter(|request| request.fate == is_received);
+            requests.all(|request| {
+                !trace.messages.iter().any(|answer| {
+                    (answer.from, answer.to, answer.again) == (request.to, request.from, false)
+                        && answer.sent_in >= statement.step
+                })
+            })
+        })
+    });
+}
+
+#[test]
+fn a_crash_after_the_work_of_a_step_is_not_placed_before_it() {
+    for_each_run(&SAGAS, |trace| {
+        statements(trace, "before it executed").iter().all(|statement| {
+            let victim = trace.events_of(statement.step - 1).iter().find_map(Event::process);
+            let earlier = trace.events_until(statement.step - 1).iter();
+            !earlier
+                .filter(|event| event.process() == victim)
+                .any(|event| matches!(event, Event::WorkEnded { .. }))
+        })
+    });
+}
+
+#[test]
+fn a_step_is_told_no_more_often_than_it_runs() {
+    for_each_run(&SAGAS, |trace| {
+        let beats = Beat::all(trace);
+        (0..3).all(|step| {
+            let words = format!("executes step {}", step + 1);
+            let runs = trace.events.iter().filter(
+                |event| matches!(event, Event::WorkEnded { work, .. } if *work == Work::Step(step)),
+            );
+            beats.iter().filter(|beat| beat.caption.contains(&words)).count() <= runs.count()
+        })
+    });
+}
+
+#[test]
+fn a_vote_is_not_told_before_its_prepare_record() {
+    for_each_run(&STORES[2..], |trace| {
+        Beat::all(trace).iter().all(|beat| {
+            let after_votes = beat.caption.split_once("YES to T1 and T2");
+            after_votes.is_none_or(|(_, rest)| !rest.contains("logs “prepare"))
+        })
+    });
+}
+
+#[test]
+fn a_leader_finds_votes_only_at_acceptors_that_hold_them() {
+    for_each_run(&["protocol: paxos-commit"], |trace| {
+        statements(trace, "it found YES").iter().all(|Cause { sentence, step, .. }| {
+            let (start, _) = sentence.split_once("it found YES").expect("it has these words");
+            let start = start.to_lowercase();
+            let Some((_, places)) = start.rsplit_once(" at ") else { return true };
+
+            let mut named = trace.setup.ids().filter(|id| places.contains(trace.setup.name(*id)));
+            named.all(|id| {
+                let promise = trace.messages.iter().rfind(|message| {
+                    message.from == id && message.name.starts_with("1b") && message.sent_in < *step
+                });
+                let cursor = promise.expect("the acceptor answered").sent_in + 1;
+                let state = StoredVotes::at(trace, cursor).expect("it is Paxos Commit");
+                let mut own = state.acceptors().iter().filter(|(holder, _)| *holder == id);
+                own.all(|(_, acceptor)| {
+                    trace.setup.workers().into_iter().all(|voter| acceptor.vote(voter).is_some())
+                })
+            })
+        })
+    });
+}
+
+#[test]
+fn a_commit_without_pre_commit_names_the_process_that_reported_it() {
+    let logged =
+        "protocol: 3pc-quorum\njust after C's 1st log write: crash C\nat tick 60: recover C";
+    for_each_run(&[logged], |trace| {
+        let cause = Explanation::of(trace).summary();
+        let is_reported = trace
+            .messages
+            .iter()
+            .any(|message| message.name == "STATE PC" && matches!(message.fate, Fate::Received(_)));
+        let commits = Verdict::at(trace, trace.len()).decisions.contains(&Some(Decision::Commit));
+
+        if cause.contains("reported the pre-commit state") {
+            is_reported
+        } else {
+            !(commits && cause.contains("had reached no")) || cause.contains("knew of PRE-COMMIT")
+        }
+    });
+}
+
+#[test]
+fn a_copy_that_arrives_during_its_step_is_said_to_be_ignored() {
+    for_each_run(&SAGAS, |trace| {
+        let mut is_working = vec![false; trace.setup.processes.len()];
+        let mut has_copy = false;
+        for event in &trace.events {
+            match *event {
+                Event::WorkBegan { process, .. } => is_working[process.index()] = true,
+                Event::WorkEnded { process, .. } => is_working[process.index()] = false,
+                Event::Received { process, message } => {
+                    has_copy |= is_working[process.index()]
+                        && trace.messages[message.index()].phase != Phase::Receipt;
+                }
+                _ => {}
+            }
+        }
+
+        let is_told = !statements(trace, "ignored the copy").is_empty();
+        // Further faults may take its place in the cause.
+        is_told == has_copy || (has_copy && trace.scenario.interventions.len() > 1)
+    });
+}
+
+#[test]
+fn a_level_that_prevents_the_anomaly_is_never_called_no_fix() {
+    for_each_run(&STORES[..2], |trace| {
+        let Some(occurrence) = Occurrence::all(trace, trace.len()).pop() else { return true };
+        let table = Alternatives::of(trace).expect("it is a store");
+        let text = table.to_string();
+        let rejected = text.split_once("Not a fix").map_or("", |(_, rows)| rows);
+
+        table.rows.iter().all(|row| {
+            let replay = simulate(row.scenario());
+            let verdict = Verdict::asking(&replay, replay.len(), &ON_REQUEST);
+            let is_sound = verdict.violated().is_none();
+            let prevents = |level: Level| occurrence.anomaly.is_prevented_by(level, 1);
+            let is_enough = is_sound && row.level().is_none_or(prevents);
+            let has_faults =
+                replay.scenario.interventions.len() >= trace.scenario.interventions.len();
+            !(is_enough && rejected.contains(&row.link)) && (!row.is_fix || is_sound && has_faults)
+        })
+    });
+}
+
+#[test]
+fn the_table_of_levels_says_if_its_clients_react_differently_to_a_timeout() {
+    let resends = |trace: &Trace| {
+        let is_request = |name: &str| name.starts_with("READ ") || name.starts_with("WRITE ");
+        trace.messages.iter().any(|message| message.again && is_request(&message.name))
+    };
+    let gives_up = |trace: &Trace| {
+        let history = History::at(trace, trace.len()).expect("it is a store");
+        let mut failures = history.transactions.iter().filter_map(|own| own.failure());
+        failures.any(|(statement, why)| why == Failure::Timeout && statement.verb != Verb::Commit)
+    };
+
+    for_each_run(&STORES[1..], |trace| {
+        let rows = Alternatives::of(trace).expect("it is a store").rows;
+        let replays: Vec<_> = rows.iter().map(|row| simulate(row.scenario())).collect();
+        let all = || replays.iter().chain([trace]);
+        let differ = all().any(resends) && all().any(gives_up);
+
+        rows.iter().zip(&replays).all(|(row, replay)| {
+            row.summary.contains("clients resend") == (differ && resends(replay))
+                && row.summary.contains("clients abort")
+                    == (differ && gives_up(replay) && !resends(replay))
+        })
+    });
+}
+
+#[test]
+fn another_protocol_is_not_offered_as_the_fix_of_a_mistake() {
+    let text = "protocol: 2pc-pc\nmistake: m6\nparticipants: 2\n\
+        once the 1st message from C to p2 is in flight: drop the 1st message from C to p2\n\
+        at tick 1: crash C\nat tick 40: recover C";
+    let trace = simulate(&Scenario::from_text(text).expect("it is valid"));
+    assert_eq!(Ending::of_run(&trace), Ending::Violated);
+    assert_eq!(Fix::of(&trace).map(|fix| fix.variant()), Some(None));
+}
