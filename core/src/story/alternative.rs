@@ -290,12 +290,15 @@ fn success(run: &Store<'_>, replay: &Store<'_>) -> String {
     });
     let waiters: ProcessSet = waiters.map(|transaction| transaction.client).collect();
 
-    let only_key = Some(replay.changed()).filter(|keys| keys.len() == 1).map(Measure::Final);
+    // A bare number is ambiguous if the script has several keys.
+    let only_key =
+        Some(replay.changed()).filter(|keys| keys.len() == 1 && replay.history.rows.len() == 1);
+    let only_key = only_key.map(Measure::Final);
     let measure = run.harm.as_ref().map_or(only_key, |harm| harm.measure.clone());
     let value = measure.as_ref().and_then(|measure| measure.text(replay));
 
     let lead = match (&measure, &value) {
-        _ if !waiters.is_empty() => {
+        _ if !waiters.is_empty() && (run.harm.is_some() || replay.aborted().is_empty()) => {
             format!("{} wait{}", replay.clients(waiters), agree(waiters, "s", ""))
         }
         (Some(Measure::Seen(reads)), Some(value)) => {

@@ -8,7 +8,7 @@ use super::{
     reaction::Reaction,
     saga,
     statement::message,
-    words::{number, push_new},
+    words::{group, number, push_new},
 };
 use crate::{
     event::{Event, Planned},
@@ -186,7 +186,7 @@ pub(super) struct Crashed<'a> {
 /// The last thing that a process did before it crashed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Moment<'a> {
-    Sent(&'a str, ProcessId),
+    Sent(&'a str, ProcessSet),
     Logged(&'a str),
     Received(&'a str, ProcessId),
     BeganWork,
@@ -201,7 +201,13 @@ impl<'a> Moment<'a> {
         let last =
             effects.rfind(|it| !matches!(it, Event::Sent { name, .. } if is_receipt(trace, name)));
         Some(match last.unwrap_or(reaction.input) {
-            Event::Sent { name, to, .. } => Self::Sent(name, *to),
+            Event::Sent { name, .. } => {
+                let receivers = reaction.effects().filter_map(|(_, event)| match event {
+                    Event::Sent { name: same, to, .. } if same == name => Some(*to),
+                    _ => None,
+                });
+                Self::Sent(name, receivers.collect())
+            }
             Event::Wrote { name, .. } if is_receipt(trace, name) => return None,
             Event::Wrote { name, .. } => Self::Logged(name),
             Event::Received { .. } => {
@@ -225,7 +231,7 @@ impl<'a> Moment<'a> {
                 format!("published {}", message(trace, name))
             }
             Self::Sent(name, to) => {
-                format!("sent {} to {}", message(trace, name), setup.display_name(to))
+                format!("sent {} to {}", message(trace, name), group(setup, to))
             }
             Self::Logged(name) => match setup.saga_record(name) {
                 Some((SagaRecord::Key, _)) => "saved the request's key".into(),
@@ -255,7 +261,7 @@ impl Crashed<'_> {
         let before = match &self.before {
             Some(Planned::Write { name, .. }) => Some(unsaved(trace, name)),
             Some(Planned::Send { to, name }) => {
-                Some(format!("it {}", Moment::Sent(name, *to).words(trace)))
+                Some(format!("it {}", Moment::Sent(name, ProcessSet::one(*to)).words(trace)))
             }
             Some(Planned::Work(_)) | None => None,
         };

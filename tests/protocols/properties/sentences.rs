@@ -121,6 +121,29 @@ fn a_crash_after_the_work_of_a_step_is_not_placed_before_it() {
 }
 
 #[test]
+fn a_crash_after_a_broadcast_names_all_its_receivers() {
+    for_each_run(&["protocol: 2pc"], |trace| {
+        statements(trace, "C crashed after it sent VOTE-REQ to p").iter().all(|statement| {
+            let (start, _) =
+                statement.sentence.split_once(", but").unwrap_or((&statement.sentence, ""));
+            let mut requests = trace.messages.iter().filter(|message| message.name == "VOTE-REQ");
+            requests.all(|request| start.contains(trace.setup.name(request.to)))
+        })
+    });
+}
+
+#[test]
+fn a_client_that_is_down_is_not_said_to_write() {
+    for_each_run(&STORES[2..], |trace| {
+        Beat::all(trace).iter().all(|beat| {
+            let then = trace.snapshot(beat.first_step - 1);
+            let mut down = trace.setup.ids().filter(|id| !then.processes[id.index()].up);
+            down.all(|id| !beat.caption.contains(&format!("{} writes", trace.setup.name(id))))
+        })
+    });
+}
+
+#[test]
 fn a_step_is_told_no_more_often_than_it_runs() {
     for_each_run(&SAGAS, |trace| {
         let beats = Beat::all(trace);

@@ -106,7 +106,12 @@ impl Act {
 
     /// Returns the caption without its full stop.
     pub(in crate::story) fn heading(self, store: &Store<'_>) -> String {
-        let who = store.name(self.place.0);
+        // A shard executes a request even if its client has crashed since.
+        let client = self.place.0;
+        let is_orphan = self.kind == Kind::Runs
+            && !store.trace.snapshot(self.step + 1).processes[client.index()].up;
+        let who =
+            format!("{}{}", store.name(client), if is_orphan { "'s last request" } else { "" });
         let key = store.key_of(self.place);
         let statement = store.statement(self.place);
         let value = store.value_of(self.place);
