@@ -1,13 +1,15 @@
-//! Finds what keeps blocked processes from learning the outcome.
+//! Finds what keeps a run from finishing, and the repairs that would let it.
 
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
+    Ending,
     counterfactual::Replayer,
+    outcome,
     words::{agree, group, subject},
 };
 use crate::{
-    analysis::verdict::{Blocking, Bound, Verdict},
+    analysis::verdict::{Blocking, Bound, Ruling, Verdict},
     protocol::{ProcessId, ProcessSet},
     scenario::Fault,
     trace::{End, Trace},
@@ -16,84 +18,183 @@ use crate::{
 /// The maximum number of repairs to test one by one.
 const MAX_REPAIRS: usize = 6;
 
-/// Processes that are blocked at the end of a run, and the obstacles that matter to them.
+/// The reason why a run that violates nothing has not finished.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct Blocked {
-    who: ProcessSet,
-    down: ProcessSet,
-    is_partitioned: bool,
-    bound: Option<Bound>,
+pub(super) enum Standstill {
+    /// These processes are blocked.
+    Blocked(ProcessSet, Obstacle),
+    /// Nobody is blocked, but a transaction or saga is unfinished until these repairs.
+    Unfinished(Repairs),
 }
 
-impl Blocked {
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Obstacle {
+    /// A process has reached the limit of an option.
+    Bound(Bound),
+    /// Replays show that these repairs end the wait.
+    Awaits(Repairs),
+    /// These repairs are outstanding, but no replay shows that they end the wait.
+    Outstanding(Repairs),
+}
+
+/// Some restarts, and perhaps the end of a partition.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Repairs {
+    restarts: ProcessSet,
+    heals: bool,
+    /// Whether each of them is enough alone.
+    are_alternatives: bool,
+}
+
+impl Standstill {
     pub(super) fn of(
         trace: &Trace,
         verdict: &Verdict,
         replayer: &mut Replayer<'_>,
     ) -> Option<Self> {
-        let Blocking::Blocked { processes: who, bound, .. } = verdict.blocking else { return None };
-
         let last = trace.snapshot(trace.len());
         let down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
         let heal = (!last.cuts.is_empty()).then_some(Fault::Heal);
-        let mut repairs: Vec<Fault> = down.map(Fault::Recover).chain(heal).collect();
-        if bound.is_none() && (2..=MAX_REPAIRS).contains(&repairs.len()) {
-            repairs = needed(who, &repairs, replayer).unwrap_or(repairs);
+        let all: Vec<Fault> = down.map(Fault::Recover).chain(heal).collect();
+
+        if let Blocking::Blocked { processes: who, bound, .. } = verdict.blocking {
+            let is_free = |replay: &Trace| {
+                let end = replay.snapshot(replay.len());
+                who.into_iter().all(|id: ProcessId| !end.processes[id.index()].in_doubt())
+            };
+            let obstacle = bound
+                .map(Obstacle::Bound)
+                .or_else(|| Repairs::needed(&all, replayer, &is_free).map(Obstacle::Awaits))
+                .unwrap_or_else(|| Obstacle::Outstanding(Repairs::new(&all, false)));
+            return Some(Self::Blocked(who, obstacle));
         }
 
-        let down = repairs.iter().filter_map(Fault::process).copied().collect();
-        Some(Self { who, down, is_partitioned: repairs.contains(&Fault::Heal), bound })
+        let is_finished = |replay: &Trace| !is_open(replay, &Verdict::at(replay, replay.len()));
+        let is_known = Ending::of(trace, verdict) != Ending::Unknown;
+        let is_stuck = is_known && is_open(trace, verdict);
+        is_stuck.then(|| Repairs::needed(&all, replayer, &is_finished))?.map(Self::Unfinished)
     }
 
     pub(super) fn words(self, trace: &Trace) -> String {
-        let setup = &trace.setup;
-        let Self { who, down, .. } = self;
-
-        let are_down = || format!("{} {} down", group(setup, down), agree(down, "is", "are"));
-        let obstacle = match (self.bound, down.is_empty(), self.is_partitioned) {
-            (Some(Bound { process, option }), ..) => {
-                let name = setup.display_name(process);
-                format!("because {name} has reached the limit of the option “{}”", option.name)
+        let (who, obstacle) = match self {
+            Self::Blocked(who, obstacle) => (who, obstacle.words(trace)),
+            Self::Unfinished(repairs) => {
+                return format!(
+                    "The run would finish if {}",
+                    repairs.words(trace, Mood::Conditional)
+                );
             }
-            (None, true, false) => "in the rest of this run".into(),
-            (None, true, true) => "while the network is partitioned".into(),
-            (None, false, false) => format!("while {}", are_down()),
-            (None, false, true) => format!("while {} and the network is partitioned", are_down()),
         };
 
         let they = agree(who, "it", "they");
-        let who = subject(setup, who);
+        let who = subject(&trace.setup, who);
         format!(
             "{who} must wait: {they} may not decide alone, and cannot learn the outcome {obstacle}"
         )
     }
 }
 
-/// Returns the repairs that free the processes alone, or else a minimal set that frees them together. Returns `None`
-/// if the replays do not show that.
-fn needed(who: ProcessSet, all: &[Fault], replayer: &mut Replayer<'_>) -> Option<Vec<Fault>> {
-    let mut frees = |repairs: &[Fault]| {
-        let replay =
-            replayer.with_repairs(repairs).filter(|replay| replay.end != End::StepLimit)?;
-        let end = replay.snapshot(replay.len());
-        Some(who.into_iter().all(|id: ProcessId| !end.processes[id.index()].in_doubt()))
-    };
-
-    let mut kept = Vec::new();
-    for repair in all {
-        kept.extend(frees(&[*repair])?.then_some(*repair));
+/// Returns whether a transaction or saga lacks an outcome, or a saga still holds a reservation.
+fn is_open(trace: &Trace, verdict: &Verdict) -> bool {
+    let is_held = trace.scenario.info().family.info().has_steps
+        && verdict.property("RELEASE").is_some_and(|release| release.ruling != Ruling::Holds);
+    match Ending::of(trace, verdict) {
+        Ending::Undecided | Ending::Blocked | Ending::Unknown => true,
+        Ending::Violated | Ending::Anomaly => {
+            is_held || outcome::decisions(trace, verdict).contains(&None)
+        }
+        ending => ending.is_settled() && is_held,
     }
+}
 
-    if kept.is_empty() {
-        kept = frees(all)?.then(|| all.to_vec())?;
-        for repair in all {
-            let others: Vec<Fault> = kept.iter().copied().filter(|other| other != repair).collect();
-            if others.len() > 1 && frees(&others)? {
-                kept = others;
+impl Obstacle {
+    fn words(self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        match self {
+            Self::Bound(Bound { process, option }) => {
+                let name = setup.display_name(process);
+                format!("because {name} has reached the limit of the option “{}”", option.name)
+            }
+            Self::Awaits(repairs) => format!("until {}", repairs.words(trace, Mood::Present)),
+            Self::Outstanding(Repairs { restarts: down, heals, .. }) => {
+                let are_down = format!("{} {} down", group(setup, down), agree(down, "is", "are"));
+                match (down.is_empty(), heals) {
+                    (true, false) => "in the rest of this run".into(),
+                    (true, true) => "while the network is partitioned".into(),
+                    (false, false) => format!("while {are_down}"),
+                    (false, true) => format!("while {are_down} and the network is partitioned"),
+                }
             }
         }
     }
-    Some(kept)
+}
+
+#[derive(Clone, Copy)]
+enum Mood {
+    Present,
+    Conditional,
+}
+
+impl Repairs {
+    fn new(faults: &[Fault], are_alternatives: bool) -> Self {
+        Self {
+            restarts: faults.iter().filter_map(Fault::process).copied().collect(),
+            heals: faults.contains(&Fault::Heal),
+            are_alternatives,
+        }
+    }
+
+    /// Returns the repairs that reach a goal alone, or else a minimal set that reaches it together. Returns `None` if
+    /// the replays do not show that.
+    fn needed(
+        all: &[Fault],
+        replayer: &mut Replayer<'_>,
+        is_reached: &dyn Fn(&Trace) -> bool,
+    ) -> Option<Self> {
+        let mut suffice = |repairs: &[Fault]| {
+            let replay = replayer.with_repairs(repairs);
+            replay.is_some_and(|replay| replay.end != End::StepLimit && is_reached(&replay))
+        };
+        let tested = if all.len() <= MAX_REPAIRS { all } else { &[] };
+
+        let alone: Vec<Fault> =
+            tested.iter().copied().filter(|repair| suffice(&[*repair])).collect();
+        if !alone.is_empty() {
+            return Some(Self::new(&alone, true));
+        }
+
+        let mut kept = (all.len() > 1 && suffice(all)).then(|| all.to_vec())?;
+        for repair in tested {
+            let others: Vec<Fault> = kept.iter().copied().filter(|other| other != repair).collect();
+            if others.len() > 1 && suffice(&others) {
+                kept = others;
+            }
+        }
+        Some(Self::new(&kept, false))
+    }
+
+    /// Returns a clause such as `C restarts or the network heals`.
+    fn words(self, trace: &Trace, mood: Mood) -> String {
+        let Self { restarts, heals, are_alternatives } = self;
+        let setup = &trace.setup;
+        let (restart, heal) = match mood {
+            Mood::Present if are_alternatives => ("restarts", "heals"),
+            Mood::Present => (agree(restarts, "restarts", "restart"), "heals"),
+            Mood::Conditional => ("restarted", "healed"),
+        };
+
+        let who = if are_alternatives {
+            restarts.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(" or ")
+        } else {
+            group(setup, restarts)
+        };
+        match (restarts.is_empty(), heals) {
+            (true, _) => format!("the network {heal}"),
+            (false, false) => format!("{who} {restart}"),
+            (false, true) if are_alternatives => format!("{who} {restart} or the network {heal}"),
+            (false, true) => format!("{who} {restart} and the network {heal}"),
+        }
+    }
 }
 
 /// Returns the processes that a repair unblocked, the ticks for which all of them had been blocked, and the step of the

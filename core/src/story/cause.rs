@@ -1,20 +1,22 @@
 //! Selects the faults and reactions that explain the outcome of a run.
 //!
-//! The necessary faults come first. The built-in sagas and stores, Paxos Commit and three-phase commit then give a [`Chain`] in their
-//! own terms, and other protocols the reactions in the order of their rank. The statements are shown in the order of the run.
+//! A cause consists of the events that decided the outcome, and the faults that they depend on. The built-in sagas and stores, Paxos
+//! Commit and three-phase commit give those events as a [`Chain`] in their own terms, and other protocols as ranked reactions. If they
+//! depend on no fault, the remaining places show how faults were survived. The statements are shown in the order of the run.
 
 mod faults;
 mod selection;
 
 use alloc::{string::String, vec::Vec};
 
+use faults::Blame;
 use selection::Selection;
 use serde::Serialize;
 
 use super::{
     Beat, Ending, SourceMark,
     beats::fault,
-    blocked::Blocked,
+    blocked::Standstill,
     consensus,
     counterfactual::{Comparison, Replayer, Replays, is_repair},
     deviation::Deviation,
@@ -104,6 +106,13 @@ pub(super) enum Link<'a> {
     State(u32, Statement<'a>),
 }
 
+impl Link<'_> {
+    /// Returns the step of a store's statement.
+    const fn store_step(&self) -> Option<u32> {
+        if let Self::State(step, Statement::Store(_)) = self { Some(*step) } else { None }
+    }
+}
+
 /// A statement with the index of its step, and its source line.
 struct Placed<'a> {
     statement: Statement<'a>,
@@ -159,7 +168,7 @@ pub(super) fn of(
     let harmful: Vec<u32> = all.iter().copied().filter(|it| !is_repair(trace, *it)).collect();
     let mut replayer = Replayer::of(trace);
     let Replays { necessary: mut faults, futile, calm, never_finishes } =
-        Replays::of(trace, verdict, &all, &mut replayer);
+        Replays::of(run, &all, &mut replayer);
 
     let fixed = (is_wrong || never_finishes).then(|| Variation::without_mistakes(trace)).flatten();
     let mut suspects = run.suspects(calm.as_ref());
@@ -180,18 +189,23 @@ pub(super) fn of(
         RunKind::Workflow(_) | RunKind::Design(_) => None,
     };
 
-    let is_tolerated = !is_wrong && faults.iter().all(|it| is_repair(trace, *it));
-    // A store's lock conflicts explain more than the faults that it tolerated.
-    let has_conflicts = store.is_some() && chain.as_ref().is_some_and(|it| it.essential.len() > 2);
-    if is_tolerated && has_conflicts {
+    let mut survived = Vec::new();
+    if !is_wrong && faults.iter().all(|step| is_repair(trace, *step)) {
         faults.clear();
-    } else if is_tolerated {
-        // Faults that the protocol tolerates are still part of the account.
-        faults = harmful.iter().copied().filter(|it| !futile.contains(it)).collect();
+        // The chain of a saga has its retries and restarts, and those depend on the faults.
+        let told = if saga::is_built_in(trace) { &mut faults } else { &mut survived };
+        told.extend(harmful.iter().filter(|step| !futile.contains(step)));
     }
 
+    // A statement about the effect of a crash needs the crash.
+    let effects = chain.iter().flat_map(|chain| &chain.essential).filter_map(Link::store_step);
+    faults.extend(effects.filter(|step| matches!(fault(trace, *step), Some(Fault::Crash(_)))));
+    faults.sort_unstable();
+    faults.dedup();
+
     let compared = calm.as_ref().and_then(|calm| Comparison::of(trace, verdict, calm, &harmful));
-    let comparison = compared.zip(faults.first().or_else(|| all.first()));
+    let comparison =
+        compared.zip(faults.first().or_else(|| survived.first()).or_else(|| all.first()));
     let comparison = comparison.map(|(it, step)| Placed::new(Statement::Compared(it), *step, None));
 
     // Restarts and early timeouts are inputs, and are described with their effects.
@@ -202,14 +216,14 @@ pub(super) fn of(
         !is_input
     });
 
-    let blocked = (!is_wrong).then(|| Blocked::of(trace, verdict, &mut replayer)).flatten();
-    let mut selection = Selection::new(run, beats, deviation, blocked);
+    let standstill = (!is_wrong).then(|| Standstill::of(trace, verdict, &mut replayer)).flatten();
+    let blame = Blame { necessary: &faults, survived: &survived, lines: &lines };
+    let mut selection = Selection::new(run, beats, deviation, standstill);
     if let Some(chain) = chain {
-        selection.add_chain(chain, (&faults, &lines), &inputs, comparison);
+        selection.add_chain(chain, blame, &inputs, comparison);
     } else {
         suspects.restarts.extend(inputs);
-        selection.add_faults(&faults, &lines, MAX_FAULTS);
-        selection.add_reactions(&suspects, &faults, comparison);
+        selection.add_reactions(&suspects, blame, comparison);
     }
     selection.finish(&suspects)
 }

@@ -1,27 +1,30 @@
-//! Finds the faults that an outcome needs. A fault is a cause only if the outcome changes without it.
+//! Finds the faults that an outcome needs. A fault is a cause only if, without it, the outcome changes or is decided by
+//! another event.
 
 mod comparison;
 mod replay;
+mod turn;
 
 use alloc::{vec, vec::Vec};
 use core::cmp::Reverse;
 
 pub(super) use comparison::Comparison;
 pub(super) use replay::Replayer;
+use turn::Turn;
 
-use super::{Ending, beats::fault, intervention::stopped, outcome};
+use super::{Ending, beats::fault, intervention::stopped, outcome, suspects::Run};
 use crate::{
     analysis::verdict::{Ruling, Verdict, has_part},
-    event::Event,
+    event::{Event, Loss},
     fault::{Fault, Nature},
-    protocol::{Decision, Note, ProcessId, ProcessSet},
-    trace::{Fate, Trace},
+    protocol::{Decision, Note, ProcessId, ProcessSet, ProtocolFamily},
+    trace::{Fate, MessageView, Trace},
 };
 
 /// The results of the replays.
 #[derive(Default)]
 pub(super) struct Replays {
-    /// The steps of a minimal set of faults that produces the same outcome, and of the repairs that it needs. A fault
+    /// The steps of a minimal set of faults that produces the same outcome in the same way, and of the repairs that it needs. A fault
     /// that could not be tested is included.
     pub(super) necessary: Vec<u32>,
     /// The steps of the losses and partitions that stopped nothing that would have arrived.
@@ -34,17 +37,19 @@ pub(super) struct Replays {
 
 impl Replays {
     /// Replays a run whose faults and repairs are in the steps `all`.
-    pub(super) fn of(
-        trace: &Trace,
-        verdict: &Verdict,
-        all: &[u32],
-        replayer: &mut Replayer<'_>,
-    ) -> Self {
+    pub(super) fn of(run: Run<'_>, all: &[u32], replayer: &mut Replayer<'_>) -> Self {
+        let Run { trace, verdict, .. } = run;
         if all.is_empty() {
             return Self::default();
         }
 
         let wanted = Outcome::of(trace, verdict);
+        let turns = Turn::deciding(run);
+        let recurs = |replay: &Trace| {
+            wanted.recurs_in(replay)
+                && Turn::recur_in(&turns, replay)
+                && (wanted.violated.is_some() || deciding_leader(replay) == deciding_leader(trace))
+        };
         let calm = replayer.without(all);
         let is_known = wanted.ending != Ending::Unknown;
 
@@ -69,9 +74,9 @@ impl Replays {
         let mut never_finishes = false;
         for step in order {
             let without = [&removed[..], &[step]].concat();
-            let run = is_known.then(|| replayer.without(&without)).flatten();
-            let is_stuck = run.as_ref().is_some_and(|replay| wanted.is_stuck_in(trace, replay));
-            if !is_stuck && run.is_none_or(|replay| !wanted.recurs_in(&replay)) {
+            let replay = is_known.then(|| replayer.without(&without)).flatten();
+            let is_stuck = replay.as_ref().is_some_and(|replay| wanted.is_stuck_in(trace, replay));
+            if !is_stuck && replay.is_none_or(|replay| !recurs(&replay)) {
                 // A futile loss can still shift the order of events, which is no reason to blame it.
                 let is_loss = matches!(fault(trace, step), Some(Fault::Drop(_)));
                 necessary.extend((!is_loss || !futile.contains(&step)).then_some(step));
@@ -80,6 +85,12 @@ impl Replays {
                 removed.push(step);
                 never_finishes = is_stuck;
             }
+        }
+
+        // A loss that a retry made up for can only have shifted the faults that keep a run from finishing.
+        let is_stalled = matches!(wanted.ending, Ending::Blocked | Ending::Undecided);
+        if is_stalled && necessary.iter().any(|step| !is_made_up_for(trace, *step)) {
+            necessary.retain(|step| !is_made_up_for(trace, *step));
         }
 
         necessary.sort_unstable();
@@ -151,6 +162,15 @@ impl Outcome {
     }
 }
 
+/// Returns the leader that decides first, if several lead one transaction.
+fn deciding_leader(trace: &Trace) -> Option<ProcessId> {
+    let leaders = trace.setup.leaders();
+    let is_shared =
+        trace.scenario.info().family == ProtocolFamily::AtomicCommit && leaders.len() > 1;
+    let decisions = trace.events.iter().filter(|event| is_shared && event.new_decision().is_some());
+    decisions.filter_map(Event::process).find(|id| leaders.contains(*id))
+}
+
 /// Returns the steps and compensations that take effect, in order.
 fn effects(trace: &Trace) -> impl Iterator<Item = Note> {
     trace.events.iter().filter_map(|event| match *event {
@@ -163,6 +183,17 @@ fn effects(trace: &Trace) -> impl Iterator<Item = Note> {
 
 pub(super) fn is_repair(trace: &Trace, step: u32) -> bool {
     fault(trace, step).is_some_and(|fault| fault.kind().info().nature == Nature::Repair)
+}
+
+/// Returns whether a step drops a message of which a later copy arrives.
+fn is_made_up_for(trace: &Trace, step: u32) -> bool {
+    let is_dropped = |message: &&MessageView| message.fate == Fate::Lost(step, Loss::Dropped);
+    trace.messages.iter().find(is_dropped).is_some_and(|lost| {
+        trace.messages.iter().any(|copy| {
+            (copy.from, copy.to, &copy.name) == (lost.from, lost.to, &lost.name)
+                && matches!(copy.fate, Fate::Received(at) if at > step)
+        })
+    })
 }
 
 /// Returns whether a step drops a message that would have been lost anyway, even without the partitions in `idle`.

@@ -1,13 +1,16 @@
-//! Finds how a commit protocol got over a fault that it tolerated.
+//! Finds how a commit protocol or a store got over a fault that it tolerated.
 
 use alloc::{format, string::String};
 
-use super::{beats::fault, cause::Link, reaction::Reaction, statement::Statement, suspects::Run};
+use super::{
+    beats::fault, cause::Link, intervention::stopped, reaction::Reaction, statement::Statement,
+    suspects::Run,
+};
 use crate::{
     event::Event,
     fault::Fault,
     protocol::{Decision, Phase, ProcessId},
-    trace::{Fate, Trace},
+    trace::{Fate, MessageView, Trace},
 };
 
 /// The way in which a process that had missed the decision learned it.
@@ -26,42 +29,83 @@ enum Means<'a> {
     Resent(&'a str),
 }
 
-/// Returns how a process learned a decision that it had missed, or else the retry that made up for a lost message.
-pub(super) fn of<'a>(run: Run<'a>, faults: &[u32]) -> Option<Link<'a>> {
-    learned(run)
-        .filter(|_| !faults.is_empty())
-        .or_else(|| faults.iter().find_map(|it| retried(run, *it)))
+/// Returns the reaction that made up for the fault of a step: a restart, an inquiry or a retry.
+pub(super) fn of(run: Run<'_>, step: u32) -> Option<Link<'_>> {
+    let trace = run.trace;
+    let made_up_for = |lost: &MessageView| {
+        let is_decision = matches!(lost.phase, Phase::PreCommit | Phase::Decision);
+        learned(run, |id| is_decision && id == lost.to).or_else(|| retried(run, lost, step))
+    };
+
+    match fault(trace, step)? {
+        Fault::Crash(id) => learned(run, |who| who == id).or_else(|| {
+            let is_restart =
+                |own: &Reaction<'_>| own.process == id && own.is_restart() && own.step > step;
+            run.reactions.iter().position(is_restart).map(Link::Reaction)
+        }),
+        Fault::Drop(_) | Fault::Delay { .. } => {
+            let message = trace.events_of(step).iter().find_map(Event::message)?;
+            made_up_for(&trace.messages[message.index()])
+        }
+        Fault::Cut { .. } => made_up_for(stopped(trace, step).next()?),
+        _ => None,
+    }
 }
 
-pub(super) fn learned(Run { trace, reactions, .. }: Run<'_>) -> Option<Link<'_>> {
-    reactions.iter().enumerate().find_map(|(index, it)| {
-        let (who, decision) = (it.process, it.decision.filter(|_| it.obeys(trace))?);
-        let (message, answer) = (it.message(trace)?, &reactions[it.trigger?]);
+/// Returns how the first of some processes learned a decision that it had missed.
+fn learned(
+    Run { trace, reactions, .. }: Run<'_>,
+    is_wanted: impl Fn(ProcessId) -> bool,
+) -> Option<Link<'_>> {
+    reactions.iter().enumerate().find_map(|(index, reaction)| {
+        let who =
+            Some(reaction.process).filter(|id| is_wanted(*id) && !trace.setup.has_source())?;
+        let decision = reaction.decision.filter(|_| reaction.obeys(trace))?;
+        let message = reaction.message(trace)?;
         let has_missed = trace.messages.iter().any(|lost| {
             (lost.to, lost.phase) == (who, Phase::Decision)
-                && matches!(lost.fate, Fate::Lost(at, _) if at < it.step)
+                && matches!(lost.fate, Fate::Lost(at, _) if at < reaction.step)
         });
-        let question = answer.trigger.map(|it| &reactions[it]).filter(|it| it.process == who);
-        let means = match question {
-            _ if !has_missed || trace.setup.has_source() => return None,
-            Some(question) if question.is_restart() => Means::AskedAfterRestart,
-            Some(question) if question.is_timeout() => Means::AskedAfterTimeout,
-            _ if message.again => Means::Resent(&message.name),
-            _ => return None,
+
+        let is_own_restart = |other: &Reaction<'_>| other.process == who && other.is_restart();
+        let means = match question(reactions, reaction) {
+            Some(_) if reactions[..index].iter().any(is_own_restart) => Means::AskedAfterRestart,
+            Some(_) => Means::AskedAfterTimeout,
+            None if has_missed && message.again => Means::Resent(&message.name),
+            None => return None,
         };
         let recovery = Recovery { who, from: message.from, decision, means };
-        Some(Link::Fact(index, it.main_step(), Statement::Recovered(recovery)))
+        Some(Link::Fact(index, reaction.main_step(), Statement::Recovered(recovery)))
     })
 }
 
-/// Returns the first timeout at which either end of a lost message sends something to the other.
-fn retried(Run { trace, reactions, .. }: Run<'_>, step: u32) -> Option<Link<'_>> {
-    let Fault::Drop(lost) = fault(trace, step)? else { return None };
-    let joins = |event: &Event| matches!(*event, Event::Sent { from, to, .. } if [(from, to), (to, from)].contains(&(lost.from, lost.to)));
-    let is_retry = |it: &Reaction<'_>| {
-        it.step > step && it.is_timeout() && it.decision.is_none() && it.has(joins)
+/// Returns the restart or the timeout at which a process asked for the decision that it learns in a reaction.
+pub(super) fn question<'r, 'a>(
+    reactions: &'r [Reaction<'a>],
+    reaction: &Reaction<'_>,
+) -> Option<&'r Reaction<'a>> {
+    let answer = &reactions[reaction.trigger?];
+    let question = &reactions[answer.trigger?];
+    let asks = |event: &Event| matches!(event, Event::Sent { phase: Phase::Recovery, .. });
+    let is_own = question.process == reaction.process && question.has(asks);
+    (is_own && (question.is_restart() || question.is_timeout())).then_some(question)
+}
+
+/// Returns the first timeout after a step at which either end of a missing message sends something to the other, unless it gives up.
+fn retried<'a>(
+    Run { reactions, .. }: Run<'a>,
+    missing: &MessageView,
+    step: u32,
+) -> Option<Link<'a>> {
+    let ends = (missing.from, missing.to);
+    let joins = |event: &Event| matches!(*event, Event::Sent { from, to, .. } if [(from, to), (to, from)].contains(&ends));
+    let arrival = if let Fate::Received(at) = missing.fate { at } else { u32::MAX };
+
+    let is_retry = |reaction: &Reaction<'_>| {
+        (step..arrival).contains(&reaction.step) && reaction.is_timeout() && reaction.has(joins)
     };
-    reactions.iter().position(is_retry).map(Link::Reaction)
+    let index = reactions.iter().position(is_retry)?;
+    reactions[index].decision.is_none().then_some(Link::Reaction(index))
 }
 
 impl Recovery<'_> {

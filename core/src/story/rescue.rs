@@ -1,30 +1,49 @@
 //! Says how a run got past its faults, from its own events. A [`Safeguard`] says more, but needs a known mistake.
 
-use alloc::{format, string::String};
+mod messages;
+
+use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    Safeguard,
+    Ending, Safeguard,
+    beats::fault,
+    counterfactual::is_repair,
+    intervention::stopped,
+    mistake,
     reaction::Reaction,
-    saga,
+    recovery::question,
     statement::message,
-    words::{agree, group},
+    words::{agree, fault_noun, group},
 };
 use crate::{
-    analysis::stored_votes::StoredVotes,
+    analysis::{stored_votes::StoredVotes, verdict::Verdict},
+    event::Event,
+    fault::Fault,
     protocol::{
-        Phase, ProcessId, ProcessSet,
-        vocabulary::{paxos::PaxosMessage, saga::SagaMessage},
+        Decision, Note, Phase, ProcessId, ProcessSet, WorkOutcome,
+        vocabulary::{commit::Keyword, paxos::PaxosMessage},
     },
     simulate::SourceLines,
     trace::{Fate, MessageView, Trace},
 };
 
-/// The maximum number of retries to examine, from the last one back.
-const MAX_RETRIES: usize = 100;
+/// The maximum number of rules to name.
+const MAX_RULES: usize = 2;
+
+/// Describes a rule that a run relied on, if it did.
+type Rule = fn(&Trace, &[Reaction<'_>]) -> Option<String>;
+
+/// The rules by which a process may decide despite a fault. A mistake may make them unsafe.
+const DECIDING: [Rule; 5] = [majority, new_ballot, termination, early_abort, compensation];
+/// The rules that make up for a lost or repeated message.
+const CATCHING_UP: [Rule; 5] =
+    [inquiry, resumption, messages::retries, messages::repeated_work, messages::second_copy];
 
 impl Safeguard {
-    /// Returns a sentence about the majority or the retries that carried a run past its faults, for a run in which
-    /// [`Self::all`] finds nothing. This replays nothing.
+    /// Returns a sentence or two on how a built-in protocol's run got past its faults, for a run in which
+    /// [`Self::all`] finds nothing. If the run has a mistake, they warn of it. This replays nothing.
+    ///
+    /// Returns `None` if the run has no fault, goes wrong or does not finish.
     ///
     /// ```
     /// use coordinator_core::{scenario::entry, simulate::simulate, story::Safeguard};
@@ -33,28 +52,46 @@ impl Safeguard {
     /// assert!(Safeguard::observed(&trace).is_some_and(|sentence| sentence.contains("majority")));
     /// ```
     pub fn observed(trace: &Trace) -> Option<String> {
-        if !Self::may_apply(trace) {
-            None
-        } else if StoredVotes::applies(&trace.setup) {
-            majority(trace)
-        } else if saga::is_built_in(trace) {
-            retries(trace)
-        } else {
-            None
+        let is_fault = |step: &u32| fault(trace, *step).is_some() && !is_repair(trace, *step);
+        let first = (0..trace.len()).find(is_fault).filter(|_| trace.setup.is_built_in())?;
+        let ending = Ending::of_run(trace);
+        if !ending.is_settled() && !matches!(ending, Ending::Parked | Ending::ReadOnly) {
+            return None;
         }
+
+        let warning = mistake::enabled(&trace.scenario).next().map(|mistake| {
+            format!("The rule “{}” did no harm in this run, but it is unsafe.", mistake.rules.wrong)
+        });
+        let reactions = Reaction::all(trace, &SourceLines::default());
+        let rules = DECIDING.iter().filter(|_| warning.is_none()).chain(&CATCHING_UP);
+        let found = rules.filter_map(|rule| rule(trace, &reactions));
+
+        let mut sentences: Vec<String> =
+            warning.clone().into_iter().chain(found).take(MAX_RULES).collect();
+        if sentences.is_empty() {
+            sentences.extend(harmless(trace, first));
+        }
+        Some(sentences.join(" "))
     }
 }
 
+/// Returns the first reaction in which a process reaches a decision that nobody announced to it.
+fn first_decision<'r, 'a>(
+    trace: &Trace,
+    reactions: &'r [Reaction<'a>],
+) -> Option<&'r Reaction<'a>> {
+    reactions.iter().find(|reaction| reaction.decision.is_some() && !reaction.obeys(trace))
+}
+
 /// Describes the first decision on the acceptors' confirmations, if some acceptors were out of reach at that time.
-fn majority(trace: &Trace) -> Option<String> {
-    let setup = &trace.setup;
+fn majority(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
+    let setup = Some(&trace.setup).filter(|setup| StoredVotes::applies(setup))?;
     let is_confirmation = |received: &MessageView| {
         matches!(setup.paxos_message(&received.name), Some(PaxosMessage::Stored(_)))
     };
-    let Reaction { step, process: learner, .. } =
-        Reaction::all(trace, &SourceLines::of(trace)).into_iter().find(|reaction| {
-            reaction.decision.is_some() && reaction.message(trace).is_some_and(is_confirmation)
-        })?;
+    let &Reaction { step, process: learner, .. } = reactions.iter().find(|reaction| {
+        reaction.decision.is_some() && reaction.message(trace).is_some_and(is_confirmation)
+    })?;
 
     let then = trace.snapshot(step);
     let has_confirmed = |id: ProcessId| {
@@ -83,31 +120,163 @@ fn majority(trace: &Trace) -> Option<String> {
     })
 }
 
-/// Describes the last message that arrived only as a retry, after an earlier copy was lost.
-fn retries(trace: &Trace) -> Option<String> {
-    let is_first_arrival = |retry: &&MessageView| {
-        let mut earlier = trace
-            .messages
-            .iter()
-            .take_while(|other| other.sent_in < retry.sent_in)
-            .filter(|other| {
-                (other.from, other.to, &other.name) == (retry.from, retry.to, &retry.name)
-            })
-            .peekable();
-        earlier.peek().is_some() && earlier.all(|copy| matches!(copy.fate, Fate::Lost(..)))
+/// Describes a decision of Paxos Commit that needed a new ballot.
+fn new_ballot(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
+    let setup = &trace.setup;
+    let first = reactions.iter().find(|reaction| {
+        reaction.decision.is_some() && reaction.message(trace).is_some() && !reaction.obeys(trace)
+    })?;
+    let PaxosMessage::Stored(votes) = setup.paxos_message(&first.message(trace)?.name)? else {
+        return None;
     };
-    let arrived = trace.messages.iter().filter(|sent| {
-        // A receipt or a reply is repeated only because its request is.
-        let is_answer = sent.phase == Phase::Receipt
-            || matches!(trace.setup.saga_message(&sent.name), Some(SagaMessage::Reply(..)));
-        sent.again && !is_answer && matches!(sent.fate, Fate::Received(_))
-    });
-    let retry = arrived.rev().take(MAX_RETRIES).find(is_first_arrival)?;
 
-    Some(format!(
-        "{} kept sending {} until it reached {}, so the saga could go on.",
-        trace.setup.display_name(retry.from),
-        message(trace, &retry.name),
-        trace.setup.display_name(retry.to)
-    ))
+    (votes.ballot > 0).then(|| {
+        let leader = setup.display_name(first.process);
+        format!(
+            "The acceptors hold the votes, so {leader} could ask them and finish in a new ballot."
+        )
+    })
+}
+
+/// Describes a decision of three-phase commit that was made without hearing from every process.
+fn termination(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
+    let setup = &trace.setup;
+    let first = first_decision(trace, reactions)?;
+    let name = setup.display_name(first.process);
+    let polls = |sent: &MessageView| {
+        sent.from == first.process
+            && sent.sent_in <= first.main_step()
+            && Keyword::of(&sent.name) == Some(Keyword::Poll)
+    };
+
+    if trace.messages.iter().any(polls) {
+        return Some(format!(
+            "The termination protocol let {name} decide from the states of the processes that it could reach."
+        ));
+    }
+    (first.is_timeout()
+        && first.decision == Some(Decision::Commit)
+        && setup.leaders().contains(first.process))
+    .then(|| format!("Every vote was YES, so {name} did not wait for the last acknowledgement."))
+}
+
+/// Describes an abort after a timeout, a restart or lost work, by a process that had promised nothing.
+fn early_abort(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
+    let setup = Some(&trace.setup).filter(|_| !trace.scenario.info().family.info().has_steps)?;
+    let faults_before = |step: u32| (0..step).filter_map(|earlier| fault(trace, earlier));
+    let is_faulty = |id: ProcessId, step: u32| {
+        faults_before(step).any(|fault| {
+            matches!(fault, Fault::Crash(process) | Fault::Fail { process, .. } if process == id)
+        })
+    };
+    let has_promised = |id: ProcessId, step: u32| {
+        trace.messages.iter().any(|sent| {
+            (sent.from == id && sent.sent_in < step)
+                && (sent.vote == Some(WorkOutcome::Done) || sent.phase == Phase::PreCommit)
+        })
+    };
+
+    let first = reactions.iter().find(|reaction| {
+        let sender = reaction.message(trace).map_or(reaction.process, |message| message.from);
+        reaction.decision == Some(Decision::Abort)
+            && !reaction.obeys(trace)
+            && !has_promised(reaction.process, reaction.step)
+            && faults_before(reaction.step).next().is_some()
+            && (reaction.is_timeout() || is_faulty(sender, reaction.step))
+    })?;
+    // A leader of Paxos Commit may only abort what the acceptors let it abort.
+    let leads = setup.leaders().contains(first.process);
+    let name = setup.display_name(first.process);
+    match (leads, StoredVotes::applies(setup)) {
+        (true, true) => None,
+        (true, false) => {
+            Some(format!("{name} had not decided to commit, so it was free to abort."))
+        }
+        (false, _) => Some(format!("{name} had not voted YES, so it was free to abort.")),
+    }
+}
+
+/// Describes an orchestrator that stopped waiting for a service.
+fn compensation(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
+    let is_parked = |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
+    if let Some(last) = reactions.iter().find(|reaction| reaction.has(is_parked)) {
+        let name = trace.setup.display_name(last.process);
+        return Some(format!("{name} handed the saga to an operator, rather than drop it."));
+    }
+
+    let compensates = |event: &Event| {
+        matches!(event, Event::Sent { phase: Phase::Compensation, again: false, .. })
+    };
+    let first = reactions.iter().find(|reaction| reaction.has(compensates))?;
+    first.is_timeout().then(|| {
+        let name = trace.setup.display_name(first.process);
+        format!("{name} stopped waiting, and compensated the steps that might have run.")
+    })
+}
+
+/// Describes a process in doubt that asked for the outcome.
+fn inquiry(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
+    let learns =
+        |reaction: &&Reaction<'_>| reaction.obeys(trace) && question(reactions, reaction).is_some();
+    let last = reactions.iter().find(learns)?;
+
+    let name = |id| trace.setup.display_name(id);
+    let (who, from) = (name(last.process), name(last.message(trace)?.from));
+    Some(format!("{who} did not decide alone, but asked {from} for the outcome."))
+}
+
+/// Describes a process that restarted, and sent a message that its log called for.
+fn resumption(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
+    let has_log = |reaction: &&Reaction<'_>| {
+        !trace.snapshot(reaction.step).processes[reaction.process.index()].log.is_empty()
+    };
+    reactions.iter().filter(|reaction| reaction.is_restart()).filter(has_log).find_map(|restart| {
+        let name = restart.effects().find_map(|(_, event)| match event {
+            Event::Sent { name, phase, .. } if *phase != Phase::Recovery => Some(name),
+            _ => None,
+        })?;
+        let who = trace.setup.display_name(restart.process);
+        Some(format!(
+            "{who}'s log survived the crash, and told it to send {}.",
+            message(trace, name)
+        ))
+    })
+}
+
+/// Says why the fault of a step needed no remedy.
+fn harmless(trace: &Trace, step: u32) -> Option<String> {
+    let name = |id| trace.setup.display_name(id);
+    let target = trace.events_of(step).iter().find_map(Event::message);
+    let target = target.map(|id| &trace.messages[id.index()]);
+    let is_on_time = |delayed: &MessageView| {
+        let Fate::Received(arrival) = delayed.fate else { return false };
+        !(step..arrival)
+            .flat_map(|at| trace.events_of(at))
+            .any(|event| matches!(event, Event::TimedOut { .. }))
+    };
+    let restarts = |id| (step..trace.len()).any(|at| fault(trace, at) == Some(Fault::Recover(id)));
+
+    let decisions = Verdict::at(trace, step).decisions;
+    let is_decided = trace.setup.leaders().into_iter().all(|id| decisions[id.index()].is_some());
+
+    Some(match (fault(trace, step)?, target) {
+        (Fault::Crash(id), _) if is_decided => {
+            format!("The outcome was already decided when {} crashed.", name(id))
+        }
+        (Fault::Crash(id), _) if restarts(id) => {
+            format!("{} restarted, and carried on.", name(id))
+        }
+        (Fault::Crash(id), _) => format!("The outcome needed nothing more from {}.", name(id)),
+        (Fault::Delay { .. }, Some(delayed)) if is_on_time(delayed) => {
+            "The delayed message arrived before any timeout.".into()
+        }
+        (Fault::Drop(_), _) => "The outcome did not need the lost message.".into(),
+        (Fault::Cut { .. }, _) if stopped(trace, step).next().is_none() => {
+            "The partition kept no message from a running process.".into()
+        }
+        (Fault::Cut { .. }, _) => "The outcome did not need the messages that were cut off.".into(),
+        (other, _) => {
+            format!("The usual rules reached an outcome despite the {}.", fault_noun(other))
+        }
+    })
 }

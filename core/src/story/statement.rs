@@ -8,7 +8,7 @@ use alloc::{borrow::Cow, boxed::Box, format, string::String, vec::Vec};
 use predicate::{Action, Input, Predicate};
 
 use super::{
-    blocked::Blocked,
+    blocked::Standstill,
     consensus,
     counterfactual::Comparison,
     crash::Crashed,
@@ -63,7 +63,7 @@ pub(super) enum Statement<'a> {
         ticks: u32,
         restart: Option<(ProcessId, Predicate<'a>)>,
     },
-    Blocked(Blocked),
+    Standstill(Standstill),
     Compared(Comparison<'a>),
     /// Statements that share one place in the list.
     Several(Vec<Self>),
@@ -134,7 +134,7 @@ impl Statement<'_> {
                 let s = if *ticks == 1 { "" } else { "s" };
                 format!("{who} {were} blocked for {ticks} tick{s}, until {until}")
             }
-            Self::Blocked(blocked) => blocked.words(trace),
+            Self::Standstill(standstill) => standstill.words(trace),
             Self::Compared(comparison) => comparison.words(),
             Self::Several(all) => {
                 return all.iter().map(|it| it.sentence(trace)).collect::<Vec<_>>().join(" ");

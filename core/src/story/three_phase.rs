@@ -3,11 +3,9 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    blocked::unblocked,
     cause::{Chain, Link},
     deviation::Deviation,
     reaction::Reaction,
-    recovery,
     statement::Statement,
     suspects::{Run, Suspects},
     words::{agree, group, subject},
@@ -37,7 +35,7 @@ pub(super) fn chain<'a>(
     deviation: Option<Deviation<'a>>,
     suspects: &Suspects,
 ) -> Option<Chain<'a>> {
-    let Run { trace, verdict, reactions } = run;
+    let Run { trace, reactions, .. } = run;
     let voters: ProcessSet = trace
         .messages
         .iter()
@@ -80,8 +78,6 @@ pub(super) fn chain<'a>(
 
     let last_vote = suspects.decisive.first().filter(|_| deciding.is_empty());
     essential.extend(last_vote.map(|index| Link::Reaction(*index)));
-    let is_fine = verdict.violated().is_none() && unblocked(trace).is_none();
-    essential.extend(recovery::learned(run).filter(|_| is_fine));
     Some(Chain { essential, optional })
 }
 

@@ -140,8 +140,8 @@ fn a_cause_names_what_mattered_and_nothing_else() {
         (format!("{two} / at tick 900: cut the network between C and p1"), "did not change", "A partition"),
         (
             format!("{two} / just after C's 1st log write: cut the network between C and p1 / at tick 300: crash p2"),
-            "while the network is partitioned",
-            "p2 is down",
+            "until the network heals",
+            "p2 restarts",
         ),
         ("protocol: checkout / participants: 3 / just after Inventory's 1st message: crash Inventory".into(), "would have been released", "did not change"),
         ("protocol: checkout-no-lock / participants: 3".into(), "read the stock for saga 2", "began"),

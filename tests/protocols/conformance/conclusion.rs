@@ -70,7 +70,7 @@ fn a_run_that_no_known_mistake_breaks_still_says_what_saved_it() {
         assert!(advice.contains("What saved it") && advice.contains(wanted), "{id}\n{advice}");
     }
 
-    for id in ["paxos-commit-happy", "saga-events-duplicate", "m21-no-outbox"] {
+    for id in ["paxos-commit-happy", "2pc-coordinator-crash", "m21-no-outbox"] {
         assert_eq!(Safeguard::observed(&in_shop(id)), None, "{id}");
     }
 }

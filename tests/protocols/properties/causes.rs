@@ -5,12 +5,12 @@
 
 use coordinator_core::{
     analysis::verdict::{Reason, Ruling, SagaReason, Verdict},
-    event::Loss,
+    event::{Event, Loss},
     fault::{Fault, Nature},
-    protocol::{ProcessId, ProcessSet},
+    protocol::{Decision, ProcessId, ProcessSet, WorkOutcome},
     scenario::{Draft, LIBRARY, Link, Notes, Scenario, Trigger},
     simulate::{repairs, simulate},
-    story::{Cause, Ending, Explanation},
+    story::{Cause, Ending, Explanation, Safeguard},
     trace::{Fate, MessageView, Trace},
 };
 
@@ -122,11 +122,22 @@ fn comparison_holds(
             ![Ending::Violated, Ending::Blocked].contains(&ending)
         }
         it if it.contains("would have been released") => is_released == Some(true),
+        it if it.ends_with("would have learned the outcome.") => {
+            calm.blocked_at(calm.len()).is_empty() && decision(calm) == decision(trace)
+        }
+        it if it.ends_with("the transaction would have committed.") => {
+            decision(trace) != Some(Decision::Commit)
+        }
         _ => {
             ending != *result
                 || matches!(result, Ending::Mixed | Ending::Violated | Ending::Blocked)
         }
     }
+}
+
+/// Returns the first decision of a run of a commit protocol.
+fn decision(trace: &Trace) -> Option<Decision> {
+    Verdict::at(trace, trace.len()).decisions.into_iter().flatten().next()
 }
 
 /// Returns whether an abort that faults caused is blamed on a fault that came before the first decision.
@@ -149,21 +160,22 @@ fn abort_has_early_fault(
 /// Returns whether a blocked run names only obstacles whose repair helps, if one repair is enough.
 fn obstacles_matter(trace: &Trace, cause: &[Cause]) -> bool {
     let Some((_, obstacles)) =
-        cause.iter().find_map(|it| it.sentence.split_once("cannot learn the outcome while"))
+        cause.iter().find_map(|it| it.sentence.split_once("cannot learn the outcome until"))
     else {
         return true;
     };
     let all = repairs(trace, trace.len());
     let frees =
         |fault| all.iter().any(|it| it.fault == fault && it.frees == trace.blocked_at(trace.len()));
-    let is_named =
-        |id: &ProcessId| obstacles.contains(&format!(" {} is down", trace.setup.display_name(*id)));
+    let is_named = |id: &ProcessId| {
+        obstacles.contains(&format!(" {} restarts", trace.setup.display_name(*id)))
+    };
     let mut named = trace
         .setup
         .ids()
         .filter(is_named)
         .map(Fault::Recover)
-        .chain(obstacles.contains("partitioned").then_some(Fault::Heal));
+        .chain(obstacles.contains("heals").then_some(Fault::Heal));
     !all.iter().any(|it| frees(it.fault)) || named.all(frees)
 }
 
@@ -180,6 +192,117 @@ fn violations_are_told(trace: &Trace) -> bool {
         let cause = Explanation::about(trace, &[property.id]).cause;
         cause.iter().any(|it| words.iter().any(|words| it.sentence.contains(words)))
     })
+}
+
+/// Returns whether a commit protocol's abort is explained by a NO, if a participant refused before any decision.
+fn refusal_is_told(trace: &Trace, Explanation { result, cause, .. }: &Explanation) -> bool {
+    let is_refusal = |message: &&MessageView| message.vote == Some(WorkOutcome::Refused);
+    let Some(refusal) = trace.messages.iter().find(is_refusal) else { return true };
+    let earlier = Verdict::at(trace, refusal.sent_in).decisions;
+    let is_first = trace.setup.ids().all(|id| id == refusal.from || earlier[id.index()].is_none());
+
+    let is_told = |statement: &Cause| {
+        ["NO", "ABORTED", "could not prepare"]
+            .iter()
+            .any(|words| statement.sentence.contains(words))
+    };
+    *result != Ending::Aborted
+        || !trace.setup.script.transactions.is_empty()
+        || !is_first
+        || cause.iter().any(is_told)
+}
+
+/// Returns whether a process that timed out and aborted comes with the fault that kept its request or its reply away.
+fn timeouts_have_their_faults(
+    trace: &Trace,
+    Explanation { result, cause, .. }: &Explanation,
+) -> bool {
+    let is_unanswered = |statement: &&Cause| {
+        let words = &statement.sentence;
+        words.contains("timed out waiting for") && words.ends_with(", and aborted.")
+    };
+    let has_its_fault = |statement: &Cause| {
+        let mut events = trace.events_until(statement.step).iter().rev();
+        let Some(&Event::TimedOut { process, .. }) =
+            events.find(|event| matches!(event, Event::TimedOut { .. }))
+        else {
+            return true;
+        };
+
+        let mut dropped =
+            trace.messages.iter().filter(|message| message.to == process).filter_map(|message| {
+                match message.fate {
+                    Fate::Lost(at, Loss::Dropped)
+                        if at < statement.step && message.vote.is_none() =>
+                    {
+                        Some(at)
+                    }
+                    _ => None,
+                }
+            });
+        // A loss that something else followed may not be the reason.
+        let is_last_word = |at: &u32| {
+            !trace.messages.iter().any(|message| {
+                message.to == process
+                    && matches!(message.fate, Fate::Received(step) if (*at..statement.step).contains(&step))
+            })
+        };
+        let names_loss = cause.iter().any(|other| other.sentence.contains("lost"));
+        dropped.rfind(is_last_word).is_none() || names_loss
+    };
+
+    !matches!(result, Ending::Aborted | Ending::Mixed)
+        || cause.iter().filter(is_unanswered).all(has_its_fault)
+}
+
+/// Returns whether a crash is named before any statement that refers to it.
+fn crashes_are_introduced(cause: &[Cause]) -> bool {
+    cause.iter().all(|statement| {
+        let Some((who, _)) = statement.sentence.split_once(" lost its transaction") else {
+            return true;
+        };
+        let crashed = format!("{who} crashed");
+        cause
+            .iter()
+            .any(|other| other.sentence.contains(&crashed) || other.sentence.contains("leaves out"))
+    })
+}
+
+/// Returns whether a run without an outcome says what would let it finish, if repairing everything does.
+fn stuck_run_has_remedy(trace: &Trace, Explanation { result, cause, .. }: &Explanation) -> bool {
+    if *result != Ending::Undecided {
+        return true;
+    }
+
+    let last = trace.snapshot(trace.len());
+    let down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
+    let all = down.map(Fault::Recover).chain((!last.cuts.is_empty()).then_some(Fault::Heal));
+    let draft = all.fold(trace.scenario.draft(), |draft, repair| {
+        draft.with(Trigger::Step(trace.len()), repair)
+    });
+    let repaired = Ending::of_run(&simulate(&draft.build().expect("repairs are valid")));
+
+    !is_finished(repaired)
+        || cause.iter().any(|statement| statement.sentence.contains("would finish if"))
+}
+
+const fn is_finished(ending: Ending) -> bool {
+    matches!(ending, Ending::Committed | Ending::Aborted | Ending::Mixed)
+}
+
+/// Returns whether a built-in protocol's run that survives a fault says how, and warns of a mistake that did no harm.
+fn survival_is_told(trace: &Trace, result: Ending) -> bool {
+    let is_fault = |place: u16| {
+        let fault = trace.scenario.interventions[usize::from(place)].fault;
+        fault.kind().info().nature != Nature::Repair
+    };
+    let has_fault = trace.steps.iter().filter_map(|step| step.intervention).any(is_fault);
+    if !has_fault || !is_finished(result) || trace.scenario.program.is_some() {
+        return true;
+    }
+
+    let has_mistake = trace.scenario.to_text().contains("\nmistake:");
+    Safeguard::observed(trace).is_some_and(|words| !has_mistake || words.contains("unsafe"))
 }
 
 fn is_well_formed(trace: &Trace, cause: &[Cause]) -> bool {
@@ -213,6 +336,11 @@ fn the_cause_of_a_run_with_several_faults_is_true_and_relevant() {
             ("early fault", abort_has_early_fault(&trace, &calm, &explanation)),
             ("obstacles", obstacles_matter(&trace, &explanation.cause)),
             ("violations", violations_are_told(&trace)),
+            ("refusal", refusal_is_told(&trace, &explanation)),
+            ("timeouts", timeouts_have_their_faults(&trace, &explanation)),
+            ("crashes", crashes_are_introduced(&explanation.cause)),
+            ("remedy", stuck_run_has_remedy(&trace, &explanation)),
+            ("survival", survival_is_told(&trace, explanation.result)),
         ];
         for (name, _) in checks.iter().filter(|(_, holds)| !holds) {
             failures.push(format!(

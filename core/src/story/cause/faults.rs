@@ -14,9 +14,19 @@ use crate::{
 };
 
 /// The maximum number of faults to examine.
-const MAX_EXAMINED: usize = 40;
+pub(super) const MAX_EXAMINED: usize = 40;
 /// The maximum number of faults that share the last statement.
 const MAX_SHARED: usize = 2;
+
+/// The steps of the faults that a cause may name.
+#[derive(Clone, Copy)]
+pub(super) struct Blame<'b> {
+    /// The faults that the deciding events depend on.
+    pub(super) necessary: &'b [u32],
+    /// The faults of a run whose deciding events depend on none.
+    pub(super) survived: &'b [u32],
+    pub(super) lines: &'b SourceLines,
+}
 
 /// The statements about some faults, and the crashes among them with their steps.
 pub(super) struct Faults<'a> {

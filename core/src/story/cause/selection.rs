@@ -3,7 +3,8 @@
 use alloc::{boxed::Box, vec, vec::Vec};
 
 use super::{
-    Account, Cause, Chain, Link, MAX_FAULTS, MAX_STATEMENTS, Placed, Subject, faults::Faults,
+    Account, Cause, Chain, Link, MAX_FAULTS, MAX_STATEMENTS, Placed, Subject,
+    faults::{Blame, Faults, MAX_EXAMINED},
 };
 use crate::{
     fault::Fault,
@@ -12,7 +13,7 @@ use crate::{
     story::{
         Beat, SourceMark, SourceMarkKind,
         beats::fault,
-        blocked::{Blocked, unblocked},
+        blocked::{Standstill, unblocked},
         crash::Crash,
         deviation::Deviation,
         intervention::Disturbance,
@@ -50,9 +51,10 @@ impl<'a> Selection<'a> {
         run: Run<'a>,
         beats: &'a [Beat],
         deviation: Option<Deviation<'a>>,
-        blocked: Option<Blocked>,
+        standstill: Option<Standstill>,
     ) -> Self {
-        let wait = blocked.map(|it| Placed::new(Statement::Blocked(it), run.trace.len() - 1, None));
+        let wait = standstill
+            .map(|why| Placed::new(Statement::Standstill(why), run.trace.len() - 1, None));
         Self {
             run,
             beats,
@@ -76,18 +78,52 @@ impl<'a> Selection<'a> {
         self.run.verdict.violated().is_some()
     }
 
-    pub(super) fn add_faults(&mut self, steps: &[u32], lines: &SourceLines, room: usize) {
+    fn add_faults(&mut self, steps: &[u32], lines: &SourceLines, room: usize) {
         let Faults { statements, sharing, crashes } = Faults::of(self.run, steps, lines, room);
         self.sharing = sharing.zip(statements.last().map(|(_, it)| it.step));
         self.chosen.extend(statements);
-        self.crashes = crashes;
+        self.crashes.extend(crashes);
+    }
+
+    /// Says how a correct run made up for its faults. Any remaining places go to the faults that it survived, each
+    /// together with its recovery.
+    fn add_recoveries(&mut self, Blame { necessary, survived, lines }: Blame<'_>) {
+        let is_fine = !self.is_wrong() && self.run.waiting().is_empty();
+        let mut recoveries = necessary.iter().filter_map(|step| recovery::of(self.run, *step));
+        if is_fine && let Some(link) = recoveries.next() {
+            self.add_link(link);
+        }
+
+        let with_recovery = |step: &u32| (*step, recovery::of(self.run, *step));
+        let mut candidates: Vec<_> =
+            survived.iter().take(MAX_EXAMINED).map(with_recovery).collect();
+        candidates.sort_by_key(|(_, recovery)| recovery.is_none());
+
+        let mut steps = Vec::new();
+        for (step, recovery) in candidates {
+            let count = self.chosen.len();
+            if let Some(link) = recovery {
+                self.add_link(link);
+            }
+
+            steps.push(step);
+            steps.sort_unstable();
+            if Faults::of(self.run, &steps, lines, usize::MAX).statements.len() > self.room() {
+                steps.retain(|other| *other != step);
+                self.chosen.truncate(count);
+            }
+        }
+
+        if !steps.is_empty() {
+            self.add_faults(&steps, lines, self.room());
+        }
     }
 
     /// Adds a family's own account. `inputs` are the restarts and early timeouts that the outcome needs.
     pub(super) fn add_chain(
         &mut self,
         Chain { essential, optional }: Chain<'a>,
-        (faults, lines): (&[u32], &SourceLines),
+        blame: Blame<'_>,
         inputs: &[usize],
         comparison: Option<Placed<'a>>,
     ) {
@@ -102,13 +138,18 @@ impl<'a> Selection<'a> {
             (saga::is_built_in(trace) || Level::of(&trace.setup).is_some())
                 && matches!(fault(trace, *step), Some(Fault::Fail { .. }))
         };
-        let faults: Vec<u32> = faults.iter().copied().filter(|it| !is_told(it)).collect();
-        self.add_faults(&faults, lines, self.room().saturating_sub(reserved).min(MAX_FAULTS));
+        let faults: Vec<u32> =
+            blame.necessary.iter().copied().filter(|step| !is_told(step)).collect();
+        self.add_faults(&faults, blame.lines, self.room().saturating_sub(reserved).min(MAX_FAULTS));
         self.closing.extend(early.filter(|_| self.has_room()));
         for link in essential {
             self.add_link(link);
         }
         self.add_unblocking();
+        // The chain of a saga has its own retries and restarts.
+        if !saga::is_built_in(trace) {
+            self.add_recoveries(blame);
+        }
         for index in inputs.iter().take(MAX_SUSPECTS) {
             if !saga::is_built_in(trace) || reactions[*index].is_timeout() {
                 self.add(*index, true);
@@ -168,13 +209,19 @@ impl<'a> Selection<'a> {
     pub(super) fn add_reactions(
         &mut self,
         suspects: &Suspects,
-        faults: &[u32],
+        blame: Blame<'_>,
         comparison: Option<Placed<'a>>,
     ) {
         let Suspects { decisive, restarts, near, far, .. } = suspects;
         let is_wrong = self.is_wrong();
         let (early, late) = if is_wrong { (None, comparison) } else { (comparison, None) };
-        self.add_all(&decisive[..decisive.len().min(1)], true);
+
+        // A correct run is decided by its leader, and by the process that aborted first, if that is another.
+        let mut first = decisive[..decisive.len().min(if is_wrong { 1 } else { 2 })].to_vec();
+        first.dedup();
+        let room = self.room().saturating_sub(first.len()).min(MAX_FAULTS);
+        self.add_faults(blame.necessary, blame.lines, room);
+        self.add_all(&first, true);
         if let Some(deviation) = self.deviation {
             self.add(deviation.reaction, true);
         }
@@ -185,11 +232,9 @@ impl<'a> Selection<'a> {
         self.closing.extend(early.filter(|_| self.has_room()));
         self.add_unblocking();
         let is_fine = !is_wrong && self.run.waiting().is_empty();
-        let recovery = is_fine.then(|| recovery::of(self.run, faults)).flatten();
-        let has_recovered = recovery.is_some();
-        if let Some(link) = recovery {
-            self.add_link(link);
-        }
+        let count = self.chosen.len();
+        self.add_recoveries(blame);
+        let has_recovered = self.chosen.len() > count;
         self.add_all(restarts, true);
         let interrupted: Vec<_> =
             self.crashes.iter().filter_map(|(_, it)| it.interrupted()).collect();

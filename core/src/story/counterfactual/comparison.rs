@@ -5,8 +5,14 @@ use alloc::{format, string::String};
 use super::Outcome;
 use crate::{
     analysis::verdict::Verdict,
+    protocol::ProcessSet,
     scenario::Fault,
-    story::{Ending, beats::fault, outcome, words::fault_noun},
+    story::{
+        Ending,
+        beats::fault,
+        outcome,
+        words::{fault_noun, group},
+    },
     trace::Trace,
 };
 
@@ -38,6 +44,8 @@ enum Difference {
     Released,
     /// It has the same decisions, and more processes learn them.
     Known,
+    /// It has the same decisions, and these processes are not blocked.
+    Learned(ProcessSet),
     OtherOutcome,
 }
 
@@ -72,6 +80,9 @@ impl<'a> Comparison<'a> {
                 Difference::OtherOutcome
             }
             (Ending::Violated | Ending::Anomaly, ..) if decides_alike => Difference::NoViolation,
+            (Ending::Blocked, ..) if decides_alike && there.ending.is_settled() => {
+                Difference::Learned(here.blocked)
+            }
             _ if ends_alike
                 && here.ending != Ending::Undecided
                 && here.unaware != there.unaware =>
@@ -107,6 +118,10 @@ impl<'a> Comparison<'a> {
             }
             Difference::Known => {
                 format!("The {faults} did not change the decision, only who knows it")
+            }
+            Difference::Learned(who) => {
+                let who = group(&self.calm.setup, who);
+                format!("Without the {faults}, {who} would have learned the outcome")
             }
             Difference::OtherOutcome => {
                 let verdict = Verdict::at(self.calm, self.calm.len());

@@ -21,6 +21,10 @@ use crate::{
 const MAX_WORK: u64 = 2_000_000;
 /// The maximum number of simulations for one replay.
 const MAX_ATTEMPTS: usize = 6;
+/// The factor by which a repaired run waits longer for progress, since its retries have backed off by then.
+const PATIENCE_FACTOR: u32 = 8;
+/// The largest patience of a valid scenario.
+const MAX_PATIENCE: u32 = 1_000_000;
 
 /// The interventions that took effect in a run, and the remaining budget for replays.
 pub(in crate::story) struct Replayer<'a> {
@@ -77,7 +81,7 @@ impl<'a> Replayer<'a> {
 
         for _ in 0..MAX_ATTEMPTS {
             let active = pins.iter().filter(|pin| !pin.is_paused);
-            let replay = self.simulate(active.map(|pin| pin.intervention.clone()).collect())?;
+            let replay = self.simulate(self.draft(active.map(|pin| pin.intervention.clone())))?;
             if self.settle(&mut pins, &replay)? {
                 return Some(replay);
             }
@@ -91,11 +95,19 @@ impl<'a> Replayer<'a> {
         let added =
             repairs.iter().map(|fault| Intervention { trigger: trigger.clone(), fault: *fault });
         let own = self.pins.iter().map(|pin| pin.intervention.clone());
-        self.simulate(own.chain(added).collect())
+
+        let mut draft = self.draft(own.chain(added));
+        let patience = &mut draft.environment.patience_ticks;
+        *patience = patience.saturating_mul(PATIENCE_FACTOR).min(MAX_PATIENCE);
+        self.simulate(draft)
     }
 
-    fn simulate(&mut self, interventions: Vec<Intervention>) -> Option<Trace> {
-        let draft = Draft { interventions, notes: Notes::default(), ..self.trace.scenario.draft() };
+    fn draft(&self, interventions: impl Iterator<Item = Intervention>) -> Draft {
+        let interventions = interventions.collect();
+        Draft { interventions, notes: Notes::default(), ..self.trace.scenario.draft() }
+    }
+
+    fn simulate(&mut self, draft: Draft) -> Option<Trace> {
         let scenario = draft.build().ok().filter(|_| self.budget > 0)?;
         let (replay, work) = simulate_to_end(&scenario);
         self.budget = self.budget.saturating_sub(work);

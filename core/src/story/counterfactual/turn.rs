@@ -1,0 +1,74 @@
+//! Identifies the timeouts and restarts that decided a run, so that they can be looked for in its replays.
+
+use alloc::vec::Vec;
+
+use crate::{
+    event::Event,
+    protocol::{Decision, ProcessId},
+    simulate::SourceLines,
+    story::{reaction::Reaction, suspects::Run},
+    trace::Trace,
+};
+
+/// The maximum number of turns that a replay must repeat.
+const MAX_TURNS: usize = 8;
+
+/// A timeout or a restart at which a process changed its course.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Turn<'a> {
+    process: ProcessId,
+    /// `None` for a restart.
+    timer: Option<u8>,
+    /// The last message that the process sent before a timeout. It distinguishes the waits that share a timer.
+    request: Option<&'a str>,
+    decision: Option<Decision>,
+}
+
+impl<'a> Turn<'a> {
+    /// Returns the turns in the causal past of the reactions that decided a run, and those that ended a transaction.
+    pub(super) fn deciding(run: Run<'a>) -> Vec<Self> {
+        let Run { trace, reactions, .. } = run;
+        let past = run.suspects(None).past;
+        let clients = trace.setup.leaders();
+        let ends_transaction = |reaction: &Reaction<'_>| {
+            !trace.setup.script.transactions.is_empty()
+                && clients.contains(reaction.process)
+                && reaction.decision.is_some()
+        };
+
+        let indices = (0..reactions.len()).rev().filter(|index| {
+            past.binary_search(index).is_ok() || ends_transaction(&reactions[*index])
+        });
+        indices.filter_map(|index| Self::at(trace, &reactions[index])).take(MAX_TURNS).collect()
+    }
+
+    /// Returns whether a replay has all of these turns.
+    pub(super) fn recur_in(turns: &[Turn<'_>], replay: &Trace) -> bool {
+        if turns.is_empty() {
+            return true;
+        }
+
+        let reactions = Reaction::all(replay, &SourceLines::default());
+        let found: Vec<_> = reactions.iter().filter_map(|own| Turn::at(replay, own)).collect();
+        turns.iter().all(|turn| found.contains(turn))
+    }
+
+    fn at(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Self> {
+        let &Reaction { process, decision, states, step, .. } = reaction;
+        let sent = |event: &'a Event| match event {
+            Event::Sent { from, name, .. } if *from == process => Some(&**name),
+            _ => None,
+        };
+
+        match reaction.input {
+            Event::TimedOut { timer, .. } if decision.is_some() || states.0 != states.1 => {
+                let request = trace.events_until(step).iter().rev().find_map(sent);
+                Some(Self { process, timer: Some(timer.kind), request, decision })
+            }
+            Event::Recovered { .. } if decision.is_some() => {
+                Some(Self { process, timer: None, request: None, decision })
+            }
+            _ => None,
+        }
+    }
+}
