@@ -16,7 +16,7 @@ use serde::Serialize;
 use super::{
     Beat, Ending, SourceMark,
     beats::fault,
-    blocked::Standstill,
+    blocked::{Standstill, unblocked},
     consensus,
     counterfactual::{Comparison, Replayer, Replays, is_repair},
     deviation::Deviation,
@@ -192,8 +192,9 @@ pub(super) fn of(
     let mut survived = Vec::new();
     if !is_wrong && faults.iter().all(|step| is_repair(trace, *step)) {
         faults.clear();
-        // The chain of a saga has its retries and restarts, and those depend on the faults.
-        let told = if saga::is_built_in(trace) { &mut faults } else { &mut survived };
+        // A wait for a repair depends on the faults, and so do the retries and restarts in the chain of a saga.
+        let are_needed = unblocked(trace).is_some() || saga::is_built_in(trace);
+        let told = if are_needed { &mut faults } else { &mut survived };
         told.extend(harmful.iter().filter(|step| !futile.contains(step)));
     }
 

@@ -89,8 +89,12 @@ impl<'a> Selection<'a> {
     /// together with its recovery.
     fn add_recoveries(&mut self, Blame { necessary, survived, lines }: Blame<'_>) {
         let is_fine = !self.is_wrong() && self.run.waiting().is_empty();
+        let acts = |link: &Link<'_>| match link {
+            Link::Reaction(index) => self.run.reactions[*index].effects().next().is_some(),
+            Link::Fact(..) | Link::State(..) => true,
+        };
         let mut recoveries = necessary.iter().filter_map(|step| recovery::of(self.run, *step));
-        if is_fine && let Some(link) = recoveries.next() {
+        if is_fine && let Some(link) = recoveries.find(acts) {
             self.add_link(link);
         }
 
