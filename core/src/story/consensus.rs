@@ -52,17 +52,15 @@ pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
             continue;
         };
 
+        let no = reactions[..index].iter().position(|reaction| reaction.has(is_no));
         chain.essential.extend(chosen(run, index, votes));
+        let no = no.filter(|_| !votes.are_yes).map(Link::Reaction);
         if let Some((proposal, held)) = proposal(run, reactions[index].process, votes) {
             let is_first = rest.is_empty();
             if is_first { &mut chain.essential } else { &mut rest }.push(proposal);
-            rest.extend(held);
+            rest.extend(no.into_iter().chain(held));
         } else {
-            let no = reactions
-                .iter()
-                .position(|reaction| reaction.has(is_no))
-                .filter(|_| !votes.are_yes);
-            rest.extend(no.map(Link::Reaction));
+            rest.extend(no);
             chain.optional.extend(voted(run, reactions[index].step).filter(|_| votes.are_yes));
         }
     }

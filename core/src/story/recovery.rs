@@ -34,7 +34,12 @@ pub(super) fn of(run: Run<'_>, step: u32) -> Option<Link<'_>> {
     let trace = run.trace;
     let made_up_for = |lost: &MessageView| {
         let is_decision = matches!(lost.phase, Phase::PreCommit | Phase::Decision);
-        learned(run, |id| is_decision && id == lost.to).or_else(|| retried(run, lost, step))
+        let decides_alone = |own: &Reaction<'_>| {
+            is_decision && own.process == lost.to && own.is_timeout() && own.decision.is_some()
+        };
+        learned(run, |id| is_decision && id == lost.to)
+            .or_else(|| run.reactions.iter().position(decides_alone).map(Link::Reaction))
+            .or_else(|| retried(run, lost, step))
     };
 
     match fault(trace, step)? {

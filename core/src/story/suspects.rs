@@ -300,7 +300,8 @@ impl Run<'_> {
         })
     }
 
-    /// Returns the last input that was ignored, and the last progress of a waiting process and of the others.
+    /// Returns the last input that was ignored, the decision that the waiting processes miss, and the last progress of
+    /// one of them and of the others.
     fn stalled(self, waiting: ProcessSet) -> Vec<usize> {
         let last =
             |is_match: &dyn Fn(&Reaction<'_>) -> bool| self.reactions.iter().rposition(is_match);
@@ -323,7 +324,13 @@ impl Run<'_> {
                 let message = self.reactions[*index].message(self.trace);
                 message.is_some_and(|message| message.phase == Phase::Recovery)
             };
-            return [vote, ignored.filter(asks)].into_iter().flatten().collect();
+            let is_single = self.trace.setup.script.transactions.is_empty();
+            let decision = self.reactions.iter().position(|reaction| {
+                is_single
+                    && reaction.decision.is_some()
+                    && self.trace.setup.leaders().contains(reaction.process)
+            });
+            return [vote, decision, ignored.filter(asks)].into_iter().flatten().collect();
         }
 
         if let Some(index) = self.idle_service() {

@@ -266,6 +266,49 @@ fn an_explanation_has_what_mattered_and_does_not_mislead() {
 }
 
 #[test]
+fn a_cause_has_the_deciding_event_and_the_fault_that_it_depends_on() {
+    let drop = |from: &str, to: &str, nth: &str| {
+        let message = format!("the {nth} message from {from} to {to}");
+        format!("once {message} is in flight: drop {message}")
+    };
+    let two = "protocol: 2pc / participants: 2";
+    let cases = [
+        (
+            format!("protocol: 2pc / votes: yes, no / {} / {}", drop("p1", "C", "1st"), drop("p1", "C", "2nd")),
+            "voted NO",
+            "lost ACK from",
+        ),
+        (
+            format!(
+                "protocol: kv-read-committed / participants: 2 / script: T1: r(x) r(y) / at tick 15: crash s1 / {}",
+                drop("s2", "T1", "1st")
+            ),
+            "lost VALUE y",
+            "crashed",
+        ),
+        (format!("{two} / {} / at tick 11: crash p1", drop("C", "p2", "1st")), "lost VOTE-REQ", "did not change"),
+        (format!("{two} / just after C's 3rd message: crash C"), "p2 would have learned the outcome", "would have committed"),
+        (format!("{two} / at tick 16: cut the network between p2 and C"), "decided to abort", "restarts"),
+        ("protocol: checkout / at tick 55: crash O".into(), "The run would finish if O restarted", "healed"),
+        ("protocol: paxos-commit / at tick 20: crash p1 / at tick 200: recover p1".into(), "p1 restarted from its log, asked", "lost"),
+        ("protocol: paxos-commit / votes: yes, yes, no / at tick 17: crash L / at tick 56: recover L".into(), "L crashed", "lost"),
+    ];
+    for (text, wanted, unwanted) in cases {
+        let cause = cause_of_text(&text);
+        assert!(cause.contains(wanted) && !cause.contains(unwanted), "{text}\n{cause}");
+    }
+}
+
+#[test]
+fn changes_are_permanent_only_where_they_were_made() {
+    let lost = "the 1st message from p1 to a1";
+    let text =
+        format!("protocol: paxos-commit\nmistake: m12\nonce {lost} is in flight: drop {lost}");
+    let told = Explanation::of(&simulate(&Scenario::from_text(&text).unwrap())).to_string();
+    assert!(told.contains("permanent at p1, and"), "{told}");
+}
+
+#[test]
 fn a_late_fault_follows_what_happened_before_it() {
     let told = in_shop(&format!(
         "{REFUSED} / just after O's 1st log write: crash O / at tick 34: recover O / \

@@ -65,10 +65,15 @@ impl Changes {
             let is_pending = view.status.outcome_status == OutcomeStatus::InDoubt
                 || (view.up && view.status.locks);
 
+            // A program need not model its work.
+            let works =
+                |event: &Event| matches!(event, Event::WorkBegan { process, .. } if *process == id);
+            let has_changes = !trace.setup.is_built_in() || trace.events.iter().any(works);
+
             let set = match (vote, known) {
                 (WorkOutcome::ReadOnly, _) => continue,
                 (WorkOutcome::Done, Some(OutcomeStatus::Decided(Decision::Commit)))
-                    if !lost_work.contains(id) =>
+                    if has_changes && !lost_work.contains(id) =>
                 {
                     &mut changes.kept
                 }
