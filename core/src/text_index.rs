@@ -1,59 +1,21 @@
 //! Full-text search, tuned to the words used in bug reports and questions.
 //!
-//! Word order, hyphens, case, suffixes and stop words such as “why” are ignored. Synonyms and prefixes score lower than
-//! exact matches.
+//! Word order, hyphens, case, suffixes, American or British spelling and stop words such as “why” are ignored. Synonyms
+//! and prefixes score lower than exact matches, and common words lower than rare ones.
 
-use alloc::{
-    collections::BTreeMap,
-    format,
-    string::{String, ToString as _},
-    vec::Vec,
-};
-use core::{cmp::Reverse, fmt::Write as _};
+mod postings;
+mod ranking;
+mod words;
 
-/// Common words that searches ignore.
-const STOP_WORDS: &str = "a about after an and are as at be between by can do does explain for from has have how i if \
-                          in into is it its me mean means my not of on or should so tell that the then there to versus \
-                          vs was what when where which while who why will with without would you";
+use alloc::{string::String, vec::Vec};
 
-/// Multi-word phrases, each with the single term that replaces it.
-const PHRASES: [(&str, &str); 12] = [
-    ("in doubt", "indoubt"),
-    ("resource manager", "participant"),
-    ("transaction manager", "coordinator"),
-    ("two phase locking", "2pl"),
-    ("two phase commit", "2pc"),
-    ("two phase", "2pc"),
-    ("three phase commit", "3pc"),
-    ("three phase", "3pc"),
-    ("one phase", "1pc"),
-    ("time out", "timeout"),
-    ("times out", "timeout"),
-    ("timed out", "timeout"),
-];
-
-/// Groups of stems that are treated as synonyms.
-const SYNONYMS: [&str; 14] = [
-    "participant cohort rm",
-    "coordinator orchestrator tm",
-    "crash fail failur down dead die kill restart reboot",
-    "compens undo undone rollback refund revert cancel",
-    "timeout timer expir wait hang suspend",
-    "block stuck indoubt stall",
-    "orphan forget forgotten abandon dangl",
-    "duplic twice double repeat redeliver idempotent idempotenc",
-    "lost lose drop miss disappear",
-    "partition split cut netsplit",
-    "lock isol dirty",
-    "leader failover takeover primary",
-    "quiz drill exam flashcard",
-    "compar differ",
-];
+/// The number of bytes of a query that a search reads. It ignores the rest.
+pub const MAX_QUERY: usize = 200;
 
 /// A field of a document. Matches score higher in fields that state its topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// Terms that people use when looking for the document.
+    /// Phrases that people use when looking for the document, separated by semicolons.
     Symptoms,
     /// A name. A query with all of its words ranks the document first.
     Name,
@@ -66,26 +28,14 @@ pub enum Part {
 }
 
 impl Part {
-    const ALL: [Self; 5] = [Self::Symptoms, Self::Name, Self::Title, Self::Summary, Self::Body];
-
-    const fn weight(self) -> u32 {
+    /// Returns the number of occurrences in a body of average length that a word in this field is worth.
+    const fn weight(self) -> usize {
         match self {
-            Self::Symptoms => 9,
-            Self::Name => 8,
-            Self::Title => 6,
+            Self::Symptoms => 36,
+            Self::Title => 9,
+            Self::Name => 6,
             Self::Summary => 3,
             Self::Body => 1,
-        }
-    }
-
-    /// Returns the letter that encodes the field in an index.
-    fn letter(self) -> char {
-        match self {
-            Self::Symptoms => 's',
-            Self::Name => 'n',
-            Self::Title => 't',
-            Self::Summary => 'a',
-            Self::Body => 'b',
         }
     }
 }
@@ -109,9 +59,6 @@ impl Part {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TextIndex(String);
 
-/// The prefix of a term for a whole name.
-const NAME: char = '=';
-
 /// The results of a query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
@@ -129,37 +76,7 @@ impl TextIndex {
     where
         T: IntoIterator<Item = (Part, &'a str)>,
     {
-        let mut terms = BTreeMap::<String, BTreeMap<usize, Part>>::new();
-        for (text, parts) in texts.into_iter().enumerate() {
-            for (part, words_of_it) in parts {
-                let mut terms_of_it: Vec<String> =
-                    words(words_of_it).into_iter().map(|word| word.stem).collect();
-                if part == Part::Name {
-                    terms_of_it.extend(whole(words_of_it));
-                }
-                for term in terms_of_it {
-                    let best = terms.entry(term).or_default().entry(text).or_insert(part);
-                    if part.weight() > best.weight() {
-                        *best = part;
-                    }
-                }
-            }
-        }
-        let mut lines = String::new();
-        for (term, texts) in terms {
-            lines += &term;
-            for part in Part::ALL {
-                let mut before = part.letter();
-                for (text, _) in texts.iter().filter(|(_, own)| **own == part) {
-                    // Writing to a string cannot fail.
-                    let _ =
-                        write!(lines, "{}{before}{text}", if before == ',' { "" } else { "\t" });
-                    before = ',';
-                }
-            }
-            lines.push('\n');
-        }
-        Self(lines)
+        Self(postings::write(texts))
     }
 
     /// Loads an index from its serialised form.
@@ -172,134 +89,17 @@ impl TextIndex {
         &self.0
     }
 
-    /// Returns the documents that match a query. Name matches come first, then documents ranked by the number of
-    /// matching words and the weight of their fields. Those that match at most half as many words as the best are
-    /// omitted.
+    /// Returns the documents that match a query. Name matches come first. The others are ranked by BM25F, with a bonus
+    /// for a name or title that resembles the query. Weak matches are omitted, and documents of equal rank keep their order.
     pub fn find(&self, query: &str) -> Found {
-        let wanted = words(query);
-        let mut found = Found::default();
-        let mut ranks = BTreeMap::<usize, (usize, usize, u32)>::new();
-        for word in &wanted {
-            let scores = self.scores(word);
-            match scores.values().max() {
-                None => found.unknown.push(word.written.clone()),
-                Some(best) if *best <= SAME * Part::Body.weight() => {
-                    found.mentioned.push(word.written.clone());
-                }
-                Some(_) => {}
-            }
-            for (text, score) in scores {
-                let (_, had, total) = ranks.entry(text).or_default();
-                *had += 1;
-                *total += score;
-            }
-        }
-        let spellings = whole(query);
-        for (term, texts) in self.lines().filter(|_| !wanted.is_empty()) {
-            let Some(likeness) = spellings.iter().position(|name| name == term) else { continue };
-            for (text, _) in places(texts) {
-                let (named, ..) = ranks.entry(text).or_default();
-                *named = (*named).max(likeness + 1);
-            }
-        }
-        let most = ranks.values().map(|(_, had, _)| *had).max().unwrap_or(0);
-        ranks.retain(|_, (named, had, _)| *named > 0 || *had * 2 > most);
-        found.texts = ranks.keys().copied().collect();
-        // The sort is stable, so texts of equal rank keep their order.
-        found.texts.sort_by_key(|text| Reverse(ranks[text]));
-        found
+        self.find_weighted(query, &|_| 100)
     }
 
-    /// Returns each word with its posting list.
-    fn lines(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.lines().filter_map(|line| line.split_once('\t'))
+    /// Searches like [`Self::find`], but scales the score of each document by the percentage that `weight` returns for
+    /// its index. Name matches still come first.
+    pub fn find_weighted(&self, query: &str, weight: &dyn Fn(usize) -> u8) -> Found {
+        ranking::find(&self.0, query, weight)
     }
-
-    /// Returns a word's highest score in each document that contains it.
-    fn scores(&self, word: &Word) -> BTreeMap<usize, u32> {
-        let mut scores = BTreeMap::new();
-        for (term, texts) in self.lines() {
-            let likeness = match term.strip_prefix(&*word.stem) {
-                Some("") => SAME,
-                _ if word.synonyms.is_some_and(|row| has(row, term)) => 2,
-                Some(_) if word.stem.len() > 2 => 1,
-                _ => continue,
-            };
-            for (text, part) in places(texts) {
-                let score = scores.entry(text).or_default();
-                *score = (likeness * part.weight()).max(*score);
-            }
-        }
-        scores
-    }
-}
-
-/// The weight of an exact match. Synonyms weigh less.
-const SAME: u32 = 3;
-
-/// Parses a posting list into documents and fields.
-fn places(texts: &str) -> impl Iterator<Item = (usize, Part)> {
-    texts.split('\t').flat_map(|group| {
-        let part = Part::ALL.into_iter().find(|part| group.starts_with(part.letter()));
-        let places = group.get(1..).unwrap_or_default().split(',');
-        places.filter_map(move |place| Some((place.parse().ok()?, part?)))
-    })
-}
-
-/// Returns two terms for a name: one shared by synonymous names, and one for the exact name.
-fn whole(name: &str) -> [String; 2] {
-    let mut stems: Vec<String> = words(name).into_iter().map(|word| word.stem).collect();
-    stems.sort_unstable();
-    let written = name.trim().to_ascii_lowercase();
-    [format!("{NAME}{}", stems.join(" ")), format!("{NAME}{NAME}{written}")]
-}
-
-/// A word that is not a stop word.
-struct Word {
-    /// The word as written.
-    written: String,
-    /// The word without its suffix.
-    stem: String,
-    /// The row in [`SYNONYMS`].
-    synonyms: Option<&'static str>,
-}
-
-/// Splits a text into words, omitting stop words.
-fn words(text: &str) -> Vec<Word> {
-    let plain = |letter: char| {
-        if letter.is_ascii_alphanumeric() { letter.to_ascii_lowercase() } else { ' ' }
-    };
-    let mut text: String = text.chars().map(plain).collect();
-    for (phrase, word) in PHRASES {
-        text = text.replace(phrase, word);
-    }
-    let telling = |word: &&str| !has(STOP_WORDS, word);
-    text.split_ascii_whitespace().filter(telling).map(Word::new).collect()
-}
-
-impl Word {
-    fn new(word: &str) -> Self {
-        let stem = stem(word).to_string();
-        let synonyms = SYNONYMS.into_iter().find(|row| has(row, &stem));
-        let phrase = PHRASES.into_iter().find(|(_, taken_for)| *taken_for == word);
-        Self { written: phrase.map_or(word, |(phrase, _)| phrase).into(), stem, synonyms }
-    }
-}
-
-fn has(row: &str, word: &str) -> bool {
-    row.split_ascii_whitespace().any(|own| own == word)
-}
-
-/// Strips English verb and plural suffixes, if the remainder is long enough to be distinctive.
-fn stem(word: &str) -> &str {
-    const ENDINGS: [&str; 13] = [
-        "ations", "ation", "ating", "ated", "ates", "ate", "ings", "ing", "ies", "ed", "es", "s",
-        "e",
-    ];
-    // Strip a final “y” only after a consonant: the plural of “majority” drops it, but the plural of “delay” keeps it.
-    let singular = word.strip_suffix('y').filter(|stem| !stem.ends_with(['a', 'e', 'o', 'u']));
-    let stems = ENDINGS.iter().filter_map(|ending| word.strip_suffix(ending)).chain(singular);
-    stems.into_iter().find(|stem| stem.len() >= 4).unwrap_or(word)
 }
 
 #[cfg(test)]
@@ -323,7 +123,7 @@ mod tests {
     #[test]
     fn texts_that_are_about_a_word_come_before_those_that_mention_it() {
         let index = index();
-        assert_eq!(index.find("the votes?").texts, [2, 1, 0]);
+        assert_eq!(index.find("the votes?").texts, [1, 2, 0]);
         assert_eq!(index.find("In-Doubt").texts, [0]);
         assert_eq!(index.find("vote  NOW").texts, [2]);
         let named = ["crash after it", "crash in it"].map(|name| vec![(Part::Name, name)]);
@@ -347,26 +147,23 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_the_same_in_the_singular_and_in_the_plural() {
-        for (one, many) in [
-            ("majority", "majorities"),
-            ("recovery", "recoveries"),
-            ("delay", "delays"),
-            ("vote", "votes"),
-        ] {
-            assert_eq!(stem(one), stem(many), "{one}");
-        }
+    fn a_rare_word_outweighs_a_common_one() {
+        let titles = ["commit", "commit log", "commit vote", "fencing"];
+        let index = TextIndex::new(titles.map(|title| [(Part::Title, title)]));
+        assert_eq!(index.find("should we commit with fencing or zebras?").texts[0], 3);
     }
 
     #[test]
-    fn words_of_one_meaning_have_it_in_every_form_and_no_other() {
-        for form in ["compensation", "compensated", "failure", "isolation", "duplicates", "missing"]
-        {
-            assert!(Word::new(form).synonyms.is_some(), "{form}");
-        }
-        let stems = || SYNONYMS.iter().flat_map(|row| row.split_ascii_whitespace());
-        for stem in stems() {
-            assert_eq!(stems().filter(|other| *other == stem).count(), 1, "{stem}");
-        }
+    fn a_short_text_precedes_a_long_one_unless_it_weighs_less() {
+        let bodies = ["a quorum, among many other things that fill a long page", "a quorum"];
+        let index = TextIndex::new(bodies.map(|body| [(Part::Body, body)]));
+        assert_eq!(index.find("quorum").texts, [1, 0]);
+        assert_eq!(index.find_weighted("quorum", &|text| [100, 10][text]).texts, [0, 1]);
+    }
+
+    #[test]
+    fn the_end_of_a_long_query_is_ignored() {
+        let query = alloc::format!("raft {} zebra", "é".repeat(MAX_QUERY));
+        assert_eq!(index().find(&query), index().find("raft"));
     }
 }

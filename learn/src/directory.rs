@@ -1,18 +1,19 @@
 //! The search index of library runs, Learn pages and the manual.
 
+mod spelling;
+
 use std::cmp::Reverse;
 
-use coordinator_core::text_index::{Found, Part, TextIndex};
+use coordinator_core::text_index::{Found, MAX_QUERY, Part, TextIndex};
 use thiserror::Error;
 
+use self::spelling::Vocabulary;
+
 /// The version header of the index file. A page that receives a different version must be reloaded.
-const HEAD: &str = "directory 1";
+const HEAD: &str = "directory 2";
 
 /// The [`Entry::kind`] of a glossary page.
 const CONCEPT: &str = "Concept";
-
-/// The [`Entry::kind`] of a page or section of the manual.
-const MANUAL: &str = "Manual";
 
 /// A page or run in the search index.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -31,6 +32,7 @@ pub struct Entry {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Directory {
     entries: Vec<Entry>,
+    vocabulary: Vocabulary,
     index: TextIndex,
 }
 
@@ -44,15 +46,16 @@ pub struct OtherVersion;
 pub struct Answer<'a> {
     /// The matching entries, best first.
     pub entries: Vec<&'a Entry>,
-    /// A message about query terms that were not found or are mentioned only in passing.
+    /// A message about query terms that were corrected, were not found or are mentioned only in passing.
     pub missing: Option<String>,
 }
 
 impl Directory {
     /// Builds an index from entries and their searchable text.
     pub fn new<'a>(all: impl IntoIterator<Item = (Entry, Vec<(Part, &'a str)>)>) -> Self {
-        let (entries, parts): (_, Vec<_>) = all.into_iter().unzip();
-        Self { entries, index: TextIndex::new(parts) }
+        let (entries, parts): (_, Vec<Vec<_>>) = all.into_iter().unzip();
+        let vocabulary = Vocabulary::new(parts.iter().flatten().map(|(_, text)| *text));
+        Self { entries, vocabulary, index: TextIndex::new(parts) }
     }
 
     /// Serialises the index.
@@ -63,53 +66,90 @@ impl Directory {
             text += &line.join("\t");
             text.push('\n');
         }
-        text.push('\n');
-        text + self.index.text()
+        format!("{text}\n{}\n{}", self.vocabulary.0, self.index.text())
     }
 
     /// Parses the output of [`Self::text`].
     pub fn parse(text: &str) -> Result<Self, OtherVersion> {
         let rest = text.strip_prefix(HEAD).and_then(|rest| rest.strip_prefix('\n'));
-        let (entries, index) = rest.and_then(|it| it.split_once("\n\n")).ok_or(OtherVersion)?;
+        let (entries, rest) = rest.and_then(|rest| rest.split_once("\n\n")).ok_or(OtherVersion)?;
+        let (vocabulary, index) = rest.split_once('\n').ok_or(OtherVersion)?;
+
         let entry = |line: &str| {
             let mut fields = line.split('\t').map(str::to_owned);
             let mut field = || fields.next().unwrap_or_default();
             Entry { kind: field(), address: field(), title: field(), about: field() }
         };
-        let index = TextIndex::of_text(index.into());
-        Ok(Self { entries: entries.lines().map(entry).collect(), index })
+        Ok(Self {
+            entries: entries.lines().map(entry).collect(),
+            vocabulary: Vocabulary(vocabulary.into()),
+            index: TextIndex::of_text(index.into()),
+        })
     }
 
-    /// Searches the index. A concept whose title is the query, or begins with it, comes first. An entry of the
-    /// manual precedes the first three other results only if its title or URL has every word of the query.
+    /// Searches the index for the first [`MAX_QUERY`] bytes of a query, and corrects the misspelt words that no entry
+    /// has. A concept whose title is the query, or begins with it, comes first.
     pub fn find(&self, query: &str) -> Answer<'_> {
-        let found = self.index.find(query);
-        let missing = missing(&found);
+        let query = &query[..query.floor_char_boundary(MAX_QUERY)];
+        let form = Form::of(query);
+        let weight = |place: usize| self.entries.get(place).map_or(0, |entry| weight(entry, form));
+        let mut found = self.index.find_weighted(query, &weight);
+
+        let corrected = self.vocabulary.correct(query, &found.unknown);
+        if let Some(corrected) = &corrected {
+            found = self.index.find_weighted(corrected, &weight);
+        }
+
         let mut entries: Vec<_> =
             found.texts.iter().filter_map(|place| self.entries.get(*place)).collect();
-        keep_course_first(&mut entries, query);
-        let query = words(query);
+        let asked = words(corrected.as_deref().unwrap_or(query));
         entries.sort_by_cached_key(|entry| {
             // A title may end with an abbreviation, as in "Two-phase commit (2PC)".
             let title = words(entry.title.split('(').next().unwrap_or_default());
             let is_concept = entry.kind == CONCEPT;
-            Reverse((is_concept && title == query, is_concept && title.starts_with(&query)))
+            Reverse((is_concept && title == asked, is_concept && title.starts_with(&asked)))
         });
-        Answer { entries, missing }
+        Answer { entries, missing: remarks(form, corrected.as_deref(), &found) }
     }
 }
 
-/// Moves the manual's passing mentions behind the best other results. The manual uses most terms of the course, so it
-/// would otherwise displace the pages that explain them.
-fn keep_course_first(entries: &mut [&Entry], query: &str) {
-    const BEST: usize = 3;
-    let others = entries.iter().enumerate().filter(|(_, entry)| entry.kind != MANUAL);
-    let end = others.take(BEST).last().map_or(0, |(index, _)| index + 1);
-    let is_about_query = |entry: &Entry| {
-        let parts = vec![(Part::Title, entry.title.as_str()), (Part::Title, &entry.address)];
-        TextIndex::new(vec![parts]).find(query).unknown.is_empty()
-    };
-    entries[..end].sort_by_cached_key(|entry| entry.kind == MANUAL && !is_about_query(entry));
+/// The grammatical form of a query, which suggests the kind of page that answers it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Form {
+    /// Up to three words.
+    Topic,
+    /// A question about something that the user wants to do.
+    HowTo,
+    /// Any other sentence.
+    Question,
+}
+
+impl Form {
+    fn of(query: &str) -> Self {
+        let words = words(query);
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        match words[..] {
+            ["how" | "where", _, "i", ..] | ["how", "to", ..] | ["can", "i", ..] => Self::HowTo,
+            [_, _, _, _, ..] => Self::Question,
+            _ => Self::Topic,
+        }
+    }
+}
+
+/// Returns the percentage by which the score of an entry is scaled. Pages that answer a question precede those that show an
+/// example or set an exercise. The manual's sections use most terms of the course, and would otherwise displace the pages
+/// that explain them.
+fn weight(entry: &Entry, form: Form) -> u8 {
+    match entry.kind.as_str() {
+        "Interview question" if form == Form::Question => 108,
+        "Manual" if form == Form::HowTo && entry.address.contains('#') => 90,
+        "Manual" if form == Form::HowTo => 105,
+        "Manual" if entry.address.contains('#') => 75,
+        "Run" => 70,
+        "Challenge" => 80,
+        "Manual" | "Mistake" | "Task" => 92,
+        _ => 100,
+    }
 }
 
 /// Splits a text into words in lower case.
@@ -118,17 +158,28 @@ fn words(text: &str) -> Vec<String> {
     words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
 
-/// Describes the query terms that were not found or are mentioned only in passing.
-fn missing(Found { texts, unknown, mentioned }: &Found) -> Option<String> {
+/// Describes the corrected query, and the terms that were not found or are mentioned only in passing.
+fn remarks(form: Form, corrected: Option<&str>, found: &Found) -> Option<String> {
+    let Found { texts, unknown, mentioned } = found;
     let quoted = |words: &[String]| {
         let words: Vec<String> = words.iter().map(|word| format!("“{word}”")).collect();
         words.join(" or ")
     };
+
     let mut sentences = Vec::new();
-    if !unknown.is_empty() {
-        sentences.push(format!("No results for {}.", quoted(unknown)));
+    if let Some(corrected) = corrected {
+        sentences.push(format!("Showing results for “{}”.", corrected.trim()));
     }
-    if !mentioned.is_empty() && !texts.is_empty() {
+    if !unknown.is_empty() && texts.is_empty() {
+        sentences.push(format!("No results for {}.", quoted(unknown)));
+    } else if !unknown.is_empty() {
+        sentences.push(format!(
+            "No page contains {}, so these results match the other words.",
+            quoted(unknown)
+        ));
+    }
+    // In a longer question, most such words are ordinary English and not its topic.
+    if !mentioned.is_empty() && form == Form::Topic {
         sentences.push(format!(
             "No page is specifically about {}, but the pages below mention it.",
             quoted(mentioned)
@@ -154,19 +205,21 @@ mod tests {
         let read = Directory::parse(&directory().text()).unwrap();
         assert_eq!(read.find("saga").entries[0].title, "a b");
         assert_eq!(read.find("blocked").entries, directory().find("blocked").entries);
-        assert_eq!(Directory::parse("directory 2\n\n"), Err(OtherVersion));
+        assert_eq!(Directory::parse("directory 1\n\n"), Err(OtherVersion));
         assert_eq!(Directory::parse("<!doctype html>"), Err(OtherVersion));
     }
 
     #[test]
-    fn the_manual_precedes_the_course_only_with_a_matching_title() {
+    fn a_section_of_the_manual_precedes_the_course_only_with_a_better_match() {
         let entry = |kind: &str, title: &'static str, body| {
-            let entry = Entry { kind: kind.into(), title: title.into(), ..Entry::default() };
+            let address = "page.html#section".into();
+            let entry =
+                Entry { kind: kind.into(), title: title.into(), address, ..Entry::default() };
             (entry, vec![(Part::Title, title), (Part::Body, body)])
         };
         let directory = Directory::new([
-            entry(MANUAL, "Exports", "a lost vote"),
-            entry(MANUAL, "Lost votes", ""),
+            entry("Manual", "Exports", "a lost vote"),
+            entry("Manual", "Lost votes", ""),
             entry("Task", "Commit", "a lost vote"),
         ]);
         let found = directory.find("lost vote").entries;
@@ -175,11 +228,23 @@ mod tests {
     }
 
     #[test]
+    fn a_slip_is_corrected_and_the_answer_says_so() {
+        let directory = Directory::parse(&directory().text()).unwrap();
+        let answer = directory.find("Why blokcing?");
+        assert_eq!(answer.entries[0].title, "Blocking");
+        assert_eq!(answer.missing.unwrap(), "Showing results for “Why blocking?”.");
+    }
+
+    #[test]
     fn what_is_not_there_is_said() {
         let directory = directory();
         let missing = |query: &str| directory.find(query).missing.unwrap_or_default();
         assert_eq!(missing("why block"), "");
-        assert_eq!(missing("block zebra"), "No results for “zebra”.");
+        assert_eq!(missing("zebra"), "No results for “zebra”.");
+        assert_eq!(
+            missing("block zebra"),
+            "No page contains “zebra”, so these results match the other words."
+        );
         assert_eq!(
             missing("raft"),
             "No page is specifically about “raft”, but the pages below mention it."

@@ -53,10 +53,18 @@ suite('a question', (test) => {
     await page.getByRole('heading', { level: 1, name: 'Search' }).waitFor();
   });
 
+  test('with a slip is corrected, and says so', async ({ page, open }) => {
+    await open('learn/search.html');
+    await question(page).fill('idempotancy');
+    await search(page).getByText('Showing results for “idempotency”.').waitFor();
+    await question(page).press('Enter');
+    await page.getByRole('heading', { level: 1, name: 'Idempotency', exact: true }).waitFor();
+  });
+
   test('about what is not here is told so', async ({ page, open }) => {
     await open('learn/search.html');
     await question(page).fill('zebra carrier');
-    await search(page).getByText('No results for “zebra”. No page is specifically about “carrier”, but the pages below mention it.').waitFor();
+    await search(page).getByText('No page contains “zebra”, so these results match the other words. No page is specifically about “carrier”, but the pages below mention it.').waitFor();
     await answers(page).first().waitFor();
     await question(page).fill('zebra');
     await search(page).getByText('No results for “zebra”.').waitFor();

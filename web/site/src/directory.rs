@@ -27,8 +27,7 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
     let tools = TOOL_PAGES.iter().filter(|tool| !tool.aliases.is_empty()).map(of_tool);
     let course: Vec<Found<'_>> =
         in_order.chain(LIBRARY.iter().map(of_run)).chain(lists).chain(tools).collect();
-    let texts = course.iter().flat_map(|(_, parts)| parts).map(|(_, text)| *text);
-    let manual = manual::search::entries(manual, texts);
+    let manual = manual::search::entries(manual);
     let manual = manual.iter().map(|(entry, parts)| {
         (entry.clone(), parts.iter().map(|(part, text)| (*part, text.as_str())).collect())
     });

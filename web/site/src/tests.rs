@@ -1,10 +1,11 @@
-use std::path::Path;
+use std::{path::Path, sync::LazyLock};
 
 use super::*;
 
 mod implement;
 mod manual;
 mod scope;
+mod search;
 
 /// The folder of the project.
 fn project() -> PathBuf {
@@ -12,11 +13,17 @@ fn project() -> PathBuf {
     package.ancestors().nth(2).expect("the crate is in the project's `web`").into()
 }
 
+/// The course and the manual. Tests share them, because reading them simulates every run.
+static SITE: LazyLock<(Site, Manual)> = LazyLock::new(|| {
+    let mut site = Site::read(&project(), &Runs::default(), |_| false);
+    let manual = Manual::read(&project(), &site.pages, &mut site.complaints);
+    (site, manual)
+});
+
 #[test]
 fn the_texts_say_what_is_so() {
-    let Site { pages, mut complaints, .. } = Site::read(&project(), &Runs::default(), |_| false);
-    Manual::read(&project(), &pages, &mut complaints);
-    assert!(complaints.is_empty(), "{}", listed(&complaints));
+    let (Site { pages, complaints, .. }, _) = &*SITE;
+    assert!(complaints.is_empty(), "{}", listed(complaints));
     assert!(!pages.is_empty());
 }
 

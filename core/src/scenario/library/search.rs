@@ -55,8 +55,10 @@ mod tests {
     fn reports_find_the_run_that_shows_their_symptom() {
         for (query, id) in [
             ("resource manager timeout", "2pc-lost-vote"),
-            ("in-doubt locks after failover", "2pc-coordinator-crash"),
-            ("empty rollback", "saga-late-step"),
+            ("in-doubt locks after failover", "m7-locks-lost"),
+            ("locks held after failover", "2pc-coordinator-crash"),
+            ("empty rollback", "m17-no-tombstone"),
+            ("null compensation", "saga-late-step"),
             ("hanging try", "m17-no-tombstone"),
             ("suspended try", "m17-no-tombstone"),
             ("unknown result", "saga-unknown-outcome"),

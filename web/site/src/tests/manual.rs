@@ -106,7 +106,7 @@ fn a_search_result_shows_the_opening_sentence_or_the_description_of_its_page() {
     let text = "# A\n\n## One\n\nRun `a . b` now. Wait.\n\n## Two\n\n```\nb\n```\n\nIt runs.\n";
     let (folder, _) = publish(&[("docs/a.md", text)]);
     let manual = Manual::read(folder.path(), &[], &mut Vec::new());
-    let entries = crate::manual::search::entries(&manual, std::iter::empty());
+    let entries = crate::manual::search::entries(&manual);
     let about = |title: &str| entries.iter().find(|it| it.0.title == title).map(|it| &*it.0.about);
     assert_eq!(about("First › One"), Some("Run a . b now."));
     assert_eq!(about("First › Two"), Some("The first."));

@@ -1,5 +1,6 @@
 //! The search box for pages and runs.
 
+use coordinator_core::text_index::MAX_QUERY;
 use coordinator_learn::directory::Entry;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{HtmlElement, HtmlInputElement};
@@ -51,7 +52,7 @@ pub(super) fn Search() -> Html {
     html! {
         <section class="search" role="search">
             <input type="search" aria-label="Ask a question" value={(*query).clone()} {oninput} {onkeydown}
-                placeholder="Search by question, symptom or term" />
+                maxlength={MAX_QUERY.to_string()} placeholder="Search by question, symptom or term" />
             if !is_asked {
                 <p class="examples">{ "For example: " }{ for EXAMPLES.into_iter().map(example) }</p>
             }

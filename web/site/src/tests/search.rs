@@ -1,0 +1,56 @@
+//! Searches the index of the real course and manual.
+
+use coordinator_learn::directory::Directory;
+
+use super::*;
+
+static DIRECTORY: LazyLock<Directory> = LazyLock::new(|| {
+    let (site, manual) = &*SITE;
+    let text = directory::of(&site.pages, manual).text();
+    Directory::parse(&text).expect("the index has the current format")
+});
+
+/// Returns the URL of the first result, or an empty string.
+fn first(query: &str) -> &'static str {
+    DIRECTORY.find(query).entries.first().map_or("", |entry| &entry.address)
+}
+
+#[test]
+fn spelling_slips_and_whole_questions_are_forgiven() {
+    for (query, page) in [
+        ("how do messages grow with N", "concepts/message-complexity"),
+        ("why does nobody use 3PC", "interview/does-3pc-solve-blocking"),
+        ("what is a saga", "concepts/saga.html"),
+        ("idempotancy", "concepts/idempotency.html"),
+        ("tow phase comit", "concepts/2pc"),
+    ] {
+        assert!(first(query).contains(page), "{query}: {}", first(query));
+    }
+    assert_eq!(DIRECTORY.find("serializable"), DIRECTORY.find("serialisable"));
+}
+
+#[test]
+fn only_a_word_that_no_page_has_is_corrected() {
+    let remark = |query| DIRECTORY.find(query).missing.unwrap_or_default();
+    assert_eq!(remark("idempotancy"), "Showing results for “idempotency”.");
+    assert_eq!(remark("4PC"), "No results for “4pc”.");
+    for query in ["2PC", "3PC", "2PL", "lock", "block", "clock"] {
+        assert_eq!(remark(query), "", "{query}");
+    }
+}
+
+// A share, because any edit of a page may reorder close results.
+#[test]
+fn most_queries_have_a_useful_first_result() {
+    let lines = include_str!("queries.txt").lines();
+    let queries: Vec<_> = lines.filter_map(|line| line.split_once(" | ")).collect();
+
+    let mut misses = Vec::new();
+    for (query, useful) in &queries {
+        let address = first(query);
+        if !useful.split(' ').any(|part| address.contains(part)) {
+            misses.push(format!("{query}: {address}"));
+        }
+    }
+    assert!(misses.len() * 8 <= queries.len(), "{misses:#?}");
+}
