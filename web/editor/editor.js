@@ -5,6 +5,7 @@ import { bracketMatching, indentOnInput } from '@codemirror/language';
 import { setDiagnostics } from '@codemirror/lint';
 import { Compartment, EditorState, Transaction } from '@codemirror/state';
 import { EditorView, highlightSpecialChars, lineNumbers, tooltips } from '@codemirror/view';
+import { foldSupplied, folding, unfoldLines } from './folds.js';
 import { keys } from './keys.js';
 import { languageBasics, loadLanguage } from './languages.js';
 import { diagnostics, lineAt, marks, setLines, setTokens } from './marks.js';
@@ -17,6 +18,7 @@ import { theme } from './theme.js';
  * @property {boolean} readOnly
  * @property {boolean} keepsHistory Whether another text is a step that the user can undo.
  * @property {string} label The accessible name.
+ * @property {import('./supplied.js').Task | null} task The task that the text solves, whose supplied code is folded.
  * @property {import('./marks.js').Token[]} tokens
  * @property {import('./marks.js').Problem[]} problems
  */
@@ -77,6 +79,7 @@ class CodeEditor {
     const { state } = this.#view;
     const found = diagnostics(state.doc, source.problems);
     this.#problemLines = found.map(({ from, severity }) => [state.doc.lineAt(from).number, `has-${severity}`]);
+    unfoldLines(this.#view, this.#problemLines.map(([line]) => line));
     this.#view.dispatch(setDiagnostics(state, found), {
       effects: [setTokens.of(source.tokens), this.#markLines()],
       // After an edit, a longer list of problems may have taken the space of the caret's line.
@@ -88,6 +91,7 @@ class CodeEditor {
   /** @param {string} json The lines to mark, as an array of `Line`. */
   setLines(json) {
     this.#lines = JSON.parse(json);
+    unfoldLines(this.#view, this.#lines.map(([line]) => line));
     this.#view.dispatch({ effects: this.#markLines() });
   }
 
@@ -119,6 +123,7 @@ class CodeEditor {
 
   /** @param {number} line */
   selectLine(line) {
+    unfoldLines(this.#view, [line]);
     const { from, to } = lineAt(this.#view.state.doc, line);
     this.select(from, to);
   }
@@ -137,6 +142,7 @@ class CodeEditor {
    * @param {number} line
    */
   centre(line) {
+    unfoldLines(this.#view, [line]);
     if (this.#view.dom.contains(document.activeElement)) return;
     const { from } = lineAt(this.#view.state.doc, line);
     const [place, pane] = [this.#view.coordsAtPos(from), this.#view.scrollDOM.getBoundingClientRect()];
@@ -151,6 +157,7 @@ class CodeEditor {
    * @param {number} line
    */
   reveal(line) {
+    unfoldLines(this.#view, [line]);
     const { from, to } = lineAt(this.#view.state.doc, line);
     this.#view.dispatch({ selection: { anchor: to }, effects: EditorView.scrollIntoView(from, { y: 'center' }) });
     return this.#view.dom.clientHeight > 0;
@@ -179,6 +186,7 @@ class CodeEditor {
   /** @param {Source} source */
   #open(source) {
     this.#view.setState(EditorState.create({ doc: source.text, extensions: this.#extensions(source) }));
+    if (source.task) foldSupplied(this.#view, source.task);
     const settings = this.#settings;
     // If the download fails, the editor still works, without highlighting.
     loadLanguage(source.language)?.then((pack) => {
@@ -187,7 +195,7 @@ class CodeEditor {
   }
 
   /** @param {Source} source */
-  #extensions({ language, readOnly, label }) {
+  #extensions({ language, readOnly, label, task }) {
     return [
       keys(readOnly, this.#hint),
       languageBasics(language, this.#complete),
@@ -199,6 +207,7 @@ class CodeEditor {
       indentOnInput(),
       bracketMatching(),
       marks,
+      task ? folding(task) : [],
       theme,
       tooltips({ tooltipSpace: (view) => view.dom.getBoundingClientRect() }),
       EditorState.tabSize.of(language === 'python' ? 4 : 2),

@@ -11,6 +11,7 @@ import { defaultKeymap, historyKeymap, indentLess, indentMore, insertNewlineAndI
 import { forceParsing, indentUnit } from '@codemirror/language';
 import { search, searchKeymap } from '@codemirror/search';
 import { EditorView, keymap } from '@codemirror/view';
+import { selectedFolds } from './folds.js';
 
 /** @typedef {import('@codemirror/state').EditorState} EditorState */
 
@@ -26,7 +27,8 @@ export function keys(readOnly, hint) {
   let leaves = false;
   /** @param {EditorState} [state] */
   const describe = (state) => {
-    const text = readOnly ? 'This program is read-only.' : tabHint(leaves, state);
+    const fold = state && selectedFolds(state).length > 0 ? 'Press Enter to show the supplied code. ' : '';
+    const text = fold + (readOnly ? 'This program is read-only.' : tabHint(leaves, state));
     if (hint.textContent !== text) hint.textContent = text;
   };
   describe();

@@ -77,6 +77,23 @@ export const theme = EditorView.theme({
   '.number-has-error': tinted('--violation'),
   '@media (forced-colors: active)': { '.acts, .to-edit, .is-cause, .crashed': { outline: '1px solid Highlight' } },
 
+  '.supplied': {
+    // A column of code is 0.6em wide. The spare one keeps the caret on the same line.
+    maxWidth: 'calc(100% - (var(--indent) + 1) * 0.6em)',
+    minHeight: '24px',
+    margin: '0 0 0 calc(var(--indent) * 0.6em)',
+    padding: '0 var(--gap-2)',
+    border: '1px dashed var(--line-strong)',
+    borderRadius: 'var(--radius-small)',
+    background: 'var(--sunken)',
+    color: 'var(--ink-soft)',
+    font: '1em/22px var(--font)',
+    textAlign: 'left',
+    verticalAlign: 'top',
+    cursor: 'pointer',
+  },
+  '.supplied:hover': { borderColor: 'var(--accent)', color: 'var(--ink)' },
+
   '.cm-lintRange-warning': underline('--doubt'),
   '.cm-lintRange-error': underline('--violation'),
   '.cm-lintPoint:after': { borderBottomColor: 'var(--violation)' },

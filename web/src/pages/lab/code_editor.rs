@@ -36,6 +36,13 @@ pub(super) enum Language {
     Yaml,
 }
 
+/// The sources from which the editor works out which code a task supplies. `Task` in `web/editor/supplied.js`.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+pub(super) struct TaskSources {
+    pub(super) starter: String,
+    pub(super) answer: String,
+}
+
 /// The properties of a [`CodeEditor`]. Lines count from 1.
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct CodeEditorProps {
@@ -46,6 +53,9 @@ pub(super) struct CodeEditorProps {
     pub(super) read_only: bool,
     /// The accessible name.
     pub(super) label: AttrValue,
+    /// The task that the text solves. A new text opens at the part to write, with the supplied code folded.
+    #[prop_or_default]
+    pub(super) task: Option<Rc<TaskSources>>,
     /// The line that the run executed last.
     #[prop_or_default]
     pub(super) acting: Option<u32>,

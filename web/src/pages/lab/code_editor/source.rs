@@ -9,7 +9,7 @@ use coordinator_core::{
 use serde::Serialize;
 use yew::AttrValue;
 
-use super::{CodeEditorProps, Language};
+use super::{CodeEditorProps, Language, TaskSources};
 
 /// The maximum number of completions.
 const MAX_COMPLETIONS: usize = 6;
@@ -24,6 +24,7 @@ pub(super) struct Source {
     read_only: bool,
     keeps_history: bool,
     label: AttrValue,
+    task: Option<Rc<TaskSources>>,
     problems: Rc<[Diagnostic]>,
     error: Option<(u32, AttrValue)>,
 }
@@ -37,6 +38,7 @@ struct SourceJson<'a> {
     read_only: bool,
     keeps_history: bool,
     label: &'a str,
+    task: Option<&'a TaskSources>,
     tokens: Vec<(u32, u32, &'static str)>,
     problems: Vec<Problem<'a>>,
 }
@@ -56,13 +58,14 @@ impl Source {
             read_only: props.read_only,
             keeps_history: props.keeps_history,
             label: props.label.clone(),
+            task: props.task.clone(),
             problems: props.problems.clone(),
             error: props.error.clone(),
         }
     }
 
     pub(super) fn to_json(&self) -> String {
-        let Self { text, language, read_only, keeps_history, label, problems, error } = self;
+        let Self { text, language, read_only, keeps_history, label, task, problems, error } = self;
         let offsets = Offsets::new(text);
         let at = |byte: u32| offsets.at(byte as usize);
         let tokens = match language {
@@ -93,6 +96,7 @@ impl Source {
             read_only: *read_only,
             keeps_history: *keeps_history,
             label,
+            task: task.as_deref(),
             tokens: tokens.collect(),
             problems: ranges.chain(line).collect(),
         })
