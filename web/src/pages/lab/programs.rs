@@ -22,15 +22,18 @@ use coordinator_learn::solution::{Language, Slot};
 use yew::prelude::*;
 
 use super::{
-    code_editor::{self, CodeEditor},
+    code_editor::{self, CodeEditor, TaskSources},
     dispatching,
     frame::{self, Frame, use_frame},
     on, parts, python, run_view,
     saved::Browser,
 };
-use crate::hooks::{
-    use_pasted_link::{follow, use_pasted_link},
-    use_worker::use_worker,
+use crate::{
+    hooks::{
+        use_pasted_link::{follow, use_pasted_link},
+        use_worker::use_worker,
+    },
+    platform::runner::Error,
 };
 use jobs::{Jobs, use_jobs};
 use run_pane::RunPane;
@@ -81,12 +84,11 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
         (state.error.clone(), state.played.as_ref().map(|it| it.state.run.clone()), state.source()),
         |_| state.current_error(),
     );
-    let mark = (*error)
-        .as_ref()
-        .and_then(|it| Some((it.line?, AttrValue::from(it.message.clone()))))
-        .or_else(|| broken_rule::mark(&state));
+    let mark = underlined(&state, (*error).as_ref());
     let run = state.current_run().map(|played| &*played.state);
     let (marks, cause) = run.map(run_view::source_marks).unwrap_or_default();
+    let cause = state.failing_line_of_run().or(cause);
+    let task = use_memo((state.task().is_some(), language), |_| task_sources(&state));
     let acting = state.acting_line().filter(|_| run.is_some_and(run_view::follows_lines));
     let variables = use_memo(player.as_ref().map(|it| it.at.run.clone()), |run| {
         run.as_ref().map(|it| Variables::of(&it.trace))
@@ -104,10 +106,10 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
             <section class="lab-editor" aria-label="Editor">
                 { toolbar::text_bar(&state, &jobs, &worker, &send) }
                 { toolbar::banner(&state, &props.on_copy, &send) }
-                if let Some(text) = state.source() {
+                if let Some(text) = state.source().filter(|_| !state.is_loading_task()) {
                     <CodeEditor key={state.shows_answer.to_string()} language={highlighting(&state)} {text}
                         read_only={state.is_read_only()} label="Program" {acting} {marks} {cause}
-                        run={at.map_or(0, |at| at.run.digest)} error={mark} {on_change} />
+                        run={at.map_or(0, |at| at.run.digest)} error={mark} task={(*task).clone()} {on_change} />
                 } else {
                     <p class="placeholder">{ without_source(&state) }</p>
                 }
@@ -131,6 +133,21 @@ fn check_pane(state: &Store, jobs: &Jobs) -> Html {
         }
         (Some(_), None) => html! {},
     }
+}
+
+/// Returns the line to underline, and its message. A broken rule takes precedence over an exception in its own run,
+/// which may be raised in supplied code.
+fn underlined(state: &State, error: Option<&Error>) -> Option<(u32, AttrValue)> {
+    let rule = broken_rule::mark(state);
+    let error = error.and_then(|error| Some((error.line?, error.message.clone().into())));
+    if state.failing_line_of_run().is_some() { rule.or(error) } else { error.or(rule) }
+}
+
+fn task_sources(state: &State) -> Option<Rc<TaskSources>> {
+    let (task, language) = state.task().zip(state.language())?;
+    let starter = task.starter.get(language).into();
+    let answer = task.answer.get(language).into();
+    Some(Rc::new(TaskSources { starter, answer }))
 }
 
 /// Recordings may be in any language. JavaScript's highlighting suits most of them.

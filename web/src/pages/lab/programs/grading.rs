@@ -56,6 +56,11 @@ impl TaskReport {
             .filter(|_| self.failure().is_some_and(|it| it.because.as_deref() == Some("rule")))
     }
 
+    /// Returns the line at which the solution breaks a rule.
+    pub(super) fn rule_line(&self) -> Option<u32> {
+        self.broken_rule.as_ref()?.line
+    }
+
     /// Returns the property whose violation the failing run should be explained by.
     pub(super) fn asked_property(&self) -> Option<&str> {
         self.failure()?.asked_property()

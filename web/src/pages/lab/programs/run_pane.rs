@@ -2,23 +2,21 @@
 
 use std::rc::Rc;
 
-use gloo_timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
     Store,
+    broken_rule::show_line,
     jobs::Jobs,
     requests::Program,
-    state::{Action, Played, State, Work},
+    state::{Played, State, Work},
 };
 use crate::{
     hooks::use_crash_map::{MapQuery, MapResult, MapSource},
     pages::lab::{
-        code_editor,
         frame::{Player, run_pane},
         run_view::{Maps, RunView},
-        state::Part,
     },
     platform::runner::Monitor,
     routes,
@@ -39,14 +37,7 @@ pub(super) fn RunPane(props: &RunPaneProps) -> Html {
         run.as_ref().map(|it| routes::compare::of_scenarios(&[it.scenario()]))
     });
     let maps = use_maps(state).map_or(Maps::None, Maps::Runner);
-    let dispatch = state.dispatcher();
-    let on_line = state.current_run().and_then(|_| state.source()).map(|_| {
-        Callback::from(move |line| {
-            dispatch.dispatch(Action::Front(Part::Editor));
-            // The editor can take the focus only after its pane has been rendered.
-            Timeout::new(0, move || code_editor::show_line(line)).forget();
-        })
-    });
+    let on_line = state.current_run().and_then(|_| state.source()).map(|_| show_line(state));
     let content = state.played.as_ref().zip(player.as_ref()).map(|(played, player)| html! {
         <>
             if !state.is_current(&played.source) {

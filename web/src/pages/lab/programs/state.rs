@@ -26,8 +26,10 @@ use crate::{
     platform::runner::{Error, Progress},
     run::store::State as RunState,
 };
+use failure::Failure;
 pub(super) use played::{Played, parse};
 
+mod failure;
 mod played;
 #[cfg(test)]
 mod tests;
@@ -59,6 +61,8 @@ pub(super) struct State {
     pub(super) unfinished: Option<Work>,
     pub(super) checked: Option<Of<Rc<CheckResult>>>,
     pub(super) judged: Option<Of<Rc<TaskReport>>>,
+    /// The place at which the judged source fails.
+    failure: Option<Failure>,
     pub(super) error: Option<Of<Error>>,
     /// The lines that the last request printed.
     pub(super) output: Rc<Vec<String>>,
@@ -168,6 +172,7 @@ impl State {
             unfinished: None,
             checked: None,
             judged: None,
+            failure: None,
             error: None,
             output: Rc::default(),
             notice: None,
@@ -188,6 +193,11 @@ impl State {
             Some(Ok(Material::Task(task))) => Some(task),
             _ => None,
         }
+    }
+
+    /// Returns whether the editor has to wait for the task, without which it cannot fold the supplied code.
+    pub(super) fn is_loading_task(&self) -> bool {
+        self.material.is_none() && self.slot().is_some_and(|slot| slot.task.is_some())
     }
 
     /// Returns the source file in the recording of the current run.
@@ -323,13 +333,7 @@ impl State {
             document.save();
         }
         self.judged = Some(judged.clone());
-        if judged.value.harmless_rule().is_some() {
-            self.show_rule();
-            return Ok(());
-        }
-        let Some(link) = judged.value.run() else { return Ok(()) };
-        let asked = judged.value.asked_property();
-        self.show_found(judged.source.clone(), link, |run| run.explain(asked.as_slice()))
+        self.show_result(judged)
     }
 
     fn start(&mut self, work: Work) {
@@ -353,7 +357,10 @@ impl Reducible for State {
             Action::Type(text) => next.document.iter_mut().for_each(|it| it.edit(&text, it.now())),
             Action::Replace(source) => next.replace(&source),
             Action::ShowAnswer(shown) => (next.shows_answer, next.front) = (shown, Part::Editor),
-            Action::ShowRule => next.show_rule(),
+            Action::ShowRule => {
+                next.front = Part::Run;
+                next.show_rule();
+            }
             Action::UseOwnBaseline(is_used) => next.uses_own_baseline = is_used,
             Action::Python(python) => {
                 next.error.take_if(|it| it.value.needs_python && python == Python::Ready);

@@ -45,11 +45,14 @@ pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
     let hints = failure.iter().flat_map(|it| &it.hints);
     let hints: Vec<_> = hints.flat_map(|it| [&it.nudge, &it.point, &it.act]).flatten().collect();
     let (count, reveal) = use_hints(failure.map(|it| (it.name.clone(), it.because.clone())));
-    // The panel scrolls, and a result or hint may appear below its visible part.
-    use_effect_with((state.judged.clone(), count), |(judged, count)| {
-        if let Some(line) = judged.as_ref().and_then(|it| it.value.harmless_rule()?.line) {
+    let failing_line = state.failing_line();
+    use_effect_with(state.judged.clone(), move |_| {
+        if let Some(line) = failing_line {
             code_editor::reveal(line);
         }
+    });
+    // The panel scrolls, and a result or hint may appear below its visible part.
+    use_effect_with((state.judged.clone(), count), |(judged, count)| {
         if judged.is_some() {
             focus::show_first(if *count > 0 {
                 ".hints > :last-child"

@@ -1,10 +1,12 @@
 //! The results of a task's checks.
 
+use std::rc::Rc;
+
 use coordinator_learn::{
     course::Lesson,
     program_task::{ProgramTask, TaskCheck},
 };
-use coordinator_program::CheckResult as Ruling;
+use coordinator_program::{CheckOutcome, CheckResult as Ruling};
 use yew::prelude::*;
 
 use super::{
@@ -32,17 +34,32 @@ pub(super) fn with_code(text: &str) -> Html {
     html! { <span>{ quoting(text) }</span> }
 }
 
-/// Renders the task's checks. They show a result only while the source is unchanged.
+/// Renders the task's checks. They show a result only while the source is unchanged, and then those that did not run are counted.
 pub(super) fn requirements(state: &Store, task: &ProgramTask) -> Html {
     let judged = state.judged.as_ref().filter(|judged| state.is_current(&judged.source));
     let thorough = judged.into_iter().flat_map(|it| it.value.checks.iter().skip(task.checks.len()));
     let thorough: Vec<_> = thorough
         .map(|it| TaskCheck { name: it.name.clone(), say: it.say.clone(), baseline: it.baseline })
         .collect();
+
+    let outcomes = judged.map_or(&[][..], |judged| &judged.value.checks);
+    let is_skipped = |check: &TaskCheck| {
+        outcomes
+            .iter()
+            .any(|outcome| outcome.name == check.name && outcome.result == Ruling::Skipped)
+    };
     let checks = task.checks.iter().chain(&thorough).enumerate();
+    let (skipped, listed): (Vec<_>, Vec<_>) = checks.partition(|(_, check)| is_skipped(check));
+
     html! {
         <ol class="stage-checks" aria-label="Checks">
-            { for checks.map(|(index, check)| requirement(state, task, index, check)) }
+            { for listed.into_iter().map(|(index, check)| requirement(state, task, index, check)) }
+            if !skipped.is_empty() {
+                <li class="open">
+                    { icon(Icon::Open) }
+                    { format!("{} did not run.", labels::count(skipped.len(), "other check", "other checks")) }
+                </li>
+            }
         </ol>
     }
 }
@@ -58,8 +75,12 @@ fn requirement(state: &Store, task: &ProgramTask, index: usize, check: &TaskChec
         None if is_running => ("is-running", Icon::Play, "Checking: "),
         Some(Ruling::Skipped) | None => ("open", Icon::Open, "Not checked yet: "),
     };
-    // A task with a baseline is about what its checks find, such as the number of messages.
-    let finding = outcome.filter(|it| task.baseline.is_some() && it.result == Ruling::Passed);
+    let finding = outcome.filter(|outcome| match outcome.result {
+        // A task with a baseline is about what its checks find, such as the number of messages.
+        Ruling::Passed => task.baseline.is_some(),
+        // The summary explains only one check.
+        _ => judged.and_then(|judged| judged.value.failure()) != Some(outcome),
+    });
     let finding = finding.and_then(|outcome| outcome.why.as_ref());
     let label = format!("Play the run of the check “{}”", check.name);
     let link = judged.zip(outcome.and_then(|it| it.link.as_ref())).map(|(judged, link)| {
@@ -79,7 +100,7 @@ fn requirement(state: &Store, task: &ProgramTask, index: usize, check: &TaskChec
                 }
                 { with_code(&check.say) }{ " " }{ link }
                 if let Some(why) = finding {
-                    <small>{ with_code(why) }</small>
+                    <small class="task-why">{ with_code(why) }</small>
                 }
             </span>
         </li>
@@ -95,9 +116,6 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
     };
     let is_current = state.is_current(source);
     let lesson = state.task().and_then(|task| Lesson::numbered(task.number));
-    let play = report.run().filter(|_| is_current);
-    let play =
-        play.map(|link| run_link("Play the run that fails".into(), link, &runs(state, source)));
     html! {
         <>
             if is_current {
@@ -111,15 +129,12 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
                 }
                 <p class="about">{ &report.bounds }</p>
             }
+            { for report.broken_rule.iter().map(|rule| broken_rule::note(state, rule, false, is_current)) }
             // The list of checks may be scrolled out of view.
             if let Some(failure) = report.failure() && report.harmless_rule().is_none() {
-                <p><strong>{ "Required: " }</strong>{ with_code(&failure.say) }</p>
-                if let Some(why) = &failure.why {
-                    <p>{ (!is_current).then_some("Last failure: ") }
-                        { with_code(&labels::sentence(why)) }{ " " }{ play }</p>
-                }
+                { unmet(state, report, failure, source) }
             }
-            { broken_rule::notes(state, report, is_current) }
+            { for report.warning.iter().map(|rule| broken_rule::note(state, rule, true, is_current)) }
             if is_current && let Some(baseline) = &report.baseline {
                 <p>
                     { baseline }{ " " }
@@ -133,6 +148,26 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
                     <button type="button" title="Adds slower checks with more participants and faults"
                         onclick={check_harder}>{ "Check harder" }</button>
                 </p>
+            }
+        </>
+    }
+}
+
+/// Renders the requirement that a solution does not meet, then the line unless a rule gives it, then the run.
+fn unmet(state: &Store, report: &TaskReport, failure: &CheckOutcome, source: &Rc<str>) -> Html {
+    let is_current = state.is_current(source);
+    let line = state.failing_line().filter(|_| report.rule_line().is_none());
+    let play = report.run().filter(|_| is_current);
+    let play =
+        play.map(|link| run_link("Play the run that fails".into(), link, &runs(state, source)));
+
+    html! {
+        <>
+            <p><strong>{ "Required: " }</strong>{ with_code(&failure.say) }</p>
+            { line.map(|line| broken_rule::go_to(state, line, None)) }
+            if let Some(why) = &failure.why {
+                <p class="task-why">{ (!is_current).then_some("Last failure: ") }
+                    { with_code(&labels::sentence(why)) }{ " " }{ play }</p>
             }
         </>
     }
