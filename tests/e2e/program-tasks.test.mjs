@@ -28,7 +28,7 @@ suite('programming tasks', (test) => {
     await check(page).getByText('A check failed.').waitFor();
     await check(page).getByText(/^Required: Every process commits/).waitFor();
     await stage(page).waitFor();
-    assert.match(await page.getByRole('list', { name: 'Checks' }).textContent(), /^Failed: .*Not checked yet: /);
+    assert.match(await page.getByRole('list', { name: 'Checks' }).textContent(), /^Failed: .*\d+ other checks did not run\.$/);
     const hints = page.getByRole('list', { name: 'Hints' }).getByRole('listitem');
     for (const [shown, label] of ['Show a hint', 'Another hint'].entries()) {
       await eventually(async () => assert.equal(await hints.count(), shown));

@@ -20,13 +20,14 @@ export const check = (page) => page.getByRole('region', { name: 'Check', exact: 
 export const variables = (page) => page.getByRole('group', { name: 'Variables' });
 
 /**
- * Returns the JavaScript starter or model answer of a task, from the built site.
+ * Returns the starter or model answer of a task, from the built site.
  * @param {number} number
  * @param {'starter' | 'answer'} kind
+ * @param {'javascript' | 'python'} [language]
  */
-export function taskSource(number, kind) {
+export function taskSource(number, kind, language = 'javascript') {
   const task = JSON.parse(readFileSync(join(DIST, `learn/programs/${number}.json`), 'utf8'));
-  return task[kind].javascript;
+  return task[kind][language];
 }
 
 /**
