@@ -7,6 +7,9 @@ use std::fmt::{self, Display, Formatter};
 use crate::progress::Record;
 pub use lesson::{Lesson, stage_exercise, without_programs};
 
+/// The folder of Learn in which the tasks of the fast track lead to each other. All tasks are also in `tasks`.
+pub const FAST_TRACK: &str = "fast-track";
+
 /// The number of exercises on a page, by state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tally {

@@ -21,18 +21,13 @@ async function guess(page, number) {
 }
 
 suite('the course', (test) => {
-  test('leads from the introduction and the home page along the fast track', async ({ page, url }) => {
+  test('leads from the introduction and the home page to the first task', async ({ page, url }) => {
     await page.goto(`${url}learn/reference/start-here.html`);
     await page.getByRole('link', { name: /^Next/ }).click();
     await onTask(page, 1);
     await page.goto(`${url}learn/index.html`);
-    await page.locator('main .button').click();
-    for (const number of [1, 2, 4, 10, 11, 14]) {
-      await onTask(page, number);
-      await page.getByRole('region', { name: 'Next step' }).getByRole('link', { name: /^Next/ }).click();
-    }
-    await onTask(page, 15);
-    await page.getByRole('link', { name: 'Next: Where this runs in production' }).waitFor();
+    await link(page, 'Start the course').click();
+    await onTask(page, 1);
   }, { javaScriptEnabled: false });
 
   test('leads from task 5 through the isolation levels, whose figures show values without JavaScript', async ({ page, url }) => {

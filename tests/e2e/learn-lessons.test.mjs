@@ -1,6 +1,7 @@
 // The figures of a lesson, and the life cycle of its exercises.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { MOTION } from './harness/clock.mjs';
 import { block } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, card, link } from './harness/play.mjs';
@@ -14,12 +15,35 @@ const RAIL_HEIGHT = 48;
 suite('a lesson', (test) => {
   test('shows the harm, highlighted code and a crash map without JavaScript', async ({ page, url }) => {
     await page.goto(url + TASK_1);
-    assert.deepEqual(await page.locator('.order li b').allTextContents(), ['Stock reserved', '$30 charged', 'Never shipped']);
+    assert.deepEqual(await page.locator('.order li b:visible').allTextContents(), ['Stock reserved', '$30 charged', 'Never shipped']);
     const harm = await page.getByText('Never shipped', { exact: true }).first().boundingBox();
     assert.ok(harm.y + harm.height < page.viewportSize().height, 'the harm is on the first screen');
     await page.locator('.language-sql .code-keyword', { hasText: 'PREPARE' }).first().waitFor();
     assert.deepEqual(await page.locator('.crash-maps .map-bar a').allTextContents(), ['Aborts', 'Blocks', 'Commits']);
   }, { javaScriptEnabled: false });
+
+  test('plays three plain COMMITs in the page, and stops at the scene that the reader selects', async ({ page, open }) => {
+    await open(TASK_1);
+    const states = () => page.locator('.order li b:visible').allTextContents();
+    const statesAt = async (time) => {
+      await page.locator('.order').evaluate((figure, time) => {
+        for (const animation of figure.getAnimations({ subtree: true })) {
+          animation.pause();
+          animation.currentTime = time;
+        }
+      }, time);
+      return states();
+    };
+
+    await page.getByRole('radio', { name: 'COMMIT 2' }).check();
+    assert.deepEqual(await states(), ['Stock reserved', '$30 charged', 'Not yet']);
+    await button(page, '▶ Play again').press('Enter');
+    assert.deepEqual(await statesAt(0), ['Not yet', 'Not yet', 'Not yet']);
+    assert.deepEqual(await statesAt(3_000), ['Stock reserved', 'Not yet', 'Not yet']);
+    assert.deepEqual(await statesAt(8_000), ['Stock reserved', '$30 charged', 'Never shipped']);
+    await button(page, '▶ Play again').press('Enter');
+    assert.deepEqual(await statesAt(0), ['Not yet', 'Not yet', 'Not yet']);
+  }, MOTION);
 
   test('has legible code and maps in the dark theme, and a segment opens its run', async ({ page, open }) => {
     await open(TASK_2);

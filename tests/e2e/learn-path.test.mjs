@@ -15,11 +15,11 @@ suite('the path through the course', (test) => {
   test('shows fifteen tasks, and links to every other page only once', async ({ page, open }) => {
     await open('learn/index.html');
     await page.getByText('0 of 15 tasks done').waitFor();
-    assert.equal((await stops(page)).length, 15);
+    assert.equal((await stops(page)).join(' '), '1 2 3 4 5 + 6 7 8 9 10 11 12 13 14 15');
     await eventually(async () => assert.deepEqual(await stops(page, '[aria-current]'), ['1']));
     const resources = await page.locator('.resources a').allTextContents();
-    assert.deepEqual(resources, ['Interview prep', 'Common mistakes', 'Service patterns', 'Which protocol to choose', 'Concepts']);
-    await link(page, 'Isolation levels').waitFor();
+    assert.deepEqual(resources, ['Interview prep', 'What goes wrong', 'Which protocol to choose', 'Concepts']);
+    await link(page, '+ Isolation levels').waitFor();
     await link(page, 'Where this runs in production').waitFor();
     const urls = await page.locator('main a:not(.button)').evaluateAll((all) => all.map((it) => it.href));
     assert.equal(new Set(urls).size, urls.length);

@@ -15,7 +15,7 @@ const process = (player, name) => player.getByRole('button', { name: new RegExp(
 const PAGES = [
   'index', 'search', 'task-builder', 'tasks/index', 'interview/index', 'tasks/two-phase-commit',
   'challenges/hunt-two-phase-commit', 'mistakes/m1-yes-before-force', 'interview/when-does-2pc-block', 'concepts/blocking', 'reference/comparison',
-  'reference/isolation-levels', 'reference/service-patterns',
+  'reference/isolation-levels', 'reference/common-mistakes',
 ];
 /** The kinds that have other elements on a desktop than on a phone. */
 const WIDE_PAGES = ['index', 'tasks/two-phase-commit', 'reference/comparison'];

@@ -70,6 +70,11 @@ const BLOCKS: [(&str, Read); 8] = [
     ("write", |text| read(text, Block::Write)),
 ];
 
+/// Returns whether a fence with this name is a block that has an id.
+pub(crate) fn is_block(fence: &str) -> bool {
+    BLOCKS.iter().any(|(name, _)| *name == fence)
+}
+
 fn read<T: DeserializeOwned>(text: &str, make: fn(T) -> Block) -> Result<Block, toml::de::Error> {
     toml::from_str(text).map(make)
 }

@@ -3,22 +3,25 @@
 mod blocks;
 mod course;
 mod glossary;
-pub(crate) mod interview;
+mod interview;
 mod layout;
 mod lists;
 pub(crate) mod manual;
+mod path;
 
 use std::{collections::BTreeMap, fmt::Write};
 
 use crate::{
     body::{Body, Piece, Section, escaped},
+    catalogue,
     figures::Figures,
     page::{Kind, Page},
+    paths::{Path, Place},
     references::{References, TO_LEARN, TO_ROOT},
 };
 
 pub(crate) use course::home;
-pub(crate) use lists::{list, search, shell};
+pub(crate) use lists::{exercises, list, search, shell};
 
 /// The shared page layout, and the page's location relative to Learn.
 struct Frame<'a> {
@@ -95,17 +98,45 @@ fn main_element(content: &str) -> String {
     format!("<main id=\"text\" tabindex=\"-1\">\n{content}\n</main>")
 }
 
-/// Renders a complete page.
-pub(crate) fn page(
+/// Renders a page at each of its URLs, which are relative to Learn. Its own comes first.
+pub(crate) fn editions(
     page: &Page,
     body: &Body,
     references: &References<'_>,
     figures: &mut Figures,
     head_tags: &str,
+) -> Vec<(String, String)> {
+    let own = self::page(page, body, None, references, figures, head_tags);
+    let mut editions = vec![(page.address(), own)];
+
+    let canonical = format!("<link rel=\"canonical\" href=\"{TO_LEARN}{}\">\n", page.address());
+    let head_tags = format!("{head_tags}{canonical}");
+    let mut add = |address: String, place: Option<Place<'_>>| {
+        editions.push((address, self::page(page, body, place, references, figures, &head_tags)));
+    };
+    for place in Path::all().iter().filter_map(|path| path.place(page)) {
+        add(place.path.address(&page.slug), Some(place));
+    }
+    if catalogue::is(page) {
+        for address in catalogue::OTHER_ADDRESSES {
+            add(address.into(), None);
+        }
+    }
+    editions
+}
+
+/// Renders a complete page, as it appears at a place on a path, or by itself.
+pub(crate) fn page(
+    page: &Page,
+    body: &Body,
+    on_path: Option<Place<'_>>,
+    references: &References<'_>,
+    figures: &mut Figures,
+    head_tags: &str,
 ) -> String {
     let front = &page.front;
-    let is_task = page.kind == Kind::Task;
-    let mut main = opening(page, body);
+    let is_lesson = course::is_lesson(page);
+    let mut main = opening(page, body, on_path);
     let mut exercises = 0;
     let mut places = BTreeMap::<&str, usize>::new();
     for (index, piece) in body.pieces.iter().enumerate() {
@@ -115,7 +146,7 @@ pub(crate) fn page(
                 let place = places.entry(blocks::name(block)).or_default();
                 *place += 1;
                 let (place, figures) = (*place, &mut *figures);
-                let is_opening = is_task && index == 1 && !has_heading(&body.pieces[0]);
+                let is_opening = is_lesson && index == 1 && !has_heading(&body.pieces[0]);
                 let reasons = body.reasons.get(line).map_or(&[][..], Vec::as_slice);
                 let writer = blocks::Writer {
                     page,
@@ -127,45 +158,60 @@ pub(crate) fn page(
                     figures,
                 };
                 exercises += usize::from(blocks::exercise(block).is_some());
-                main += &writer.block(block, is_task.then_some(exercises));
+                main += &writer.block(block, is_lesson.then_some(exercises));
             }
         }
     }
     main += if page.kind == Kind::Interview { "</div></details>" } else { "" };
     let mut main = layout::arrange(page, &main);
-    main += &course::next_step(page, references.pages);
-    main += &foot(page, references);
+    main += &course::next_step(page, on_path, references.pages);
+    main += &foot(page, on_path, references);
     let data = (page.kind == Kind::Stage).then(|| format!("{}.json", page.slug));
     let (title, summary) = (&front.title, &front.summary);
-    Frame { title, summary, to_learn: TO_LEARN, head_tags, data }.around(&main)
+    // Progress is saved under the page's own name, whichever URL shows it.
+    let name = format!(r#" data-page="{}/{}""#, page.kind.folder(), page.slug);
+    let main = main_element(&main).replacen('>', &format!("{name}>"), 1);
+    Frame { title, summary, to_learn: TO_LEARN, head_tags, data }.document("Learn", &main)
 }
 
 /// Renders everything above the text: the navigation, the title and the summary.
-fn opening(page: &Page, body: &Body) -> String {
-    let (front, is_task) = (&page.front, page.kind == Kind::Task);
-    let mut main = if is_task {
-        course::rail(body)
-    } else {
-        format!(
-            r#"<nav class="crumbs" aria-label="You are here"><a href="{TO_LEARN}index.html">Learn</a> › <a href="index.html">{}</a></nav>"#,
-            page.kind.heading(),
-        )
-    };
+fn opening(page: &Page, body: &Body, on_path: Option<Place<'_>>) -> String {
+    let (front, is_lesson) = (&page.front, course::is_lesson(page));
+    let mut main = if is_lesson { course::rail(page, body) } else { String::new() };
+    if let Some(place) = on_path {
+        main += &path::position(page, place);
+    } else if !is_lesson {
+        main += &crumbs(page);
+    }
     let _ = writeln!(main, "<h1>{}</h1>", escaped(&heading(page)));
     let summary = format!("<p class=\"summary\">{}</p>", escaped(&front.summary));
     // An interview question's summary gives the answer away, so it is hidden along with the answer.
     let asks = page.kind == Kind::Interview;
     main += if asks { ANSWER_BEGINS } else { "" };
-    // Tasks and card pages open with their content.
-    if !is_task {
+    // Lessons and card pages open with their content.
+    if !is_lesson {
         main += &summary;
     }
     if layout::is_sheet(page) {
         main += r#"<div class="sheet-button" data-live="print"></div>"#;
-    } else if !is_task && !layout::has_cards(page) {
+    } else if !is_lesson && !layout::has_cards(page) {
         main += &contents(body);
     }
     main
+}
+
+/// Links to Learn, and to the list that the page is in.
+fn crumbs(page: &Page) -> String {
+    let list = match page.kind {
+        _ if catalogue::is(page) => String::new(),
+        Kind::Mistake => {
+            format!(r#" › <a href="{TO_LEARN}{}">{}</a>"#, catalogue::ADDRESS, catalogue::TITLE)
+        }
+        kind => format!(r#" › <a href="index.html">{}</a>"#, kind.heading()),
+    };
+    format!(
+        r#"<nav class="crumbs" aria-label="You are here"><a href="{TO_LEARN}index.html">Learn</a>{list}</nav>"#
+    )
 }
 
 fn has_heading(piece: &Piece) -> bool {
@@ -201,7 +247,7 @@ pub(crate) fn heading(page: &Page) -> String {
 }
 
 /// Renders the footer: related pages, sources and the next page.
-fn foot(page: &Page, references: &References<'_>) -> String {
+fn foot(page: &Page, on_path: Option<Place<'_>>, references: &References<'_>) -> String {
     let front = &page.front;
     let mut foot = String::new();
     let mut leads_to = |label: &str, pages: Vec<&Page>| {
@@ -233,24 +279,31 @@ fn foot(page: &Page, references: &References<'_>) -> String {
         let sources = items(front.sources.iter().map(|source| escaped(source)));
         let _ = write!(foot, r#"<div><h2>Sources</h2><ul class="sources">{sources}</ul></div>"#);
     }
-    let of_kind: Vec<&Page> = of_kind(page.kind).collect();
-    let here = of_kind.iter().position(|it| it.slug == page.slug);
-    let beside = |place: Option<usize>, class: &str, word: &str| {
-        let other = place.and_then(|place| of_kind.get(place));
+    if on_path.is_none() && !catalogue::is(page) {
+        foot += &neighbours(page, references.pages);
+    }
+    format!(r#"<footer class="foot">{foot}</footer>"#)
+}
+
+/// Links to the adjacent pages in the ordinary order. In the course, the box above the footer has the next one.
+fn neighbours(page: &Page, pages: &[Page]) -> String {
+    let order: Vec<&Page> = if course::is_lesson(page) {
+        course::lessons(pages.iter())
+    } else {
+        pages.iter().filter(|other| other.kind == page.kind).collect()
+    };
+    let here = order.iter().position(|other| other.slug == page.slug);
+    let link = |place: Option<usize>, class: &str, word: &str| {
+        let other = place.and_then(|place| order.get(place));
         other.map_or_else(String::new, |other| {
-            let title = escaped(&heading(other));
-            format!(
-                r#"<a class="{class}" href="{}.html"><span>{word}</span> {title}</a>"#,
-                other.slug
-            )
+            let (url, title) = (other.address(), escaped(&heading(other)));
+            format!(r#"<a class="{class}" href="{TO_LEARN}{url}"><span>{word}</span> {title}</a>"#)
         })
     };
-    let previous = beside(here.and_then(|here| here.checked_sub(1)), "previous", "Previous");
-    let next =
-        beside(here.filter(|_| !course::includes(page)).map(|here| here + 1), "next", "Next");
-    format!(
-        r#"<footer class="foot">{foot}<nav class="beside" aria-label="Other pages">{previous}{next}</nav></footer>"#
-    )
+
+    let previous = link(here.and_then(|here| here.checked_sub(1)), "previous", "Previous");
+    let next = link(here.filter(|_| !course::includes(page)).map(|here| here + 1), "next", "Next");
+    format!(r#"<nav class="beside" aria-label="Other pages">{previous}{next}</nav>"#)
 }
 
 /// Wraps HTML fragments in list items.

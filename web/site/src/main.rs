@@ -1,6 +1,7 @@
 //! Generates Learn and the manual from Markdown. A wrong number, an unsolvable exercise or a broken link fails the build.
 
 mod body;
+mod catalogue;
 mod claims;
 mod complaint;
 mod crash_map;
@@ -12,6 +13,7 @@ mod implement;
 mod manual;
 mod order;
 mod page;
+mod paths;
 mod prediction;
 mod programs;
 mod quotations;
@@ -115,6 +117,11 @@ impl Site {
             tasks.extend(implement::insert(page, &mut body, &references, &mut complaints));
             read.push((page.clone(), body));
         }
+
+        complaints.extend(paths::Path::all().iter().flat_map(|path| path.complaints(&pages)));
+        if let Some(catalogue) = pages.iter().find(|page| catalogue::is(page)) {
+            complaints.extend(catalogue::complaints(catalogue, &pages));
+        }
         Self { pages: read, tasks, complaints }
     }
 }
@@ -181,6 +188,7 @@ const STYLE: &str = concat!(
     include_str!("learn.css"),
     include_str!("course.css"),
     include_str!("lesson.css"),
+    include_str!("catalogue.css"),
     include_str!("manual.css")
 );
 
@@ -202,8 +210,13 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
         fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))
     };
     for (page, body) in &read {
-        let html = html::page(page, body, &references, &mut figures, head_tags);
-        write(&page.address(), &highlight::page(&html))?;
+        for (address, mut html) in html::editions(page, body, &references, &mut figures, head_tags)
+        {
+            if catalogue::is(page) {
+                html = catalogue::with_progress(&html, &read);
+            }
+            write(&address, &highlight::page(&html))?;
+        }
         if let Some(stage) = stages::of(page, body, &read, &references) {
             let stage = stage.map_err(anyhow::Error::msg)?;
             write(&stages::file(page), &serde_json::to_string(&stage)?)?;
@@ -213,7 +226,8 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
         write(&format!("programs/{}.json", task.number), &serde_json::to_string(task)?)?;
     }
     write("programs/examples.json", &serde_json::to_string(&implement::examples())?)?;
-    for kind in Kind::ALL {
+    // The catalogue is the index of the mistakes.
+    for kind in Kind::ALL.into_iter().filter(|kind| *kind != Kind::Mistake) {
         write(&format!("{}/index.html", kind.folder()), &html::list(kind, &read, head_tags))?;
     }
     write("index.html", &html::home(&read, head_tags))?;

@@ -1,6 +1,6 @@
-//! The `order` block: what a crashed checkout leaves behind, drawn without any protocol terms.
+//! The `order` block: the half-finished order of a crashed checkout, drawn without any protocol terms.
 
-use std::fmt::Write as _;
+use std::{cmp::Ordering, fmt::Write as _};
 
 use coordinator_core::{
     analysis::saga_progress::{self, Backward, Forward},
@@ -35,7 +35,7 @@ pub(crate) struct Order {
 }
 
 impl Order {
-    /// Renders the state of each service at the end of the run. `caption` is HTML.
+    /// Renders the scenes of an abandoned order, or the end of a split one. `caption` is HTML.
     pub(crate) fn html(
         &self,
         caption: &str,
@@ -43,34 +43,107 @@ impl Order {
     ) -> Result<String, String> {
         let trace = references.runs.get(&self.run).map_err(|why| why.to_string())?;
         let trace = (*trace).clone().with_shop_names();
-        let is_saga = trace.scenario.info().family.info().has_steps;
-        let (services, figure, event) = if is_saga {
-            (abandoned(&trace)?, "order", "crashed")
-        } else {
-            (split(&trace)?, "order is-split", "crashed and restarted")
-        };
-        let mut cards = String::new();
-        for (id, is_done) in services {
+        let service = |(id, is_done): (ProcessId, bool)| {
             let name = trace.setup.display_name(id);
-            let service = SERVICES.iter().find(|(known, ..)| *known == name);
-            let (_, icon, [done, never]) =
-                service.ok_or("the run may have only Inventory, Payment and Shipping")?;
-            let (class, state, outcome) = if is_done {
-                ("is-commit", done, " committed")
-            } else {
-                ("is-violation", never, " aborted")
-            };
-            let outcome = if is_saga { "" } else { outcome };
-            let _ = write!(
-                cards,
-                r#"<li class="{class}"><svg viewBox="0 0 24 24" aria-hidden="true"><path d="{icon}"/></svg><span>{name}{outcome}</span> <b>{state}</b></li>"#
-            );
+            let known = SERVICES.iter().find(|(known, ..)| *known == name);
+            let &(name, icon, states) =
+                known.ok_or("the run may have only Inventory, Payment and Shipping")?;
+            Ok(Service { name, icon, states, is_done })
+        };
+        let services =
+            |found: Vec<_>| found.into_iter().map(service).collect::<Result<Vec<_>, &str>>();
+
+        if trace.scenario.info().family.info().has_steps {
+            let steps = commits(&services(abandoned(&trace)?)?);
+            return Ok(format!(
+                r#"<figure class="order is-playing"><form autocomplete="off">{steps}<span data-live="replay"></span></form><figcaption>{caption}</figcaption></figure>"#
+            ));
         }
+
+        let card = |service: &Service| {
+            service.outcome(if service.is_done { " committed" } else { " aborted" })
+        };
+        let cards: String = services(split(&trace)?)?.iter().map(card).collect();
         let url = escaped(&references.play(&self.run)?);
         Ok(format!(
-            r#"<figure class="{figure}"><div><p><b>Checkout</b> {event}</p><ol>{cards}</ol></div><figcaption>{caption} <a class="to-run" href="{url}?autoplay">Watch it happen</a></figcaption></figure>"#
+            r#"<figure class="order is-split"><div class="order-scene"><p class="is-down"><b>Checkout</b> crashed and restarted</p><ol>{cards}</ol></div><figcaption>{caption} <a class="to-run" href="{url}?autoplay">Watch it happen</a></figcaption></figure>"#
         ))
     }
+}
+
+/// A service at the end of the run.
+struct Service {
+    name: &'static str,
+    icon: &'static str,
+    states: [&'static str; 2],
+    is_done: bool,
+}
+
+impl Service {
+    /// Renders the service's card. `note` follows its name, and `message` is the HTML of a message on its way there.
+    fn card(&self, class: &str, note: &str, state: &str, message: &str) -> String {
+        let Self { name, icon, .. } = self;
+        format!(
+            r#"<li class="{class}">{message}<svg viewBox="0 0 24 24" aria-hidden="true"><path d="{icon}"/></svg><span>{name}{note}</span> <b>{state}</b></li>"#
+        )
+    }
+
+    /// Renders the card at the end of the run.
+    fn outcome(&self, note: &str) -> String {
+        let [done, never] = self.states;
+        let (class, state) =
+            if self.is_done { ("is-commit", done) } else { ("is-violation", never) };
+        self.card(class, note, state, "")
+    }
+}
+
+/// Renders a scene and its radio button for the start, for each service's COMMIT, and for the crash.
+///
+/// The style sheet plays the scenes in turn. A player would show the run as the saga that simulates it.
+fn commits(services: &[Service]) -> String {
+    let cards = |committed: usize| -> String {
+        let card = |(service, place): (&Service, usize)| match place.cmp(&committed) {
+            Ordering::Less => service.outcome(""),
+            Ordering::Equal => {
+                service.card("is-commit", "", service.states[0], "<code>COMMIT</code>")
+            }
+            Ordering::Greater => service.card("is-open", "", "Not yet", ""),
+        };
+        services.iter().zip(1..).map(card).collect()
+    };
+    let scene = |checkout: &str, cards: &str, says: &str| {
+        format!(r#"{checkout}<ol>{cards}</ol><p class="order-says">{says}</p>"#)
+    };
+    let running = "<p><b>Checkout</b></p>";
+
+    let start = scene(running, &cards(0), "Checkout has a change to commit in each database.");
+    let mut scenes = vec![("Start".to_owned(), start)];
+    for (service, place) in services.iter().take_while(|service| service.is_done).zip(1..) {
+        let says =
+            format!("Checkout runs COMMIT on {}. That change is now permanent.", service.name);
+        scenes.push((format!("COMMIT {place}"), scene(running, &cards(place), &says)));
+    }
+
+    let left_out = services.iter().filter(|service| !service.is_done).map(|service| service.name);
+    let says = format!(
+        "Checkout crashes before it runs COMMIT on {}.",
+        left_out.collect::<Vec<_>>().join(" and ")
+    );
+    let cards: String = services.iter().map(|service| service.outcome("")).collect();
+    scenes.push((
+        "Crash".into(),
+        scene(r#"<p class="is-down"><b>Checkout</b> crashed</p>"#, &cards, &says),
+    ));
+
+    let mut html = String::new();
+    for (turn, (label, scene)) in scenes.iter().enumerate() {
+        let last = if turn + 1 == scenes.len() { " is-last" } else { "" };
+        let _ = write!(
+            html,
+            r#"<label class="order-turn{last}" style="--turn: {turn}"><input type="radio" name="scene">{label}</label><div class="order-scene{last}" style="--turn: {turn}">{scene}</div>"#
+        );
+    }
+    html
 }
 
 /// Returns each service of a saga that Checkout has forgotten, and whether it applied its step.

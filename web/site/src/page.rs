@@ -100,7 +100,7 @@ impl Kind {
             Self::Concept => {
                 "The core terms in reading order, with example runs. The rest of the glossary follows by topic."
             }
-            Self::Mistake => "Implementation bugs, each with a run that reproduces it.",
+            Self::Mistake => "Implementation bugs by symptom, each with a run that reproduces it.",
             Self::Interview => {
                 "A 30-minute path, practice questions with worked answers, and a quiz that repeats the ones you miss."
             }

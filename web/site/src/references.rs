@@ -11,7 +11,7 @@ use coordinator_design::find_pattern;
 use coordinator_learn::run;
 
 use crate::{
-    claims, manual,
+    body, claims, manual,
     page::{Kind, Page},
     runs::Runs,
     tool_pages::TOOL_PAGES,
@@ -83,7 +83,11 @@ impl References<'_> {
                 let kind = Kind::ALL.into_iter().find(|kind| kind.scheme() == scheme);
                 let kind = kind
                     .ok_or_else(|| format!("unknown link type `{scheme}:`; see docs/writing.md"))?;
-                found(self.page(kind, rest)?, "to-page")
+                let address = match rest.split_once('#') {
+                    Some((name, id)) => self.exercise(kind, name, id),
+                    None => self.page(kind, rest),
+                };
+                found(address?, "to-page")
             }
         }
     }
@@ -107,10 +111,27 @@ impl References<'_> {
 
     /// Returns the URL of a page, given its file name or an alias.
     pub(crate) fn page(&self, kind: Kind, name: &str) -> Result<String, String> {
-        let mut pages = self.pages.iter().filter(|page| page.kind == kind);
-        let page = pages.find(|page| page.is_called(name));
-        let page = page.ok_or_else(|| format!("there is no {} `{name}`", kind.scheme()))?;
-        Ok(format!("{TO_LEARN}{}", page.address()))
+        Ok(format!("{TO_LEARN}{}", self.find(kind, name)?.address()))
+    }
+
+    /// Returns the URL of an exercise on a page, given an id such as `fix-1`.
+    fn exercise(&self, kind: Kind, name: &str, id: &str) -> Result<String, String> {
+        let page = self.find(kind, name)?;
+        let fences = page.text.lines().filter_map(|line| line.strip_prefix("```"));
+        let same_type = fences.filter(|fence| body::is_block(fence) && id.starts_with(fence));
+        if same_type.zip(1..).any(|(fence, place)| id == format!("{fence}-{place}")) {
+            Ok(format!("{TO_LEARN}{}#{id}", page.address()))
+        } else {
+            Err(format!(
+                "`{}` has no exercise `{id}`: write its type and place, as in `fix-1`",
+                page.path
+            ))
+        }
+    }
+
+    fn find(&self, kind: Kind, name: &str) -> Result<&Page, String> {
+        let page = self.pages.iter().find(|page| page.kind == kind && page.is_called(name));
+        page.ok_or_else(|| format!("there is no {} `{name}`", kind.scheme()))
     }
 
     /// Verifies that the test `FILE#FUNCTION` exists and returns its name.

@@ -1,9 +1,11 @@
-use std::{path::Path, sync::LazyLock};
+use std::{collections::BTreeMap, path::Path, sync::LazyLock};
 
 use super::*;
 
+mod catalogue;
 mod implement;
 mod manual;
+mod paths;
 mod scope;
 mod search;
 
@@ -93,9 +95,9 @@ fn questions_find_their_answers_among_the_first() {
         ("isolation levels", "learn/reference/isolation-levels.html"),
         ("repeatable read", "learn/reference/isolation-levels.html"),
         ("for update", "learn/reference/isolation-levels.html"),
-        ("customer charged twice", "learn/reference/service-patterns.html"),
-        ("webhook", "learn/reference/service-patterns.html"),
-        ("stale cache", "learn/reference/service-patterns.html"),
+        ("customer charged twice", "learn/reference/common-mistakes.html"),
+        ("webhook", "learn/reference/common-mistakes.html"),
+        ("stale cache", "learn/reference/common-mistakes.html"),
         ("write skew", "learn/concepts/write-skew.html"),
         ("non-repeatable read", "learn/concepts/read-skew.html"),
         ("TCC", "learn/concepts/tcc.html"),
@@ -127,16 +129,18 @@ fn questions_find_their_answers_among_the_first() {
     assert!(missing.contains("“zebra”"), "{missing}");
 }
 
-#[test]
-fn every_pattern_is_listed_by_name_and_every_bug_by_symptom() {
-    let page = include_str!("../../../learn/course/reference/service-patterns.md");
-    for pattern in coordinator_design::PATTERNS {
-        let bugs = pattern.bugs.iter().map(|bug| (bug.symptom, bug.id));
-        for (text, id) in bugs.chain([(pattern.name, pattern.id)]) {
-            let link = format!("[{text}](lab:design/{id})");
-            assert!(page.contains(&link), "add {link}");
-        }
-    }
+/// Renders the chosen pages of the course, and returns their HTML by URL.
+fn rendered(is_chosen: impl Fn(&Page) -> bool) -> BTreeMap<String, String> {
+    let (root, runs) = (project(), Runs::default());
+    let (pages, _) = page::read_all(&root);
+    let references = References { pages: &pages, runs: &runs, root: &root, searches: false };
+    let editions = |page| {
+        // Blocks take most of the time, and affect no navigation.
+        let (mut body, _) = body::read_body(page, &references);
+        body.pieces.retain(|piece| matches!(piece, Piece::Html(_)));
+        html::editions(page, &body, &references, &mut Figures::default(), "")
+    };
+    pages.iter().filter(|page| is_chosen(page)).flat_map(editions).collect()
 }
 
 /// Returns the errors in a page with this text.
@@ -176,6 +180,7 @@ fn numbers_conditions_and_cells_are_held_against_the_runs() {
         ("[x](manual:nothing)", "6: there is no manual `docs/nothing.md`"),
         ("[x](manual:cli#nothing)", "6: `docs/cli.md` has no heading with the anchor `#nothing`"),
         ("[x](lab:design/outbx)", "6: there is no pattern or bug `outbx`"),
+        ("[x](task:a#fix-1)", "6: `tasks/a.md` has no exercise `fix-1`"),
         ("[x](lab:sagas)", "6: the Lab has no view `sagas`"),
         ("[x](elsewhere.html)", "6: unsupported link `elsewhere.html`"),
         ("<b>x</b>", "6: HTML is not allowed: write Markdown"),
@@ -283,14 +288,6 @@ fn every_wrong_answer_can_say_why_it_fails() {
     assert!(predict(&format!("{choices}why = \"[a](run:none)\"")).contains("cannot open the run"));
     assert!(predict(&choices.replace("4N\"", "4N\"\nwhy = \"Yes.\"")).contains("`a` is correct"));
     assert!(predict("answer = \"delays\"").contains("a wrong number cannot be explained"));
-}
-
-#[test]
-fn the_short_interview_path_has_all_its_questions() {
-    let (pages, _) = page::read_all(&project());
-    for slug in html::interview::QUESTIONS {
-        assert!(pages.iter().any(|it| it.kind == Kind::Interview && it.slug == slug), "{slug}");
-    }
 }
 
 #[test]

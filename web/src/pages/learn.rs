@@ -156,6 +156,7 @@ fn mount_parts(document: &Document) {
     mount_part::<course::Rail>(part("rail"));
     mount_part::<course::Implemented>(part("implemented"));
     mount_part::<course::Finish>(part("finish"));
+    mount_part::<course::Replay>(part("replay"));
 }
 
 fn mount_part<C: BaseComponent<Properties = ()>>(place: Option<Element>) {

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use coordinator_learn::{
-    course::{Lesson, Tally},
+    course::{FAST_TRACK, Lesson, Tally},
     progress::{Answer, Change, Record, RecordError},
 };
 use web_sys::{Document, Element, Event, HtmlAnchorElement};
@@ -20,6 +20,10 @@ const KEY: &str = "coordinator-learn";
 const CHANGE_KEY: &str = "coordinator-learn-change";
 /// The task that the learner last worked on, such as `tasks/saga`.
 const LAST_TASK_KEY: &str = "coordinator-learn-task";
+/// The folder in which the learner last opened a task: [`FAST_TRACK`] or [`ALL_TASKS`].
+const PATH_KEY: &str = "coordinator-learn-path";
+/// The folder in which each task leads to the next by number.
+const ALL_TASKS: &str = "tasks";
 /// The window event that reports a change made in this tab. `storage` only fires in other tabs.
 pub(crate) const CHANGED: &str = "progresschange";
 /// The attribute that names the original page of embedded content, such as `interview/saga-or-2pc`.
@@ -68,6 +72,7 @@ pub(crate) fn forget() {
     storage::forget(KEY);
     storage::forget(CHANGE_KEY);
     storage::forget(LAST_TASK_KEY);
+    storage::forget(PATH_KEY);
     NOT_KEPT.set(None);
     announce_change();
 }
@@ -141,10 +146,34 @@ pub(crate) fn set_last_task(lesson: Lesson) {
     storage::keep(LAST_TASK_KEY, &format!("tasks/{}", lesson.page));
 }
 
+/// Remembers whether this page is a task on the fast track, or in the full course.
+pub(crate) fn remember_path() {
+    let Some(path) = web_sys::window().and_then(|window| window.location().pathname().ok()) else {
+        return;
+    };
+    if let Some(folder @ (FAST_TRACK | ALL_TASKS)) = path.rsplit('/').nth(1) {
+        storage::keep(PATH_KEY, folder);
+    }
+}
+
+/// Returns whether the learner has chosen the full course. Until they do, the fast track is recommended.
+pub(crate) fn takes_every_task() -> bool {
+    storage::read(PATH_KEY).as_deref() == Some(ALL_TASKS)
+}
+
+/// Returns the folder of Learn in which a task is on the learner's path.
+pub(crate) fn task_folder(lesson: Lesson) -> &'static str {
+    if lesson.is_fast && !takes_every_task() { FAST_TRACK } else { ALL_TASKS }
+}
+
+/// Returns the task that a link leads to.
+pub(crate) fn lesson_of(link: &HtmlAnchorElement) -> Option<Lesson> {
+    page_of(&link.pathname()).strip_prefix("tasks/").and_then(Lesson::of_page)
+}
+
 /// Returns whether a link leads to a task whose code has passed.
 pub(crate) fn is_implemented(record: &Record, link: &HtmlAnchorElement) -> bool {
-    let lesson = page_of(&link.pathname()).strip_prefix("tasks/").and_then(Lesson::of_page);
-    lesson.is_some_and(|lesson| lesson.is_implemented(record))
+    lesson_of(link).is_some_and(|lesson| lesson.is_implemented(record))
 }
 
 /// Returns the progress on the exercises of the page that a link leads to.

@@ -1,11 +1,11 @@
 //! The path through the course: the home page, the rail of a task, and the link to the next task.
 
-use coordinator_learn::course::Lesson;
-
-use super::{DOWN, Frame, heading, items, lists, section_links};
+use super::{DOWN, Frame, heading, items, lists, path, section_links};
 use crate::{
     body::{Body, escaped},
+    catalogue,
     page::{Kind, Page},
+    paths::{Path, Place},
     references::TO_LEARN,
 };
 
@@ -13,27 +13,21 @@ const INTRODUCTION: &str = "start-here";
 /// The lesson that follows the course.
 const PRODUCTION: &str = "production";
 /// A lesson that is not a task, and the number of the task that it follows.
-const ISOLATION: (&str, u8) = ("isolation-levels", 5);
-const COMMON_MISTAKES: &str = "common-mistakes";
+const ISOLATION: (&str, u32) = ("isolation-levels", 5);
 const SUMMARY: &str = "An order updates three databases, and any of them can crash. How do you make sure that all three \
                        change, or none? In each task you read about a protocol, break it and implement it.";
 
 /// The URL, title and description of each resource that follows the course.
-const RESOURCES: [(&str, &str, &str); 5] = [
+const RESOURCES: [(&str, &str, &str); 4] = [
     (
         "interview/index.html",
         "Interview prep",
         "Prepare in 30 minutes, or practise every question.",
     ),
     (
-        "reference/common-mistakes.html",
-        "Common mistakes",
-        "See each bug happen, and how to fix it.",
-    ),
-    (
-        "reference/service-patterns.html",
-        "Service patterns",
-        "Start from a symptom, and fix the design.",
+        catalogue::ADDRESS,
+        catalogue::TITLE,
+        "Start from a symptom: watch the bug, fix it and read why.",
     ),
     (
         "reference/comparison.html",
@@ -57,19 +51,20 @@ const MORE: [(&str, &str); 8] = [
 
 /// Returns Learn's home page.
 pub(crate) fn home(pages: &[(Page, Body)], head_tags: &str) -> String {
-    let tasks: Vec<&(Page, Body)> = pages.iter().filter(|it| it.0.kind == Kind::Task).collect();
-    let first = tasks.first().map(|(page, _)| page.address()).unwrap_or_default();
-    let path: String =
-        tasks.chunk_by(|a, b| a.0.front.track == b.0.front.track).map(chapter).collect();
-    let lesson = |slug: &str, after: &str| {
-        let page = pages.iter().find(|(page, _)| is_reference(page, slug));
-        page.map_or_else(String::new, |(page, _)| {
-            let (url, title) = (page.address(), escaped(&page.front.title));
-            format!(r#"<p class="path-end">After {after}: <a href="{url}">{title}</a></p>"#)
-        })
-    };
-    let lessons =
-        lesson(ISOLATION.0, &format!("task {}", ISOLATION.1)) + &lesson(PRODUCTION, "the course");
+    let lessons = lessons(pages.iter().map(|(page, _)| page));
+    let first = lessons.first().map(|page| page.address()).unwrap_or_default();
+    let chapters = lessons.chunk_by(|before, page| before.front.track == page.front.track);
+    let path: String = chapters.map(|lessons| chapter(lessons, pages)).collect();
+
+    let fast_track = Path::fast_track();
+    let (fast_start, fast_tasks) =
+        (fast_track.address(fast_track.stops[0].slug), fast_track.stops.len());
+    let production = pages.iter().find(|(page, _)| is_reference(page, PRODUCTION));
+    let production = production.map_or_else(String::new, |(page, _)| {
+        let (url, title) = (page.address(), escaped(&page.front.title));
+        format!(r#"<p class="path-end">After the course: <a href="{url}">{title}</a></p>"#)
+    });
+
     let resources = items(
         RESOURCES
             .iter()
@@ -79,9 +74,10 @@ pub(crate) fn home(pages: &[(Page, Body)], head_tags: &str) -> String {
     let search = lists::SEARCH;
     let main = format!(
         r#"<h1>Learn distributed transactions</h1><p class="summary">{SUMMARY}</p>
-<div class="course-start" data-live="continue"><a class="button" href="{first}">Start the course</a></div>
+<div class="course-start"><div data-live="continue"><a class="button" href="{first}">Start the course</a></div>
+<a class="button is-secondary" href="{fast_start}">Take the fast track: {fast_tasks} tasks</a></div>
 <div class="course">{path}</div>
-<div class="path-foot"><p class="path-key"><span class="is-fast">Fast track: start with these</span> <span>In more depth</span></p>{lessons}</div>
+<div class="path-foot"><p class="path-key"><span class="is-fast">On the fast track</span> <span>In more depth</span></p>{production}</div>
 <h2>Practise and look up</h2><ul class="resources">{resources}</ul>
 {search}<p class="may">More: {more}</p>
 <div data-live="progress"></div>"#
@@ -90,100 +86,109 @@ pub(crate) fn home(pages: &[(Page, Body)], head_tags: &str) -> String {
         .around(&main)
 }
 
-/// Renders one stretch of the path. The live page marks each task with its progress.
-fn chapter(tasks: &[&(Page, Body)]) -> String {
-    let track = tasks.first().and_then(|(page, _)| page.front.track.as_deref());
-    let stops = items(tasks.iter().map(|(page, body)| {
-        let (url, front, exercises) = (page.address(), &page.front, lists::exercises(body));
-        let (number, title) = (front.number.unwrap_or_default(), escaped(&front.title));
-        let (fast, note) = if front.fast {
-            (" data-fast", r#"<span class="visually-hidden"> (fast track)</span>"#)
-        } else {
-            ("", "")
-        };
-        format!(
-            r#"<a href="{url}" title="{}" data-heading="{}" data-exercises="{exercises}"{fast}><span class="path-number">{number}</span> {title}{note}</a>"#,
-            escaped(&front.summary),
-            escaped(&heading(page)),
-        )
-    }));
+/// Returns the lessons in the order of the course map: the tasks, and the lesson on isolation levels.
+pub(super) fn lessons<'a>(pages: impl Iterator<Item = &'a Page>) -> Vec<&'a Page> {
+    let mut lessons: Vec<&Page> = pages.filter(|page| is_lesson(page)).collect();
+    // The sort is stable, and tasks come before references.
+    lessons.sort_by_key(|page| page.front.number.unwrap_or(ISOLATION.1));
+    lessons
+}
+
+/// Renders one stretch of the map. The live page marks each lesson with its progress.
+fn chapter(lessons: &[&Page], pages: &[(Page, Body)]) -> String {
+    let track = lessons.first().and_then(|page| page.front.track.as_deref());
+    let read = |lesson: &&Page| pages.iter().find(|(page, _)| page.path == lesson.path);
+    let stops = items(lessons.iter().filter_map(read).map(|(page, body)| stop(page, body)));
     format!("<div><h2>{}</h2><ol>{stops}</ol></div>", escaped(track.unwrap_or_default()))
+}
+
+fn stop(page: &Page, body: &Body) -> String {
+    let (url, front, exercises) = (page.address(), &page.front, lists::exercises(body));
+    let number = front.number.map_or_else(|| "+".into(), |number| number.to_string());
+    let (role, note) = match (page.kind, front.fast) {
+        (Kind::Task, true) => {
+            (" data-fast", r#"<span class="visually-hidden"> (fast track)</span>"#)
+        }
+        (Kind::Task, false) => ("", ""),
+        _ => (" data-extra", ""),
+    };
+    format!(
+        r#"<a href="{url}" title="{}" data-heading="{}" data-exercises="{exercises}"{role}><span class="path-number">{number}</span> {}{note}</a>"#,
+        escaped(&front.summary),
+        escaped(&heading(page)),
+        escaped(&front.title),
+    )
 }
 
 fn is_reference(page: &Page, slug: &str) -> bool {
     page.kind == Kind::Reference && page.slug == slug
 }
 
-/// Returns the sticky bar of a task. The live page adds the exercises.
-pub(super) fn rail(body: &Body) -> String {
+/// Returns the sticky bar of a lesson. The live page adds the exercises.
+pub(super) fn rail(page: &Page, body: &Body) -> String {
+    let noun = if page.kind == Kind::Task { "Task" } else { "Lesson" };
     let links = items(
         section_links(body).chain([format!(r#"<a href="{TO_LEARN}index.html">All tasks</a>"#)]),
     );
     format!(
-        "<nav class=\"task-rail\" aria-label=\"Task progress\">\
+        "<nav class=\"task-rail\" aria-label=\"{noun} progress\">\
          <button type=\"button\" popovertarget=\"rail-contents\">Contents{DOWN}</button>\
          <ul id=\"rail-contents\" class=\"popover\" popover=\"auto\">{links}</ul><div data-live=\"rail\"></div></nav>"
     )
 }
 
-/// Returns whether a page is a task, or a lesson that leads to one.
-pub(super) fn includes(page: &Page) -> bool {
-    page.kind == Kind::Task || is_reference(page, INTRODUCTION) || is_reference(page, ISOLATION.0)
+/// Returns whether a page is on the course map.
+pub(super) fn is_lesson(page: &Page) -> bool {
+    page.kind == Kind::Task || is_reference(page, ISOLATION.0)
 }
 
-/// Returns the box that leads on from a page of the course, or from the common mistakes.
-pub(super) fn next_step(page: &Page, pages: &[Page]) -> String {
-    let links = if includes(page) {
-        next_tasks(page, pages)
-    } else if is_reference(page, COMMON_MISTAKES) {
-        let count = pages.iter().filter(|it| it.kind == Kind::Mistake).count();
-        format!(
-            r#"<a class="button" href="{TO_LEARN}mistakes/index.html">See all {count} mistakes</a>"#
-        )
-    } else {
-        return String::new();
+/// Returns whether a page is a lesson, or the introduction that leads to them.
+pub(super) fn includes(page: &Page) -> bool {
+    is_lesson(page) || is_reference(page, INTRODUCTION)
+}
+
+/// Returns the box that leads on from a page of the course or of a path.
+pub(super) fn next_step(page: &Page, on_path: Option<Place<'_>>, pages: &[Page]) -> String {
+    let links = match on_path {
+        Some(place) => path::links(place, pages),
+        None if includes(page) => next_lessons(page, pages),
+        None => return String::new(),
     };
-    let message = if page.kind == Kind::Task { r#"<div data-live="finish"></div>"# } else { "" };
+    let message = if is_lesson(page) { r#"<div data-live="finish"></div>"# } else { "" };
     format!(
         r#"<section class="next-step" aria-label="Next step">{message}<p class="player-row">{links}</p></section>"#
     )
 }
 
-/// Links to the next task on the default route, and to the next in order if the route skips it.
-fn next_tasks(page: &Page, pages: &[Page]) -> String {
-    let link = |class: &str, label: &str, to: &Page| {
-        let (url, title) = (to.address(), escaped(&heading(to)));
+/// Links to the next lesson on the map, and to a later one if there is a short cut.
+fn next_lessons(page: &Page, pages: &[Page]) -> String {
+    let link = |class: &str, label: &str, to: &Page, url: &str| {
+        let title = escaped(&heading(to));
         format!(r#"<a class="{class}" href="{TO_LEARN}{url}">{label}: {title}</a>"#)
     };
-    let page_of = |lesson: Option<Lesson>| {
-        let slug = lesson?.page;
-        pages.iter().find(|it| it.kind == Kind::Task && it.slug == slug)
+    let button = |to: &Page| link("button", "Next", to, &to.address());
+
+    let lessons = lessons(pages.iter());
+    let here = lessons.iter().position(|lesson| lesson.path == page.path);
+    let [next, later @ ..] = &lessons[here.map_or(0, |here| here + 1)..] else {
+        let production = pages.iter().find(|page| is_reference(page, PRODUCTION));
+        return format!(
+            r#"{}<span>This is the last task of the course. <a href="{TO_LEARN}interview/index.html">Test yourself with interview questions</a>.</span>"#,
+            production.map(button).unwrap_or_default()
+        );
     };
-    let is_isolation = is_reference(page, ISOLATION.0);
-    let here =
-        if is_isolation { Lesson::numbered(ISOLATION.1) } else { Lesson::of_page(&page.slug) };
-    let in_order = page_of(Lesson::numbered(here.map_or(1, |it| it.number + 1)));
-    let next = here.map_or(in_order, |it| page_of(it.next()));
-    let drill = format!(
-        r#"<a href="{TO_LEARN}interview/index.html">Test yourself with interview questions</a>."#
-    );
-    let Some((next, in_order)) = next.zip(in_order) else {
-        let production = pages.iter().find(|it| is_reference(it, PRODUCTION));
-        let next = production.map(|it| link("button", "Next", it)).unwrap_or_default();
-        return format!("{next}<span>This is the last task of the course. {drill}</span>");
-    };
-    let precedes_isolation = !is_isolation && here.is_some_and(|it| it.number == ISOLATION.1);
-    let isolation = pages.iter().find(|it| precedes_isolation && is_reference(it, ISOLATION.0));
-    if let Some(isolation) = isolation {
-        return link("button", "Next", isolation)
-            + &link("to-page", "Or go to the next task", next);
-    }
-    let other = if next.path != in_order.path {
-        link("to-page", "That skips ahead on the fast track. To take every task, go to", in_order)
-    } else if page.front.fast && !next.front.fast {
-        format!("<span>The fast track ends here. {drill}</span>")
+
+    let fast_track = Path::fast_track();
+    let is_fast = |page: &Page| fast_track.place(page).is_some();
+    let short_cut = if next.kind != Kind::Task {
+        later.first().map(|task| link("to-page", "Or go to the next task", task, &task.address()))
+    } else if is_fast(page) && !is_fast(next) {
+        let task = later.iter().find(|task| is_fast(task));
+        task.map(|task| {
+            link("to-page", "Or follow the fast track", task, &fast_track.address(&task.slug))
+        })
     } else {
-        String::new()
+        None
     };
-    link("button", "Next", next) + &other
+    button(next) + &short_cut.unwrap_or_default()
 }

@@ -1,25 +1,30 @@
 //! Layout that Markdown cannot express: card grids, folded sections and keyboard scrolling.
 
-use super::interview;
-use crate::page::{Kind, Page};
+use crate::{
+    catalogue,
+    page::{Kind, Page},
+    paths,
+};
 
 const COMPARISON: &str = "comparison";
 const FOLDED: &str = r#"<details class="folded">"#;
 
 /// Returns whether the page's blockquotes are cards rather than asides.
 pub(super) fn has_cards(page: &Page) -> bool {
-    page.kind == Kind::Reference
-        && [COMPARISON, "common-mistakes", "service-patterns"].contains(&&*page.slug)
+    page.kind == Kind::Reference && page.slug == COMPARISON
 }
 
 /// Returns whether the page is laid out to print on one sheet.
 pub(super) fn is_sheet(page: &Page) -> bool {
-    page.kind == Kind::Reference && page.slug == interview::SHEET
+    page.kind == Kind::Reference && page.slug == paths::SHEET
 }
 
 /// Lays out a page's HTML. Matching on tags is safe because authors cannot write HTML and all text is escaped.
 pub(super) fn arrange(page: &Page, html: &str) -> String {
     let html = page.front.folded.iter().fold(scrollable(html), |html, id| fold_section(&html, id));
+    if catalogue::is(page) {
+        return catalogue::arrange(&html);
+    }
     if !has_cards(page) {
         return html;
     }
@@ -27,7 +32,7 @@ pub(super) fn arrange(page: &Page, html: &str) -> String {
         .replace("<blockquote>", r#"<div class="card-grid"><blockquote>"#)
         .replace("</blockquote>\n", "</blockquote></div>")
         .replace(r#"</blockquote></div><div class="card-grid">"#, "</blockquote>");
-    if page.slug == COMPARISON { fold_tables(&html) } else { html }
+    fold_tables(&html)
 }
 
 /// Lets the keyboard scroll code blocks and tables.

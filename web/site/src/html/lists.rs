@@ -7,6 +7,7 @@ use coordinator_core::scenario::LIBRARY;
 use super::{Frame, blocks, heading};
 use crate::{
     body::{Body, Piece, escaped},
+    catalogue,
     manual::Manual,
     page::{Kind, Page},
     references::TO_LEARN,
@@ -14,7 +15,7 @@ use crate::{
 };
 
 /// Counts a page's exercises, which are all blocks except figures and comparisons.
-pub(super) fn exercises(body: &Body) -> usize {
+pub(crate) fn exercises(body: &Body) -> usize {
     let is_exercise = |piece: &&Piece| matches!(piece, Piece::Block(block, _) if blocks::exercise(block).is_some());
     body.pieces.iter().filter(is_exercise).count()
 }
@@ -28,10 +29,12 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
     );
     if kind == Kind::Interview {
         main += &super::interview::path(pages);
-        main += r#"<div data-live="drill"></div>"#;
-    }
-    if matches!(kind, Kind::Interview | Kind::Mistake) {
-        main += &common_mistakes(pages);
+        let _ = write!(
+            main,
+            r#"<div id="drill" data-live="drill"></div><p><a href="{TO_LEARN}{}">{}</a> has the five common mistakes, and the other bugs by symptom.</p>"#,
+            catalogue::ADDRESS,
+            catalogue::TITLE,
+        );
     }
     if kind == Kind::Reference {
         let _ = write!(
@@ -52,19 +55,6 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
         data: None,
     }
     .around(&main)
-}
-
-/// Renders the link to the most common mistakes.
-fn common_mistakes(pages: &[(Page, Body)]) -> String {
-    let is_it = |page: &&Page| page.kind == Kind::Reference && page.slug == "common-mistakes";
-    let page = pages.iter().map(|(page, _)| page).find(is_it);
-    page.map_or_else(String::new, |page| {
-        format!(
-            r#"<p><a href="{TO_LEARN}{}">{}</a></p>"#,
-            page.address(),
-            escaped(&page.front.title)
-        )
-    })
 }
 
 /// Renders list items with URLs that start with `folder`.

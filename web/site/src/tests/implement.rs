@@ -18,7 +18,7 @@ fn every_task_page_has_its_programming_task_before_the_recap() {
         let ids: Vec<&str> = body.sections.iter().map(|section| &*section.id).collect();
         assert!(ids.windows(2).any(|pair| pair == ["implement-it", "recap"]), "{ids:?}");
 
-        let html = html::page(page, &body, &references, &mut Figures::default(), "");
+        let html = html::page(page, &body, None, &references, &mut Figures::default(), "");
         let specification = task.parts();
         assert!(specification.goal.starts_with("<p><strong>Goal:"), "{}", page.path);
         assert!(specification.api.contains("<code>"), "{} has no API reference", page.path);

@@ -9,7 +9,10 @@ use web_sys::{Element, HtmlAnchorElement};
 use yew::prelude::*;
 
 use super::use_progress::use_progress;
-use crate::platform::{focus, progress, solutions};
+use crate::{
+    platform::{focus, page, progress, solutions},
+    routes,
+};
 
 /// Returns the saved progress with its programs, and renders again when it changes.
 #[hook]
@@ -21,18 +24,23 @@ fn use_record() -> Record {
 #[component]
 pub(super) fn Continue() -> Html {
     let record = use_record();
-    let links = focus::stops(".course a[data-exercises]").into_iter();
-    let links: Vec<HtmlAnchorElement> = links.filter_map(|link| link.dyn_into().ok()).collect();
+    let links = anchors(".course a[data-exercises]:not([data-extra])");
+    let may_skip = !progress::takes_every_task();
     let task = |link: &HtmlAnchorElement| {
         let mut tally = progress::tally(&record, link);
         if progress::is_implemented(&record, link) {
             tally.done = tally.total;
         }
-        Task { tally, is_fast: link.has_attribute("data-fast") }
+        Task { tally, is_fast: may_skip && link.has_attribute("data-fast") }
     };
     let tasks: Vec<Task> = links.iter().map(task).collect();
     let next = recommended_task(&tasks, links.iter().position(progress::is_last_task));
-    let next = next.map(|index| links[index].clone());
+    let next = next.map(|index| {
+        let is_reached =
+            index > 0 && tasks[index - 1].tally.is_finished() && !tasks[index].tally.is_started();
+        let extra = extra_lesson_before(&links[index], &record).filter(|_| is_reached);
+        extra.unwrap_or_else(|| links[index].clone())
+    });
     use_effect_with(next.clone(), |next| mark_current(next.clone()));
     let (href, label) = match next {
         None => {
@@ -40,7 +48,7 @@ pub(super) fn Continue() -> Html {
         }
         Some(next) if tasks.iter().any(|task| task.tally.is_started()) => {
             let heading = next.get_attribute("data-heading").unwrap_or_default();
-            (next.href(), format!("Continue: {heading}"))
+            (address_on_path(&next), format!("Continue: {heading}"))
         }
         Some(first) => (first.href(), "Start the course".to_owned()),
     };
@@ -56,6 +64,25 @@ pub(super) fn Continue() -> Html {
     }
 }
 
+fn anchors(selector: &str) -> Vec<HtmlAnchorElement> {
+    focus::stops(selector).into_iter().filter_map(|link| link.dyn_into().ok()).collect()
+}
+
+/// Returns the stop before a task on the map, if it is an unfinished lesson that is not a task.
+fn extra_lesson_before(task: &HtmlAnchorElement, record: &Record) -> Option<HtmlAnchorElement> {
+    let mut stops = anchors(".course a[data-exercises]");
+    stops.truncate(stops.iter().position(|stop| stop == task)?);
+    stops.pop().filter(|stop| {
+        stop.has_attribute("data-extra") && !progress::tally(record, stop).is_finished()
+    })
+}
+
+/// Returns the URL that opens a stop of the map on the learner's path.
+fn address_on_path(stop: &HtmlAnchorElement) -> String {
+    let Some(lesson) = progress::lesson_of(stop) else { return stop.href() };
+    page::root() + &routes::learn::page(progress::task_folder(lesson), lesson.page)
+}
+
 /// Marks a link as the learner's place on the path, and returns the function that removes the mark.
 fn mark_current(link: Option<HtmlAnchorElement>) -> impl FnOnce() {
     const CURRENT: &str = "aria-current";
@@ -64,12 +91,15 @@ fn mark_current(link: Option<HtmlAnchorElement>) -> impl FnOnce() {
     move || drop(link.map(|link| link.remove_attribute(CURRENT)))
 }
 
+/// Returns this page's task. A lesson without a programming exercise has none.
+fn task() -> Option<Lesson> {
+    let section = focus::stops(".implement[data-task]").pop()?;
+    Lesson::numbered(section.get_attribute("data-task")?.parse().ok()?)
+}
+
 /// Returns whether the code of this page's task has passed.
 fn is_implemented(record: &Record) -> bool {
-    let section = focus::stops(".implement[data-task]").pop();
-    let lesson =
-        section.and_then(|it| Lesson::numbered(it.get_attribute("data-task")?.parse().ok()?));
-    lesson.is_some_and(|lesson| lesson.is_implemented(record))
+    task().is_some_and(|lesson| lesson.is_implemented(record))
 }
 
 /// An exercise on this page.
@@ -94,6 +124,7 @@ fn exercises(record: &Record) -> (Vec<Exercise>, Tally) {
 /// A link to each exercise of a task, marked with its state.
 #[component]
 pub(super) fn Rail() -> Html {
+    use_effect_with((), |()| progress::remember_path());
     let record = use_record();
     let ((exercises, tally), has_code) = (exercises(&record), is_implemented(&record));
     let step = |(Exercise { href, title, grade }, number): (Exercise, usize)| {
@@ -107,7 +138,7 @@ pub(super) fn Rail() -> Html {
     };
     html! {
         <>
-            <ol>{ for exercises.into_iter().zip(1..).map(step) }{ implementation(has_code) }</ol>
+            <ol>{ for exercises.into_iter().zip(1..).map(step) }{ for task().map(|_| implementation(has_code)) }</ol>
             if has_code {
                 <span class="rail-tally rail-done">{ "✓ Task done" }</span>
             } else {
@@ -144,7 +175,12 @@ pub(super) fn Finish() -> Html {
     let record = use_record();
     let ((exercises, tally), has_code) = (exercises(&record), is_implemented(&record));
     let (is_solved, total) = (tally.done == tally.total, tally.total);
+    let is_task = task().is_some();
+    let lacks_code = is_task && !has_code;
+    let title = if is_task { "✓ Task complete. " } else { "✓ Lesson complete. " };
     let words = match (has_code, is_solved) {
+        (_, true) if !is_task => format!("You solved all {total} exercises."),
+        (_, false) if !is_task => "To complete the lesson, solve the remaining exercises.".into(),
         (true, true) => format!("You solved all {total} exercises, and your code has passed."),
         (true, false) => "Your code has passed. These exercises are still open:".into(),
         (false, true) => format!("You solved all {total} exercises. You can still write the code:"),
@@ -153,20 +189,35 @@ pub(super) fn Finish() -> Html {
     html! {
         <>
             if has_code || is_solved {
-                <p class="is-complete"><strong>{ "✓ Task complete. " }</strong>{ words }</p>
+                <p class="is-complete"><strong>{ title }</strong>{ words }</p>
             } else {
                 <p><strong>{ format!("{tally}. ") }</strong>{ words }</p>
             }
-            if !(has_code && is_solved) {
+            if lacks_code || !is_solved {
                 <ul class="chips">
                     for exercise in exercises.into_iter().filter(|it| it.grade != Grade::Done) {
                         <li key={exercise.href.clone()}><a href={exercise.href.clone()}>{ exercise.title }</a></li>
                     }
-                    if !has_code {
+                    if lacks_code {
                         <li><a href="#implement-it">{ "Write the code" }</a></li>
                     }
                 </ul>
             }
         </>
     }
+}
+
+/// The button that plays the scenes of an `order` block again.
+#[component]
+pub(super) fn Replay() -> Html {
+    let onclick = |_: MouseEvent| {
+        for figure in focus::stops(".order.is-playing") {
+            let classes = figure.class_name();
+            figure.set_class_name("order");
+            // Measuring the figure makes the browser drop the old animation.
+            let _ = figure.client_height();
+            figure.set_class_name(&classes);
+        }
+    };
+    html! { <button type="reset" {onclick}>{ "▶ Play again" }</button> }
 }

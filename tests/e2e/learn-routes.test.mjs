@@ -1,0 +1,125 @@
+// The fast track, the 30-minute interview path, the lesson on isolation levels, and the catalogue of what goes wrong.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { block, record } from './harness/learn.mjs';
+import { eventually } from './harness/patience.mjs';
+import { link } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const NO_SCRIPT = { javaScriptEnabled: false };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+
+const title = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor();
+const position = (page, text) => page.getByRole('navigation', { name: 'Your path' }).getByText(text).waitFor();
+const follow = (page, name) => page.getByRole('region', { name: 'Next step' }).getByRole('link', { name }).click();
+const save = (page, solved) =>
+  page.evaluate((text) => localStorage.setItem('coordinator-learn', text), JSON.stringify({ version: 1, solved }));
+
+/** Stores passed code for these tasks. */
+const pass = (page, tasks) =>
+  page.evaluate((numbers) => {
+    for (const number of numbers) localStorage.setItem(`coordinator-program-task/${number}/python`, '{"source":"","passed":true,"edited":1}');
+  }, tasks);
+
+suite('a path', (test) => {
+  test('leads through the interview questions, and survives Back, a reload and sharing', async ({ page, url, browserContext }) => {
+    await page.goto(`${url}learn/interview/index.html`);
+    const overview = page.getByRole('region', { name: 'Prepare in 30 minutes' });
+    const questions = await overview.getByRole('listitem').allTextContents();
+    await link(page, 'Start with question 1').click();
+    for (const [index, question] of questions.entries()) {
+      await position(page, `Question ${index + 1} of 9`);
+      await title(page, question);
+      await follow(page, /^Next/);
+    }
+    await position(page, 'The design exercise');
+
+    await page.goBack();
+    await page.reload();
+    await follow(page, /^Previous/);
+    await position(page, 'Question 8 of 9');
+    const friend = await (await browserContext()).newPage();
+    await friend.goto(page.url());
+    await position(friend, 'Question 8 of 9');
+    await assertAccessible(friend);
+
+    for (const next of ['Question 9 of 9', 'The design exercise', 'The final review']) {
+      await follow(page, /^Next/);
+      await position(page, next);
+    }
+    await follow(page, 'Practise with flash cards');
+    await title(page, 'Interview');
+  }, NO_SCRIPT);
+
+  test('leads along the fast track to its end, and can be left', async ({ page, url }) => {
+    await page.goto(`${url}learn/index.html`);
+    await link(page, 'Take the fast track: 6 tasks').click();
+    for (const [index, number] of [1, 2, 4, 10, 11, 14].entries()) {
+      if (index > 0) await follow(page, /^Next/);
+      await position(page, `Part ${index + 1} of 6`);
+      await title(page, new RegExp(`^${number}\\. `));
+    }
+    await page.getByText('The fast track ends here.').waitFor();
+
+    await follow(page, /^Previous: 11\./);
+    await link(page, 'Leave the path').click();
+    await follow(page, /^Next: 12\./);
+    await title(page, /^12\. /);
+  }, NO_SCRIPT);
+
+  test('shares the progress of its tasks, and is the one that Continue follows', async ({ page, open }) => {
+    await open('learn/fast-track/two-phase-commit.html#predict-1');
+    await block(page, 'predict-1').getByRole('textbox').fill('12');
+    await page.keyboard.press('Enter');
+    await eventually(async () => assert.deepEqual((await record(page))?.solved, ['tasks/two-phase-commit#predict-1']));
+
+    await pass(page, [1, 2]);
+    await open('learn/index.html');
+    await page.getByRole('link', { name: /^Continue: 4\./ }).click();
+    await position(page, 'Part 3 of 6');
+    await link(page, 'Leave the path').click();
+    await page.waitForURL(/tasks\/saga/);
+    await page.getByRole('link', { name: 'Implement it, not done' }).waitFor();
+    await open('learn/index.html');
+    await page.getByRole('link', { name: /^Continue: 3\./ }).waitFor();
+  });
+});
+
+suite('the lesson on isolation levels', (test) => {
+  test('follows task 5 on the map, with progress of its own', async ({ page, open }) => {
+    await open('learn/index.html');
+    await pass(page, [1, 2, 3, 4, 5]);
+    await save(page, ['reference/isolation-levels#predict-1']);
+    await page.reload();
+    await page.locator('.course li', { hasText: 'Isolation levels' }).getByText('1 of 2 done').waitFor();
+    await link(page, 'Continue: Isolation levels').click();
+    const rail = page.getByRole('navigation', { name: 'Lesson progress' });
+    await rail.getByText('1 of 2 done').waitFor();
+    assert.equal(await rail.getByRole('link', { name: /^Implement/ }).count(), 0);
+
+    await save(page, ['reference/isolation-levels#predict-1', 'reference/isolation-levels#predict-2']);
+    await page.reload();
+    await page.getByText('Lesson complete.').waitFor();
+    await open('learn/index.html');
+    await page.getByRole('link', { name: /^Continue: 6\./ }).waitFor();
+    await page.getByText('5 of 15 tasks done').waitFor();
+  });
+});
+
+suite('the catalogue', (test) => {
+  test('leads from a symptom to its run, its exercise and its explanation', async ({ page, open }) => {
+    await open('learn/reference/service-patterns.html#the-last-seat-is-sold-twice');
+    await title(page, 'What goes wrong');
+    await page.getByText('A buyer pays for a seat that is no longer held.').waitFor();
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+    await assertAccessible(page);
+
+    const entry = page.locator('.symptom', { hasText: 'A customer is charged twice' });
+    for (const [name, url] of [['Watch it', /#\/play\//], ['Fix it', /#\/design\/idempotency-key-not-passed-on$/]]) {
+      assert.match(await link(entry, name).getAttribute('href'), url);
+    }
+    await link(entry, 'Read why').click();
+    await page.getByRole('navigation', { name: 'You are here' }).getByRole('link', { name: 'What goes wrong' }).click();
+    await title(page, 'What goes wrong');
+  }, PHONE);
+});

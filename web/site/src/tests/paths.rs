@@ -1,0 +1,89 @@
+//! The fast track, the interview path, and the ordinary order of the pages on them.
+
+use std::iter;
+
+use super::*;
+use crate::paths::Path;
+
+/// Returns the URL, relative to Learn, of the last link whose text starts with `text`.
+fn target(html: &str, text: &str) -> Option<String> {
+    let before = &html[..html.rfind(&format!("\">{text}"))?];
+    Some(before.rsplit_once("href=\"../")?.1.to_owned())
+}
+
+/// Follows the links with this text for as long as they lead to a rendered page.
+fn walk(site: &BTreeMap<String, String>, from: &str, text: &str) -> Vec<String> {
+    let follow = |url: &String| target(site.get(url)?, text);
+    iter::successors(Some(from.to_owned()), follow).take(site.len()).collect()
+}
+
+#[test]
+fn previous_and_next_follow_each_path_to_its_ends() {
+    for path in Path::all() {
+        let site = rendered(|page| path.place(page).is_some());
+        let urls: Vec<String> = path.stops.iter().map(|stop| path.address(stop.slug)).collect();
+        assert_eq!(walk(&site, &urls[0], "Next: "), urls);
+
+        let last = urls.last().expect("a path has stops");
+        let back: Vec<&str> =
+            urls.iter().rev().map(String::as_str).chain([path.overview.1]).collect();
+        assert_eq!(walk(&site, last, "Previous: "), back);
+        assert_eq!(target(&site[last], path.sequels[0].0).as_deref(), Some(path.sequels[0].1));
+
+        for (stop, url) in path.stops.iter().zip(&urls) {
+            let html = &site[url];
+            assert!(html.contains(&format!("<b>{}</b>", stop.position)), "{url}");
+            assert!(!html.contains(r#"class="beside""#), "{url} has a second Next");
+
+            let own = target(html, "Leave the path").expect("it has an ordinary URL");
+            assert!(!site[&own].contains("path-bar"), "{own}");
+            assert!(html.contains(&format!(r#"data-page="{}""#, own.trim_end_matches(".html"))));
+        }
+    }
+}
+
+#[test]
+fn a_page_without_a_path_keeps_its_ordinary_order() {
+    let site = rendered(|page| {
+        page.kind == Kind::Task
+            || ["isolation-levels", "when-does-2pc-block"].contains(&&*page.slug)
+    });
+    let tasks = coordinator_learn::course::Lesson::all().iter();
+    let mut course: Vec<String> = tasks.map(|task| format!("tasks/{}.html", task.page)).collect();
+    course.insert(5, "reference/isolation-levels.html".into());
+
+    let mut back = walk(&site, "tasks/checkout.html", "<span>Previous");
+    back.reverse();
+    assert_eq!(back, course);
+    course.push("reference/production.html".into());
+    assert_eq!(walk(&site, &course[0], "Next: "), course);
+
+    let short_cut = target(&site["tasks/saga.html"], "Or follow the fast track");
+    assert_eq!(short_cut.as_deref(), Some("fast-track/paxos-commit.html"));
+    let next = target(&site["interview/when-does-2pc-block.html"], "<span>Next");
+    assert_eq!(next.as_deref(), Some("interview/what-is-on-disk-before-which-message.html"));
+}
+
+#[test]
+fn a_stop_without_a_page_is_an_error() {
+    let (mut pages, _) = page::read_all(&project());
+    pages.retain(|page| page.slug != "which-isolation-level");
+    let found = listed(&Path::interview().complaints(&pages));
+    assert!(found.contains("`interview:which-isolation-level`, which does not exist"), "{found}");
+}
+
+#[test]
+fn the_first_lesson_opens_with_plain_commits_in_the_page() {
+    let site = rendered(|page| page.address() == "tasks/two-phase-commit.html");
+    let html = &site["tasks/two-phase-commit.html"];
+    let (_, opening) = html.split_once("<figure class=\"order").expect("it opens with an order");
+    let (opening, _) = opening.split_once("</figure>").expect("the figure ends");
+
+    assert!(!opening.contains("<a "), "the opening leads out of the lesson");
+    let scenes =
+        ["COMMIT on Inventory.", "COMMIT on Payment.", "before it runs COMMIT on Shipping."];
+    assert!(scenes.map(|says| opening.find(says).expect(says)).is_sorted());
+    for word in ["saga", "orchestrator", "compensat", "forced"] {
+        assert!(!opening.to_lowercase().contains(word), "{word}");
+    }
+}
