@@ -38,7 +38,7 @@ suite('a path', (test) => {
     await page.reload();
     await follow(page, /^Previous/);
     await position(page, 'Question 8 of 9');
-    const friend = await (await browserContext()).newPage();
+    const friend = await (await browserContext({ javaScriptEnabled: true })).newPage();
     await friend.goto(page.url());
     await position(friend, 'Question 8 of 9');
     await assertAccessible(friend);
