@@ -43,7 +43,8 @@ suite('a lesson', (test) => {
     assert.deepEqual(await statesAt(8_000), ['Stock reserved', '$30 charged', 'Never shipped']);
     await button(page, '▶ Play again').press('Enter');
     assert.deepEqual(await statesAt(0), ['Not yet', 'Not yet', 'Not yet']);
-  }, MOTION);
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+  }, { ...MOTION, viewport: { width: 390, height: 844 } });
 
   test('has legible code and maps in the dark theme, and a segment opens its run', async ({ page, open }) => {
     await open(TASK_2);
