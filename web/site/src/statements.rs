@@ -21,8 +21,11 @@ pub(crate) fn table(trace: &Trace, at: Option<u32>) -> Option<String> {
         sent.extend(transaction.statements.iter().filter_map(|it| Some((it.number?, column, it))));
     }
     html += "</tr></thead><tbody>";
-    sent.sort_by_key(|(number, ..)| *number);
-    for (number, column, statement) in sent {
+    // As on the live cards, statements are numbered as they take effect or fail. The others come last.
+    let moment = |statement: &Statement| statement.executed_in.or(statement.ended_in);
+    sent.sort_by_key(|(sent, _, statement)| (moment(statement).unwrap_or(u32::MAX), *sent));
+    for ((_, column, statement), number) in sent.into_iter().zip(1..) {
+        let number = moment(statement).map_or_else(|| "–".into(), |_| format!("{number}"));
         let [before, after] = [column, clients.len() - column - 1].map(|n| "<td></td>".repeat(n));
         let cell = cell(statement, &history, trace);
         let _ = write!(html, r#"<tr><th scope="row">{number}</th>{before}{cell}{after}</tr>"#);
@@ -68,7 +71,8 @@ fn cell(statement: &Statement, history: &History, trace: &Trace) -> String {
     let wait = if blockers.is_empty() {
         blockers
     } else {
-        format!(r#" <span class="is-doubt">Waits for {blockers}</span>"#)
+        let verb = if matches!(statement.state, State::Waiting(_)) { "Waits" } else { "Waited" };
+        format!(r#" <span class="is-doubt">{verb} for {blockers}</span>"#)
     };
     format!(r#"<td>{}: <b class="{class}">{result}</b>{wait}</td>"#, escaped(&action))
 }
@@ -98,7 +102,7 @@ mod tests {
     #[test]
     fn statements_are_listed_with_their_results_and_waits() {
         let html = table(&run("kv-for-update"), None).expect("it is a store's run");
-        let second = r#"2</th><td></td><td>Read balance FOR UPDATE: <b class="">$110</b> <span class="is-doubt">Waits for Client 1"#;
+        let second = r#"4</th><td></td><td>Read balance FOR UPDATE: <b class="">$110</b> <span class="is-doubt">Waited for Client 1"#;
         assert!(html.contains(second) && html.contains("balance = $120"), "{html}");
         let start = table(&run("kv-for-update"), Some(0)).expect("it is a store's run");
         assert!(start.contains("balance = $100") && !start.contains("$110"), "{start}");

@@ -82,7 +82,8 @@ impl Client<'_> {
             _ => ("is-sent", "…".into(), None),
         };
         let (label, formula) = self.label(nth);
-        let number = statement.number.map(|it| it.to_string()).unwrap_or_default();
+        let number =
+            self.facts.number(statement).map(|number| number.to_string()).unwrap_or_default();
         let mut lines = vec![Line::entry(class, label, result).after(number)];
         let is_stopped = matches!(statement.state, State::Waiting(_) | State::Failed(_));
         let formula = formula.filter(|_| self.detail == Detail::Full && !is_stopped);

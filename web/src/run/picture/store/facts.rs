@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     analysis::{
-        history::{History, Row, SerialRun, VersionState},
+        history::{History, Row, SerialRun, Statement, VersionState},
         verdict::{Anomaly, Occurrence, Reason, Ruling, TransactionReason, Verdict},
     },
     protocol::{ProcessId, ProcessSet},
@@ -62,6 +62,16 @@ impl<'a> Facts<'a> {
     pub(super) fn commit_step(&self, client: ProcessId) -> Option<u32> {
         let commit = self.history.transactions.get(client.index())?.statements.last()?;
         commit.executed_in.filter(|_| self.history.committed().contains(client))
+    }
+
+    /// Returns a statement's position in the order in which the statements took effect or failed, once it has.
+    ///
+    /// The order in which they were sent would let a delayed read come before the write whose value it returns.
+    pub(super) fn number(&self, statement: &Statement) -> Option<usize> {
+        let moment = |of: &Statement| of.executed_in.or(of.ended_in).zip(of.number);
+        let own = moment(statement)?;
+        let all = self.history.transactions.iter().flat_map(|client| &client.statements);
+        Some(all.filter_map(moment).filter(|other| *other <= own).count())
     }
 
     pub(super) fn is_deadlocked(&self, client: ProcessId) -> bool {

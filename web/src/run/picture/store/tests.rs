@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{
+    analysis::history::{State, Verb},
     protocol::ProtocolFamily,
     scenario::{LIBRARY, Scenario, entry},
     story::Alternatives,
@@ -165,11 +166,28 @@ fn only_runs_with_an_anomaly_or_a_violation_are_ever_red() {
 }
 
 #[test]
+fn a_read_is_numbered_after_the_write_whose_value_it_returns() {
+    for run in stores() {
+        let facts = Facts::at(&run.trace, run.end()).expect("it is a store's run");
+        let reads = facts.history.transactions.iter().flat_map(|client| &client.statements);
+        for read in reads.filter(|read| read.verb != Verb::Write && read.state == State::Done) {
+            let Some(writer) = read.read_from.and_then(|id| facts.history.transaction(id)) else {
+                continue;
+            };
+            let mut writes = writer.statements.iter().filter(|own| own.verb == Verb::Write);
+            let write =
+                writes.find(|write| write.key == read.key).and_then(|write| facts.number(write));
+            assert!(write.is_some() && write < facts.number(read), "{:?}", run.scenario());
+        }
+    }
+}
+
+#[test]
 fn a_wait_and_a_deadlock_are_drawn() {
     let waits = frames(&library("kv-for-update"));
     let waiting = waits.iter().find(|it| it.len() > 3).expect("Client 2 waits");
     assert_eq!(waiting[3..], ["Client 2 waits for Client 1’s lock on balance"]);
-    assert!(waiting[1].starts_with("Waiting 2 Read balance waits for Client 1"), "{waiting:?}");
+    assert!(waiting[1].starts_with("Waiting Read balance waits for Client 1"), "{waiting:?}");
     assert!(waiting[2].contains("Locked by Client 1 Client 2 waits"), "{waiting:?}");
     let deadlock = frames(&library("kv-deadlock-timeout"));
     let cycle = deadlock.iter().find(|it| it.len() == 6).expect("both wait");
