@@ -75,6 +75,16 @@ pub struct Choice {
     pub holds: String,
 }
 
+/// Returns the labels of a question's choices in the order in which a page lists them, each with its index in the block.
+///
+/// The order is alphabetical, because authors tend to write the correct choice in the same place. Saved answers refer
+/// to the index.
+pub fn listed<'a>(labels: impl IntoIterator<Item = &'a str>) -> Vec<(&'a str, usize)> {
+    let mut listed: Vec<_> = labels.into_iter().zip(0..).collect();
+    listed.sort_unstable();
+    listed
+}
+
 /// An exercise in which the learner intervenes in a run to reach a goal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

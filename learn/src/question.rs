@@ -74,7 +74,9 @@ fn protocol(scenario: &Scenario) -> Vec<(&'static str, String)> {
         match option.kind {
             _ if value == default => {}
             OptionKind::Choice(choices) => {
-                rows.push((option.name, choices[usize::from(value)].name.into()));
+                // The word "mistake" would answer the question.
+                let label = if option.id == "mistake" { "Change" } else { option.name };
+                rows.push((label, choices[usize::from(value)].name.into()));
             }
             OptionKind::Number { .. } => rows.push((option.name, value.to_string())),
         }

@@ -50,7 +50,7 @@ suite('the course', (test) => {
     assert.equal((await rail(page).boundingBox()).y, 0);
 
     const proof = block(other, 'prove-1');
-    assert.ok(await button(proof, 'Search every schedule').isDisabled());
+    assert.ok(await button(proof, 'Check my answer').isDisabled());
     assert.equal(await proof.locator('.proof-conclusion, .claim').count(), 0);
     await proof.getByRole('radio').first().focus();
     await prove(other, 'prove-1', false);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
-import { block } from './harness/learn.mjs';
+import { block, record } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, card, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -75,7 +75,7 @@ suite('an exercise', (test) => {
     assert.equal(await button(exercise, 'Drop').count(), 0, 'the search loses no message');
     assert.doesNotMatch(await exercise.innerText(), /Not quite|Correct|can block/);
     await exercise.getByRole('radio', { name: /^Yes/ }).check();
-    await button(exercise, 'Search every schedule').click();
+    await button(exercise, 'Check my answer').click();
     await exercise.getByText('Correct. A single crash can block 2PC.').waitFor();
     const report = (await exercise.locator('.answered > p').allTextContents()).join(' ');
     assert.match(report, /Inventory|Payment|Shipping/);
@@ -163,5 +163,72 @@ suite('an exercise', (test) => {
     assert.ok(Math.abs((await heading.boundingBox()).y - top) < 2, 'the text stays in place');
     await button(exercise, 'Review').click();
     await exercise.getByText('Correct: 12.').waitFor();
+  }, STILL);
+});
+
+suite('a fair exercise', (test) => {
+  const EVENTS = 'learn/tasks/choreography.html';
+
+  test('hides the fix, grades only on request, and replays in its one player', async ({ page, open }) => {
+    await open(`${EVENTS}#fix-1`);
+    const exercise = block(page, 'fix-1');
+    await exercise.locator('.now-words').waitFor();
+    assert.doesNotMatch(await exercise.ariaSnapshot(), /outbox|Open in Play/i);
+    assert.equal(await button(exercise, 'Next step').count(), 0, 'a player starts with one pair of arrows');
+
+    await button(exercise, 'Check my answer').click();
+    await exercise.getByRole('alert').getByText('Choose an answer first').waitFor();
+    await exercise.getByRole('radio').first().press('ArrowDown');
+    await exercise.getByRole('radio', { name: /^Make Inventory cancel/, checked: true }).waitFor();
+    assert.equal(await record(page), null);
+
+    await page.keyboard.press('Enter');
+    await exercise.getByText('Not quite.').waitFor();
+    assert.doesNotMatch(await exercise.ariaSnapshot(), /outbox|Open in Play/i);
+    await exercise.getByRole('radio', { name: /^Save the event/ }).check();
+    await exercise.getByText('Not quite.').waitFor({ state: 'detached' });
+    assert.deepEqual((await record(page)).answers['tasks/choreography#fix-1'], { value: '1', grade: 'wrong' });
+
+    await button(exercise, 'Check my answer').click();
+    await exercise.getByText('Reached.', { exact: true }).waitFor();
+    await link(exercise, 'Open in Play').waitFor();
+    assert.equal(await exercise.locator('.player').count(), 1);
+    await button(exercise, 'Watch the replay').click();
+    await eventually(async () => assert.ok((await exercise.locator('.stage-slot').boundingBox()).y >= 0));
+    await button(exercise, 'Show the original run').click();
+    await exercise.getByText('This run misses the goal.').waitFor();
+  }, STILL);
+
+  test('saves a choice by its place in the block, not in the list', async ({ page, open }) => {
+    await open(`${TASK_2}#fix-1`);
+    const exercise = block(page, 'fix-1');
+    await exercise.getByRole('radio').first().check();
+    await button(exercise, 'Check my answer').click();
+    await exercise.getByText('Correct.', { exact: true }).waitFor();
+    assert.equal((await record(page)).answers['tasks/coordinator-failure#fix-1'].value, '3');
+  }, STILL);
+
+  test('links to nothing that answers it without JavaScript', async ({ page, url }) => {
+    for (const [name, id] of [[EVENTS, 'fix-1'], [EVENTS, 'prove-1'], ['learn/challenges/hunt-sagas.html', 'hunt-1']]) {
+      await page.goto(url + name);
+      await block(page, id).getByText('Show the answer').waitFor();
+      assert.equal(await block(page, id).getByRole('link').count(), 0, id);
+    }
+  }, { javaScriptEnabled: false });
+
+  test('states a claim that its page has given away', async ({ page, open }) => {
+    await open('learn/mistakes/m21-no-outbox.html#prove-1');
+    const exercise = block(page, 'prove-1');
+    await button(exercise, 'Search every schedule').click();
+    await exercise.getByText('The search confirms the claim.').waitFor();
+    assert.equal(await exercise.getByRole('radio').count(), 0);
+    assert.deepEqual((await record(page)).solved, ['mistakes/m21-no-outbox#prove-1']);
+  }, STILL);
+
+  test('numbers a delayed read after the write that it sees', async ({ page, open }) => {
+    await open('learn/tasks/transactional-store.html#fix-1');
+    const number = async (words) =>
+      Number(await block(page, 'fix-1').locator('.store-entry', { hasText: words }).locator('.store-prefix').textContent());
+    assert.ok((await number('Write checking')) < (await number('Read checking')));
   }, STILL);
 });

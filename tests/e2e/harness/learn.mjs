@@ -86,6 +86,7 @@ export async function fix(page, id, words) {
   await tabTo(page, choices.first());
   await page.keyboard.press('Space');
   await tabTo(page, block(page, id).getByRole('radio', { name: words }), 'ArrowDown');
+  await page.keyboard.press('Enter');
   await block(page, id).getByText('Correct.', { exact: true }).waitFor();
 }
 
@@ -97,7 +98,7 @@ export async function prove(page, id, isCorrect = true) {
   const { finds } = await definition(page, id);
   await tabTo(page, block(page, id).getByRole('radio').first());
   await page.keyboard.press(finds === isCorrect ? 'Space' : 'ArrowDown');
-  const search = block(page, id).getByRole('button', { name: 'Search every schedule' });
+  const search = block(page, id).getByRole('button', { name: 'Check my answer' });
   await tabTo(page, search);
   await page.keyboard.press('Enter');
   await block(page, id).locator('.covered').waitFor();

@@ -278,7 +278,7 @@ export async function timeProof(page, id) {
   await claim.scrollIntoViewIfNeeded();
   await claim.getByRole('radio').first().check();
 
-  const search = claim.getByRole('button', { name: 'Search every schedule', disabled: false });
+  const search = claim.getByRole('button', { name: 'Check my answer', disabled: false });
   return patiently(`the proof of ${id}`, search.evaluate((search, id) => new Promise((resolve) => {
     const [claim, start] = [document.getElementById(id), performance.now()];
     new MutationObserver((_, observer) => {

@@ -18,6 +18,7 @@ use crate::{
     complaint::Complaint,
     page::Page,
     prediction::{self, Prediction},
+    proof::Proof,
     quotations,
     references::References,
     static_block,
@@ -46,6 +47,8 @@ pub(crate) struct Body {
     pub(crate) tables: Vec<Table>,
     /// The HTML that says why each choice of a prediction fails, by the line of its block.
     pub(crate) reasons: BTreeMap<usize, Vec<String>>,
+    /// The lines of the proofs that show their claim instead of a question.
+    pub(crate) stated: Vec<usize>,
 }
 
 /// A heading and its anchor id.
@@ -80,7 +83,8 @@ fn read<T: DeserializeOwned>(text: &str, make: fn(T) -> Block) -> Result<Block, 
 }
 
 /// Spells out the votes of a proof, so that the live page and its link to Check run the search that was verified.
-fn proof(prove: Prove) -> Block {
+fn proof(proof: Proof) -> Block {
+    let prove = Prove::from(proof);
     Block::Prove(Prove { query: prove.explicit_query(), ..prove })
 }
 
@@ -247,6 +251,9 @@ impl<'a> Reader<'a> {
                         prediction::reasons(&it.split(), self.page, line, self.references);
                     self.body.reasons.insert(line, reasons);
                     self.complaints.extend(complaints);
+                }
+                if toml::from_str::<Proof>(text).is_ok_and(|proof| proof.stated) {
+                    self.body.stated.push(line);
                 }
                 self.body.pieces.push(Piece::Block(Box::new(block), line));
             }

@@ -154,6 +154,7 @@ pub(crate) fn page(
                     place,
                     is_opening,
                     reasons,
+                    is_stated: body.stated.contains(line),
                     references,
                     figures,
                 };

@@ -6,6 +6,7 @@ mod claims;
 mod complaint;
 mod crash_map;
 mod directory;
+mod fairness;
 mod figures;
 mod highlight;
 mod html;
@@ -16,6 +17,7 @@ mod page;
 mod paths;
 mod prediction;
 mod programs;
+mod proof;
 mod quotations;
 mod references;
 mod runs;
@@ -128,7 +130,7 @@ impl Site {
 
 /// Returns the errors in a page's blocks.
 fn blocks_of(page: &Page, body: &Body, references: &References<'_>) -> Vec<Complaint> {
-    let mut complaints = Vec::new();
+    let mut complaints = fairness::complaints(page, body, references.runs);
     for piece in &body.pieces {
         if let Piece::Block(block, line) = piece {
             let wrong = verify::block(block, references);

@@ -3,6 +3,7 @@ use std::{collections::BTreeMap, path::Path, sync::LazyLock};
 use super::*;
 
 mod catalogue;
+mod fairness;
 mod implement;
 mod manual;
 mod paths;

@@ -176,6 +176,7 @@ fn props_of(element: &Element) -> Option<BlockViewProps> {
         is_opening: element.has_attribute("data-opening"),
         is_player: element.has_attribute("data-player"),
         reasons: reasons.unwrap_or_default(),
+        is_stated: element.has_attribute("data-stated"),
         folds: element.has_attribute("data-folds"),
         as_it_came: element.inner_html().into(),
     })

@@ -4,7 +4,9 @@ use std::fmt::Write;
 
 use coordinator_core::simulate::simulate;
 use coordinator_learn::{
-    blocks::{Block, Break, Compare, Figure, Fix, Hunt, Predict, Prove, Write as WriteBlock},
+    blocks::{
+        Block, Break, Compare, Figure, Fix, Hunt, Predict, Prove, Write as WriteBlock, listed,
+    },
     judge, run,
 };
 
@@ -27,6 +29,8 @@ pub(super) struct Writer<'a, 'b> {
     pub(super) is_opening: bool,
     /// For a prediction, the HTML that says why each choice fails.
     pub(super) reasons: &'a [String],
+    /// For a proof, whether its claim is shown instead of a question.
+    pub(super) is_stated: bool,
     pub(super) references: &'a References<'a>,
     pub(super) figures: &'b mut Figures,
 }
@@ -83,12 +87,13 @@ impl Writer<'_, '_> {
         };
         let is_player = self.page.front.players && matches!(block, Block::Run(_));
         let player = if is_player { " data-player" } else { "" };
+        let stated = if self.is_stated { " data-stated" } else { "" };
         let reasons = match self.reasons {
             [] => String::new(),
             reasons => format!(r#" data-reasons="{}""#, json(&reasons)),
         };
         format!(
-            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{player}{reasons}>{body}</section>\n"
+            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{player}{stated}{reasons}>{body}</section>\n"
         )
     }
 
@@ -105,8 +110,26 @@ impl Writer<'_, '_> {
         format!("<details><summary>{summary}</summary>{body}</details>")
     }
 
-    /// Renders a figure with its caption and text description.
+    /// Renders the choices of a question in the same order as the live page, or nothing if it has none.
+    fn choices<'a>(&self, labels: impl Iterator<Item = &'a String>) -> String {
+        let labels: Vec<String> = labels.map(|label| self.text(label)).collect();
+        if labels.is_empty() {
+            return String::new();
+        }
+        let labels = listed(labels.iter().map(String::as_str)).into_iter();
+        format!(r#"<ul class="choices">{}</ul>"#, items(labels.map(|(label, _)| label.to_owned())))
+    }
+
+    /// Renders a figure with its caption, its text description and a link to Play.
     fn picture(&mut self, run: &str, at: Option<u32>, caption: Option<&str>) -> String {
+        let caption = caption.map_or_else(String::new, |caption| self.text(caption));
+        let address = escaped(&play(self.references, run));
+        let caption = format!(r#"{caption} <a class="to-run" href="{address}">Open in Play</a>"#);
+        self.drawing(run, at, &caption)
+    }
+
+    /// Renders a figure with its text description. `caption` is HTML.
+    fn drawing(&mut self, run: &str, at: Option<u32>, caption: &str) -> String {
         let Ok(trace) = self.references.runs.get(run) else { return String::new() };
         let trace = (*trace).clone().with_shop_names();
         let diagram = format!(
@@ -120,13 +143,9 @@ impl Writer<'_, '_> {
             }
             table => (table.unwrap_or_default() + &diagram, String::new()),
         };
-        let caption = caption.map_or_else(String::new, |caption| self.text(caption));
         let steps = items(figures::words(&trace).iter().map(|step| escaped(step)));
         let words = Self::details("Step-by-step description", &format!("<ol>{steps}</ol>"));
-        let address = escaped(&play(self.references, run));
-        format!(
-            "<figure>{picture}<figcaption>{caption} <a class=\"to-run\" href=\"{address}\">Open in Play</a></figcaption>{folded}{words}</figure>"
-        )
+        format!("<figure>{picture}<figcaption>{caption}</figcaption>{folded}{words}</figure>")
     }
 
     fn figure(&mut self, figure: &Figure) -> String {
@@ -142,12 +161,7 @@ impl Writer<'_, '_> {
 
     fn predict(&mut self, predict: &Predict) -> String {
         let Ok(trace) = self.references.runs.get(&predict.run) else { return String::new() };
-        let choices = items(predict.choices.iter().map(|choice| self.text(&choice.say)));
-        let choices = if choices.is_empty() {
-            choices
-        } else {
-            format!(r#"<ul class="choices">{choices}</ul>"#)
-        };
+        let choices = self.choices(predict.choices.iter().map(|choice| &choice.say));
         let right = if let Ok(Some(value)) = predict.number(&trace) {
             format!("<p><strong>{value}</strong></p>")
         } else {
@@ -196,14 +210,13 @@ impl Writer<'_, '_> {
 
     fn fix(&mut self, fix: &Fix) -> String {
         let goal = self.goal(&fix.goal, &fix.run);
-        let mut choices = String::new();
+        let choices = self.choices(fix.choices.iter().map(|choice| &choice.say));
         let mut answers = String::new();
         for choice in &fix.choices {
             let say = self.text(&choice.say);
             let (Ok(edited), Ok(judged)) = (fix.under(choice), fix.judge(choice)) else { continue };
             let digest = simulate(&edited.scenario).digest();
             let address = escaped(&format!("{TO_ROOT}{}", run::address(&edited.scenario, digest)));
-            let _ = write!(choices, "<li>{say}</li>");
             let word = if judged.is_solved() { "Yes" } else { "No" };
             let why = self.text(&choice.why);
             let _ = write!(
@@ -215,12 +228,10 @@ impl Writer<'_, '_> {
             fix.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let answers = Self::details("Show the answer", &format!("<ul>{answers}</ul>{after}"));
         let ask = self.paragraph("ask", &fix.ask);
-        let faults = self.picture(
-            &fix.run,
-            None,
-            Some("The run to fix. Each choice is tested against the same faults."),
-        );
-        format!(r#"{faults}{ask}{goal}<ul class="choices">{choices}</ul>{answers}"#)
+        // Play would name the fix, so this figure has no link.
+        let caption = "The run to fix. Each choice is tested against the same faults.";
+        let faults = self.drawing(&fix.run, None, caption);
+        format!("{faults}{ask}{goal}{choices}{answers}")
     }
 
     fn prove(&mut self, prove: &Prove) -> String {
@@ -238,27 +249,26 @@ impl Writer<'_, '_> {
         let finds = if prove.finds { "Yes." } else { "No." };
         let after =
             prove.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
+        let search = format!(
+            r#"<p><a class="button" href="{address}">Search every schedule in Check</a></p>"#
+        );
+        if self.is_stated {
+            return format!("<ul>{assumptions}</ul>{claim}{after}{search}");
+        }
         let answer = Self::details(
             "Show the answer",
-            &format!("<p><strong>{finds}</strong></p>{claim}{after}"),
+            &format!("<p><strong>{finds}</strong></p>{claim}{after}{search}"),
         );
-        format!(
-            r#"<ul>{assumptions}</ul><p class="ask">{question}</p><p><a class="button" href="{address}">Search every schedule in Check</a></p>{answer}"#
-        )
+        format!(r#"<ul>{assumptions}</ul><p class="ask">{question}</p>{answer}"#)
     }
 
     fn hunt(&mut self, hunt: &Hunt) -> String {
         let ask = self.paragraph("ask", &hunt.ask);
-        let mut suspects = String::new();
         let mut answers = String::new();
         for (suspect, letter) in hunt.suspects.iter().zip('A'..) {
             let Ok(scenario) = hunt.of(suspect) else { continue };
             let digest = simulate(&scenario).digest();
             let address = escaped(&format!("{TO_ROOT}{}", run::address(&scenario, digest)));
-            let _ = write!(
-                suspects,
-                r#"<li><a class="to-run" href="{address}">Implementation {letter}</a></li>"#
-            );
             let answer = match &suspect.solution {
                 None => "is correct.".to_owned(),
                 Some(solution) => {
@@ -269,12 +279,16 @@ impl Writer<'_, '_> {
                     )
                 }
             };
-            let _ = write!(answers, "<li>{letter} {answer}</li>");
+            // Play names an implementation's mistake, so its link is part of the answer.
+            let _ = write!(
+                answers,
+                r#"<li><a class="to-run" href="{address}">Implementation {letter}</a> {answer}</li>"#
+            );
         }
         let after =
             hunt.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let answers = Self::details("Show the answer", &format!("<ul>{answers}</ul>{after}"));
-        format!(r#"{ask}<ul class="suspects">{suspects}</ul>{answers}"#)
+        format!(r#"{ask}<p class="may">Running the implementations needs JavaScript.</p>{answers}"#)
     }
 
     /// Renders a `write` block: its checks, starter program and answers.

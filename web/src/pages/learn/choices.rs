@@ -1,20 +1,23 @@
-//! The radio buttons of a multiple-choice exercise.
+//! The radio buttons of a multiple-choice exercise, and the words of the button that submits an answer.
 
 use yew::prelude::*;
 
 use crate::widgets::rich_text::rich;
 
-/// Renders the choices of exercise `id`. Its question must have the id `<id>-ask`.
+/// The label of the only control that grades an answer.
+pub(super) const CHECK: &str = "Check my answer";
+
+/// Renders the choices of exercise `id`, each a label and its index. The question must have the id `<id>-ask`.
 pub(super) fn choices<'a>(
     id: &str,
-    labels: impl IntoIterator<Item = &'a str>,
+    labels: impl IntoIterator<Item = (&'a str, usize)>,
     chosen: Option<usize>,
     disabled: bool,
     on_choose: &Callback<usize>,
 ) -> Html {
     html! {
         <div role="radiogroup" aria-labelledby={format!("{id}-ask")}>
-            for (index, label) in labels.into_iter().enumerate() {
+            for (label, index) in labels {
                 <label key={index} class="choice">
                     <input type="radio" name={format!("{id}-choice")} {disabled} checked={chosen == Some(index)}
                         onchange={on_choose.reform(move |_| index)} />
@@ -23,4 +26,9 @@ pub(super) fn choices<'a>(
             }
         </div>
     }
+}
+
+/// Renders the alert for a form that was submitted empty. `request` is an imperative, such as "Choose an answer".
+pub(super) fn no_answer(request: &str) -> Html {
+    html! { <p role="alert">{ format!("{request} first, even if it is only a guess.") }</p> }
 }

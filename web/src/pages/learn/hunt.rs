@@ -79,7 +79,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
             if let Some(judged) = &judged {
                 { goal_card(judged) }
             }
-            <Player key={*chosen} {scenario} at={Some(0)} opens=false extra={Extra::Faults} {on_place} />
+            <Player key={*chosen} {scenario} at={Some(0)} explains={unmasked.contains(&chosen)} extra={Extra::Faults} {on_place} />
             <p role="status">{ format!("Bugs found: {} of {all}.", unmasked.len()) }</p>
             if done {
                 <div class="solved">

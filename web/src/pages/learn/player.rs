@@ -4,7 +4,7 @@ use std::{cell::RefCell, rc::Rc};
 
 use coordinator_core::{
     protocol::Convention,
-    scenario::{Link, Scenario},
+    scenario::{Draft, Link, Notes, Scenario},
 };
 use yew::prelude::*;
 
@@ -66,10 +66,11 @@ pub(super) struct PlayerProps {
     /// Whether playback starts automatically.
     #[prop_or_default]
     pub(super) play: bool,
-    /// Whether to show a link that opens the run in Play.
+    /// Whether the player also says why things happen. Until an exercise is solved, the remarks, the author's notes, the
+    /// conclusion and the link to Play would all give away its answer.
     #[prop_or(true)]
-    pub(super) opens: bool,
-    /// The actions that the conclusion offers. `None` hides it, because even its cause can give away the answer of an exercise.
+    pub(super) explains: bool,
+    /// The actions that the conclusion offers. `None` hides it.
     #[prop_or(Some(Offer::Nothing))]
     pub(super) conclusion: Option<Offer>,
     /// The ids of the allowed fault kinds and of vote changes. `None` allows everything.
@@ -105,8 +106,17 @@ fn use_exclusive_playback(root: &NodeRef, playing: bool, dispatch: &Dispatch) {
     });
 }
 
+/// Returns the run with which the player starts.
+fn first_run(props: &PlayerProps) -> Scenario {
+    if props.explains {
+        return props.scenario.clone();
+    }
+    let draft = Draft { notes: Notes::default(), ..props.scenario.draft() };
+    draft.build().unwrap_or_else(|_| props.scenario.clone())
+}
+
 fn initial_state(props: &PlayerProps) -> State {
-    let start = || Link { cursor: props.at, ..Link::new(props.scenario.clone()) };
+    let start = || Link { cursor: props.at, ..Link::new(first_run(props)) };
     let mut state = State::new(&props.resume.clone().unwrap_or_else(start));
     state.playing = props.play && !reduced_motion();
     if props.play && reduced_motion() {
@@ -141,13 +151,14 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
         })
     };
     use_remembered_details("coordinator-learn-details", state.view.panel, &dispatch);
+    let first = use_memo((), |()| first_run(props));
     let root = use_node_ref();
     use_exclusive_playback(&root, state.playing, &dispatch);
     let buttons = (
         cursor == 0,
         cursor == run.end(),
         state.history.can_undo(),
-        run.scenario() == &props.scenario,
+        run.scenario() == &*first,
         state.notice.is_some(),
         run.digest,
     );
@@ -157,7 +168,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     let (setter, focused) = (focus_home.setter(), root.clone());
     let onfocusin = move |_| setter.set(focused.clone());
     html! {
-        <div ref={root} class="player" role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
+        <div ref={root} class={classes!("player", (!props.explains).then_some("is-question"))} role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
             // Another level is a fix, which must not give away the answer of an exercise.
             if props.conclusion == Some(Offer::Fix) {
                 <Levels run={run.clone()} dispatch={dispatch.clone()} />
@@ -168,8 +179,8 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
             } else if props.extra == Some(Extra::Faults) {
                 { fault_row(&state, props.may.as_deref(), &dispatch) }
             }
-            { controls(&state, &props.scenario, props.opens, &dispatch) }
-            if let Some(offer) = props.conclusion.clone().filter(|_| state.shows_outcome()) {
+            { controls(&state, &first, props.explains, &dispatch) }
+            if let Some(offer) = props.conclusion.clone().filter(|_| props.explains && state.shows_outcome()) {
                 <Conclusion run={run.clone()} folded=true {offer} dispatch={dispatch.clone()} />
             }
             if state.details().diagram || state.past_of.is_some() {

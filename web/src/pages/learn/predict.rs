@@ -2,7 +2,7 @@
 
 use coordinator_core::{simulate::simulate, trace::Trace};
 use coordinator_learn::{
-    blocks::Predict,
+    blocks::{Predict, listed},
     progress::{Answer, Grade},
     run,
 };
@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::{
     block_view::broken,
-    choices::choices,
+    choices::{CHECK, choices, no_answer},
     player::{END, Extra, Player},
 };
 use crate::{
@@ -125,7 +125,7 @@ fn fields(
     let disabled = matches!(phase, Phase::Submitted(_) | Phase::Restored(_));
     let setter = value.setter();
     let set = Callback::from(move |text| setter.set(text));
-    let labels = predict.choices.iter().map(|choice| &*choice.say);
+    let labels = listed(predict.choices.iter().map(|choice| &*choice.say));
     let missing =
         if predict.answer.is_some() { "Enter a whole number" } else { "Choose an answer" };
     html! {
@@ -139,7 +139,7 @@ fn fields(
                 { choices(id, labels, value.parse().ok(), disabled, &set.reform(|index: usize| index.to_string())) }
             }
             if !disabled {
-                <button type="submit" class="primary">{ "Check my answer" }</button>
+                <button type="submit" class="primary">{ CHECK }</button>
             }
             <div role="status">
                 if let Phase::Missed(guess) = phase {
@@ -153,7 +153,7 @@ fn fields(
                 </p>
             }
             if phase == Phase::Invalid {
-                <p role="alert">{ format!("{missing} first, even if it is only a guess.") }</p>
+                { no_answer(missing) }
             }
         </>
     }

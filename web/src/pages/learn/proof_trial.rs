@@ -13,13 +13,16 @@ use super::{
     player::{Extra, Player},
 };
 
-/// Renders the query's run without its faults and notes, which could give the answer away.
+/// Renders the query's run without its faults, which could give the answer away.
 pub(super) fn trial(query: &Query) -> Html {
     let mut draft = query.scenario.draft();
     draft.interventions.clear();
+    // Notes refer to steps, which a run without its faults may lack.
     draft.notes = Notes::default();
     match draft.build() {
-        Ok(scenario) => html! { <Player {scenario} may={allowed(query)} extra={Extra::Faults} /> },
+        Ok(scenario) => {
+            html! { <Player {scenario} may={allowed(query)} extra={Extra::Faults} explains=false /> }
+        }
         Err(error) => broken(&error.to_string()),
     }
 }

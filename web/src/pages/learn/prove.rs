@@ -1,7 +1,8 @@
 //! An exercise in which the learner predicts the result of an exhaustive search, then runs it.
 //!
 //! Any verdict on a yes or a no reveals the answer, so a prediction is graded only by the search. Before that, the
-//! learner can look for a run by hand and change the prediction.
+//! learner can look for a run by hand and change the prediction. A claim that its page has already given away is stated
+//! instead, and the learner only runs the search.
 
 use coordinator_core::{
     explore::{Query, SearchSettings},
@@ -28,7 +29,10 @@ use crate::{
 };
 
 use super::{
-    block_view::broken, choices::choices, player::Player, proof_names::with_display_names,
+    block_view::broken,
+    choices::{CHECK, choices},
+    player::Player,
+    proof_names::with_display_names,
     proof_trial::trial,
 };
 
@@ -37,6 +41,8 @@ use super::{
 pub(super) struct ProveItProps {
     pub(super) prove: Prove,
     pub(super) id: AttrValue,
+    /// Whether the claim is shown instead of a question.
+    pub(super) is_stated: bool,
 }
 
 /// The predictions to choose from. The first one says that the search finds a run.
@@ -49,11 +55,13 @@ const fn is_correct(prove: &Prove, guess: usize) -> bool {
 /// Asks for a prediction, then searches every schedule.
 #[component]
 pub(super) fn ProveIt(props: &ProveItProps) -> Html {
-    let ProveItProps { prove, id } = props;
-    let guess = use_state_eq(|| {
-        progress::submitted(id)?.parse().ok().filter(|it: &usize| *it < PREDICTIONS.len())
+    let ProveItProps { prove, id, is_stated } = props;
+    let stated = is_stated.then_some(usize::from(!prove.finds));
+    let graded = use_state_eq(|| {
+        let saved = progress::submitted(id)?.parse::<usize>().ok()?;
+        (saved < PREDICTIONS.len() && stated.is_none_or(|stated| stated == saved)).then_some(saved)
     });
-    let graded = use_state_eq(|| *guess);
+    let guess = use_state_eq(|| graded.or(stated));
     let (attempt, home) = (use_state_eq(|| 0_u32), use_node_ref());
     let wants_trial = use_state_eq(|| false);
     use_focus_rescued(&home, (*attempt, *wants_trial));
@@ -66,12 +74,13 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     let setter = guess.setter();
     let choose = Callback::from(move |index| setter.set(Some(index)));
     let on_proved = {
-        let (ProveItProps { prove, id }, guess, graded) = (props.clone(), *guess, graded.setter());
-        Callback::from(move |()| {
-            let Some(guess) = guess else { return };
-            let grade = Grade::of(is_correct(&prove, guess));
-            progress::submit(&id, Answer { value: guess.to_string(), grade });
-            graded.set(Some(guess));
+        let ProveItProps { prove, id, .. } = props.clone();
+        let (guess, graded) = (guess.setter(), graded.setter());
+        Callback::from(move |checked: usize| {
+            let grade = Grade::of(is_correct(&prove, checked));
+            progress::submit(&id, Answer { value: checked.to_string(), grade });
+            guess.set(Some(checked));
+            graded.set(Some(checked));
         })
     };
     let retry = {
@@ -83,26 +92,31 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
         })
     };
     let setter = wants_trial.setter();
-    let on_try = (!*wants_trial && graded.is_none())
+    let on_try = (!*wants_trial && graded.is_none() && !is_stated)
         .then(|| Callback::from(move |_: MouseEvent| setter.set(true)));
     let query = settings.clone().of(scenario);
     let is_testing = *wants_trial && graded.is_none();
     html! {
         <div ref={home} tabindex="-1">
-            { question(id, &query) }
-            { choices(id, PREDICTIONS, *guess, graded.is_some(), &choose) }
+            { assumptions(&query) }
+            if *is_stated {
+                <p class="claim">{ rich(&prove.claim) }</p>
+            } else {
+                <p class="ask" id={format!("{id}-ask")}>{ Prove::question(&query) }</p>
+                { choices(id, PREDICTIONS.into_iter().zip(0..), *guess, graded.is_some(), &choose) }
+            }
             <div aria-live="polite">
                 if let Some(guess) = *graded {
-                    { conclusion(prove, guess, retry) }
+                    { conclusion(props, guess, retry) }
                 } else if is_testing {
                     <p class="unmet">
                         { "Look for such a run in the player below, using only the faults listed above. \
-                           Then keep or change your prediction, and run the search." }
+                           Then keep or change your prediction, and check it." }
                     </p>
                 }
             </div>
             <div>
-                <ProofSearch key={*attempt} block={props.clone()} {code} {settings} has_guess={guess.is_some()}
+                <ProofSearch key={*attempt} block={props.clone()} {code} {settings} guess={*guess}
                     is_graded={graded.is_some()} {on_proved} {on_try} />
             </div>
             if is_testing {
@@ -112,24 +126,28 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     }
 }
 
-fn question(id: &str, query: &Query) -> Html {
+fn assumptions(query: &Query) -> Html {
     html! {
-        <>
-            <dl class="assumptions">
-                for (label, value) in Prove::assumptions(query) {
-                    <div key={label}><dt>{ label }</dt><dd>{ value }</dd></div>
-                }
-            </dl>
-            <p class="ask" id={format!("{id}-ask")}>{ Prove::question(query) }</p>
-        </>
+        <dl class="assumptions">
+            for (label, value) in Prove::assumptions(query) {
+                <div key={label}><dt>{ label }</dt><dd>{ value }</dd></div>
+            }
+        </dl>
     }
 }
 
-fn conclusion(prove: &Prove, guess: usize, retry: Callback<MouseEvent>) -> Html {
+fn conclusion(props: &ProveItProps, guess: usize, retry: Callback<MouseEvent>) -> Html {
+    let ProveItProps { prove, is_stated, .. } = props;
     let is_correct = is_correct(prove, guess);
     html! {
         <div class={if is_correct { "solved" } else { "unmet" }}>
-            <p class="proof-conclusion"><strong>{ if is_correct { "Correct. " } else { "Not quite. " } }</strong>{ rich(&prove.claim) }</p>
+            <p class="proof-conclusion">
+                if *is_stated {
+                    <strong>{ "The search confirms the claim." }</strong>
+                } else {
+                    <strong>{ if is_correct { "Correct. " } else { "Not quite. " } }</strong>{ rich(&prove.claim) }
+                }
+            </p>
             if !is_correct {
                 <p>{ if prove.finds {
                     "One run is enough to refute your prediction, and the search finds one."
@@ -152,10 +170,10 @@ struct ProofSearchProps {
     block: ProveItProps,
     code: String,
     settings: SearchSettings,
-    has_guess: bool,
+    guess: Option<usize>,
     is_graded: bool,
-    /// Called when the search confirms the claim.
-    on_proved: Callback<()>,
+    /// Called when the search confirms the claim, with the prediction that was chosen when it started.
+    on_proved: Callback<usize>,
     /// Opens the player for a trial by hand, unless it is already open or too late.
     on_try: Option<Callback<MouseEvent>>,
 }
@@ -164,10 +182,10 @@ struct ProofSearchProps {
 #[component]
 fn ProofSearch(props: &ProofSearchProps) -> Html {
     let ProofSearchProps {
-        block: ProveItProps { prove, id },
+        block: ProveItProps { prove, id, is_stated },
         code,
         settings,
-        has_guess,
+        guess,
         is_graded,
         on_proved,
         on_try,
@@ -178,14 +196,18 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
     use_focus_rescued(&answer, core::mem::discriminant(stage));
     let expected = if prove.finds { SearchResult::Found } else { SearchResult::None };
     let proved = matches!(stage, Stage::Done(checked) if checked.report.result == expected);
-    use_effect_with(proved, move |proved| {
-        if *proved {
-            on_proved.emit(());
+    let submitted = use_state_eq(|| None);
+    use_effect_with(submitted.filter(|_| proved), move |checked| {
+        if let Some(checked) = checked {
+            on_proved.emit(*checked);
         }
     });
     let in_check = routes::check(&page::root(), &code, &prove.explicit_query());
     let (starter, stopper) = (search.clone(), search.clone());
-    let begin = Callback::from(move |_: MouseEvent| starter.start(code.clone(), settings.clone()));
+    let begin = Callback::from(move |_: MouseEvent| {
+        submitted.set(guess);
+        starter.start(code.clone(), settings.clone());
+    });
     let stop = Callback::from(move |_: MouseEvent| stopper.stop());
     html! {
         <div>
@@ -203,15 +225,17 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
                 if matches!(stage, Stage::Running(_)) {
                     <button type="button" onclick={stop}>{ "Stop" }</button>
                 } else if !proved {
-                    <button type="button" class={classes!((!is_graded).then_some("primary"))} disabled={!has_guess} onclick={begin}>
-                        { if is_graded { "Search again" } else { "Search every schedule" } }
+                    <button type="button" class={classes!((!is_graded).then_some("primary"))} disabled={guess.is_none()} onclick={begin}>
+                        { if is_graded { "Search again" } else if is_stated { "Search every schedule" } else { CHECK } }
                     </button>
                 }
                 if let Some(onclick) = on_try {
                     <button type="button" {onclick}>{ "Try it by hand" }</button>
                 }
-                if has_guess {
+                if is_graded || is_stated {
                     <a href={in_check}>{ "Open in Check" }</a>
+                } else if guess.is_some() {
+                    <span class="may">{ "The checker searches every schedule." }</span>
                 } else {
                     <span class="may">{ "Make a prediction first." }</span>
                 }

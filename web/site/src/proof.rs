@@ -1,0 +1,24 @@
+//! The `prove` block as authors write it.
+
+use coordinator_learn::blocks::Prove;
+use serde::Deserialize;
+
+/// A [`Prove`] that can be stated instead of asked, which the released type has no field for.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Proof {
+    run: String,
+    query: String,
+    finds: bool,
+    claim: String,
+    after: Option<String>,
+    /// Whether the claim is shown instead of a question, because the page has already given the answer.
+    #[serde(default)]
+    pub(crate) stated: bool,
+}
+
+impl From<Proof> for Prove {
+    fn from(Proof { run, query, finds, claim, after, .. }: Proof) -> Self {
+        Self { run, query, finds, claim, after }
+    }
+}
