@@ -174,9 +174,10 @@ fn a_read_is_numbered_after_the_write_whose_value_it_returns() {
             let Some(writer) = read.read_from.and_then(|id| facts.history.transaction(id)) else {
                 continue;
             };
-            let mut writes = writer.statements.iter().filter(|own| own.verb == Verb::Write);
-            let write =
-                writes.find(|write| write.key == read.key).and_then(|write| facts.number(write));
+            let mut all_writes = writer.statements.iter().filter(|own| own.verb == Verb::Write);
+            let write = all_writes
+                .find(|write| write.key == read.key)
+                .and_then(|write| facts.number(write));
             assert!(write.is_some() && write < facts.number(read), "{:?}", run.scenario());
         }
     }
