@@ -130,7 +130,7 @@ impl Site {
 
 /// Returns the errors in a page's blocks.
 fn blocks_of(page: &Page, body: &Body, references: &References<'_>) -> Vec<Complaint> {
-    let mut complaints = fairness::complaints(page, body, references.runs);
+    let mut complaints = Vec::new();
     for piece in &body.pieces {
         if let Piece::Block(block, line) = piece {
             let wrong = verify::block(block, references);
@@ -143,6 +143,7 @@ fn blocks_of(page: &Page, body: &Body, references: &References<'_>) -> Vec<Compl
             });
         }
     }
+    complaints.extend(fairness::complaints(page, body, references.runs));
     complaints
 }
 
