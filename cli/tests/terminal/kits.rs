@@ -4,6 +4,7 @@
 #![cfg(test)] // Lets Clippy accept `unwrap` in helpers.
 
 mod answers;
+mod collections;
 mod compiled;
 mod go;
 mod live;

@@ -67,7 +67,11 @@ export class Process {
   /** Handles a timer. @param {string} timer @param {boolean} again The value that was passed to `arm`. */
   onTimeout(timer, again) {}
 
-  /** Returns the processes whose messages a timer waits for. Required if there are timers. @param {string} timer @returns {Names} */
+  /**
+   * Returns the processes whose messages a timer waits for. Required if there are timers. It is called for every timer
+   * after each handler, but an error counts only if that timer is running.
+   * @param {string} timer @returns {Names}
+   */
   awaits(timer) { return []; }
 
   /** Sends a message to one process, or to each of several. @param {Names} dest @param {string} type @param {Fields} [fields] */
@@ -693,11 +697,23 @@ function hiddenProperties(process) {
   return hidden;
 }
 
-/** @param {Process} process @param {string} timer */
-function awaited(process, timer) {
-  const names = process.awaits(timer);
-  if (!names) throw new TypeError(`awaits('${timer}') returned ${names}; return an array of process names, which may be empty`);
-  return listNames(names);
+/**
+ * Returns the names from `awaits`, or else its error. Only Coordinator knows whether the timer is running.
+ * @param {typeof Process} Role @param {Process} process @param {string} timer
+ */
+function awaited(Role, process, timer) {
+  try {
+    const names = process.awaits(timer);
+    if (!names) throw new TypeError(`awaits('${timer}') returned ${names}; return an array of process names, which may be empty`);
+    const listed = listNames(names);
+    const cast = Object.values(call.request.nodes).flat();
+    for (const name of listed) {
+      if (!cast.includes(name)) throw new TypeError(`awaits('${timer}') returned ${JSON.stringify(name)}, which is not the name of a process`);
+    }
+    return listed;
+  } catch (error) {
+    return { error: String(error), line: lineOf(error) ?? lineOfMethod(Role, process.awaits) };
+  }
 }
 
 /**
@@ -732,7 +748,7 @@ function handle(usage, statics) {
     const hidden = hiddenProperties(process);
     handler.apply(process, parameters);
     const { length } = call.effects;
-    const awaits = Object.fromEntries(Object.keys(Role.timers).map((timer) => [timer, awaited(process, timer)]));
+    const awaits = Object.fromEntries(Object.keys(Role.timers).map((timer) => [timer, awaited(Role, process, timer)]));
     if (call.effects.length > length) {
       return { id, error: 'awaits must only return process names; move this effect to a handler', line: call.effects[length].line };
     }

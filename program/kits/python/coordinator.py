@@ -12,9 +12,11 @@ import linecache
 import os
 import re
 import sys
+from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Iterable, Mapping
+from enum import Enum, Flag
 from functools import cached_property
-from types import FrameType, FunctionType, GeneratorType
+from types import CodeType, FrameType, FunctionType, GeneratorType, MemberDescriptorType, SimpleNamespace
 from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
 
 __all__ = ["Body", "Process", "serve"]
@@ -90,8 +92,8 @@ class _Given(Generic[_T]):
 class Process:
     """A role. Every instance attribute is state, which is saved after a handler and lost in a crash.
 
-    Attributes may hold None, bool, int, str, list, tuple, set, frozenset and dict. The order of a
-    dict is preserved, and so is an object that several attributes share.
+    Attributes may hold None, bool, int, str, bytes, the standard collections, enums, dataclasses and
+    other plain objects. The order of a dict is preserved, and so is an object that several attributes share.
     """
 
     __slots__ = ("__dict__", "_call")
@@ -134,7 +136,10 @@ class Process:
         """Handles a timer. `again` is the value that was passed to `arm`."""
 
     def awaits(self, timer: str) -> Iterable[str]:
-        """Returns the processes whose messages `timer` waits for. Required if there are timers."""
+        """Returns the processes whose messages `timer` waits for. Required if there are timers.
+
+        It is called for every timer after each handler, but an error counts only if `timer` is running.
+        """
         raise NotImplementedError
 
     def send(self, dest: str | Iterable[str], /, type: str, **fields: Any) -> None:
@@ -200,11 +205,132 @@ def _order(encoded: Any) -> tuple[int, str]:
     return (encoded, "") if isinstance(encoded, int) else (0, json.dumps(encoded, sort_keys=True))
 
 
+def _state_name(state: Any) -> Any:
+    """Returns the declared name of a state, which may be a member of an enum."""
+    if not isinstance(state, Enum):
+        return state
+    return state.value if isinstance(state, str) else state.name
+
+
+def _is_frozen(value: Any) -> bool:
+    """Returns whether a container cannot change, so that an equal copy can stand for it."""
+    options = getattr(type(value), "__dataclass_params__", None)
+    return isinstance(value, (tuple, frozenset)) or bool(options and options.frozen and options.eq)
+
+
+def _may_tie(value: Any, depth: int = _MAX_DEPTH) -> bool:
+    """Returns whether `min`, `max` or `sorted` may rank `value` the same as a different value."""
+    if isinstance(value, (list, tuple, deque)):
+        return depth > 0 and any(_may_tie(item, depth - 1) for item in value)
+    owners = type(value).__mro__ if _definitions.is_plain(type(value)) else ()
+    return any(vars(owner).keys() & {"__lt__", "__gt__"} for owner in owners[:-1])
+
+
+def _slots(kind: type) -> dict[str, MemberDescriptorType]:
+    owners = [owner for owner in reversed(kind.__mro__) if "__slots__" in vars(owner)]
+    members = (member for owner in owners for member in vars(owner).items())
+    return {name: member for name, member in members if isinstance(member, MemberDescriptorType)}
+
+
+def _instance(kind: Any, content: Any) -> Any:
+    """Restores an enum member, a named tuple or an object, without running its constructor again."""
+    if issubclass(kind, Enum):
+        return kind(content) if issubclass(kind, Flag) else kind[content]
+    if issubclass(kind, tuple):
+        return tuple.__new__(kind, content)
+    instance = kind.__new__(kind)
+    slots = _slots(kind)
+    for name, value in content.items():
+        if name in slots:
+            slots[name].__set__(instance, value)
+        else:
+            vars(instance)[name] = value
+    return instance
+
+
+class _Definitions:
+    """Names the classes, functions and constants that a value refers to, so that another interpreter finds them."""
+
+    def __init__(self) -> None:
+        self.module: dict[str, Any] = {}
+        self.by_name: dict[str, Any] = {}
+        self.names: dict[int, str] = {}
+
+    def collect(self, classes: list[type], main: FrameType) -> None:
+        self.module = main.f_globals
+        for kind in (bool, int, str, bytes, bytearray, list, tuple, set, frozenset, dict):
+            self.add(f"builtins.{kind.__name__}" if kind.__name__ in self.module else kind.__name__, kind)
+        for name, value in [*self.module.items(), *((f"role {cls.__name__}", cls) for cls in classes)]:
+            self.add(name, value)
+        self.add_code(main.f_code)
+
+    def add(self, name: str, value: Any) -> None:
+        value = value.__func__ if isinstance(value, (staticmethod, classmethod)) else value
+        if id(value) in self.names or not (isinstance(value, (type, FunctionType)) or self.is_constant(value)):
+            return
+        self.by_name[name] = value
+        self.names[id(value)] = name
+        if isinstance(value, FunctionType) and value.__globals__ is self.module:
+            self.add_code(value.__code__)
+        if isinstance(value, type) and (self.is_own(value) or issubclass(value, Process)):
+            for member, item in vars(value).items():
+                self.add(f"{name}.{member}", item)
+
+    def add_code(self, code: CodeType) -> None:
+        for inner in code.co_consts:
+            if isinstance(inner, CodeType) and id(inner) not in self.names:
+                name = self.names[id(inner)] = f"{inner.co_name} #{len(self.names)}"
+                self.by_name[name] = inner
+                self.add_code(inner)
+
+    def is_own(self, kind: type) -> bool:
+        return kind.__module__ == str(self.module.get("__name__")) != "builtins"
+
+    def is_plain(self, kind: Any) -> bool:
+        """Returns whether an instance of a class consists only of its attributes."""
+        if self.is_own(kind) or hasattr(kind, "__dataclass_fields__"):
+            return kind.__new__ is object.__new__ and not issubclass(kind, Process)
+        return kind is SimpleNamespace
+
+    def is_constant(self, value: Any) -> bool:
+        """Returns whether `value` is a record that can never change, and that a program may compare with `is`."""
+        if type(value) in (tuple, frozenset) or not _is_frozen(value):
+            return False
+        try:
+            hash(value)
+        except TypeError:
+            return False
+        return True
+
+    def name(self, value: Any) -> str | None:
+        """Returns the name of a class or function, or None if it cannot be found again."""
+        if id(value) in self.names:
+            return self.names[id(value)]
+        if isinstance(value, FunctionType) and value.__globals__ is self.module:
+            captures = value.__closure__ or value.__defaults__ or value.__kwdefaults__ or vars(value)
+            return None if captures else self.names.get(id(value.__code__))
+        module, name = getattr(value, "__module__", ""), getattr(value, "__qualname__", "")
+        return f"{module}:{name}" if getattr(sys.modules.get(module), name, None) is value else None
+
+    def find(self, name: str) -> Any:
+        if name not in self.by_name:
+            module, _, member = name.partition(":")
+            return getattr(__import__(module, fromlist=[member]), member)
+        value = self.by_name[name]
+        return FunctionType(value, self.module) if isinstance(value, CodeType) else value
+
+
+_definitions = _Definitions()
+_BUILT_IN = (list, tuple, set, frozenset, dict)
+_COLLECTIONS = (bytearray, deque, defaultdict, Counter, OrderedDict)
+
+
 class _Encoder:
-    """Copies values into JSON. Types must match exactly, since a subclass could not be restored."""
+    """Copies values into JSON. A subclass of a collection is rejected, since it could not be restored."""
 
     def __init__(self, where: str) -> None:
         self.where = where
+        self.open_sets = 0
 
     def encode(self, value: Any, depth: int = 1, level: int = 0) -> Any:
         """`depth` counts the JSON values around `value`, and `level` the containers in its variable."""
@@ -219,39 +345,100 @@ class _Encoder:
             if value not in _INTEGERS:
                 raise OverflowError(f"{self.where} holds an integer of over 64 bits; use a smaller one")
             return value
-        if kind not in (list, tuple, set, frozenset, dict):
-            raise TypeError(
-                f"{self.where} holds a value of type {kind.__name__}, which cannot be saved; "
-                "use None, bool, int, str, list, tuple, set or dict"
-            )
-        return self.container(value, depth, level)
+        if kind in _BUILT_IN or kind in _COLLECTIONS or _definitions.is_plain(kind):
+            return self.container(value, depth, level)
+        if isinstance(value, tuple) and hasattr(kind, "_fields"):
+            return self.container(value, depth, level)
+        if isinstance(value, Enum):
+            self.deeper(depth, 1)
+            return {self.class_tag(kind): value.value if isinstance(value, Flag) else value.name}
+        if kind is bytes:
+            self.deeper(depth, 1)
+            return {"$bytes": value.hex()}
+        if kind is range:
+            return {"$range": self.items((value.start, value.stop, value.step), self.deeper(depth, 2), level)}
+        raise self.rejection(
+            f"a value of type {kind.__name__}",
+            "use None, bool, int, str, bytes, a standard collection, an enum or a dataclass",
+        )
+
+    def rejection(self, found: str, remedy: str) -> TypeError:
+        return TypeError(f"{self.where} holds {found}, which cannot be saved; {remedy}")
+
+    def class_tag(self, kind: type) -> str:
+        if name := _definitions.name(kind):
+            return f"$class {name}"
+        raise self.rejection(f"a value of the local class {kind.__name__}", "define the class at the top level")
+
+    def items(self, values: Iterable[Any], depth: int, level: int) -> list[Any]:
+        return [self.encode(item, depth, level + 1) for item in values]
 
     def container(self, value: Any, depth: int, level: int) -> Any:
         kind = type(value)
         if kind is dict:
             return self.mapping(value, depth, level)
+        if kind not in _BUILT_IN:
+            if _definitions.is_plain(kind):
+                return self.instance(value, self.deeper(depth, 1))
+            return self.collection(value, self.deeper(depth, 1), level)
         depth = self.deeper(depth, 1 if kind is list else 3 if kind is frozenset else 2)
-        items = [self.encode(item, depth, level + 1) for item in value]
         if kind in (list, tuple):
+            items = self.items(value, depth, level)
             return items if kind is list else {"$tuple": items}
-        members: dict[str, Any] = {"$set": sorted(items, key=_order)}
+        self.open_sets += 1
+        members: dict[str, Any] = {"$set": sorted(self.items(value, depth, level), key=_order)}
+        self.open_sets -= 1
         return members if kind is set else {"$frozen": members}
+
+    def collection(self, value: Any, depth: int, level: int) -> Any:
+        """Encodes a named tuple or one of `_COLLECTIONS`."""
+        kind = type(value)
+        if getattr(value, "__dict__", None):
+            raise self.rejection(f"a {kind.__name__} with attributes of its own", "move them to self")
+        if kind is bytearray:
+            return {"$bytearray": self.items(value, self.deeper(depth, 1), level)}
+        if kind is deque:
+            tag = "$deque" if value.maxlen is None else f"$deque {value.maxlen}"
+            return {tag: self.items(value, self.deeper(depth, 1), level)}
+        if kind is Counter:
+            return {"$Counter": self.mapping(value, depth, level)}
+        # The remaining values are never sorted if `==` or a method of the program may observe their order.
+        if kind is OrderedDict:
+            return {"$OrderedDict": self.mapping(value, depth, _MAX_DEPTH)}
+        if kind is not defaultdict:
+            return {self.class_tag(kind): self.items(value, self.deeper(depth, 1), _MAX_DEPTH)}
+        if value.default_factory is None:
+            return {"$defaultdict": self.mapping(value, depth, level)}
+        if factory := _definitions.name(value.default_factory):
+            return {f"$defaultdict {factory}": self.mapping(value, depth, level)}
+        raise self.rejection(
+            "the factory of a defaultdict",
+            "use a class, a top-level function, or a lambda that uses neither self nor a local variable",
+        )
+
+    def instance(self, value: Any, depth: int) -> Any:
+        kind = type(value)
+        # Coordinator removes equal members from a set, but these would be distinct.
+        if self.open_sets and not _is_frozen(value):
+            raise self.rejection(f"a set of {kind.__name__} objects", "use a list, or @dataclass(frozen=True)")
+        slots = {name: getattr(value, name) for name in _slots(kind) if hasattr(value, name)}
+        return {self.class_tag(kind): self.mapping({**slots, **getattr(value, "__dict__", {})}, depth, _MAX_DEPTH)}
 
     def mapping(self, value: dict[Any, Any], depth: int, level: int) -> Any:
         # Coordinator sorts the keys of a JSON object, so any other order needs a list of pairs.
         if not value and depth < _MAX_DEPTH:
             return {}
         is_plain = all(type(key) is str and key[:1] != "$" and (key.isascii() or self.encode(key)) for key in value)
-        if is_plain and (len(value) == 1 or list(value) == sorted(value) or self.may_sort(level)):
+        if is_plain and (len(value) == 1 or list(value) == sorted(value) or self.may_sort(value, level)):
             depth = self.deeper(depth, 1)
             return {key: self.encode(item, depth, level + 1) for key, item in value.items()}
         depth = self.deeper(depth, 3)
         pairs = [[self.encode(key, depth), self.encode(item, depth, level + 1)] for key, item in value.items()]
-        if len(pairs) > 1 and self.may_sort(level):
+        if len(pairs) > 1 and self.may_sort(value, level):
             pairs.sort(key=lambda pair: _order(pair[0]))
         return {"$map": pairs}
 
-    def may_sort(self, level: int) -> bool:
+    def may_sort(self, value: dict[Any, Any], level: int) -> bool:
         return False
 
     def deeper(self, depth: int, steps: int) -> int:
@@ -260,11 +447,25 @@ class _Encoder:
         return depth + steps
 
 
-class _StateEncoder(_Encoder):
+class _AttributeEncoder(_Encoder):
+    """Also rejects an object that must stay identical to a global or class attribute, but would become a copy."""
+
+    def __init__(self, program: _Program, where: str = "") -> None:
+        super().__init__(where)
+        self.program = program
+
+    def container(self, value: Any, depth: int, level: int) -> Any:
+        if untracked := self.program.statics.untracked.get(id(value)):
+            found = f"the {type(value).__name__} that it shares with {untracked[0]}"
+            raise self.rejection(found, "copy it, or create it in on_boot")
+        return super().container(value, depth, level)
+
+
+class _StateEncoder(_AttributeEncoder):
     """Also labels shared objects, and sorts a dict if the program cannot observe its order."""
 
     def __init__(self, program: _Program) -> None:
-        self.program = program
+        super().__init__(program)
         self.name = ""
         self.seen: set[int] = set()
         self.shared: dict[int, str] = {}
@@ -286,22 +487,44 @@ class _StateEncoder(_Encoder):
         static = self.program.statics.by_id.get(key)
         if static:
             self.program.statics.aliased.add(static.name)
-            return {_SHARED + static.label: _Encoder(self.where).container(value, depth + 1, level)}
+            encoder = _AttributeEncoder(self.program, self.where)
+            return {_SHARED + static.label: encoder.container(value, depth + 1, level)}
+        if constant := _definitions.names.get(key):
+            return {f"$constant {constant}": _Encoder(self.where).container(value, depth + 1, level)}
         if self.is_labelling:
             if key in self.shared:
                 return {_SHARED + self.shared[key]: super().container(value, depth + 1, _MAX_DEPTH)}
-        elif type(value) not in (tuple, frozenset):
+        elif not _is_frozen(value):
             if key in self.seen:
                 return self.shared.setdefault(key, f"#{len(self.shared) + 1}")
             self.seen.add(key)
         return super().container(value, depth, level)
 
-    def may_sort(self, level: int) -> bool:
-        return self.name.isidentifier() and level < self.program.usage.unordered_levels(self.name)
+    def may_sort(self, value: dict[Any, Any], level: int) -> bool:
+        is_unordered = self.name.isidentifier() and level < self.program.usage.unordered_levels(self.name)
+        return is_unordered and not any(map(_may_tie, value.items()))
 
 
 _SHARED = "$shared "
-_TAGS: dict[str, Callable[[Any], Any]] = {"$set": set, "$frozen": frozenset, "$tuple": tuple, "$map": dict}
+_TAGS: dict[str, Callable[[Any], Any]] = {
+    "$set": set,
+    "$frozen": frozenset,
+    "$tuple": tuple,
+    "$map": dict,
+    "$bytes": bytes.fromhex,
+    "$bytearray": bytearray,
+    "$range": lambda bounds: range(*bounds),
+    "$deque": deque,
+    "$Counter": Counter,
+    "$OrderedDict": OrderedDict,
+    "$defaultdict": lambda items: defaultdict(None, items),
+}
+_TAGS_WITH_ARGUMENT: dict[str, Callable[[str, Any], Any]] = {
+    "$deque": lambda maxlen, items: deque(items, int(maxlen)),
+    "$defaultdict": lambda factory, items: defaultdict(_definitions.find(factory), items),
+    "$class": lambda name, content: _instance(_definitions.find(name), content),
+    "$constant": lambda name, _: _definitions.find(name),
+}
 _format = json.JSONEncoder(separators=(",", ":"), default=repr).encode
 
 
@@ -329,6 +552,7 @@ class _Statics:
 
     def __init__(self, classes: list[type], module: Mapping[str, Any]) -> None:
         self.by_id: dict[int, _Static] = {}
+        self.untracked: dict[int, tuple[str, Any]] = {}
         self.classes = [(cls, vars(cls), dict(vars(cls))) for cls in classes]
         self.aliased: set[str] = set()
         self.reported: set[str] = set()
@@ -347,9 +571,12 @@ class _Statics:
     def add(self, label: str, name: str, value: Any) -> None:
         if id(value) in self.by_id:
             return
-        # A subclass, such as a defaultdict, cannot be saved, so it is left to the determinism check.
         if type(value) in (list, set, dict):
             self.by_id[id(value)] = _Static(label, name, value, value.copy())
+        elif type(value) in _COLLECTIONS or _definitions.is_plain(type(value)):
+            # Even a lookup changes a defaultdict, so changes to these are left to the determinism check.
+            if not _definitions.is_constant(value):
+                self.untracked[id(value)] = (label, value)
         if isinstance(value, (list, tuple, dict)):
             for index, (key, item) in enumerate(value.items() if isinstance(value, dict) else enumerate(value)):
                 self.add(f"{label}[{key if isinstance(key, (str, int)) else index!r}]", name, item)
@@ -592,6 +819,7 @@ class _Program:
         self.main = main.f_code.co_filename
         classes = [cls for role in roles.values() for cls in role.__mro__ if cls not in (Process, object)]
         classes = list(dict.fromkeys(classes))
+        _definitions.collect(classes, main)
         self.statics = _Statics(classes, main.f_globals)
         methods = [it for cls in classes for it in vars(cls).values() if isinstance(it, FunctionType)]
         files = dict.fromkeys([self.main, *(method.__code__.co_filename for method in methods)])
@@ -610,6 +838,9 @@ class _Program:
             ((tag, content),) = fields.items()
             if tag in _TAGS:
                 return _TAGS[tag](content)
+            kind, _, argument = tag.partition(" ")
+            if kind in _TAGS_WITH_ARGUMENT:
+                return _TAGS_WITH_ARGUMENT[kind](argument, content)
             if tag.startswith(_SHARED):
                 static = self.statics.by_label.get(tag.removeprefix(_SHARED))
                 if not static:
@@ -640,7 +871,7 @@ class _Program:
             if hasattr(result, "__await__") or isinstance(result, GeneratorType):
                 raise TypeError(f"{name} is async or a generator; make it a plain method, and wait in a state instead")
             effects = len(call.effects)
-            awaits = {timer: _awaited(process, timer) for timer in role.timers}
+            awaits = {timer: self.awaited(process, timer) for timer in role.timers}
             if len(call.effects) > effects:
                 reply["line"] = call.effects[effects].get("line")
                 raise TypeError("awaits must only return process names; move this effect to a handler")
@@ -649,19 +880,34 @@ class _Program:
             if not is_clean:
                 changes = self.statics.changes(self.usage, f"{role.__name__}.{name} (line {reply.get('line', '?')})")
                 state = _StateEncoder(self).variables({**vars(process), **changes})
-            return {**reply, "is": state["state"], "state": state, "awaits": awaits, "do": call.effects}
+            current = _state_name(process.state) if isinstance(process.state, Enum) else state["state"]
+            return {**reply, "is": current, "state": state, "awaits": awaits, "do": call.effects}
         except (Exception, SystemExit) as error:
-            trace = error.__traceback__
-            while trace:
-                if trace.tb_frame.f_code.co_filename == self.main:
-                    reply["line"] = trace.tb_lineno
-                trace = trace.tb_next
-            return {**reply, "error": f"{type(error).__name__}: {error}".removesuffix(": ")}
+            return {**reply, **self.failure(error)}
         finally:
             self.shared.clear()
             self.statics.aliased.clear()
             if not is_clean:
                 self.statics.reset()
+
+    def failure(self, error: BaseException) -> dict[str, Any]:
+        """Describes an exception, with the innermost line of the main file if there is one."""
+        failure: dict[str, Any] = {"error": f"{type(error).__name__}: {error}".removesuffix(": ")}
+        trace = error.__traceback__
+        while trace:
+            if trace.tb_frame.f_code.co_filename == self.main:
+                failure["line"] = trace.tb_lineno
+            trace = trace.tb_next
+        return failure
+
+    def awaited(self, process: Process, timer: str) -> list[str] | dict[str, Any]:
+        """Returns the names from `awaits`, or else its error. Only Coordinator knows whether the timer is running."""
+        try:
+            return _awaited(process, timer)
+        except Exception as error:
+            code = getattr(process.awaits, "__code__", None)
+            definition = {"line": code.co_firstlineno} if code and code.co_filename == self.main else {}
+            return {**definition, **self.failure(error)}
 
     def calls(self, handler: Callable[..., object], arguments: tuple[Any, ...]) -> list[str]:
         """Runs a handler, and returns the names of the program's functions in the order of their calls."""
@@ -711,7 +957,11 @@ def _awaited(process: Process, timer: str) -> list[str]:
     names = process.awaits(timer)
     if names is None:
         raise TypeError(f"awaits({timer!r}) returned None; return a list of process names, which may be empty")
-    return process._call.names(names)
+    listed = process._call.names(names)
+    for name in listed:
+        if not any(name in group for group in process._call.request["nodes"].values()):
+            raise ValueError(f"awaits({timer!r}) returned {name!r}, which is not the name of a process")
+    return listed
 
 
 def _declare(classes: Iterable[type[Process]]) -> tuple[dict[str, type[Process]], dict[str, int]]:
@@ -764,7 +1014,7 @@ def serve(
     """
     roles, timers = _declare(classes)
     program = _Program(roles, sys._getframe(1))
-    states = {role: dict(cls.states) for role, cls in roles.items()}
+    states = {role: {_state_name(state): cls.states[state] for state in cls.states} for role, cls in roles.items()}
     greeting = {"wire": 1, "name": name, "judge": judge, "roles": states, "timers": timers}
     greeting.update(messages=dict(messages or {}), records=dict(records or {}))
     greeting.update(log="ignores-repeats" if ignores_repeats else "full", **({} if host else _source(program.main)))

@@ -46,7 +46,8 @@ def serve(role, **declarations):
             process.on_message(event["src"], event["body"])
         process.awaits("t")
 "#,
-    program: r#"from coordinator import Process, serve
+    program: r#"from collections import Counter, OrderedDict, defaultdict, deque
+from coordinator import Process, serve
 GLOBAL = []
 class Participant(Process):
     states = {"A": "undecided"}
@@ -90,6 +91,10 @@ serve(Participant, name="Generated", judge="commit")
         "@D[len(@L) % 3] = 0",
         "@d = @D",
         "@d = dict(@D)",
+        "@d = Counter(@D)",
+        "@d = OrderedDict(@D)",
+        "@d = defaultdict(int, @D)",
+        "@l = deque(@L, 3)",
         "self.nest['x'] = @D",
         "@L.append(k)",
         "@l = @L",
