@@ -34,13 +34,16 @@ pub struct Node {
     /// The state after the last valid reply, if there was one.
     state: Option<Arc<State>>,
     halt: Option<Halt>,
+    /// A bit for each timer that is running once the pending effects have happened, or none after a halt. The world's
+    /// timers and pending effects determine it, so it adds no states to a search.
+    timers: u64,
     /// The source line of the last handler, which is only displayed.
     line: Option<u32>,
 }
 
 impl PartialEq for Node {
     fn eq(&self, other: &Self) -> bool {
-        (&self.state, &self.halt) == (&other.state, &other.halt)
+        (&self.state, &self.halt, self.timers) == (&other.state, &other.halt, other.timers)
     }
 }
 
@@ -48,7 +51,7 @@ impl Eq for Node {}
 
 impl Hash for Node {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        (&self.state, &self.halt).hash(state);
+        (&self.state, &self.halt, self.timers).hash(state);
     }
 }
 
@@ -72,7 +75,7 @@ impl protocol::Machine for External {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Node {
         let request =
             wire::boot_request(&cx.external().declarations, cx.setup, cx.me, &cx.given(log));
-        let mut node = Node { state: None, halt: None, line: None };
+        let mut node = Node { state: None, halt: None, timers: 0, line: None };
         match cx.exchange(&request, 0) {
             reply if !log.is_empty() => node.apply(reply, out),
             // Nothing may happen before the transaction starts, so the failure is reported then.
@@ -98,7 +101,11 @@ impl protocol::Machine for External {
         };
         let declarations = &cx.external().declarations;
         let request = wire::step_request(declarations, cx.setup, cx.me, &state.json, &input);
-        let attempt = if let Input::Timeout(timer) = input { timer.attempt } else { 0 };
+        let mut attempt = 0;
+        if let Input::Timeout(timer) = input {
+            attempt = timer.attempt;
+            node.timers &= !bit(timer.kind);
+        }
         node.apply(cx.exchange(&request, attempt), out);
     }
 
@@ -145,8 +152,8 @@ impl Protocol for External {
 
 impl Node {
     fn apply(&mut self, reply: Result<Reply, Halt>, out: &mut Out) {
-        match reply {
-            Ok(Reply { state, effects, entry_notes, line }) => {
+        match reply.and_then(|reply| self.follow_timers(reply)) {
+            Ok(Reply { state, effects, entry_notes, line, .. }) => {
                 out.effects_mut().extend(effects);
                 if self.state.as_ref().is_none_or(|it| it.status.state != state.status.state) {
                     out.effects_mut().extend(entry_notes.into_iter().map(Effect::Note));
@@ -155,8 +162,25 @@ impl Node {
             }
             Err(halt) => {
                 (self.halt, self.line) = (Some(halt), None);
+                self.timers = 0;
                 self.report_failure(out);
             }
+        }
+    }
+
+    /// Notes the timers that a reply starts and stops, and fails if `awaits` has failed for one that is left running.
+    fn follow_timers(&mut self, reply: Reply) -> Result<Reply, Halt> {
+        for effect in &reply.effects {
+            match effect {
+                Effect::Arm(timer) => self.timers |= bit(timer.kind),
+                Effect::Disarm(kind) => self.timers &= !bit(*kind),
+                _ => {}
+            }
+        }
+
+        match reply.awaits_failures.iter().find(|(kind, _)| self.timers & bit(*kind) != 0) {
+            Some((_, failure)) => Err(Halt::Broken(Arc::new(failure.clone()))),
+            None => Ok(reply),
         }
     }
 
@@ -166,6 +190,11 @@ impl Node {
             out.note(Note::Broken { line, column: 0, why: "The program reported an error." });
         }
     }
+}
+
+/// Returns the bit of a timer. A greeting declares at most 64.
+const fn bit(timer: u8) -> u64 {
+    1 << timer
 }
 
 impl<'a> protocol::Context<'a, External> {

@@ -183,6 +183,7 @@ impl Probe {
                 &session.reply(&serde_json::to_string(&search.request).ok()?)?,
             )
             .ok()?;
+            let reply = before.effective(&input, reply);
             let mut watched = before.clone();
             let breaches = watched.react(Some(&allowed), &input, &reply);
             if let Some(breach) = breaches.into_iter().min_by_key(|it| it.is_warning) {

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use coordinator_core::protocol::Setup;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::{
     body::{has_fields, kind_of, record_of},
@@ -107,6 +107,24 @@ impl Watched {
                 _ => false,
             })
         })
+    }
+
+    /// Returns a reply as the core reads it: as an error, if `awaits` has failed for a timer that is left running.
+    pub(super) fn effective(&self, input: &Value, reply: Value) -> Value {
+        let is_running = |timer: &str| {
+            let mut after = self.process.clone();
+            after.take(input);
+            effects_of(&reply).iter().for_each(|effect| after.apply(effect));
+            after.timers.contains_key(timer)
+        };
+        let failure =
+            reply["awaits"].as_object().into_iter().flatten().find_map(|(timer, awaited)| {
+                let error = awaited["error"].as_str().filter(|_| is_running(timer))?;
+                let error =
+                    format!("The timer `{timer}` is running, so `awaits` was called: {error}");
+                Some(json!({ "error": error, "line": awaited["line"] }))
+            });
+        failure.unwrap_or(reply)
     }
 
     /// Applies an exchange, and returns the rules that the reply breaks. `allowed` is `None` for an input that the

@@ -52,6 +52,7 @@ pub(crate) fn first_in_run(session: &Session, task: u8, run: &Scenario) -> Optio
         if let Some((log, last)) = input["boot"].as_array().zip(history.last()) {
             forget_unwritten(watched, &last.before, log);
         }
+        let reply = watched.effective(input, reply);
         history.push(Step { before: watched.clone(), input: input.clone(), reply: reply.clone() });
         let breaches = watched.react(watched.recognise(input).as_ref(), input, &reply);
         if let Some(breach) = breaches.into_iter().find(|it| !it.is_warning) {

@@ -20,6 +20,8 @@ use crate::protocol::{
 const MAX_EFFECTS: usize = 1_000;
 /// The maximum number of characters shown of the name of a variable.
 const MAX_NAME: usize = 40;
+/// The maximum number of characters in the message of a [`Failure`].
+const MAX_MESSAGE: usize = 400;
 
 /// A message body or log record, with its label, kind and source line.
 #[derive(Clone, Debug)]
@@ -125,6 +127,8 @@ pub(crate) struct Reply {
     pub(crate) entry_notes: Vec<Note>,
     /// The source line of the handler.
     pub(crate) line: Option<u32>,
+    /// The timers for which `awaits` has failed. Such a failure counts only if the reply leaves its timer running.
+    pub(crate) awaits_failures: Vec<(u8, Failure)>,
 }
 
 /// The information that is needed to validate one process's reply.
@@ -145,7 +149,9 @@ impl Reply {
         attempt: u8,
     ) -> Result<Self, Failure> {
         let reply: Value = serde_json::from_str(text).unwrap_or_default();
-        let at = |line| move |message: String| Failure { line, message: shortened(&message, 400) };
+        let at = |line| {
+            move |message: String| Failure { line, message: shortened(&message, MAX_MESSAGE) }
+        };
         let handler = line(&reply);
         if let Some(error) = reply.get("error").filter(|it| !it.is_null()) {
             return Err(at(handler)(display(error)));
@@ -164,7 +170,8 @@ impl Reply {
                 return Err(at(line)(message));
             }
         }
-        Ok(Self { state, effects, entry_notes, line: handler })
+        let awaits_failures = reader.awaits_failures(&reply["awaits"], handler);
+        Ok(Self { state, effects, entry_notes, line: handler, awaits_failures })
     }
 }
 
@@ -218,9 +225,26 @@ impl Reader<'_> {
             value.as_object().ok_or("`awaits` must be an object, even if it is empty.")?;
         let mut awaits = vec![ProcessSet::EMPTY; self.declarations.timers.len()];
         for (timer, processes) in entries {
-            awaits[usize::from(self.timer(&timer.as_str().into())?)] = self.processes(processes)?;
+            let processes = match processes["error"] {
+                Value::String(_) => ProcessSet::EMPTY,
+                _ => self.processes(processes)?,
+            };
+            awaits[usize::from(self.timer(&timer.as_str().into())?)] = processes;
         }
         Ok(awaits)
+    }
+
+    fn awaits_failures(self, awaits: &Value, handler: Option<u32>) -> Vec<(u8, Failure)> {
+        let timers = (0..).zip(&self.declarations.timers);
+        let failures = timers.filter_map(|(kind, (timer, _))| {
+            let entry = &awaits[timer.as_str()];
+            let error = entry["error"].as_str()?;
+            let message =
+                format!("The timer `{timer}` is running, so `awaits` was called: {error}");
+            let message = shortened(&message, MAX_MESSAGE);
+            Some((kind, Failure { line: line(entry).or(handler), message }))
+        });
+        failures.collect()
     }
 
     fn timer(self, name: &Value) -> Result<u8, String> {
