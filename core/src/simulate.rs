@@ -124,6 +124,8 @@ impl<'a> Simulation<'a> {
         let setup = scenario.setup();
         let misses = setup.misses();
         let world = World::new(&setup);
+        let step_limit =
+            scenario.program.as_ref().and_then(|program| program.external()?.step_limit);
 
         Self {
             trace: Trace::new(scenario.clone(), setup.clone(), world.snapshot()),
@@ -136,7 +138,7 @@ impl<'a> Simulation<'a> {
             prolonged: None,
             left: ProcessSet::EMPTY,
             misses,
-            max_steps: MAX_STEPS,
+            max_steps: step_limit.map_or(MAX_STEPS, |limit| limit.min(MAX_STEPS)),
             scenario,
             setup,
             world,
@@ -151,8 +153,12 @@ impl<'a> Simulation<'a> {
 
     fn analyse(mut self, scope: Scope) -> (Trace, u64) {
         let mut spent = 0;
+        // Looking ahead needs replies that the run lacks, or would not end in a run that its recording has cut off.
+        let is_cut_off = self.lacks_reply()
+            || (self.max_steps < MAX_STEPS && self.trace.len() >= self.max_steps);
         self.trace.outlook = match self.trace.end {
             End::Quiet => Some(Vec::new()),
+            _ if is_cut_off => None,
             // While a process is down, no ruling depends on the outlook.
             _ if self.world.nodes().iter().any(|node| node.running.is_none()) => None,
             End::Patience | End::StepLimit => {
@@ -165,18 +171,19 @@ impl<'a> Simulation<'a> {
         }
         self.interventions.unmet().for_each(|refused| self.trace.refuse(refused));
 
-        let blocked = blocked::over_time(
-            self.scenario,
-            &self.setup,
-            &self.trace,
-            &self.actions,
-            scope,
-            &mut spent,
-        );
-        (self.trace.blocked, self.trace.blocked_until) = blocked;
+        if !is_cut_off {
+            (self.trace.blocked, self.trace.blocked_until) = blocked::over_time(
+                self.scenario,
+                &self.setup,
+                &self.trace,
+                &self.actions,
+                scope,
+                &mut spent,
+            );
+        }
 
         // A process that got no reply is idle, so looking ahead has wrongly found it stuck.
-        if self.lacks_reply() {
+        if is_cut_off || self.lacks_reply() {
             self.trace.blocked = Vec::new();
             self.trace.blocked_until = 0;
             self.trace.outlook = self.trace.outlook.filter(|_| self.trace.end == End::Quiet);

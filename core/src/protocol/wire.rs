@@ -57,6 +57,8 @@ pub(crate) struct External {
     pub(crate) replies: Arc<dyn Replies>,
     /// Whether the replies come from a recording, which lacks those that its run does not need.
     pub(crate) is_recording: bool,
+    /// The number of steps after which a recording stops its run, if that run would never end.
+    pub(crate) step_limit: Option<u32>,
     /// The message types that a recording sends without fields. Empty for a running program.
     pub(crate) bare_messages: Vec<String>,
     pub(crate) repeats: Repeats,

@@ -21,6 +21,7 @@ impl Program {
             declarations,
             replies,
             is_recording: false,
+            step_limit: None,
             bare_messages: Vec::new(),
             repeats: Repeats::default(),
             text,

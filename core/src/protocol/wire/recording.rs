@@ -10,6 +10,9 @@ use serde_json::Value;
 
 use super::{Declarations, Exchange, External, Repeats, Replies, canonical};
 
+/// The request of the optional line that limits the length of the run. No process makes it.
+const STEP_LIMIT: &str = r#"{"limit":"steps"}"#;
+
 /// The recorded replies of a program.
 pub(in crate::protocol) struct Recording {
     replies: BTreeMap<Arc<str>, Arc<str>>,
@@ -64,10 +67,21 @@ impl Recording {
         };
         let types = declarations.messages.iter().map(|(name, _)| name);
         let bare_messages = types.filter(is_bare).cloned().collect();
-        let replies = Arc::new(Self { replies, misses: AtomicU32::new(0) });
-        let repeats = Repeats::default();
-        Ok(External { declarations, replies, is_recording: true, bare_messages, repeats, text })
+        Ok(External {
+            declarations,
+            step_limit: replies.get(STEP_LIMIT).and_then(|limit| steps(limit)),
+            replies: Arc::new(Self { replies, misses: AtomicU32::new(0) }),
+            is_recording: true,
+            bare_messages,
+            repeats: Repeats::default(),
+            text,
+        })
     }
+}
+
+fn steps(limit: &str) -> Option<u32> {
+    let steps = serde_json::from_str::<Value>(limit).ok()?["steps"].as_u64()?;
+    u32::try_from(steps).ok().filter(|steps| *steps > 0)
 }
 
 impl Replies for Recording {
