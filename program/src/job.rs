@@ -3,6 +3,7 @@
 mod crash_map;
 mod handler_checks;
 mod hints;
+mod searches;
 mod silence;
 mod single_faults;
 mod task_run;
@@ -141,10 +142,14 @@ impl Job {
                 });
                 Ok((JobProgress { states: job.progress().states, check: None }, outcome))
             }
-            Work::Task(Ok(task)) => task.advance(&self.session).map(|report| {
-                self.report = report.map(Box::new);
-                (task.progress(), self.report.as_ref().map(|it| Outcome::Task(it.outcome.clone())))
-            }),
+            Work::Task(Ok(task)) => {
+                let report = self.session.cutting_endless_runs(|| task.advance(&self.session));
+                report.map(|report| {
+                    self.report = report.map(Box::new);
+                    let outcome = self.report.as_ref().map(|report| report.outcome.clone());
+                    (task.progress(), outcome.map(Outcome::Task))
+                })
+            }
             Work::Task(Err(error)) => Err(error.clone()),
             Work::Done(_) => return Ok(None),
         };

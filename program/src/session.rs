@@ -2,6 +2,7 @@
 
 mod describe;
 mod determinism;
+mod endless;
 mod growth;
 mod repeats;
 mod table;
@@ -68,12 +69,18 @@ impl Session {
     pub fn start(mut transport: Box<dyn Transport>, source: Source) -> Result<Self, Error> {
         let (mut greeting, declared) = parse_greeting(&transport.exchange(&hello())?)?;
         let without_source = wire::canonical(&greeting);
+        let language = match &source {
+            Source::Given(source) => source.language.clone(),
+            _ => declared["language"].as_str().unwrap_or_default().into(),
+        };
         greeting["source"] = match source {
             Source::Declared => declared,
             Source::Omitted => Value::Null,
             Source::Given(source) => json!(source),
         };
         let table = Arc::new(Shared::new(transport));
+        table.lock().growth.language.clone_from(&language);
+        table.lock().speculative_growth.language = language;
         let program = Program::connected(&greeting, table.clone())
             .map_err(|why| Error(format!("The program's declarations are invalid. {why}")))?;
         table.lock().repeats.is_declared = program.ignores_repeats();
@@ -135,6 +142,39 @@ impl Session {
             table.repeats.contradiction().or_else(|| table.speculative_growth.exceeded());
         in_tables.or_else(|| table.growth.hint())
     }
+
+    /// Returns a message about a variable that has more values than a search allows.
+    pub(crate) fn excessive_growth(&self) -> Option<String> {
+        self.table.lock().growth.exceeded()
+    }
+
+    /// Calls `work`, during which a growing variable does not end the session. It must therefore have its own limit.
+    pub(crate) fn allowing_growth<T>(&self, work: impl FnOnce() -> T) -> T {
+        let outer = std::mem::replace(&mut self.table.lock().allows_growth, true);
+        let result = work();
+        self.table.lock().allows_growth = outer;
+        result
+    }
+
+    /// Calls `work`, during which a run that never ends is cut off as it is recorded. Its recording stops early too.
+    /// Without that, each replay would take seconds.
+    pub(crate) fn cutting_endless_runs<T>(&self, work: impl FnOnce() -> T) -> T {
+        let outer = std::mem::replace(&mut self.table.lock().endless.is_enabled, true);
+        let result = work();
+        self.table.lock().endless.is_enabled = outer;
+        result
+    }
+
+    /// Returns a message about a run that has been cut off since the last call, if there is one.
+    pub(crate) fn take_endless_run(&self) -> Option<String> {
+        self.table.lock().endless.message.take()
+    }
+
+    /// Continues a session that a growing variable has ended, and returns the message about that variable. The caller
+    /// must discard the work that was under way, because it may have missed replies.
+    pub(crate) fn resume_after_growth(&self) -> Option<String> {
+        self.table.lock().resume_after_growth()
+    }
 }
 
 fn hello() -> String {
@@ -185,6 +225,23 @@ fn parse_line(line: &str, limit: usize) -> Result<Value, Error> {
             "The program wrote {line}, which is not a JSON object. Print to standard error instead."
         ))
     })
+}
+
+/// Returns a reply without the text and line of any exception. The text may contain a memory address.
+fn without_exceptions(reply: &Value) -> Value {
+    let exception = json!({ "error": "an exception" });
+    if !reply["error"].is_null() {
+        return exception;
+    }
+
+    let mut reply = reply.clone();
+    let timers = reply.get_mut("awaits").and_then(Value::as_object_mut);
+    for awaited in timers.into_iter().flat_map(|timers| timers.values_mut()) {
+        if !awaited["error"].is_null() {
+            *awaited = exception.clone();
+        }
+    }
+    reply
 }
 
 /// Adds an `id` to a request.

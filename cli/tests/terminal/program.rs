@@ -2,8 +2,10 @@
 #![cfg(test)]
 
 mod anomalies;
+mod awaits;
 mod bad_input;
 mod causes;
+mod endless;
 mod grading;
 mod logs;
 mod message_types;

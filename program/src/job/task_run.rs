@@ -1,23 +1,23 @@
 //! Grades a program against the checks of a task.
 
 use coordinator_core::{
-    checker::Limits,
-    explore::Query,
-    job::{Grade, Grader, JobBuilder, Mark, Requirement},
-    protocols::ProtocolId,
-    scenario::{Draft, Link, Scenario},
+    job::{Grade, Mark},
+    scenario::Link,
 };
 use serde::{Deserialize, Serialize};
 
-use super::{JobProgress, SLICE, handler_checks::HandlerChecks, sentence};
+use super::{
+    JobProgress,
+    handler_checks::HandlerChecks,
+    searches::{Searches, inconclusive},
+};
 use crate::{
     BrokenRule, Error, Hint, Session, Task, TaskCheck,
     task::{Method, Runs},
 };
 
-/// The limits of one search, which leave room for the program's engine in a tab of 512 MB.
-const MAX_STATES: u32 = 3_000_000;
-const MAX_BYTES: u64 = 320 << 20;
+/// The number of slices after which one check is slow, which is a few seconds of work.
+const PATIENCE: u32 = 1_000;
 
 /// The results of a task's checks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,8 +93,11 @@ pub enum CheckResult {
 /// The checks of a task in progress.
 pub(super) struct TaskRun {
     task: Task,
-    grader: Grader,
+    searches: Searches,
     handlers: HandlerChecks,
+    /// The same checks with provisional grades, until they have run. They interrupt the first slow search, because a
+    /// mistake can multiply the states of a program.
+    early: Option<(HandlerChecks, Vec<Grade>)>,
     /// The grade of each check, once the searches have finished.
     grades: Option<Vec<Grade>>,
 }
@@ -102,26 +105,21 @@ pub(super) struct TaskRun {
 impl TaskRun {
     /// Starts grading. If the program is the task's baseline, the other checks are skipped.
     pub(super) fn new(session: &Session, task: &Task, is_baseline: bool) -> Result<Self, Error> {
-        let mut requirements = Vec::new();
-        for check in &task.checks {
-            let mut requirement = Requirement::default();
-            for size in check.participants.iter().filter(|_| check.baseline || !is_baseline) {
-                let built_in = ProtocolId::named("2pc").filter(|_| check.baseline && !is_baseline);
-                let own = || Draft::of_program(session.program(), *size);
-                let draft = built_in.map_or_else(own, |protocol| Draft::new(protocol, *size));
-                requirement = with_case(requirement, check, scenario(task, check, draft)?)?;
+        let searches = Searches::new(session, task, is_baseline)?;
+        let handlers = || {
+            if is_baseline {
+                Ok(HandlerChecks::default())
+            } else {
+                HandlerChecks::new(session, task)
             }
-            requirements.push(requirement);
-        }
-        let grader = Grader::new(requirements).map_err(sentence)?;
-        let handlers =
-            if is_baseline { HandlerChecks::default() } else { HandlerChecks::new(session, task)? };
-        Ok(Self { task: task.clone(), grader, handlers, grades: None })
+        };
+        let early = Some((handlers()?, vec![Grade::default(); task.checks.len()]));
+        Ok(Self { task: task.clone(), searches, handlers: handlers()?, early, grades: None })
     }
 
     /// Returns the bounds of the checks, without the directed scenarios that did not occur.
-    fn bounds(&self) -> String {
-        let checks = self.task.checks.iter().zip(self.grader.grades());
+    fn bounds(&self, grades: &[Grade]) -> String {
+        let checks = self.task.checks.iter().zip(grades);
         let is_void = |(check, grade): &(&TaskCheck, &Grade)| {
             let is_directed =
                 matches!(check.method(), Ok(Some(Method { runs: Runs::Directed(_), .. })));
@@ -133,31 +131,70 @@ impl TaskRun {
     }
 
     pub(super) fn progress(&self) -> JobProgress {
+        let search = self.searches.current().filter(|_| self.grades.is_none());
         JobProgress {
-            states: self.grader.states(),
-            check: self.grader.current().or_else(|| self.handlers.current()),
+            states: self.searches.states(),
+            check: search.or_else(|| self.handlers.current()),
         }
     }
 
     /// Works for a short time, and returns the results once they are known.
     pub(super) fn advance(&mut self, session: &Session) -> Result<Option<TaskReport>, Error> {
-        let Some(grades) = &mut self.grades else {
-            if self.grader.advance(SLICE) {
-                self.grades = Some(self.grader.grades().to_vec());
-            }
-            return Ok(None);
-        };
+        if self.grades.is_some() {
+            return session.allowing_growth(|| self.conclude(session));
+        }
+
+        if self.early.is_some() && self.searches.slices_of_current() >= PATIENCE {
+            session.allowing_growth(|| self.advance_early(session))?;
+        } else if self.searches.advance(session)? {
+            self.grades = Some(self.searches.grades());
+        }
+        Ok(None)
+    }
+
+    /// Does a slice of the checks that interrupt a slow search, and abandons the searches if one of them fails.
+    fn advance_early(&mut self, session: &Session) -> Result<(), Error> {
+        let Some((mut handlers, mut early)) = self.early.take() else { return Ok(()) };
+        if !handlers.advance(session, &self.task, &mut early)? {
+            self.early = Some((handlers, early));
+            return Ok(());
+        }
+
+        // The rules imitate the messages that the searches have seen, which may not be all yet. So only a failure in a
+        // real run counts, and after a pass they run again.
+        if early.iter().any(|grade| grade.mark == Mark::Failed && grade.run.is_some()) {
+            let both = self.searches.grades().into_iter().zip(early);
+            let grades =
+                both.map(|(search, early)| if early.mark == Mark::Failed { early } else { search });
+            self.grades = Some(grades.collect());
+            self.handlers = handlers;
+        }
+        Ok(())
+    }
+
+    /// Does a slice of the checks that follow the searches, and returns the results once they are known.
+    fn conclude(&mut self, session: &Session) -> Result<Option<TaskReport>, Error> {
+        let Some(grades) = &mut self.grades else { return Ok(None) };
         if !self.handlers.advance(session, &self.task, grades)? {
             return Ok(None);
         }
-        let grades = grades.clone();
+
+        // A variable may grow only in these last checks, which have then missed its larger values.
+        let mut grades = grades.clone();
+        if grades.iter().all(|grade| matches!(grade.mark, Mark::Passed | Mark::Skipped))
+            && let Some(why) = session.excessive_growth()
+            && let Some(last) = grades.iter_mut().rfind(|grade| grade.mark == Mark::Passed)
+        {
+            *last = inconclusive(why);
+        }
+
         let has = |mark| grades.iter().any(|it| it.mark == mark);
         let passed = has(Mark::Passed) && !has(Mark::Failed) && !has(Mark::Inconclusive);
         let checks = self.task.checks.iter().zip(&grades);
         let checks = checks.map(|(check, grade)| self.outcome(check, grade, session)).collect();
         Ok(Some(TaskReport {
             outcome: TaskOutcome { number: self.task.number, passed, checks },
-            bounds: self.bounds(),
+            bounds: self.bounds(&grades),
             broken_rule: self.handlers.broken_rule.clone(),
             warning: self.handlers.warning.clone(),
         }))
@@ -183,36 +220,4 @@ impl TaskRun {
             hints: super::hints::fitting(&self.task.hints, &check.name, grade),
         }
     }
-}
-
-fn scenario(task: &Task, check: &TaskCheck, mut draft: Draft) -> Result<Scenario, Error> {
-    task.accepts(&draft)?;
-    if let Some(script) = &check.script {
-        draft = draft.scripted(script).map_err(sentence)?;
-    }
-    draft.build().map_err(sentence)
-}
-
-fn with_case(
-    requirement: Requirement,
-    check: &TaskCheck,
-    scenario: Scenario,
-) -> Result<Requirement, Error> {
-    let Some(Method { runs, settings, options }) = check.method()? else {
-        return Ok(requirement.costs(scenario, check.max_messages, check.max_forced_writes));
-    };
-    let limits = Limits { states: MAX_STATES, bytes: MAX_BYTES };
-    let query = options.applied_to(&Query { limits, ..settings.of(scenario) }).map_err(sentence)?;
-    let job = |query| JobBuilder::from(query).options(options);
-    Ok(match runs {
-        Runs::Silence | Runs::Rules(_) => requirement,
-        Runs::All => requirement.search(job(query), check.finds),
-        Runs::Random(runs) => requirement.random_runs(job(query), runs, check.finds),
-        Runs::Directed(lines) => {
-            let scenario = query.scenario.with_lines(&lines).map_err(|why| {
-                sentence(format!("the check `{}` cannot run this program: {why}", check.name))
-            })?;
-            requirement.directed(Query { scenario, ..query }, check.finds)
-        }
-    })
 }

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::{
     Error, Session,
     describe::{excerpt, situation},
-    hello, numbered, parse_greeting, parse_reply, wire,
+    hello, numbered, parse_greeting, parse_reply, wire, without_exceptions,
 };
 
 const ADVICE: &str = "Look for a global or class variable, a clock, random numbers, or a loop over an unordered set.";
@@ -57,8 +57,8 @@ impl Session {
                 continue;
             }
             let first: Value = serde_json::from_str(first).unwrap_or_default();
-            // The text of an exception may contain a memory address.
-            if first["error"].is_null() || second["error"].is_null() {
+            let compared = |reply| wire::canonical(&without_exceptions(reply));
+            if compared(&first) != compared(&second) {
                 return Err(Error(format!(
                     "The program is not deterministic, so there is no verdict. When {}, {}. {ADVICE}",
                     situation(request),

@@ -21,6 +21,8 @@ pub(super) struct Growth {
     watched: BTreeMap<(String, String), Values>,
     /// The variable or field that has the most values relative to the number of processes.
     largest: Option<Largest>,
+    /// The language in which to show a remedy, if the program's source is known.
+    pub(super) language: String,
 }
 
 /// The values seen at one position of a JSON document, and at the positions inside it.
@@ -38,6 +40,8 @@ struct Largest {
     values: usize,
     /// The number of values beyond one for each process.
     excess: usize,
+    /// The name of the variable, if it is a plain counter.
+    counter: Option<String>,
 }
 
 impl Growth {
@@ -59,7 +63,9 @@ impl Growth {
                 if excess > self.largest.as_ref().map_or(0, |it| it.excess) {
                     let subject =
                         format!("The {kind} `{}` of {}", excerpt(name, 40), excerpt(owner, 40));
-                    self.largest = Some(Largest { subject, values, excess });
+                    let is_counter = kind == "variable" && value.is_u64() && is_identifier(name);
+                    let counter = is_counter.then(|| name.clone());
+                    self.largest = Some(Largest { subject, values, excess, counter });
                 }
             }
         }
@@ -76,13 +82,32 @@ impl Growth {
     }
 
     fn message(&self, least: usize) -> Option<String> {
-        let Largest { subject, values, .. } =
+        let Largest { subject, values, counter, .. } =
             self.largest.as_ref().filter(|it| it.excess >= least)?;
+        let remedy = match counter {
+            Some(name) => format!(
+                "Remove it, or give it a maximum above every number that it is compared with, as in `{}`.",
+                self.capped_increment(name)
+            ),
+            None => "Give it a maximum, or remove it.".into(),
+        };
         Some(format!(
-            "{subject} has had {values} values and keeps growing, so the search may never end. Give it a maximum, \
-             or remove it."
+            "{subject} has had {values} values and keeps growing, so the search may never end. {remedy}"
         ))
     }
+
+    fn capped_increment(&self, name: &str) -> String {
+        let (owner, min) = match self.language.as_str() {
+            "python" => ("self.", "min"),
+            "javascript" => ("this.", "Math.min"),
+            _ => ("", "min"),
+        };
+        format!("{owner}{name} = {min}({owner}{name} + 1, 3)")
+    }
+}
+
+fn is_identifier(name: &str) -> bool {
+    name.len() <= 40 && name.chars().all(|letter| letter.is_alphanumeric() || letter == '_')
 }
 
 impl Values {

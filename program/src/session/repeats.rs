@@ -19,7 +19,7 @@ use super::{
     determinism::difference,
     numbered, parse_reply,
     table::Table,
-    wire,
+    wire, without_exceptions,
 };
 
 /// The number of records at the end of a log that are repeated, and of earlier positions at which each is inserted.
@@ -131,10 +131,7 @@ fn types(log: &[Value]) -> String {
 
 /// Returns a reply without the parts that no process can observe: source lines, and the text of an exception.
 fn behaviour(reply: &Value) -> Value {
-    if !reply["error"].is_null() {
-        return serde_json::json!({ "error": "an exception" });
-    }
-    let mut reply = reply.clone();
+    let mut reply = without_exceptions(reply);
     let without_line = |value: &mut Value| drop(value.as_object_mut().map(|it| it.remove("line")));
     reply.get_mut("do").and_then(Value::as_array_mut).into_iter().flatten().for_each(without_line);
     without_line(&mut reply);

@@ -9,8 +9,8 @@ use std::{
 use coordinator_core::protocol::wire::{Exchange, Replies};
 
 use super::{
-    Error, Transport, describe::situation, growth::Growth, numbered, parse_reply,
-    repeats::RepeatTest,
+    Error, Transport, describe::situation, endless::EndlessRuns, growth::Growth, numbered,
+    parse_reply, repeats::RepeatTest,
 };
 
 /// The maximum number of distinct requests, and the maximum total size of requests and replies.
@@ -46,8 +46,11 @@ pub(super) struct Table {
     aside: BTreeSet<usize>,
     is_aside: bool,
     pub(super) growth: Growth,
+    /// Whether a growing variable is tolerated, because the current work ends even so.
+    pub(super) allows_growth: bool,
     pub(super) speculative_growth: Growth,
     pub(super) repeats: RepeatTest,
+    pub(super) endless: EndlessRuns,
 }
 
 impl Shared {
@@ -68,8 +71,10 @@ impl Shared {
             aside: BTreeSet::new(),
             is_aside: false,
             growth: Growth::default(),
+            allows_growth: false,
             speculative_growth: Growth::default(),
             repeats: RepeatTest::default(),
+            endless: EndlessRuns::default(),
         }))
     }
 
@@ -89,7 +94,9 @@ impl Table {
             let reply = serde_json::from_str(&self.rows[row].1).unwrap_or_default();
             self.growth.observe(request, &reply);
         }
-        if let Some(why) = self.growth.exceeded() {
+        if !self.allows_growth
+            && let Some(why) = self.growth.exceeded()
+        {
             self.stop_at_limit(why);
         }
         self.passes_repeat_test(row).then_some(row)
@@ -157,6 +164,14 @@ impl Table {
         rows.filter(|(row, _)| !self.aside.contains(row)).collect()
     }
 
+    /// Takes back a failure that a growing variable has caused, and returns its message.
+    pub(super) fn resume_after_growth(&mut self) -> Option<String> {
+        let why = self.growth.exceeded()?;
+        self.failure.take_if(|failure| failure.0 == why)?;
+        (self.is_at_limit, self.misses) = (false, 0);
+        Some(why)
+    }
+
     fn stop_at_limit(&mut self, why: String) {
         if self.failure.is_none() {
             (self.failure, self.is_at_limit) = (Some(Error(why)), true);
@@ -176,12 +191,14 @@ impl Replies for Shared {
         };
         if let Some(recorded) = &mut table.recorded {
             recorded.insert(row);
+            table.endless.count(row, request);
         }
         Some(table.rows[row].1.clone())
     }
 
     fn misses(&self) -> u32 {
-        self.lock().misses
+        let table = self.lock();
+        table.misses.saturating_add(table.endless.misses())
     }
 
     fn record(&self, work: &mut dyn FnMut()) -> Vec<Exchange> {
@@ -189,7 +206,8 @@ impl Replies for Shared {
         work();
         let mut table = self.lock();
         let rows = table.recorded.take().unwrap_or_default();
-        rows.into_iter().map(|row| table.rows[row].clone()).collect()
+        let limit = table.endless.finish();
+        rows.into_iter().map(|row| table.rows[row].clone()).chain(limit).collect()
     }
 
     fn speculate_aside(&self, work: &mut dyn FnMut()) -> bool {

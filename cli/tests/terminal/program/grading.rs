@@ -8,7 +8,7 @@ use super::{LAZY, Project};
 use crate::heard::{Heard, say};
 
 /// Grades a program against a task with one check for each query.
-fn grade(project: &Project, flags: &str, queries: &[&str]) -> Heard {
+pub(super) fn grade(project: &Project, flags: &str, queries: &[&str]) -> Heard {
     let mut task = String::from(
         "number = 2\npage = 'p'\ntitle = 'T'\nstarter = 's'\nanswer = 'a'\nspecification = 'S'\n",
     );
@@ -23,7 +23,7 @@ fn grade(project: &Project, flags: &str, queries: &[&str]) -> Heard {
 
 const RANDOM: &str = "crashes=2&recoveries=2&losses=1&goal=violated&random=1000";
 /// The coordinator forgets a lazy decision that only one participant has received.
-const DIRECTED: &str = "goal=violated&with=once the 1st COMMIT from C to p1 is in flight: crash C; at tick 90: recover C";
+pub(super) const DIRECTED: &str = "goal=violated&with=once the 1st COMMIT from C to p1 is in flight: crash C; at tick 90: recover C";
 
 #[test]
 fn random_runs_and_directed_scenarios_find_a_mistake_and_replay() {

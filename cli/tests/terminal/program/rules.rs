@@ -28,7 +28,7 @@ fn solution(name: &str, task: u8, edits: &[(&str, &str)]) -> Project {
 }
 
 /// Runs only the rules of a task.
-fn check_rules(project: &Project, task: u8) -> Heard {
+pub(super) fn check_rules(project: &Project, task: u8) -> Heard {
     let checks = &Task::numbered(task).unwrap().checks;
     let sizes = &checks.iter().find(|it| it.name == "rules").unwrap().participants;
     let file = project.main.with_file_name("task.toml");

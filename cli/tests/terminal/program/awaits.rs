@@ -1,0 +1,63 @@
+//! An error in `awaits` counts exactly while its timer is running.
+
+use coordinator_program::{Language, Task};
+
+use super::{Project, edited};
+
+const SEARCH: &str = "check --participants 2 --losses 1 --json";
+const WHY: &str = "The timer `reply` is running, so `awaits` was called: ";
+/// The body of `awaits` in the Python answer of task 11.
+const AWAITS: &str = "return [self.services[self.step]]";
+
+fn saga(name: &str, language: Language, edits: &[(&str, &str)]) -> Project {
+    let answer = Task::numbered(11).unwrap().answer(language);
+    Project::new(&format!("awaits-{name}"), language, &edited(answer, edits))
+}
+
+#[test]
+fn an_error_for_a_stopped_timer_changes_nothing() {
+    // The text of the Python exception differs between the two instances of the program.
+    let python = format!("assert self.state in COMMANDS, (object(), hash('a')); {AWAITS}");
+    let javascript = "[this.services[this.state.endsWith('TING') ? this.step : 9]]";
+    for (language, edit) in [
+        (Language::Python, (AWAITS, python.as_str())),
+        (Language::JavaScript, ("[this.services[this.step]]", javascript)),
+    ] {
+        let expected = saga("plain", language, &[]).run(SEARCH).exits(0).json();
+        let report = saga("stopped", language, &[edit]).run(SEARCH).exits(0).json();
+        for count in ["states", "transitions"] {
+            assert_eq!(report[count], expected[count], "{count}");
+        }
+    }
+}
+
+#[test]
+fn an_error_for_a_timer_that_an_earlier_handler_started_is_reported() {
+    let edits = [("self.disarm(\"reply\")", "self.step = 9")];
+    let project = saga("left-running", Language::Python, &edits);
+    let expected = format!("line {}. {WHY}IndexError", project.line(AWAITS));
+    for command in ["run", "check", "check --no-reduction", "check --task 11"] {
+        let out = project.run(command).exits(1).out;
+        assert!(out.contains(&expected), "{command}: {out}");
+    }
+}
+
+#[test]
+fn a_result_that_names_no_process_is_reported() {
+    let edits = [("[this.services[this.step]]", "[this.services[9]]")];
+    let out = saga("no-process", Language::JavaScript, &edits).run("run").exits(1).out;
+    assert!(out.contains(WHY) && out.contains("which is not the name of a process"), "{out}");
+}
+
+#[test]
+fn the_rules_count_an_error_only_for_a_running_timer() {
+    let failing = |condition: &str| {
+        let body = format!("assert not ({condition}); {AWAITS}");
+        super::rules::check_rules(&saga("rules", Language::Python, &[(AWAITS, &body)]), 11)
+    };
+    failing("self.state not in COMMANDS").exits(0);
+
+    let report = failing("self.state == 'COMPENSATING'").exits(1).json();
+    let reaction = report["task"]["broken_rule"]["what"].as_str().unwrap();
+    assert!(reaction.contains(WHY), "{reaction}");
+}

@@ -1,0 +1,175 @@
+//! Runs the checks of a task that play the whole program: its searches, random runs, directed scenarios and costs.
+
+use coordinator_core::{
+    checker::Limits,
+    explore::{Query, QueryLimit},
+    job::{Grade, Grader, JobBuilder, Mark, Requirement},
+    protocols::ProtocolId,
+    scenario::{Draft, Scenario},
+};
+
+use super::{SLICE, sentence};
+use crate::{
+    Error, Session, Task, TaskCheck,
+    task::{Method, Runs},
+};
+
+/// The limits of one search, which leave room for the program's engine in a tab of 512 MB.
+const MAX_STATES: u32 = 3_000_000;
+const MAX_BYTES: u64 = 320 << 20;
+
+/// Those checks in progress. They stop at the first failure. After an inconclusive check, only those with a few given
+/// runs follow, because a later search would reach the same limit.
+pub(super) struct Searches {
+    grader: Grader,
+    /// The requirement of each check, which is empty unless the check plays only given runs.
+    given_runs: Vec<Requirement>,
+    /// The grades up to the latest inconclusive one, once there is one.
+    settled: Vec<Grade>,
+    /// The number of states that were found for those grades.
+    settled_states: u64,
+    slices_of_current: u32,
+}
+
+impl Searches {
+    /// Starts the checks. If the program is the task's baseline, only the baseline checks run.
+    pub(super) fn new(session: &Session, task: &Task, is_baseline: bool) -> Result<Self, Error> {
+        let mut requirements = Vec::new();
+        let mut given_runs = Vec::new();
+        for check in &task.checks {
+            let mut requirement = Requirement::default();
+            for size in check.participants.iter().filter(|_| check.baseline || !is_baseline) {
+                let built_in = ProtocolId::named("2pc").filter(|_| check.baseline && !is_baseline);
+                let own = || Draft::of_program(session.program(), *size);
+                let draft = built_in.map_or_else(own, |protocol| Draft::new(protocol, *size));
+                requirement = with_case(requirement, check, scenario(task, check, draft)?)?;
+            }
+
+            let is_given =
+                matches!(check.method(), Ok(None | Some(Method { runs: Runs::Directed(_), .. })));
+            given_runs.push(if is_given { requirement.clone() } else { Requirement::default() });
+            requirements.push(requirement);
+        }
+
+        let grader = Grader::new(requirements).map_err(sentence)?;
+        Ok(Self {
+            grader,
+            given_runs,
+            settled: Vec::new(),
+            settled_states: 0,
+            slices_of_current: 0,
+        })
+    }
+
+    /// Returns the index of the check that is running.
+    pub(super) fn current(&self) -> Option<usize> {
+        self.grader.current().map(|index| self.settled.len() + index)
+    }
+
+    /// Returns the number of calls of [`Self::advance`] that the running check has taken.
+    pub(super) const fn slices_of_current(&self) -> u32 {
+        self.slices_of_current
+    }
+
+    /// Returns the number of states found so far.
+    pub(super) fn states(&self) -> u64 {
+        self.settled_states + self.grader.states()
+    }
+
+    /// Returns the grade of each of the task's checks.
+    pub(super) fn grades(&self) -> Vec<Grade> {
+        self.settled.iter().chain(self.grader.grades()).cloned().map(without_settings).collect()
+    }
+
+    /// Works for a short time, and returns whether the checks have finished.
+    pub(super) fn advance(&mut self, session: &Session) -> Result<bool, Error> {
+        let Some(index) = self.grader.current() else { return Ok(true) };
+        let is_first_round = self.settled.is_empty();
+        let is_finished = if is_first_round {
+            self.grader.advance(SLICE)
+        } else {
+            session.allowing_growth(|| self.grader.advance(SLICE))
+        };
+        let is_same = self.grader.current() == Some(index);
+        self.slices_of_current = if is_same { self.slices_of_current.saturating_add(1) } else { 0 };
+
+        let Some(grade) = at_limit(session, &self.grader.grades()[index]) else {
+            return Ok(is_finished);
+        };
+        self.settled.extend_from_slice(&self.grader.grades()[..index]);
+        self.settled.push(grade);
+        self.settled_states += self.grader.states();
+        self.slices_of_current = 0;
+
+        let later = &self.given_runs[self.settled.len()..];
+        self.grader = Grader::new(later.to_vec()).map_err(sentence)?;
+        Ok(false)
+    }
+}
+
+/// Returns the grade of the running check if it has reached a limit. `grade` is the one that its search has given.
+fn at_limit(session: &Session, grade: &Grade) -> Option<Grade> {
+    // A run that is cut off can show a failure, but not a pass.
+    let endless = session.take_endless_run().filter(|_| grade.mark != Mark::Failed);
+    let why = session.resume_after_growth().or(endless);
+    why.map(inconclusive).or_else(|| (grade.mark == Mark::Inconclusive).then(|| grade.clone()))
+}
+
+/// Returns the grade of a check that has no result, for this reason.
+pub(super) fn inconclusive(why: String) -> Grade {
+    let mut grade = Grade::default();
+    grade.mark = Mark::Inconclusive;
+    grade.why = Some(why);
+    grade
+}
+
+/// Replaces the advice to change the settings of a search, because the task chooses those.
+fn without_settings(mut grade: Grade) -> Grade {
+    let Some(limit) = grade.limit else { return grade };
+    let advice = match limit {
+        QueryLimit::Timing => "Look for handlers that keep answering each other",
+        QueryLimit::Tables => "Look for a variable that can have many values",
+        QueryLimit::Bound => {
+            "Look for a process that needs more timeouts than the specification does"
+        }
+        QueryLimit::Run => "Look for a handler that depends on the order of two inputs",
+        _ => return grade,
+    };
+
+    let original = limit.to_string();
+    let reason = original.rsplit_once(". ").map_or(original.as_str(), |(reason, _)| reason);
+    grade.why = grade.why.map(|why| why.replace(&original, &format!("{reason}. {advice}")));
+    grade
+}
+
+fn scenario(task: &Task, check: &TaskCheck, mut draft: Draft) -> Result<Scenario, Error> {
+    task.accepts(&draft)?;
+    if let Some(script) = &check.script {
+        draft = draft.scripted(script).map_err(sentence)?;
+    }
+    draft.build().map_err(sentence)
+}
+
+fn with_case(
+    requirement: Requirement,
+    check: &TaskCheck,
+    scenario: Scenario,
+) -> Result<Requirement, Error> {
+    let Some(Method { runs, settings, options }) = check.method()? else {
+        return Ok(requirement.costs(scenario, check.max_messages, check.max_forced_writes));
+    };
+    let limits = Limits { states: MAX_STATES, bytes: MAX_BYTES };
+    let query = options.applied_to(&Query { limits, ..settings.of(scenario) }).map_err(sentence)?;
+    let job = |query| JobBuilder::from(query).options(options);
+    Ok(match runs {
+        Runs::Silence | Runs::Rules(_) => requirement,
+        Runs::All => requirement.search(job(query), check.finds),
+        Runs::Random(runs) => requirement.random_runs(job(query), runs, check.finds),
+        Runs::Directed(lines) => {
+            let scenario = query.scenario.with_lines(&lines).map_err(|why| {
+                sentence(format!("the check `{}` cannot run this program: {why}", check.name))
+            })?;
+            requirement.directed(Query { scenario, ..query }, check.finds)
+        }
+    })
+}
