@@ -93,9 +93,19 @@ impl Searches {
         let is_same = self.grader.current() == Some(index);
         self.slices_of_current = if is_same { self.slices_of_current.saturating_add(1) } else { 0 };
 
-        let Some(grade) = at_limit(session, &self.grader.grades()[index]) else {
-            return Ok(is_finished);
-        };
+        // A run that is cut off can show a failure, but not a pass.
+        let grade = &self.grader.grades()[index];
+        let endless = session.take_endless_run().filter(|_| grade.mark != Mark::Failed);
+        if endless.is_some() {
+            // Each further run would take as long, and the check of silence finds the cause.
+            self.given_runs.fill(Requirement::default());
+        }
+
+        let at_limit = session.resume_after_growth().or(endless).map(inconclusive);
+        let at_limit =
+            at_limit.or_else(|| (grade.mark == Mark::Inconclusive).then(|| grade.clone()));
+        let Some(grade) = at_limit else { return Ok(is_finished) };
+
         self.settled.extend_from_slice(&self.grader.grades()[..index]);
         self.settled.push(grade);
         self.settled_states += self.grader.states();
@@ -105,14 +115,6 @@ impl Searches {
         self.grader = Grader::new(later.to_vec()).map_err(sentence)?;
         Ok(false)
     }
-}
-
-/// Returns the grade of the running check if it has reached a limit. `grade` is the one that its search has given.
-fn at_limit(session: &Session, grade: &Grade) -> Option<Grade> {
-    // A run that is cut off can show a failure, but not a pass.
-    let endless = session.take_endless_run().filter(|_| grade.mark != Mark::Failed);
-    let why = session.resume_after_growth().or(endless);
-    why.map(inconclusive).or_else(|| (grade.mark == Mark::Inconclusive).then(|| grade.clone()))
 }
 
 /// Returns the grade of a check that has no result, for this reason.
