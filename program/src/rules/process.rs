@@ -114,7 +114,9 @@ impl Watched {
         let is_running = |timer: &str| {
             let mut after = self.process.clone();
             after.take(input);
-            effects_of(&reply).iter().for_each(|effect| after.apply(effect));
+            for effect in effects_of(&reply) {
+                after.apply(effect);
+            }
             after.timers.contains_key(timer)
         };
         let failure =
