@@ -5,9 +5,11 @@
 //! | [`roles`] | The rules of each role, and the inputs that the specification allows it to get |
 //! | [`probe`] | Gives a process every sequence of those inputs, whatever the supplied processes would send |
 //! | [`runs`] | Finds the first broken rule in a run, and a run for a rule that the probe found broken |
+//! | [`mark`] | Chooses the line of the learner's code that a broken rule points to |
 //! | [`sentences`] | Maps each sentence of a specification to its rules, its checks or a reason |
 
 mod body;
+mod mark;
 mod probe;
 mod process;
 mod reaction;
@@ -27,7 +29,7 @@ pub(crate) use probe::Probe;
 use process::Watched;
 use reaction::Breach;
 pub use report::BrokenRule;
-pub(crate) use runs::{RunSearch, first_in_run};
+pub(crate) use runs::{RunSearch, first_in_run, rule_of_error};
 
 /// The task in which processes crash, but no message is lost or repeated.
 const STORE_TASK: u8 = 5;

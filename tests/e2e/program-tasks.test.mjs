@@ -64,8 +64,8 @@ suite('programming tasks', (test) => {
     assert.match(await rule.textContent(), /Ignore votes that arrive after the decision.*received NO from p\d/);
     await stage(page).waitFor();
     await assertAccessible(page);
-    await rule.getByRole('button', { name: /^Go to line \d+, in beginRound$/ }).click();
-    await eventually(async () => assert.match(await selection(page), /this\.send\(/));
+    await rule.getByRole('button', { name: /^Go to line \d+, in onMessage$/ }).click();
+    await eventually(async () => assert.match(await selection(page), /this\.decide\('ABORT'\)/));
   }, STILL);
 
   test('a counterexample opens at its cause, and the program has a crash map', async ({ page, open }) => {

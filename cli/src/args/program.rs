@@ -63,6 +63,9 @@ pub(crate) struct Check {
     /// Adds the task's slower checks, which have more participants and faults.
     #[arg(long, requires = "task")]
     pub(crate) thorough: bool,
+    /// Prints the long link to the run of a failed task in a terminal too. Redirected output always has it.
+    #[arg(long, requires = "task")]
+    pub(crate) link: bool,
     #[command(flatten)]
     pub(crate) settings: Settings,
     /// Saves the run found as a scenario file, which must not exist.

@@ -1,21 +1,21 @@
 //! `coordinator program check --task`: runs the checks of a task.
 
-use std::fmt::Write;
+mod text;
+
+use std::io::{IsTerminal, stdout};
 
 use coordinator_core::{scenario::Link, simulate::simulate, story::Explanation};
-use coordinator_program::{
-    BrokenRule, CheckOutcome, CheckResult, Error, Job, Task, TaskOutcome, TaskReport,
-};
+use coordinator_program::{CheckOutcome, CheckResult, Error, Job, Task, TaskOutcome, TaskReport};
 use serde::Serialize;
 
-use super::{Connection, invitation};
+use super::Connection;
 use crate::{
-    answer::{Answer, Problem, Status, json},
+    answer::{Answer, Problem, Status, json, printable},
     args::program as args,
     base_url::BaseUrl,
-    explain, input,
-    lab::story::Story,
+    input,
 };
+use text::Text;
 
 #[derive(Serialize)]
 struct Graded {
@@ -64,7 +64,14 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
             passed => Status::failed_if(!passed),
         };
         let graded = Graded { explanation: explanation(outcome), task: report };
-        let text = if args.json { json(&graded) } else { text(&task, &graded, args.thorough) };
+        let text = Text {
+            task: &task,
+            graded: &graded,
+            source: connection.session.program().source().map(|source| &*source.text),
+            is_thorough: args.thorough,
+            has_link: args.link || !stdout().is_terminal(),
+        };
+        let text = if args.json { json(&graded) } else { printable(&text.render()) };
         Ok(Answer { text, note: None, status })
     })
 }
@@ -86,74 +93,4 @@ fn explanation(outcome: &TaskOutcome) -> Option<Explanation> {
     let failed = failed_check(outcome).filter(does_harm)?;
     let trace = simulate(&Link::parse(failed.link.as_ref()?).ok()?.scenario);
     Some(Explanation::about(&trace, failed.asked_property().as_slice()))
-}
-
-fn text(task: &Task, Graded { task: report, explanation }: &Graded, is_thorough: bool) -> String {
-    let outcome = &report.outcome;
-    let mut text = format!("Task {}: {}\n\n", task.number, task.title);
-    for CheckOutcome { name, say, result, why, because, .. } in &outcome.checks {
-        let result = match result {
-            CheckResult::Passed => "passed",
-            CheckResult::Failed => "FAILED",
-            CheckResult::Inconclusive => "INCONCLUSIVE",
-            CheckResult::Skipped => "not run",
-        };
-        let _ = writeln!(text, "  {result:12}  {say} ({name})");
-        // A broken rule is described below, with its sentence.
-        if let Some(why) = why.as_ref().filter(|_| because.as_deref() != Some("rule")) {
-            let _ = writeln!(text, "{:16}{why}", "");
-        }
-    }
-    text.extend(
-        report
-            .warning
-            .iter()
-            .map(|it| rule("Warning: a strict reading of this rule", it, task, true)),
-    );
-    let Some(failed) = failed_check(outcome) else {
-        if outcome.passed {
-            let _ = writeln!(text, "\nEvery check passed.\n{}", report.bounds);
-            if !is_thorough && task.thorough().is_ok() {
-                text += "To check harder, add --thorough.\n";
-            }
-        }
-        return text;
-    };
-    let link = failed.link.as_deref().and_then(|link| Link::parse(link).ok());
-    if let Some(link) = &link {
-        if let Some(summary) = explanation.as_ref().and_then(|it| explain::summary(it, link.cursor))
-        {
-            let _ = write!(text, "\n{summary}");
-        }
-        text += &Story::until(&link.scenario, link.cursor, failed.because.as_deref()).text();
-    }
-    if let Some(broken) = &report.broken_rule {
-        let is_shown = link
-            .as_ref()
-            .zip(broken.link.as_deref().and_then(|it| Link::parse(it).ok()))
-            .is_some_and(|(a, b)| a.scenario == b.scenario);
-        text += &rule("Broken rule", broken, task, !is_shown);
-    }
-    for hint in &failed.hints {
-        let advice = [&hint.nudge, &hint.point].into_iter().flatten().map(String::as_str);
-        let _ = writeln!(text, "\nHint: {}", advice.collect::<Vec<_>>().join(" "));
-    }
-    text + &link.map(|link| invitation(&link.scenario, failed.link.as_deref())).unwrap_or_default()
-}
-
-/// Describes a broken rule, with the earlier reactions of its process unless a run shows them.
-fn rule(heading: &str, rule: &BrokenRule, task: &Task, with_earlier: bool) -> String {
-    let origin =
-        if rule.task == task.number { String::new() } else { format!(" of task {}", rule.task) };
-    let mut text = format!("\n{heading}{origin}: “{}”\n", rule.sentence);
-    if let Some(line) = rule.line {
-        let function = rule.function.as_ref().map(|it| format!(", in `{it}`"));
-        let _ = writeln!(text, "Line {line}{}.", function.unwrap_or_default());
-    }
-    let _ = writeln!(text, "{}", rule.what);
-    if with_earlier && !rule.earlier.is_empty() {
-        text += "Before that, with inputs that the specification allows:\n";
-        let _ = (1..).zip(&rule.earlier).try_for_each(|(at, it)| writeln!(text, "{at:4}. {it}"));
-    }
-    text
 }

@@ -8,6 +8,7 @@ mod causes;
 mod endless;
 mod grading;
 mod logs;
+mod marks;
 mod message_types;
 mod refusals;
 mod released;

@@ -13,6 +13,7 @@ use super::{
 };
 use crate::{
     BrokenRule, Error, Hint, Session, Task, TaskCheck,
+    rules::rule_of_error,
     task::{Method, Runs},
 };
 
@@ -192,10 +193,11 @@ impl TaskRun {
         let passed = has(Mark::Passed) && !has(Mark::Failed) && !has(Mark::Inconclusive);
         let checks = self.task.checks.iter().zip(&grades);
         let checks = checks.map(|(check, grade)| self.outcome(check, grade, session)).collect();
+        let broken_rule = self.handlers.broken_rule.clone();
         Ok(Some(TaskReport {
             outcome: TaskOutcome { number: self.task.number, passed, checks },
             bounds: self.bounds(&grades),
-            broken_rule: self.handlers.broken_rule.clone(),
+            broken_rule: broken_rule.or_else(|| rule_of_error(session, &self.task, &grades)),
             warning: self.handlers.warning.clone(),
         }))
     }

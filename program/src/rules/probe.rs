@@ -9,6 +9,8 @@
     reason = "JSON values have no order, and the table is never iterated"
 )]
 
+mod survey;
+
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet, BinaryHeap, HashSet},
@@ -29,6 +31,7 @@ use super::{
     roles::Monitor,
 };
 use crate::Session;
+pub(super) use survey::Sample;
 
 /// The maximum number of situations of one process, and of inputs in one sequence. The second limit is below the
 /// number of values that a session allows a counter to take.
@@ -54,6 +57,8 @@ pub(crate) struct Probe {
     pub(crate) untried: BTreeSet<&'static str>,
     pub(crate) warning: Option<Finding>,
     pub(crate) finding: Option<Finding>,
+    /// The reactions so far, in a survey. A survey does not stop at a broken rule.
+    samples: Option<Vec<Sample>>,
 }
 
 type Bodies = BTreeMap<[String; 3], Vec<Value>>;
@@ -113,15 +118,21 @@ impl Probe {
             untried,
             warning: None,
             finding: None,
+            samples: None,
         }
     }
 
-    /// Returns whether a process breaks a rule without restarting.
-    pub(super) fn finds_without_restart(mut self, session: &Session, name: &str) -> bool {
+    /// Drops the searches of all other processes.
+    fn keep_only(&mut self, name: &str) {
         // One acceptor stands for the others.
         self.pending.retain(|it| {
             it.request["node"] == name || it.request["role"] == "acceptor" && name.starts_with('a')
         });
+    }
+
+    /// Returns whether a process breaks a rule without restarting.
+    pub(super) fn finds_without_restart(mut self, session: &Session, name: &str) -> bool {
+        self.keep_only(name);
         self.pending.iter_mut().for_each(|it| it.may_restart = false);
         while !self.advance(session, u32::MAX) {}
         self.finding.is_some()
@@ -186,14 +197,21 @@ impl Probe {
             let reply = before.effective(&input, reply);
             let mut watched = before.clone();
             let breaches = watched.react(Some(&allowed), &input, &reply);
-            if let Some(breach) = breaches.into_iter().min_by_key(|it| it.is_warning) {
-                let last =
-                    Step { before: before.clone(), input: input.clone(), reply: reply.clone() };
+            let step =
+                || Step { before: before.clone(), input: input.clone(), reply: reply.clone() };
+            if let Some(samples) = &mut self.samples {
+                let is_wrong = breaches.iter().any(|breach| !breach.is_warning);
+                samples.push(Sample { step: step(), after: watched.clone(), is_wrong });
+                if is_wrong {
+                    continue;
+                }
+            } else if let Some(breach) = breaches.into_iter().min_by_key(|it| it.is_warning) {
                 if !breach.is_warning {
-                    self.finding = Some(search.finding(self.task, index, last, breach));
+                    self.finding = Some(search.finding(self.task, index, step(), breach));
                     return None;
                 }
-                self.warning.get_or_insert_with(|| search.finding(self.task, index, last, breach));
+                self.warning
+                    .get_or_insert_with(|| search.finding(self.task, index, step(), breach));
             }
             if watched.monitor.is_some()
                 && (index == 0 || watched != before)

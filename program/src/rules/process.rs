@@ -15,6 +15,8 @@ use super::{
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Process {
     pub(super) variables: Arc<Value>,
+    /// The name of its declared state.
+    pub(super) state: String,
     pub(super) log: Vec<Arc<Value>>,
     /// The number of records that are on disk.
     pub(super) stable: usize,
@@ -143,8 +145,12 @@ impl Watched {
         before.take(input);
         let effects = effects_of(reply);
         let has_failed = !reply["error"].is_null();
-        self.process =
-            Process { variables: reply["state"].clone().into(), has_failed, ..before.clone() };
+        self.process = Process {
+            variables: reply["state"].clone().into(),
+            state: reply["is"].as_str().unwrap_or_default().into(),
+            has_failed,
+            ..before.clone()
+        };
         for effect in effects {
             self.process.apply(effect);
         }

@@ -45,6 +45,13 @@ pub(super) struct Breach {
     pub(super) is_warning: bool,
 }
 
+impl Breach {
+    /// Returns whether an effect must not occur at all, rather than in another form.
+    pub(super) fn forbids_effect(&self) -> bool {
+        self.effect.is_some() && self.must.starts_with("not ")
+    }
+}
+
 /// A reaction that is being judged.
 pub(super) struct Reaction<'a> {
     pub(super) input: &'a Input,
@@ -226,6 +233,16 @@ impl<'a> Reaction<'a> {
             Some(effect) => self.breaks(Some(effect), "not start any work"),
             None => self,
         }
+    }
+
+    /// Requires that the handler ends in none of these states. A rule lists the wrong states of the specification
+    /// instead of the right one, because a solution may rename its states.
+    pub(super) fn never_ends_in(&mut self, states: &[&str], must: &str) -> &mut Self {
+        let state = &self.after.state;
+        if states.contains(&state.as_str()) {
+            self.breaks(None, format!("{must}, but it is in {state}"));
+        }
+        self
     }
 
     /// Requires that a timer is running when the handler ends.

@@ -1,12 +1,13 @@
 //! Describes a broken rule: its sentence, the handler, and what the handler did instead.
 
-use coordinator_core::{protocol::wire::canonical, scenario::Link};
+use coordinator_core::scenario::Link;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{
     Finding, Step,
     body::{kind_of, label, record_of},
+    mark::{Code, line_of},
     process::effects_of,
     sentences,
 };
@@ -31,7 +32,7 @@ pub struct BrokenRule {
     pub sentence: String,
     /// The function to look at, if the program's source is known.
     pub function: Option<String>,
-    /// The line of the wrong effect, or else the first line of the handler.
+    /// The line to look at. It is in the learner's own code, if any has run, and is the likeliest place of the mistake.
     pub line: Option<u32>,
     /// A description of the reaction, and of the one that the rule requires.
     pub what: String,
@@ -41,36 +42,15 @@ pub struct BrokenRule {
     pub link: Option<String>,
 }
 
-fn line_of(value: &Value) -> Option<u32> {
-    value["line"].as_u64().and_then(|it| it.try_into().ok())
-}
-
-fn is_name(text: &str) -> bool {
-    !text.is_empty() && text.chars().all(|it| it.is_alphanumeric() || it == '_')
-}
-
-/// Returns the name of the Python function or JavaScript method that contains a line.
-fn function_at(source: &str, line: u32) -> Option<&str> {
-    let lines: Vec<_> = source.lines().take(line as usize).collect();
-    lines.into_iter().rev().find_map(|text| {
-        let (head, _) = text.trim().split_once('(')?;
-        let name = head.strip_prefix("def ").or_else(|| {
-            let is_method = text.trim_end().ends_with(") {");
-            head.strip_prefix("function ").or_else(|| is_method.then_some(head))
-        })?;
-        is_name(name).then_some(name)
-    })
-}
-
 /// Describes the reactions of one process.
 struct Writer<'a> {
     name: &'a str,
-    source: &'a str,
+    code: &'a Code<'a>,
 }
 
 impl Writer<'_> {
     fn function(&self, value: &Value) -> Option<&str> {
-        function_at(self.source, line_of(value)?)
+        self.code.function_of(value)
     }
 
     fn input(input: &Value) -> String {
@@ -119,7 +99,8 @@ impl Writer<'_> {
 
     /// Returns a sentence about a reaction, with the line and the function of each effect if `with_lines` is set.
     fn reaction(&self, Step { input, reply, .. }: &Step, with_lines: bool) -> String {
-        let handler = self.function(reply);
+        // The line of an error may be in any function.
+        let handler = self.function(reply).filter(|_| reply.get("error").is_none());
         let mut effects: Vec<String> = Vec::new();
         let is_broadcast = |a: &Value, b: &Value| {
             a.get("dest").is_some() && (&a["body"], &a["line"]) == (&b["body"], &b["line"])
@@ -164,63 +145,47 @@ fn silent_step<'a>(earlier: &'a [Step], last: &Step) -> Option<&'a Step> {
 }
 
 impl Finding {
-    /// Returns the program's functions that the handler has called, because the mistake is often in one that has no
-    /// effect itself. Only the kits list them, and another program might reject the request.
-    fn helpers(&self, session: &Session, source: &str) -> Vec<String> {
-        let mut reply = None;
-        if ["from coordinator import", "coordinator.mjs"].iter().any(|it| source.contains(it)) {
-            let mut request = self.request.clone();
-            request["calls"] = true.into();
-            session.replies().speculate_aside(&mut || reply = session.reply(&canonical(&request)));
-        }
-        let reply: Value = reply.and_then(|it| serde_json::from_str(&it).ok()).unwrap_or_default();
-        let names = reply["calls"].as_array().into_iter().flatten().filter_map(Value::as_str);
-        names
-            .skip(1)
-            .filter(|it| is_name(it))
-            .take(MAX_EFFECTS)
-            .map(|it| format!("`{it}`"))
-            .collect()
+    /// Returns the index of the restart after which something is missing, if that is why the rule is broken.
+    fn lossy_restart(&self) -> Option<usize> {
+        let (last, earlier) = self.history.split_last()?;
+        let is_lossy =
+            self.needs_restart && !last.is_restart() && !ABOUT_RESTARTS.contains(&self.breach.rule);
+        let restart = earlier.iter().rposition(Step::is_restart)?;
+        (is_lossy && earlier[restart].input["boot"][0].is_object()).then_some(restart)
     }
 
     /// Describes the finding. `link` opens a run in which it occurs.
     pub(crate) fn report(&self, session: &Session, link: Option<&Link>) -> Option<BrokenRule> {
-        let source =
-            self.scenario.program.as_ref().and_then(|it| it.source()).map_or("", |it| &it.text);
-        let writer = Writer { name: &self.name, source };
+        let code = Code::new(self.scenario.program.as_ref().and_then(|it| it.source()), self.task);
+        let writer = Writer { name: &self.name, code: &code };
         let (last, earlier) = self.history.split_last()?;
+        let restart = self.lossy_restart();
+        let mark = code.mark(session, self, restart)?;
+
+        let mut rule = self.breach.rule;
         let mut what =
             format!("{} Here it must {}.", writer.reaction(last, true), self.breach.must);
-        let mut helpers = self.helpers(session, source);
-        helpers.retain(|it| !what.contains(&format!("in {it}")));
-        if !helpers.is_empty() {
-            what = format!("{what} The handler also called {}.", listed(&helpers, "and"));
-        }
-        if let Some(silent) = silent_step(earlier, last) {
-            what = format!("{} {what}", writer.reaction(silent, false));
-        }
-        let mut rule = self.breach.rule;
-        let mut place = self
-            .breach
-            .effect
-            .and_then(|it| effects_of(&last.reply).get(it))
-            .unwrap_or(&last.reply);
-        let restart = earlier.iter().rfind(|it| it.is_restart()).filter(|_| {
-            self.needs_restart && !last.is_restart() && !ABOUT_RESTARTS.contains(&rule)
-        });
-        if let Some(restart) = restart.filter(|it| it.input["boot"][0].is_object()) {
-            let log = Writer::input(&restart.input);
+        if let Some(restart) = restart {
+            let log = Writer::input(&earlier[restart].input);
             what = format!(
                 "{what} It breaks no rule until it restarts, so something was not saved or not restored. It {log}."
             );
-            rule = last
-                .before
-                .monitor
-                .as_ref()
-                .and_then(|it| it.role().restoring_rule())
-                .unwrap_or(rule);
-            place = &restart.reply;
+            let monitor = last.before.monitor.as_ref();
+            rule = monitor.and_then(|monitor| monitor.role().restoring_rule()).unwrap_or(rule);
+        } else if let Some(marked) = earlier.get(mark.step) {
+            let cause = writer.reaction(marked, false);
+            what =
+                format!("{what} This earlier reaction has probably left a variable wrong: {cause}");
+        } else if let Some(silent) = silent_step(earlier, last) {
+            what = format!("{} {what}", writer.reaction(silent, false));
         }
+
+        let others = mark.others.iter().map(|name| format!("`{name}`"));
+        let others: Vec<_> = others.filter(|name| !what.contains(name)).take(MAX_EFFECTS).collect();
+        if !others.is_empty() && mark.step == earlier.len() {
+            what = format!("{what} The handler also called {}.", listed(&others, "and"));
+        }
+
         let (task, sentence) = sentences::of_rule(self.task, rule)?;
         let earlier = &earlier[earlier.len().saturating_sub(MAX_EARLIER)..];
         let is_idle_start =
@@ -229,8 +194,8 @@ impl Finding {
             rule: rule.into(),
             task,
             sentence,
-            function: writer.function(place).map(Into::into),
-            line: line_of(place),
+            function: mark.function.map(Into::into),
+            line: mark.line,
             what,
             earlier: earlier
                 .iter()
@@ -239,18 +204,5 @@ impl Finding {
                 .collect(),
             link: link.and_then(Link::shareable),
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::function_at;
-
-    #[test]
-    fn a_line_belongs_to_the_nearest_function_above_it() {
-        let python = "class A(Process):\n    def on_boot(self):\n        if (a):\n            self.send(b)\n";
-        let javascript = "class A {\n  onBoot(log) {\n    if (a) {\n      this.send(b);\n";
-        assert_eq!([1, 4].map(|it| function_at(python, it)), [None, Some("on_boot")]);
-        assert_eq!([1, 4].map(|it| function_at(javascript, it)), [None, Some("onBoot")]);
     }
 }

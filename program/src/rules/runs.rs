@@ -13,7 +13,7 @@ use std::{
 use coordinator_core::{
     checker::Limits,
     explore::{Query, SearchSettings},
-    job::{Grader, Mark, Requirement},
+    job::{Grade, Grader, Mark, Requirement},
     protocol::wire::{Exchange, Replies, canonical},
     scenario::{Draft, Link, Scenario},
     simulate::{exchanges, recorded, simulate_prefix},
@@ -21,7 +21,7 @@ use coordinator_core::{
 use serde_json::{Value, json};
 
 use super::{Finding, MAX_STEPS, Probe, STORE_TASK, Step, process::Watched, reaction::Input};
-use crate::{Session, Task};
+use crate::{BrokenRule, Session, Task, task::Runs};
 
 /// The limits of one search for a run, which only illustrates a result that is already known.
 const LIMITS: Limits = Limits { states: 60_000, bytes: 96 << 20 };
@@ -73,6 +73,23 @@ pub(crate) fn first_in_run(session: &Session, task: u8, run: &Scenario) -> Optio
         }
     }
     None
+}
+
+/// Returns the first rule that a run with a runtime error breaks, if one of these grades has such a run.
+pub(crate) fn rule_of_error(
+    session: &Session,
+    task: &Task,
+    grades: &[Grade],
+) -> Option<BrokenRule> {
+    let number = task.checks.iter().find_map(|check| match check.method().ok()??.runs {
+        Runs::Rules(number) => Some(number),
+        _ => None,
+    })?;
+    let (check, grade) =
+        task.checks.iter().zip(grades).find(|(_, grade)| grade.mark == Mark::Failed)?;
+    let run = grade.run.as_ref().filter(|_| grade.because == "RUNS" && !check.baseline)?;
+    let (finding, link) = first_in_run(session, number, &run.scenario)?;
+    finding.report(session, Some(&link))
 }
 
 /// Takes back the last reaction if a crash prevented its forced writes.

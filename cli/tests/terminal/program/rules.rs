@@ -22,7 +22,7 @@ fn wrong_answers(task: u8) -> BTreeMap<String, Value> {
     entries(include_str!("rules.toml"), task)
 }
 
-fn solution(name: &str, task: u8, edits: &[(&str, &str)]) -> Project {
+pub(super) fn solution(name: &str, task: u8, edits: &[(&str, &str)]) -> Project {
     let answer = Task::numbered(task).unwrap().answer(Language::Python);
     Project::new(&format!("rules-{task}-{name}"), Language::Python, &edited(answer, edits))
 }
@@ -62,17 +62,6 @@ fn every_rule_has_a_wrong_answer() {
         let rules: BTreeSet<_> = rules.map(|it| it.as_str().unwrap().to_owned()).collect();
         assert_eq!(rules, wrong_answers(task).into_keys().collect(), "task {task}");
     }
-}
-
-#[test]
-fn a_harmful_run_comes_before_the_rule_that_it_breaks() {
-    let project = solution("harm", 2, &[("force(\"prepare\")", "append(\"prepare\")")]);
-    let out = project.run("check --task 2").exits(1).out;
-    let (run, rule) =
-        out.split_once("\nBroken rule: “Forces `prepare` before it sends YES").unwrap();
-    assert!(run.contains("\nWhy:\n"), "{out}");
-    let place = format!("Line {}, in `on_finished`.", project.line("append(\"prepare\")"));
-    assert!(rule.contains(&place) && rule.contains("appended `prepare`"), "{out}");
 }
 
 #[test]

@@ -54,6 +54,8 @@ impl Coordinator {
         self.begin(Phase::Decided(outcome));
         it.never_sends(&[message(opposite(outcome))]);
         it.sends_to_all(self.uninformed(), message(outcome));
+        let must = format!("enter {}", message(outcome));
+        it.never_ends_in(&["WAIT", message(opposite(outcome))], &must);
         self.missing.retain(|to| it.has_sent(to, message(outcome)));
         if self.version > Version::Votes {
             it.rule("log-decision").forces(outcome.name(), &Value::Null, &[message(outcome)]);
@@ -112,6 +114,9 @@ impl Coordinator {
                     {
                         it.warns(Some(at), "append `end`, which needs no forced write");
                     }
+                }
+                if self.missing.is_empty() {
+                    it.rule("enter-end").never_ends_in(&["COMMIT", "ABORT"], "enter END");
                 }
             }
             (Phase::Voting | Phase::PreCommitting, "COMMIT" | "ABORT") => {
@@ -196,6 +201,11 @@ impl Coordinator {
                         .waits();
                 } else if it.written("end").is_some() {
                     (self.phase, self.missing) = (Phase::Ended(outcome), BTreeSet::new());
+                }
+                if let Some(silent) = self.uninformed().first().filter(|_| it.is_specified) {
+                    let reply = self.version.acknowledgement();
+                    let must = format!("wait for the {reply} of {silent}");
+                    it.rule("enter-end").never_ends_in(&["END"], &must);
                 }
             }
             Phase::Ended(_) => {

@@ -105,6 +105,16 @@ impl Orchestrator {
             let body = &it.effects[at]["body"];
             it.breaks(Some(at), format!("not send {}", label(kind_of(body), body)));
         }
+        let endings = ["COMPLETED", "COMPENSATED"];
+        match phase {
+            Phase::Completed => {
+                it.never_ends_in(&["EXECUTING", "COMPENSATING", "COMPENSATED"], "enter COMPLETED")
+            }
+            Phase::Compensated => it
+                .rule(if *it.input == Input::Restart { rule } else { "enter-compensated" })
+                .never_ends_in(&["EXECUTING", "COMPENSATING", "COMPLETED"], "enter COMPENSATED"),
+            _ => it.never_ends_in(&endings, &format!("wait for the reply to {command}")),
+        };
         if self.version >= Version::Log {
             let (record, fields, rule) = phase.record();
             it.rule(rule).forces(record, &fields, &[command]);

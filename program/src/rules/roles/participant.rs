@@ -87,6 +87,7 @@ impl Participant {
                     it.rule("pre-commit")
                         .forces("pre-commit", &Value::Null, &["ACK"])
                         .sends(from, "ACK")
+                        .never_ends_in(&["READY"], "enter PRECOMMITTED")
                         .restarts_timer();
                 } else if it.sent("ACK").is_some() {
                     it.rule("pre-commit").forces("pre-commit", &Value::Null, &["ACK"]);
@@ -128,6 +129,15 @@ impl Participant {
             (Phase::InDoubt, _) => _ = it.rule("restore-participant").sends("C", "INQUIRY").waits(),
             _ => _ = it.rule("restore-participant").never_sends(&["INQUIRY"]),
         }
+
+        let (wrong, right): (&[_], _) = match (last, self.elects()) {
+            (Some("commit"), _) => (&["UNKNOWN", "INITIAL", "READY", "ABORTED"], "COMMITTED"),
+            (Some("abort"), _) => (&["INITIAL", "READY", "COMMITTED"], "ABORTED"),
+            (Some("prepare"), false) => (&["UNKNOWN", "INITIAL", "PRECOMMITTED"], "READY"),
+            (Some("pre-commit"), false) => (&["UNKNOWN", "INITIAL", "READY"], "PRECOMMITTED"),
+            _ => return,
+        };
+        it.never_ends_in(wrong, &format!("restart in {right}"));
     }
 
     fn time_out(&mut self, it: &mut Reaction<'_>) {

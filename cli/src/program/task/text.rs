@@ -1,0 +1,226 @@
+//! Formats the results of a task. A failure starts with the broken rule and the learner's line, and the run follows.
+
+use std::fmt::Write;
+
+use coordinator_core::{
+    scenario::Link,
+    story::{Ending, Explanation},
+};
+use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, Task};
+
+use super::{Graded, failed_check};
+use crate::{explain, lab::story::Story, program::invitation};
+
+/// The number of columns of the rule and the excerpt.
+const WIDTH: usize = 80;
+/// The number of source lines that are shown on each side of the marked one.
+const CONTEXT: usize = 2;
+
+pub(super) struct Text<'a> {
+    pub(super) task: &'a Task,
+    pub(super) graded: &'a Graded,
+    pub(super) source: Option<&'a str>,
+    pub(super) is_thorough: bool,
+    /// Whether to print the link to a failing run, which can fill a terminal.
+    pub(super) has_link: bool,
+}
+
+impl Text<'_> {
+    pub(super) fn render(&self) -> String {
+        let outcome = &self.graded.task.outcome;
+        let body =
+            failed_check(outcome).map_or_else(|| self.all_checks(), |failed| self.failure(failed));
+        format!("Task {}: {}\n{body}", self.task.number, self.task.title)
+    }
+
+    /// Describes a pass or an inconclusive result.
+    fn all_checks(&self) -> String {
+        let report = &self.graded.task;
+        let checks = report.outcome.checks.iter();
+        let mut text = String::from("\n");
+        text.extend(checks.filter(|check| check.result != CheckResult::Skipped).map(check));
+        text += &self.warning();
+
+        if !report.outcome.passed {
+            return text + &self.counts();
+        }
+        let _ = writeln!(text, "\nEvery check passed.\n{}", report.bounds);
+        if !self.is_thorough && self.task.thorough().is_ok() {
+            text += "To check harder, add --thorough.\n";
+        }
+        text
+    }
+
+    fn failure(&self, failed: &CheckOutcome) -> String {
+        let report = &self.graded.task;
+        let broken = report.broken_rule.as_ref();
+        let mut text = broken.map(|rule| self.rule("Broken rule", rule)).unwrap_or_default();
+        for hint in &failed.hints {
+            let advice = [&hint.nudge, &hint.point].into_iter().flatten().map(String::as_str);
+            let advice = format!("Hint: {}", advice.collect::<Vec<_>>().join(" "));
+            let _ = write!(text, "\n{}", wrapped(&advice));
+        }
+
+        let is_unmet = |check: &&CheckOutcome| {
+            matches!(check.result, CheckResult::Failed | CheckResult::Inconclusive)
+        };
+        text += "\n";
+        text.extend(report.outcome.checks.iter().filter(is_unmet).map(check));
+
+        let (run, link) = self.run(failed);
+        text.extend([run, self.warning(), self.counts()]);
+        if let Some(place) = broken.and_then(place) {
+            let _ = writeln!(text, "Start with the broken rule above, at line {place}.");
+        }
+        match link.and_then(parse) {
+            Some(run) if self.has_link => text + &invitation(&run.scenario, link),
+            Some(_) => text + "For a link that opens the run in a browser, add --link.\n",
+            None => text,
+        }
+    }
+
+    /// Describes the run that shows a failure, and returns its link.
+    fn run<'a>(&'a self, failed: &'a CheckOutcome) -> (String, Option<&'a str>) {
+        let broken = self.graded.task.broken_rule.as_ref();
+        let rule_link = broken.and_then(|rule| rule.link.as_deref());
+        let rule_run = rule_link.and_then(parse);
+        let check_run = failed.link.as_deref().and_then(parse);
+        let breaks_rule = (rule_run.as_ref().zip(check_run.as_ref()))
+            .is_some_and(|(rule_run, check_run)| rule_run.scenario == check_run.scenario);
+
+        // If a check requires a run that does not exist, its own run is only an example, which may well be right.
+        let is_example =
+            self.task.checks.iter().any(|check| check.name == failed.name && check.finds);
+        let explanation = self.graded.explanation.as_ref();
+        let explanation = explanation.filter(|explanation| !is_example || went_wrong(explanation));
+        let is_irrelevant = is_example && explanation.is_none() && broken.is_some() && !breaks_rule;
+
+        if let Some(run) = check_run.filter(|_| !is_irrelevant) {
+            let summary =
+                explanation.and_then(|explanation| explain::summary(explanation, run.cursor));
+            let mut text = summary.map(|summary| format!("\n{summary}")).unwrap_or_default();
+            text += &Story::until(&run.scenario, run.cursor, failed.because.as_deref()).text();
+            text.extend(broken.filter(|_| !breaks_rule).map(earlier));
+            return (text, failed.link.as_deref());
+        }
+        let text = match rule_run {
+            Some(run) => {
+                let story = Story::until(&run.scenario, run.cursor, None).text();
+                format!("\nA run that breaks the rule:{story}")
+            }
+            None => broken.map(earlier).unwrap_or_default(),
+        };
+        (text, rule_link)
+    }
+
+    /// Quotes a rule, shows the marked line, and describes the reaction.
+    fn rule(&self, heading: &str, rule: &BrokenRule) -> String {
+        let is_own = rule.task == self.task.number;
+        let origin = if is_own { String::new() } else { format!(" of task {}", rule.task) };
+        let mut text = format!("\n{}", wrapped(&format!("{heading}{origin}: “{}”", rule.sentence)));
+        if let Some(place) = place(rule) {
+            let _ = writeln!(text, "\nLine {place}:");
+        }
+        text.extend(self.source.zip(rule.line).map(|(source, line)| excerpt(source, line)));
+        format!("{text}\n{}", wrapped(&rule.what))
+    }
+
+    fn warning(&self) -> String {
+        let describe =
+            |rule| self.rule("Warning: a strict reading of this rule", rule) + &earlier(rule);
+        self.graded.task.warning.as_ref().map(describe).unwrap_or_default()
+    }
+
+    fn counts(&self) -> String {
+        let checks = &self.graded.task.outcome.checks;
+        let labels = [
+            (CheckResult::Passed, "passed"),
+            (CheckResult::Failed, "failed"),
+            (CheckResult::Inconclusive, "inconclusive"),
+            (CheckResult::Skipped, "not run"),
+        ];
+        let counts = labels.into_iter().filter_map(|(result, label)| {
+            let count = checks.iter().filter(|check| check.result == result).count();
+            (count > 0).then(|| format!("{count} {label}"))
+        });
+        format!("\nChecks: {}.\n", counts.collect::<Vec<_>>().join(", "))
+    }
+}
+
+fn parse(link: &str) -> Option<Link> {
+    Link::parse(link).ok()
+}
+
+const fn went_wrong(explanation: &Explanation) -> bool {
+    matches!(explanation.result, Ending::Violated | Ending::Blocked | Ending::Undecided)
+        || explanation.anomaly.is_some()
+}
+
+fn check(CheckOutcome { name, say, result, why, because, .. }: &CheckOutcome) -> String {
+    let result = match result {
+        CheckResult::Passed => "passed",
+        CheckResult::Failed => "FAILED",
+        CheckResult::Inconclusive => "INCONCLUSIVE",
+        CheckResult::Skipped => "not run",
+    };
+    let mut text = format!("  {result:12}  {say} ({name})\n");
+    // A broken rule has been described already, with its sentence.
+    if let Some(why) = why.as_ref().filter(|_| because.as_deref() != Some("rule")) {
+        let _ = writeln!(text, "{:16}{why}", "");
+    }
+    text
+}
+
+/// Returns the number of the marked line, followed by the name of its function if that is known.
+fn place(rule: &BrokenRule) -> Option<String> {
+    let function = rule.function.as_ref().map(|name| format!(", in `{name}`"));
+    Some(format!("{}{}", rule.line?, function.unwrap_or_default()))
+}
+
+/// Lists the reactions that lead to a broken rule, for when no run shows them.
+fn earlier(rule: &BrokenRule) -> String {
+    let mut text = String::new();
+    if !rule.earlier.is_empty() {
+        text += "\nThese reactions came before the rule was broken. The specification allows their inputs.\n";
+    }
+    for (number, reaction) in (1..).zip(&rule.earlier) {
+        let _ = writeln!(text, "{number:4}. {reaction}");
+    }
+    text
+}
+
+/// Returns a source line and its neighbours, without their common indentation and cut to the width.
+fn excerpt(source: &str, marked: u32) -> String {
+    let lines = (1..).zip(source.lines().map(|line| line.replace('\t', "    ")));
+    let lines: Vec<(u32, String)> =
+        lines.filter(|(number, _)| marked.abs_diff(*number) as usize <= CONTEXT).collect();
+    let indents = lines.iter().filter_map(|(_, line)| line.find(|letter| letter != ' '));
+    let indent = indents.min().unwrap_or(0);
+
+    let mut text = String::new();
+    for (number, line) in &lines {
+        let pointer = if *number == marked { '>' } else { ' ' };
+        let row = format!("{pointer}{number:5} | {}", line.get(indent..).unwrap_or_default());
+        let row = row.trim_end();
+        if row.chars().count() > WIDTH {
+            text.extend(row.chars().take(WIDTH - 1).chain(['…', '\n']));
+        } else {
+            text.extend([row, "\n"]);
+        }
+    }
+    text
+}
+
+/// Breaks a paragraph into lines at its spaces.
+fn wrapped(paragraph: &str) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for word in paragraph.split(' ') {
+        match lines.last_mut() {
+            Some(line) if line.chars().count() + word.chars().count() < WIDTH => {
+                line.extend([" ", word]);
+            }
+            _ => lines.push(word.into()),
+        }
+    }
+    lines.join("\n") + "\n"
+}

@@ -1,0 +1,69 @@
+//! A failed task points into the learner's own code, and says so first.
+
+use coordinator_program::{Language, Task};
+
+use super::{
+    Project, edited,
+    rules::{check_rules, solution},
+};
+
+/// Asserts that the rules mark this function and the line with this text.
+fn assert_marks(project: &Project, task: u8, function: &str, code: &str) {
+    let report = check_rules(project, task).exits(1).json();
+    let broken = &report["task"]["broken_rule"];
+    assert_eq!(broken["function"], function, "{}", broken["what"]);
+    assert_eq!(broken["line"], project.line(code), "{}", broken["what"]);
+}
+
+#[test]
+fn a_failure_starts_with_the_rule_and_the_line() {
+    let project = solution("first", 2, &[("force(\"prepare\")", "append(\"prepare\")")]);
+    let out = project.run("check --task 2").exits(1).out;
+    let (start, run) = out.split_once("\n  FAILED  ").unwrap();
+
+    let line = project.line("append(\"prepare\")");
+    let screen: Vec<_> = start.lines().take(24).collect();
+    assert!(screen[2].starts_with("Broken rule: “Forces `prepare` before it sends YES"), "{out}");
+    assert!(screen.contains(&&*format!("Line {line}, in `on_finished`:")), "{out}");
+    assert!(screen.iter().any(|row| row.starts_with('>') && row.contains("append(")), "{out}");
+    assert!(screen.iter().all(|row| row.chars().count() <= 80), "{out}");
+
+    assert!(run.contains("\nWhy:\n") && run.matches("not run").count() == 1, "{out}");
+}
+
+#[test]
+fn the_first_starter_is_marked_at_the_branch_to_fill_in() {
+    let starter = Task::numbered(1).unwrap().starter(Language::Python);
+    let project = Project::new("marked-starter", Language::Python, starter);
+    let report = project.run("check --task 1 --json").exits(1).json();
+    let broken = &report["task"]["broken_rule"];
+    assert_eq!(broken["rule"], "commit-on-yes");
+    assert_eq!(broken["line"], project.line("pass  # Count the vote."));
+}
+
+#[test]
+fn a_caller_is_marked_for_the_effect_of_a_helper_that_it_should_not_have_called() {
+    let answer = Task::numbered(1).unwrap().answer(Language::JavaScript);
+    let edit = ("if (this.missing.size === 0) this.decide('COMMIT');", "this.decide('COMMIT');");
+    let project = Project::new("marked-caller", Language::JavaScript, &edited(answer, &[edit]));
+    assert_marks(&project, 1, "onMessage", edit.1);
+}
+
+#[test]
+fn a_helper_is_marked_for_its_own_mistake() {
+    let project = solution("helper", 4, &[("if step < 0:", "if step <= 0:")]);
+    assert_marks(&project, 4, "compensate", "self.state = \"COMPENSATED\"");
+}
+
+#[test]
+fn a_wrong_variable_is_marked_where_it_was_set() {
+    let edit = ("\"IDLE\" if work == \"step\" else \"DONE\"", "\"IDLE\"  # always");
+    assert_marks(&solution("variable", 14, &[edit]), 14, "on_finished", "# always");
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn an_error_in_supplied_code_is_marked_at_its_call() {
+    let edit = ("self.finish(\"ABORT\")  # every", "self.finish(None)  # every");
+    assert_marks(&solution("error", 7, &[edit]), 7, "end_round", "self.finish(None)");
+}

@@ -1,0 +1,226 @@
+//! Chooses the line of the learner's own code that a broken rule points to. `docs/grading.md` describes the method.
+//!
+//! The line of a wrong effect is often in a helper that did as it was told, and an omission has no line at all. The
+//! choice therefore compares the wrong reaction with other reactions of the same process, which the rules also judge.
+
+mod origin;
+mod outline;
+mod path;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use coordinator_core::protocol::{ProgramSource, wire::canonical};
+use serde_json::Value;
+
+use super::{Finding, Probe, Step, probe::Sample, process::effects_of};
+use crate::{Language, Session, Task};
+use outline::{Function, Line};
+pub(super) use path::line_of;
+use path::{Behaviour, Fault, Path};
+
+/// The maximum number of reactions for which the program is asked which functions they call.
+const MAX_TRACED: usize = 1_500;
+
+/// The place in a program that a finding points to.
+pub(super) struct Mark<'a> {
+    /// The index of the reaction in the history of the finding.
+    pub(super) step: usize,
+    pub(super) function: Option<&'a str>,
+    pub(super) line: Option<u32>,
+    /// The learner's other functions that the handler has called in that reaction.
+    pub(super) others: Vec<&'a str>,
+}
+
+/// The functions of a program.
+#[derive(Default)]
+pub(super) struct Code<'a> {
+    functions: Vec<Function<'a>>,
+    /// The indices of the functions that the starter does not supply in finished form.
+    own: BTreeSet<usize>,
+    /// Whether the program lists its calls on request. Only the kits do, and another program might reject the request.
+    has_kit: bool,
+}
+
+impl<'a> Code<'a> {
+    pub(super) fn new(source: Option<&'a ProgramSource>, task: u8) -> Self {
+        let (text, language) = match source.map(|source| (&source.text, &*source.language)) {
+            Some((text, "python")) => (text, Language::Python),
+            Some((text, "javascript")) => (text, Language::JavaScript),
+            _ => return Self::default(),
+        };
+        let fingerprints = |source| -> BTreeSet<_> {
+            let functions = outline::functions(source, language);
+            functions.iter().map(|function| function.fingerprint(language)).collect()
+        };
+        // The model answer only tells the starter's finished functions from those that are left to the learner.
+        let supplied = Task::numbered(task).map_or_else(
+            |_| BTreeSet::new(),
+            |task| &fingerprints(task.starter(language)) & &fingerprints(task.answer(language)),
+        );
+
+        let functions = outline::functions(text, language);
+        let is_own = |at: &usize| !supplied.contains(&functions[*at].fingerprint(language));
+        let own = (0..functions.len()).filter(is_own).collect();
+        let imports = ["from coordinator import", "import coordinator", "coordinator.mjs"];
+        Self { functions, own, has_kit: imports.iter().any(|import| text.contains(import)) }
+    }
+
+    /// Returns the name of the function that contains the line of a reply or an effect.
+    pub(super) fn function_of(&self, value: &Value) -> Option<&'a str> {
+        let line = line_of(value)?;
+        self.functions.iter().find(|function| function.contains(line)).map(|function| function.name)
+    }
+
+    /// Marks a finding. `restart` is the index of the reaction that has failed to restore something, if one has.
+    pub(super) fn mark(
+        &self,
+        session: &Session,
+        finding: &Finding,
+        restart: Option<usize>,
+    ) -> Option<Mark<'a>> {
+        let last = finding.history.len().checked_sub(1)?;
+        let reply = &finding.history[last].reply;
+        let effect = finding.breach.effect.and_then(|at| effects_of(reply).get(at));
+        let wrong = effect.or_else(|| reply.get("error").map(|_| reply)).and_then(line_of);
+
+        let mut mark = None;
+        if !self.functions.is_empty() {
+            session.replies().speculate_aside(&mut || {
+                let mut inquiry = Inquiry { code: self, session, finding, calls: BTreeMap::new() };
+                mark = inquiry.mark(restart, wrong);
+            });
+        }
+        mark.or_else(|| {
+            let step = restart.unwrap_or(last);
+            let place = effect.filter(|_| step == last).unwrap_or(&finding.history[step].reply);
+            let function = self.function_of(place);
+            Some(Mark { step, function, line: line_of(place), others: Vec::new() })
+        })
+    }
+}
+
+/// The search for the mark of one finding.
+struct Inquiry<'a, 'b> {
+    code: &'b Code<'a>,
+    session: &'b Session,
+    finding: &'b Finding,
+    /// The functions that the program has listed for each request.
+    calls: BTreeMap<String, Vec<String>>,
+}
+
+/// Returns the parts of a request on which its reply depends.
+fn stimulus(step: &Step) -> String {
+    let variables = (!step.is_restart()).then_some(&*step.before.process.variables);
+    format!("{} {}", variables.unwrap_or(&Value::Null), step.input)
+}
+
+impl<'a, 'b> Inquiry<'a, 'b> {
+    fn mark(&mut self, restart: Option<usize>, wrong: Option<u32>) -> Option<Mark<'a>> {
+        let (code, history) = (self.code, &self.finding.history);
+        let last = history.len().checked_sub(1)?;
+        let mut samples = Probe::survey(self.session, self.finding);
+
+        let has_failed = history[last].reply.get("error").is_some();
+        let earlier = restart.or_else(|| origin::find(history, &samples).filter(|_| !has_failed));
+        // Supplied code can only go wrong with variables that the learner's code has left to it.
+        let suspects = earlier.into_iter().chain((0..=last).rev());
+        let mut paths = suspects.map(|at| (at, self.path(&history[at])));
+        let is_own = |function: &usize| code.own.contains(function);
+        let (at, path) = paths.find(|(_, path)| path.ran.iter().any(is_own))?;
+
+        let own: Vec<_> = path.ran.iter().copied().filter(is_own).collect();
+        let mut candidates = own.clone();
+        let fault =
+            if at == last { wrong.map_or(Fault::Omission, Fault::At) } else { Fault::Update };
+        if fault == Fault::Update {
+            origin::blame(&mut samples, &history[at], &history[at + 1].before);
+            let updates =
+                |function: &usize| code.functions[*function].body().iter().any(Line::updates);
+            if own.iter().any(updates) {
+                candidates.retain(updates);
+            }
+        }
+
+        let culprit = path.culprit(fault);
+        let function = match culprit.filter(|culprit| has_failed && own.contains(culprit)) {
+            Some(function) => function,
+            None => self.most_suspicious(&path, &candidates, culprit, &samples)?,
+        };
+
+        let name = |function: usize| self.code.functions[function].name;
+        let others = own.iter().filter(|other| **other != function && **other != path.ran[0]);
+        Some(Mark {
+            step: at,
+            function: Some(name(function)),
+            line: path.line_in(function, fault),
+            others: others.map(|other| name(*other)).collect(),
+        })
+    }
+
+    /// Returns the function whose behaviour in a reaction is the most typical of wrong reactions, by the Ochiai
+    /// coefficient. Of equals, it prefers one that leads to the wrong effect in `culprit`, and then the innermost.
+    /// A function without a condition or a loop has not chosen to have a forbidden effect, so its callers go first.
+    fn most_suspicious(
+        &mut self,
+        path: &Path<'_>,
+        own: &[usize],
+        culprit: Option<usize>,
+        samples: &[Sample],
+    ) -> Option<usize> {
+        if let [only] = own {
+            return Some(*only);
+        }
+        let mut verdicts: BTreeMap<String, (&Step, bool)> = BTreeMap::new();
+        for sample in samples {
+            let key = stimulus(&sample.step);
+            if verdicts.len() < MAX_TRACED || verdicts.contains_key(&key) {
+                verdicts.entry(key).or_insert((&sample.step, false)).1 |= sample.is_wrong;
+            }
+        }
+
+        // The numbers of wrong reactions and of all reactions start with the reported one, which a survey may lack.
+        let mut counts: BTreeMap<Behaviour, (u32, u32)> =
+            own.iter().map(|function| (path.behaviour(*function), (1, 1))).collect();
+        for (step, is_wrong) in verdicts.into_values() {
+            let other = self.path(step);
+            for function in own.iter().filter(|function| other.ran.contains(function)) {
+                if let Some((wrong, all)) = counts.get_mut(&other.behaviour(*function)) {
+                    *wrong += u32::from(is_wrong);
+                    *all += 1;
+                }
+            }
+        }
+
+        own.iter().copied().max_by_key(|function| {
+            let (wrong, all) = counts[&path.behaviour(*function)];
+            let coefficient = u64::from(wrong).pow(2) * 1_000_000 / u64::from(all);
+            let leads_to_culprit =
+                culprit.is_some_and(|culprit| path.beneath(*function).contains(&culprit));
+            let has_chosen = self.finding.breach.forbids_effect()
+                && self.code.functions[*function].body().iter().any(Line::branches);
+            (coefficient, leads_to_culprit, has_chosen)
+        })
+    }
+
+    fn path<'c>(&mut self, step: &'c Step) -> Path<'c>
+    where
+        'b: 'c,
+    {
+        let (session, request) = (self.session, &self.finding.request);
+        let ask = || {
+            let mut request = request.clone();
+            let variables =
+                (!step.is_restart()).then(|| Value::clone(&step.before.process.variables));
+            request["state"] = variables.unwrap_or_default();
+            request["input"] = step.input.clone();
+            request["calls"] = true.into();
+            let mut reply: Value =
+                serde_json::from_str(&session.reply(&canonical(&request))?).ok()?;
+            serde_json::from_value(reply["calls"].take()).ok()
+        };
+        let calls = self.calls.entry(stimulus(step));
+        let calls =
+            calls.or_insert_with(|| self.code.has_kit.then(ask).flatten().unwrap_or_default());
+        Path::new(&self.code.functions, request["role"].as_str().unwrap_or_default(), step, calls)
+    }
+}
