@@ -201,7 +201,8 @@ impl Probe {
                 || Step { before: before.clone(), input: input.clone(), reply: reply.clone() };
             if let Some(samples) = &mut self.samples {
                 let is_wrong = breaches.iter().any(|breach| !breach.is_warning);
-                samples.push(Sample { step: step(), after: watched.clone(), is_wrong });
+                let is_warned = !breaches.is_empty();
+                samples.push(Sample { step: step(), after: watched.clone(), is_wrong, is_warned });
                 if is_wrong {
                     continue;
                 }

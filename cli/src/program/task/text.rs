@@ -64,10 +64,16 @@ impl Text<'_> {
         let is_unmet = |check: &&CheckOutcome| {
             matches!(check.result, CheckResult::Failed | CheckResult::Inconclusive)
         };
-        text += "\n";
-        text.extend(report.outcome.checks.iter().filter(is_unmet).map(check));
-
         let (run, link) = self.run(failed);
+        text += "\n";
+        for unmet in report.outcome.checks.iter().filter(is_unmet) {
+            // The explanation of a check refers to its own run, which may have been left out.
+            let is_shown =
+                unmet != failed || failed.link.is_none() || link == failed.link.as_deref();
+            let why = unmet.why.clone().filter(|_| is_shown);
+            text += &check(&CheckOutcome { why, ..unmet.clone() });
+        }
+
         text.extend([run, self.warning(), self.counts()]);
         if let Some(place) = broken.and_then(place) {
             let _ = writeln!(text, "Start with the broken rule above, at line {place}.");

@@ -244,7 +244,7 @@ fn fit(body: &[Line<'_>], at: usize, known: &[&str]) -> i32 {
     fit
 }
 
-/// Evaluates the comparisons with strings in a condition. Returns `None` if the code has none.
+/// Evaluates the comparisons with strings in a condition. Returns `None` if they do not decide it.
 fn holds(code: &str, known: &[&str]) -> Option<bool> {
     let code = code.trim_start_matches("} else ");
     // The condition of a comprehension has no colon.
@@ -255,11 +255,15 @@ fn holds(code: &str, known: &[&str]) -> Option<bool> {
     // In JavaScript, a statement may follow on the same line.
     let condition = code.split(") this.").next()?;
     let parts = condition.split(" and ").flat_map(|part| part.split("&&"));
-    let results = parts.filter_map(|part| {
+    let results = parts.map(|part| {
         let strings = literals(part);
         let is_negated = ["!", "not "].iter().any(|negation| part.contains(negation));
         let is_known = strings.iter().any(|string| known.contains(string));
         (!strings.is_empty()).then_some(is_known != is_negated)
     });
-    results.reduce(|all, result| all && result)
+    let results: Vec<_> = results.collect();
+    if results.contains(&Some(false)) {
+        return Some(false);
+    }
+    results.iter().all(Option::is_some).then_some(true)
 }

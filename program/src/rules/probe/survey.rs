@@ -10,6 +10,8 @@ pub(in crate::rules) struct Sample {
     pub(in crate::rules) step: Step,
     pub(in crate::rules) after: Watched,
     pub(in crate::rules) is_wrong: bool,
+    /// Whether it is wrong at least under a strict reading.
+    pub(super) is_warned: bool,
 }
 
 impl Probe {
@@ -19,6 +21,11 @@ impl Probe {
         probe.keep_only(&finding.name);
         probe.samples = Some(Vec::new());
         probe.advance(session, SITUATIONS);
-        probe.samples.unwrap_or_default()
+
+        let mut samples = probe.samples.unwrap_or_default();
+        for sample in &mut samples {
+            sample.is_wrong |= sample.is_warned && finding.breach.is_warning;
+        }
+        samples
     }
 }
