@@ -59,7 +59,7 @@ pub(in crate::rules) fn line_of(value: &Value) -> Option<u32> {
 
 /// Returns the type of the message or record of an effect.
 fn type_of(effect: &Value) -> &str {
-    kind_of(record_of(effect).unwrap_or(&effect["body"]))
+    kind_of(record_of(effect).unwrap_or_else(|| &effect["body"]))
 }
 
 impl<'a> Path<'a> {
@@ -152,7 +152,7 @@ impl<'a> Path<'a> {
     fn input_words(&self) -> Vec<&'a str> {
         let input = &self.step.input;
         let last_record = input["boot"].as_array().and_then(|log| log.last());
-        let kind = &last_record.unwrap_or(&input["body"])["type"];
+        let kind = &last_record.unwrap_or_else(|| &input["body"])["type"];
         let words = [kind, &input["finished"], &input["outcome"], &input["timeout"]];
         words.into_iter().filter_map(Value::as_str).collect()
     }
