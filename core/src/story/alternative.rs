@@ -214,7 +214,7 @@ impl Alternative {
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
             (_, Ending::Blocked) if prevents => "No anomaly, but waits for a repair".into(),
             (_, Ending::Undecided) if prevents => "No anomaly, but does not finish".into(),
-            (_, Ending::Blocked) => "Blocks".into(),
+            (_, Ending::Blocked) => "Waits for a repair".into(),
             _ if result.is_settled() && run.harm.is_some() && !prevents => {
                 "Allowed, but not in this order".into()
             }

@@ -4,6 +4,7 @@ use alloc::{format, string::String, vec::Vec};
 
 use super::{
     Ending,
+    beats::fault,
     counterfactual::Replayer,
     outcome,
     words::{agree, group, subject},
@@ -203,4 +204,11 @@ pub(super) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
     let [.., (start, who), (end, after)] = trace.blocked[..] else { return None };
     let ticks = trace.at(end).0.saturating_sub(trace.at(start).0);
     (after.is_empty() && !who.is_empty() && ticks > 0).then_some((who, ticks, end.checked_sub(1)?))
+}
+
+/// Returns the step of the crash whose restart ended the wait that [`unblocked`] returns.
+pub(super) fn blocking_crash(trace: &Trace) -> Option<u32> {
+    let (.., repair) = unblocked(trace)?;
+    let Fault::Recover(id) = fault(trace, repair)? else { return None };
+    (0..repair).rfind(|step| fault(trace, *step) == Some(Fault::Crash(id)))
 }

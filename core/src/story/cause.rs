@@ -16,7 +16,7 @@ use serde::Serialize;
 use super::{
     Beat, Ending, SourceMark,
     beats::fault,
-    blocked::{Standstill, unblocked},
+    blocked::{Standstill, blocking_crash, unblocked},
     consensus,
     counterfactual::{Comparison, Replayer, Replays, is_repair},
     deviation::Deviation,
@@ -198,9 +198,10 @@ pub(super) fn of(
         told.extend(harmful.iter().filter(|step| !futile.contains(step)));
     }
 
-    // A statement about the effect of a crash needs the crash.
+    // A statement about the effect of a crash, or about a wait for a restart, needs the crash.
     let effects = chain.iter().flat_map(|chain| &chain.essential).filter_map(Link::store_step);
     faults.extend(effects.filter(|step| matches!(fault(trace, *step), Some(Fault::Crash(_)))));
+    faults.extend(blocking_crash(trace).filter(|_| !is_wrong));
     faults.sort_unstable();
     faults.dedup();
 

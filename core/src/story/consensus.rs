@@ -65,6 +65,14 @@ pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
         }
     }
 
+    // A participant that aborts alone is the other half of a disagreement.
+    if run.verdict.violated().is_some() && first(Decision::Abort).is_none() {
+        let aborts =
+            reactions.iter().position(|reaction| reaction.decision == Some(Decision::Abort));
+        let has_account = !chain.essential.is_empty();
+        chain.essential.extend(aborts.filter(|_| has_account).map(Link::Reaction));
+    }
+
     chain.essential.extend(rest);
     (!chain.essential.is_empty()).then_some(chain)
 }

@@ -48,7 +48,7 @@ impl Replays {
         let recurs = |replay: &Trace| {
             wanted.recurs_in(replay)
                 && Turn::recur_in(&turns, replay)
-                && (wanted.violated.is_some() || deciding_leader(replay) == deciding_leader(trace))
+                && deciding_leader(replay) == deciding_leader(trace)
         };
         let calm = replayer.without(all);
         let is_known = wanted.ending != Ending::Unknown;

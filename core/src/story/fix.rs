@@ -214,6 +214,9 @@ impl Broken<'_> {
                 let who = group(&trace.setup, verdict.blocked);
                 return format!("no guarantee is broken, but {who} must wait for a repair");
             }
+            _ if awaits_repair(trace) => {
+                return "no guarantee is broken, but the run cannot finish until the faults are repaired".into();
+            }
             _ => return "no guarantee is broken, but the run ends without an outcome".into(),
         };
         let restored = outcome::violation(&self.verdict)
@@ -224,6 +227,12 @@ impl Broken<'_> {
             None => end,
         }
     }
+}
+
+/// Returns whether a run ends with a process down or the network partitioned.
+fn awaits_repair(trace: &Trace) -> bool {
+    let last = trace.snapshot(trace.len());
+    !last.cuts.is_empty() || last.processes.iter().any(|process| !process.up)
 }
 
 /// States that a property holds which `broken` violates, unless the outcome already implies it.

@@ -80,6 +80,10 @@ impl<'a> Disturbance<'a> {
                 };
                 Some(Self::Message { mishap, name, from, to: to.union(other), is_repeated })
             }
+            (
+                Self::Partition { from, to, both_ways: true, .. },
+                Self::Partition { from: one, to: other, missed: None, .. },
+            ) if [(from, to), (to, from)].contains(&(one, other)) => Some(self),
             (Self::Other(one), Self::Other(other)) => {
                 ((one.kind(), one.process()) == (other.kind(), other.process())).then_some(self)
             }
@@ -156,7 +160,10 @@ fn cut_off(trace: &Trace, step: u32) -> Option<(&str, ProcessSet)> {
     // A request that recovery repeats to others says little about the outcome.
     let name = (first.phase != Phase::Recovery).then_some(&*first.name)?;
     let arrived = |it: &&MessageView| it.name == name && matches!(it.fate, Fate::Received(_));
-    let reached: ProcessSet = trace.messages.iter().filter(arrived).map(|it| it.to).collect();
+    let reached = trace.messages.iter().filter(arrived).map(|message| message.to);
+    // A process does not miss the echo of its own announcement.
+    let senders = trace.messages.iter().filter(|sent| sent.name == name && sent.vote.is_none());
+    let reached: ProcessSet = reached.chain(senders.map(|sent| sent.from)).collect();
     let lost = stopped(trace, step).filter(|it| it.name == name);
     let missed = lost.map(|it| it.to).collect::<ProcessSet>().without(reached);
     (!missed.is_empty()).then_some((name, missed))

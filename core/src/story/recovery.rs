@@ -27,6 +27,7 @@ enum Means<'a> {
     AskedAfterRestart,
     AskedAfterTimeout,
     Resent(&'a str),
+    ResentAfterRestart(&'a str),
 }
 
 /// Returns the reaction that made up for the fault of a step: a restart, an inquiry or a retry.
@@ -73,10 +74,13 @@ fn learned(
         });
 
         let is_own_restart = |other: &Reaction<'_>| other.process == who && other.is_restart();
+        let has_restarted = reactions[..index].iter().any(is_own_restart);
+        let is_resent = has_missed && message.again;
         let means = match question(reactions, reaction) {
-            Some(_) if reactions[..index].iter().any(is_own_restart) => Means::AskedAfterRestart,
+            Some(_) if has_restarted => Means::AskedAfterRestart,
             Some(_) => Means::AskedAfterTimeout,
-            None if has_missed && message.again => Means::Resent(&message.name),
+            None if is_resent && has_restarted => Means::ResentAfterRestart(&message.name),
+            None if is_resent => Means::Resent(&message.name),
             None => return None,
         };
         let recovery = Recovery { who, from: message.from, decision, means };
@@ -123,6 +127,9 @@ impl Recovery<'_> {
             }
             Means::AskedAfterTimeout => {
                 format!("{who} timed out, asked {from} for the outcome, and {ended}")
+            }
+            Means::ResentAfterRestart(name) => {
+                format!("{who} restarted, and {ended} when {from} sent {name} again")
             }
             Means::Resent(name) => format!("{from} sent {name} again, and {who} then {ended}"),
         }

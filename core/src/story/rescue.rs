@@ -9,7 +9,7 @@ use super::{
     beats::fault,
     counterfactual::is_repair,
     intervention::stopped,
-    mistake,
+    mistake, outcome,
     reaction::Reaction,
     recovery::question,
     statement::message,
@@ -34,10 +34,17 @@ const MAX_RULES: usize = 2;
 type Rule = fn(&Trace, &[Reaction<'_>]) -> Option<String>;
 
 /// The rules by which a process may decide despite a fault. A mistake may make them unsafe.
-const DECIDING: [Rule; 5] = [majority, new_ballot, termination, early_abort, compensation];
-/// The rules that make up for a lost or repeated message.
-const CATCHING_UP: [Rule; 5] =
-    [inquiry, resumption, messages::retries, messages::repeated_work, messages::second_copy];
+const DECIDING: [Rule; 4] = [majority, new_ballot, termination, quorum];
+/// The rules that end a wait safely, or make up for a lost or repeated message.
+const CATCHING_UP: [Rule; 7] = [
+    early_abort,
+    compensation,
+    inquiry,
+    resumption,
+    messages::retries,
+    messages::repeated_work,
+    messages::second_copy,
+];
 
 impl Safeguard {
     /// Returns a sentence or two on how a built-in protocol's run got past its faults, for a run in which
@@ -60,17 +67,19 @@ impl Safeguard {
         }
 
         let warning = mistake::enabled(&trace.scenario).next().map(|mistake| {
-            format!("The rule “{}” did no harm in this run, but it is unsafe.", mistake.rules.wrong)
+            format!("The rule “{}” is a mistake: it did no harm here, but breaks a guarantee in other runs.", mistake.rules.wrong)
         });
+        let room = MAX_RULES - usize::from(warning.is_some());
         let reactions = Reaction::all(trace, &SourceLines::default());
-        let rules = DECIDING.iter().filter(|_| warning.is_none()).chain(&CATCHING_UP);
+        let deciding: &[Rule] = if warning.is_none() { &DECIDING } else { &[] };
+        let rules = deciding.iter().chain(&CATCHING_UP);
         let found = rules.filter_map(|rule| rule(trace, &reactions));
 
-        let mut sentences: Vec<String> =
-            warning.clone().into_iter().chain(found).take(MAX_RULES).collect();
-        if sentences.is_empty() {
+        let mut sentences: Vec<String> = found.take(room).collect();
+        if sentences.is_empty() && warning.is_none() {
             sentences.extend(harmless(trace, first));
         }
+        sentences.extend(warning);
         Some(sentences.join(" "))
     }
 }
@@ -157,7 +166,28 @@ fn termination(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
     (first.is_timeout()
         && first.decision == Some(Decision::Commit)
         && setup.leaders().contains(first.process))
-    .then(|| format!("Every vote was YES, so {name} did not wait for the last acknowledgement."))
+    .then(|| format!("Every vote was YES, so {name} could commit when its wait for an acknowledgement timed out."))
+}
+
+/// Describes a commit under quorum rules for which some acknowledgements of PRE-COMMIT were not on their way.
+fn quorum(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
+    let is_acknowledgement = |sent: &MessageView| Keyword::of(&sent.name) == Some(Keyword::Ack);
+    let first = first_decision(trace, reactions)?;
+    let commits = first.decision == Some(Decision::Commit)
+        && first.message(trace).is_some_and(is_acknowledgement);
+
+    let answers = trace.messages.iter().filter(|sent| {
+        is_acknowledgement(sent)
+            && sent.sent_in < first.step
+            && matches!(sent.fate, Fate::Received(_))
+    });
+    let silent = trace.setup.workers().without(answers.map(|sent| sent.from).collect());
+    (commits && !silent.is_empty()).then(|| {
+        let (name, silent) = (trace.setup.display_name(first.process), group(&trace.setup, silent));
+        format!(
+            "A majority had pre-committed, so {name} could commit without hearing from {silent}."
+        )
+    })
 }
 
 /// Describes an abort after a timeout, a restart or lost work, by a process that had promised nothing.
@@ -177,12 +207,14 @@ fn early_abort(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
     };
 
     let first = reactions.iter().find(|reaction| {
-        let sender = reaction.message(trace).map_or(reaction.process, |message| message.from);
+        let own = (reaction.process, reaction.step);
+        let (sender, sent_in) =
+            reaction.message(trace).map_or(own, |message| (message.from, message.sent_in));
         reaction.decision == Some(Decision::Abort)
             && !reaction.obeys(trace)
             && !has_promised(reaction.process, reaction.step)
             && faults_before(reaction.step).next().is_some()
-            && (reaction.is_timeout() || is_faulty(sender, reaction.step))
+            && (reaction.is_timeout() || is_faulty(sender, sent_in))
     })?;
     // A leader of Paxos Commit may only abort what the acceptors let it abort.
     let leads = setup.leaders().contains(first.process);
@@ -254,16 +286,14 @@ fn harmless(trace: &Trace, step: u32) -> Option<String> {
             .flat_map(|at| trace.events_of(at))
             .any(|event| matches!(event, Event::TimedOut { .. }))
     };
-    let restarts = |id| (step..trace.len()).any(|at| fault(trace, at) == Some(Fault::Recover(id)));
-
-    let decisions = Verdict::at(trace, step).decisions;
-    let is_decided = trace.setup.leaders().into_iter().all(|id| decisions[id.index()].is_some());
+    let sends_again = |id| trace.messages.iter().any(|sent| sent.from == id && sent.sent_in > step);
+    let is_decided = !outcome::decisions(trace, &Verdict::at(trace, step)).contains(&None);
 
     Some(match (fault(trace, step)?, target) {
         (Fault::Crash(id), _) if is_decided => {
             format!("The outcome was already decided when {} crashed.", name(id))
         }
-        (Fault::Crash(id), _) if restarts(id) => {
+        (Fault::Crash(id), _) if sends_again(id) => {
             format!("{} restarted, and carried on.", name(id))
         }
         (Fault::Crash(id), _) => format!("The outcome needed nothing more from {}.", name(id)),

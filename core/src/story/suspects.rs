@@ -253,6 +253,11 @@ impl Run<'_> {
                     applied.map(|reaction| reaction.step),
                 ]
             }
+            Some(&Reason::Saga(SagaReason::Interference {
+                lost_update: Some((.., at)), ..
+            })) => {
+                vec![Some(step), Some(at)]
+            }
             Some(&Reason::Saga(SagaReason::Late(Place { saga, step: at, .. }))) => {
                 let cancels =
                     [Note::Settled { saga, step: at }, Note::Compensated { saga, step: at }];

@@ -189,12 +189,12 @@ fn an_explanation_is_true_of_the_run_itself() {
     let cases = [
         (
             format!("{REFUSED} / just after s2's 2nd log write: crash s2"),
-            "further retries of Refund were lost",
+            "the last retry of Refund was lost",
             "never acted",
         ),
         (
             "protocol: saga-choreographed / just after s2's 1st log write: crash s2".into(),
-            "further retries of ItemReserved",
+            "the last retry of ItemReserved",
             "never acted",
         ),
         (

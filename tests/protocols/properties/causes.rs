@@ -122,6 +122,10 @@ fn comparison_holds(
             ![Ending::Violated, Ending::Blocked].contains(&ending)
         }
         it if it.contains("would have been released") => is_released == Some(true),
+        it if it.contains("would still have aborted") => {
+            ending == *result
+                && calm.messages.iter().any(|sent| sent.vote == Some(WorkOutcome::Refused))
+        }
         it if it.ends_with("would have learned the outcome.") => {
             calm.blocked_at(calm.len()).is_empty() && decision(calm) == decision(trace)
         }
@@ -302,7 +306,7 @@ fn survival_is_told(trace: &Trace, result: Ending) -> bool {
     }
 
     let has_mistake = trace.scenario.to_text().contains("\nmistake:");
-    Safeguard::observed(trace).is_some_and(|words| !has_mistake || words.contains("unsafe"))
+    Safeguard::observed(trace).is_some_and(|words| !has_mistake || words.contains("is a mistake"))
 }
 
 fn is_well_formed(trace: &Trace, cause: &[Cause]) -> bool {

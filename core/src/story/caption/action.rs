@@ -209,7 +209,10 @@ fn basis(trace: &Trace, step: u32, id: ProcessId, decision: Decision) -> Basis {
     let heard =
         heard.max_by_key(|(at, _)| *at).and_then(|(_, name)| trace.setup.paxos_message(name));
 
-    if restarts && earlier.map_or_else(has_record, |earlier| earlier == decision) {
+    // A process that has lost its whole log reaches its decision anew.
+    let has_log = || !trace.snapshot(step).processes[id.index()].log.is_empty();
+
+    if restarts && has_log() && earlier.map_or_else(has_record, |earlier| earlier == decision) {
         Basis::Restored
     } else if matches!(heard, Some(PaxosMessage::Stored(_))) {
         Basis::Chosen

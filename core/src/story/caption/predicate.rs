@@ -13,7 +13,7 @@ use crate::{
     analysis::verdict::key,
     event::Event,
     protocol::{
-        Decision, ProcessId, ProcessSet, Role, Setup, Work, WorkOutcome,
+        Decision, Level, ProcessId, ProcessSet, Role, Setup, Work, WorkOutcome,
         vocabulary::{
             commit::Keyword,
             paxos::{PaxosMessage, Votes},
@@ -168,6 +168,9 @@ impl Subject<'_> {
             if to.is_empty() { String::new() } else { format!(" to {}", group(setup, to)) };
         let asker = if setup.leaders().len() > 1 { &receivers } else { "" };
         match meaning {
+            Meaning::Vote if !to.is_empty() && self.gives_up() => {
+                format!("give{s} up on {}", group(setup, to))
+            }
             Meaning::Vote if to.len() <= 1 && Keyword::of(name) == Some(Keyword::Vote) => {
                 format!("vote{s} {label}{repeats}")
             }
@@ -192,6 +195,21 @@ impl Subject<'_> {
             Meaning::Paxos(message) if setup.is_shop() => self.paxos(message, to) + &repeats,
             _ => format!("send{s} {label}{receivers}{repeats}"),
         }
+    }
+
+    /// Returns whether the group consists of shards whose NO follows a timeout, rather than a request to vote.
+    fn gives_up(&self) -> bool {
+        let trace = self.trace;
+        let times_out = |event: &Event| matches!(event, Event::TimedOut { process, .. } if self.who.contains(*process));
+        let votes_yes = |event: &Event| {
+            matches!(
+                event,
+                Event::Sent { vote: Some(WorkOutcome::Done | WorkOutcome::ReadOnly), .. }
+            )
+        };
+        let mut events = self.steps.clone().flat_map(|step| trace.events_of(step));
+
+        Level::of(&trace.setup).is_some() && events.clone().any(times_out) && !events.any(votes_yes)
     }
 
     /// Describes a message of Paxos Commit. Acceptors store votes, and know nothing of the outcome.
@@ -252,7 +270,7 @@ impl Subject<'_> {
             (Some(least), Some(most @ 3..)) if least == most => {
                 format!(" {} {}times", number(*most), if is_retry { "more " } else { "" })
             }
-            (_, Some(2..)) => " repeatedly".into(),
+            (Some(2..), _) => " repeatedly".into(),
             _ => if is_retry { " again" } else { "" }.to_string(),
         }
     }

@@ -138,7 +138,9 @@ fn a_decision_is_called_new_unless_the_process_restarts_with_it() {
             let earlier = own(beat.first_step - 1).filter_map(|it| it.1.new_decision()).last();
             let restarts =
                 trace.events_of(beat.first_step - 1).contains(&Event::Recovered { process: id });
-            if basis == Basis::Restored { restarts } else { !restarts || earlier != Some(decision) }
+            let has_log = !trace.snapshot(beat.first_step).processes[id.index()].log.is_empty();
+            let keeps = restarts && has_log;
+            if basis == Basis::Restored { keeps } else { !keeps || earlier != Some(decision) }
         })
     });
 }

@@ -5,7 +5,8 @@ use alloc::{format, string::String};
 use super::Outcome;
 use crate::{
     analysis::verdict::Verdict,
-    protocol::ProcessSet,
+    event::Event,
+    protocol::{ProcessId, ProcessSet, Work, WorkOutcome},
     scenario::Fault,
     story::{
         Ending,
@@ -40,6 +41,8 @@ enum Difference {
     /// It has the same decisions, and no violation.
     NoViolation,
     SameOutcome,
+    /// It aborts too, because this participant cannot prepare.
+    SameRefusal(ProcessId),
     /// It has the same decisions, and releases every lock.
     Released,
     /// It has the same decisions, and more processes learn them.
@@ -74,6 +77,9 @@ impl<'a> Comparison<'a> {
             // A search fires a timer by an intervention even if it is due.
             (Ending::Violated, _, true) if are_timeouts => return None,
             (Ending::Violated, _, true) => Difference::SameViolation,
+            (Ending::Aborted, _, true) if refuser(calm) != refuser(trace) => {
+                refuser(calm).map_or(Difference::SameOutcome, Difference::SameRefusal)
+            }
             (.., true) => Difference::SameOutcome,
             (ending, Ending::Violated, _) if ending != Ending::Violated => Difference::Violation,
             (_, Ending::Violated | Ending::Anomaly | Ending::Blocked, _) => {
@@ -113,6 +119,12 @@ impl<'a> Comparison<'a> {
                 format!("Without the {faults}, nothing would have gone wrong")
             }
             Difference::SameOutcome => format!("The {faults} did not change the outcome"),
+            Difference::SameRefusal(who) => {
+                let who = self.calm.setup.display_name(who);
+                format!(
+                    "Without the {faults}, the transaction would still have aborted, because {who} would have voted NO"
+                )
+            }
             Difference::Released => {
                 format!("Without the {faults}, every lock and reservation would have been released")
             }
@@ -129,4 +141,16 @@ impl<'a> Comparison<'a> {
             }
         }
     }
+}
+
+/// Returns the first participant that cannot prepare, if it gets as far as saying so.
+fn refuser(trace: &Trace) -> Option<ProcessId> {
+    trace.events.iter().find_map(|event| match *event {
+        Event::WorkEnded { process, work: Work::Prepare, outcome: WorkOutcome::Refused } => {
+            let votes =
+                trace.messages.iter().any(|sent| sent.from == process && sent.vote.is_some());
+            votes.then_some(process)
+        }
+        _ => None,
+    })
 }

@@ -145,7 +145,7 @@ const PAXOS_COMMIT: &[Rules] = &[
         id: "M12",
         wrong: "Propose YES for a vote that no acceptor reports",
         right: "Propose Abort for a missing vote",
-        safeguard: "A leader proposes Abort for a vote that no acceptor reports.",
+        safeguard: "A leader proposes Abort for a vote that the answering majority does not report.",
         question: "What if it proposed YES?",
     },
 ];

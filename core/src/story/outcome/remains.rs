@@ -4,12 +4,12 @@ use alloc::{format, string::String, vec::Vec};
 
 use super::order::{Count, GOODS, Order, Stock, is_order, times};
 use crate::{
-    analysis::verdict::{AtomicCommitReason, Reason, Verdict},
+    analysis::verdict::{AtomicCommitReason, Reason, SagaReason, Verdict},
     event::Event,
     protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     story::{
         store::Store,
-        words::{agree, group, list},
+        words::{agree, group, list, number},
     },
     trace::{End, Trace},
 };
@@ -28,7 +28,7 @@ pub(in crate::story) fn sentence(
             "The run is cut off here, so its result is unknown.".into()
         }
         ProtocolFamily::AtomicCommit => of_commit(trace, lost_work(verdict)),
-        ProtocolFamily::Saga => of_sagas(trace),
+        ProtocolFamily::Saga => of_sagas(trace, verdict),
         ProtocolFamily::Transactions => {
             store.map_or_else(|| of_users_store(trace, verdict), Store::consequence)
         }
@@ -134,12 +134,20 @@ pub(in crate::story) fn of_commit(trace: &Trace, lost_work: ProcessSet) -> Strin
     }
 }
 
-fn of_sagas(trace: &Trace) -> String {
+fn of_sagas(trace: &Trace, verdict: &Verdict) -> String {
     let is_alone = trace.setup.leaders().len() == 1;
+    let is_overwritten = |saga: u8| {
+        verdict.properties.iter().any(|property| {
+            matches!(property.reason, Reason::Saga(SagaReason::Interference { lost_update: Some((_, other, _)), .. }) if other == saga)
+        })
+    };
     let of_saga = |(saga, _): (u8, ProcessId)| match (Order::of_saga(trace, saga), is_alone) {
         (Some(order), true) => order.state(&[]) + ".",
         (Some(order), false) => format!("Customer {} {}.", saga + 1, order.share()),
         (None, true) => format!("The saga {}.", steps_left(trace, saga)),
+        (None, false) if is_overwritten(saga) => {
+            format!("Saga {} has had one of its changes overwritten.", saga + 1)
+        }
         (None, false) => format!("Saga {} {}.", saga + 1, steps_left(trace, saga)),
     };
 
@@ -171,7 +179,9 @@ fn steps_left(trace: &Trace, saga: u8) -> String {
         count => format!("{count} steps"),
     };
 
+    let repeats = counts().filter(|(_, count)| count.left() > 1).count();
     let repeated = counts().find_map(|(name, count)| match count {
+        _ if repeats > 1 => Some(format!(", and {} steps more than once", number(repeats))),
         _ if count.left() > 1 => Some(format!(", and {name} {}", times(count.left()))),
         Count { done, undone } if undone > done.max(1) => {
             Some(format!(", and has undone {name} {}", times(undone)))

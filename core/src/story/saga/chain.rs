@@ -210,6 +210,7 @@ fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u
         {
             u8::from(*guard == Guard::Tombstone)
         }
+        (Fact::GaveUp { .. }, SagaReason::Interference { lost_update: Some(_), .. }) => 1,
         (Fact::Unsuccessful { .. }, SagaReason::Interference { .. })
         | (Fact::Effects(_), SagaReason::Repeated { .. } | SagaReason::OutOfOrder { .. }) => 2,
         (_, SagaReason::Interference { .. }) => return None,

@@ -217,7 +217,7 @@ impl Fact<'_> {
                 format!("{} acts only on {}, so it never {}", name(who), label(it), job.done(trace))
             }
             Self::StaysDown { who, missed: Some(Missed::Retry(it)) } => {
-                format!("{} stayed down, so further retries of {} were lost", name(who), label(it))
+                format!("{} stayed down, so the last retry of {} was lost", name(who), label(it))
             }
             Self::StaysDown { who, missed: Some(Missed::Message(it)) } => {
                 format!("{} stayed down, so it never acted on {}", name(who), label(it))
