@@ -39,7 +39,7 @@ suite('the path through the course', (test) => {
     await setSource(page, `// mine\n${taskSource(1, 'answer')}`);
     await button(page, 'Check my solution').click();
     await check(page).getByText('Task 1 complete.').waitFor();
-    assert.match(await link(page, 'Next: task 2').getAttribute('href'), /coordinator-failure\.html$/);
+    assert.match(await link(page, 'Next: task 2').getAttribute('href'), /fast-track\/coordinator-failure\.html$/);
     await link(page, 'Read the recap').click();
     await page.getByText('Task complete.').waitFor();
     await open('learn/index.html');

@@ -74,12 +74,15 @@ suite('a path', (test) => {
     await eventually(async () => assert.deepEqual((await record(page))?.solved, ['tasks/two-phase-commit#predict-1']));
 
     await pass(page, [1, 2]);
+    // A link from a search or from Play leads to the lesson's ordinary URL.
+    await open('learn/tasks/coordinator-failure.html');
+    await page.getByRole('link', { name: 'Implement it, done' }).waitFor();
     await open('learn/index.html');
     await page.getByRole('link', { name: /^Continue: 4\./ }).click();
     await position(page, 'Part 3 of 6');
+    await page.getByRole('link', { name: 'Implement it, not done' }).waitFor();
     await link(page, 'Leave the path').click();
     await page.waitForURL(/tasks\/saga/);
-    await page.getByRole('link', { name: 'Implement it, not done' }).waitFor();
     await open('learn/index.html');
     await page.getByRole('link', { name: /^Continue: 3\./ }).waitFor();
   });

@@ -61,6 +61,7 @@ pub fn mount() {
         let document = document.clone();
         EventListener::new(&window, event, move |_| progress::mark_links(&document)).forget();
     }
+    EventListener::new(&document, "click", progress::remember_path).forget();
     // A popover does not close by itself when one of its links scrolls the page.
     if let Some(contents) = document.get_element_by_id(CONTENTS) {
         EventListener::new(&contents, "click", |_| dialog::close_popover(CONTENTS)).forget();

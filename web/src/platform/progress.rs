@@ -20,10 +20,12 @@ const KEY: &str = "coordinator-learn";
 const CHANGE_KEY: &str = "coordinator-learn-change";
 /// The task that the learner last worked on, such as `tasks/saga`.
 const LAST_TASK_KEY: &str = "coordinator-learn-task";
-/// The folder in which the learner last opened a task: [`FAST_TRACK`] or [`ALL_TASKS`].
+/// The folder of the path that the learner last chose: [`FAST_TRACK`] or [`ALL_TASKS`].
 const PATH_KEY: &str = "coordinator-learn-path";
 /// The folder in which each task leads to the next by number.
 const ALL_TASKS: &str = "tasks";
+/// Selects the links that choose a path: those that start one, leave one, or lead to its next page.
+const PATH_CHOICES: &str = ".course-start a, .path-bar a, .next-step .player-row a";
 /// The window event that reports a change made in this tab. `storage` only fires in other tabs.
 pub(crate) const CHANGED: &str = "progresschange";
 /// The attribute that names the original page of embedded content, such as `interview/saga-or-2pc`.
@@ -146,12 +148,15 @@ pub(crate) fn set_last_task(lesson: Lesson) {
     storage::keep(LAST_TASK_KEY, &format!("tasks/{}", lesson.page));
 }
 
-/// Remembers whether this page is a task on the fast track, or in the full course.
-pub(crate) fn remember_path() {
-    let Some(path) = web_sys::window().and_then(|window| window.location().pathname().ok()) else {
+/// Remembers the path that a click chooses. Merely opening a lesson, as from a search, chooses none.
+pub(crate) fn remember_path(click: &Event) {
+    let target = click.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let link = target.and_then(|target| target.closest(PATH_CHOICES).ok().flatten());
+    let Some(link) = link.and_then(|link| link.dyn_into::<HtmlAnchorElement>().ok()) else {
         return;
     };
-    if let Some(folder @ (FAST_TRACK | ALL_TASKS)) = path.rsplit('/').nth(1) {
+
+    if let Some(folder @ (FAST_TRACK | ALL_TASKS)) = link.pathname().rsplit('/').nth(1) {
         storage::keep(PATH_KEY, folder);
     }
 }
@@ -161,9 +166,15 @@ pub(crate) fn takes_every_task() -> bool {
     storage::read(PATH_KEY).as_deref() == Some(ALL_TASKS)
 }
 
-/// Returns the folder of Learn in which a task is on the learner's path.
-pub(crate) fn task_folder(lesson: Lesson) -> &'static str {
-    if lesson.is_fast && !takes_every_task() { FAST_TRACK } else { ALL_TASKS }
+/// Returns the root-relative URL of a task's lesson on the learner's path.
+pub(crate) fn lesson_url(lesson: Lesson) -> String {
+    let folder = if lesson.is_fast && !takes_every_task() { FAST_TRACK } else { ALL_TASKS };
+    routes::learn::page(folder, lesson.page)
+}
+
+/// Returns the task that follows `lesson` on the learner's path.
+pub(crate) fn task_after(lesson: Lesson) -> Option<Lesson> {
+    if takes_every_task() { Lesson::numbered(lesson.number + 1) } else { lesson.next() }
 }
 
 /// Returns the task that a link leads to.

@@ -4,6 +4,8 @@ use coordinator_core::scenario::{Link, Scenario};
 
 /// The search index.
 pub(crate) const DIRECTORY: &str = "learn/directory.txt";
+/// The catalogue “What goes wrong”.
+pub(crate) const CATALOGUE: &str = "learn/reference/common-mistakes.html";
 /// Separates a task from an answer to it. Codes never contain this character.
 const ANSWER: char = '~';
 /// The prefix of a fragment that holds a percent-encoded search query.

@@ -3,7 +3,7 @@
 
 use coordinator_learn::solution::Slot;
 
-use super::{LAB_PAGE, PROGRAM_ROUTE, learn};
+use super::{LAB_PAGE, PROGRAM_ROUTE};
 
 /// The URL of the example programs.
 pub(crate) const EXAMPLE_DATA: &str = "learn/programs/examples.json";
@@ -21,12 +21,12 @@ pub(crate) fn task_data(number: u8) -> String {
     format!("learn/programs/{number}.json")
 }
 
-/// Returns the URL of the section of a lesson that sets its programming task.
-pub(crate) fn lesson(page: &str) -> String {
-    format!("{}#implement-it", learn::page("tasks", page))
+/// Returns the URL of the section that sets the programming task, given the URL of its lesson.
+pub(crate) fn implement_it(lesson: &str) -> String {
+    format!("{lesson}#implement-it")
 }
 
-/// Returns the URL of a lesson's recap.
-pub(crate) fn recap(page: &str) -> String {
-    format!("{}#recap", learn::page("tasks", page))
+/// Returns the URL of the recap, given the URL of its lesson.
+pub(crate) fn recap(lesson: &str) -> String {
+    format!("{lesson}#recap")
 }

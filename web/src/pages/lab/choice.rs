@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     hooks::use_pasted_link::{follow, use_pasted_link},
-    platform::solutions,
+    platform::{progress, solutions},
     routes,
 };
 
@@ -58,18 +58,20 @@ pub(super) fn Choice() -> Html {
     }
 }
 
-/// Offers the first task whose code has not passed, with the fast track first.
+/// Offers the first task whose code has not passed, with those on the learner's path first.
 fn course_task() -> Html {
     let record = solutions::load_record().unwrap_or_default();
+    let takes_every_task = progress::takes_every_task();
+    let is_on_path = |lesson: &Lesson| takes_every_task || lesson.is_fast;
     let all = Lesson::all().iter();
-    let next = all.min_by_key(|lesson| (lesson.is_implemented(&record), !lesson.is_fast));
+    let next = all.min_by_key(|lesson| (lesson.is_implemented(&record), !is_on_path(lesson)));
     let Some(&lesson) = next else { return html! {} };
     html! {
         <section class="is-recommended">
             <h3>{ "A task of the course" }</h3>
             <p>
                 { "Complete a protocol, with starter code and hints. Your next one is " }
-                <a href={routes::learn::page("tasks", lesson.page)}>{ format!("task {}", lesson.number) }</a>{ "." }
+                <a href={progress::lesson_url(lesson)}>{ format!("task {}", lesson.number) }</a>{ "." }
             </p>
             <ul>
                 for entry in Entry::of_task(lesson) {
@@ -108,7 +110,7 @@ fn own_design() -> Html {
             <p>{ "Describe your services and rules in a few lines, and check an outbox, a webhook or a retry as you type." }</p>
             <ul>
                 <li><a href={routes::design::home()}>{ "Write a design" }</a></li>
-                <li><a href={routes::learn::page("reference", "service-patterns")}>{ "Fix a well-known bug" }</a></li>
+                <li><a href={routes::learn::CATALOGUE}>{ "Fix a bug from “What goes wrong”" }</a></li>
             </ul>
         </section>
     }

@@ -23,13 +23,19 @@ pub(super) fn Completion(props: &CompletionProps) -> Html {
     }
 }
 
-/// Links to a task's recap and to the next task.
+/// Links to the section of a task's lesson that sets the task.
+pub(super) fn lesson_link(lesson: Lesson) -> Html {
+    let href = routes::program::implement_it(&progress::lesson_url(lesson));
+    html! { <a {href}>{ "Lesson" }</a> }
+}
+
+/// Links to a task's recap and to the next task on the learner's path.
 pub(super) fn onward(lesson: Lesson) -> Html {
     html! {
         <p class="task-onward">
-            <a href={routes::program::recap(lesson.page)}>{ "Read the recap" }</a>
-            if let Some(next) = lesson.next() {
-                <a href={routes::learn::page("tasks", next.page)}>{ format!("Next: task {}", next.number) }</a>
+            <a href={routes::program::recap(&progress::lesson_url(lesson))}>{ "Read the recap" }</a>
+            if let Some(next) = progress::task_after(lesson) {
+                <a href={progress::lesson_url(next)}>{ format!("Next: task {}", next.number) }</a>
             } else {
                 <a href={routes::LEARN_PAGE}>{ "Back to the course" }</a>
             }

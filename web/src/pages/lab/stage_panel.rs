@@ -14,7 +14,7 @@ use yew::prelude::*;
 use super::{
     Store,
     check::{on_submit, show, start_button, unanswered},
-    completion::{Completion, onward},
+    completion::{Completion, lesson_link, onward},
     controls::replace,
     dispatching,
     hooks::use_hints,
@@ -75,7 +75,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
             <header class="stage-head">
                 <h2>{ &stage.title }</h2>
                 if let Some(lesson) = Lesson::of_stage(&open.name) {
-                    <a href={routes::program::lesson(lesson.page)}>{ "Lesson" }</a>
+                    { lesson_link(lesson) }
                 }
                 <IconButton icon={Icon::Cross} name="Leave this stage" onclick={on(state, Action::LeaveStage)} />
             </header>

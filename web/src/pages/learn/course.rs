@@ -9,10 +9,7 @@ use web_sys::{Element, HtmlAnchorElement};
 use yew::prelude::*;
 
 use super::use_progress::use_progress;
-use crate::{
-    platform::{focus, page, progress, solutions},
-    routes,
-};
+use crate::platform::{focus, page, progress, solutions};
 
 /// Returns the saved progress with its programs, and renders again when it changes.
 #[hook]
@@ -80,7 +77,7 @@ fn extra_lesson_before(task: &HtmlAnchorElement, record: &Record) -> Option<Html
 /// Returns the URL that opens a stop of the map on the learner's path.
 fn address_on_path(stop: &HtmlAnchorElement) -> String {
     let Some(lesson) = progress::lesson_of(stop) else { return stop.href() };
-    page::root() + &routes::learn::page(progress::task_folder(lesson), lesson.page)
+    page::root() + &progress::lesson_url(lesson)
 }
 
 /// Marks a link as the learner's place on the path, and returns the function that removes the mark.
@@ -124,7 +121,6 @@ fn exercises(record: &Record) -> (Vec<Exercise>, Tally) {
 /// A link to each exercise of a task, marked with its state.
 #[component]
 pub(super) fn Rail() -> Html {
-    use_effect_with((), |()| progress::remember_path());
     let record = use_record();
     let ((exercises, tally), has_code) = (exercises(&record), is_implemented(&record));
     let step = |(Exercise { href, title, grade }, number): (Exercise, usize)| {

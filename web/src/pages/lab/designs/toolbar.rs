@@ -75,7 +75,7 @@ fn task(state: &Store, pattern: &Pattern, bug: Option<&Bug>) -> Html {
                 } else {
                     <a href={of_pattern(pattern.bugs[0].id)}>{ "See the bug" }</a>
                 }
-                <a href={routes::learn::page("reference", "service-patterns")}>{ "All patterns" }</a>
+                <a href={routes::learn::CATALOGUE}>{ "What goes wrong" }</a>
                 if is_changed {
                     <button type="button" class="plain" onclick={on(state, Action::Replace(state.saved.starter.clone()))}>
                         { "Start again" }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_learn::{program_task::ProgramTask, solution::Language};
+use coordinator_learn::{course::Lesson, program_task::ProgramTask, solution::Language};
 use yew::prelude::*;
 
 use super::{
@@ -17,9 +17,8 @@ use super::{
     task_result::{requirements, summary, with_code},
 };
 use crate::{
-    pages::lab::{code_editor, hooks::use_hints},
+    pages::lab::{code_editor, completion::lesson_link, hooks::use_hints},
     platform::focus,
-    routes,
     widgets::rich_text::rich,
 };
 
@@ -80,7 +79,7 @@ pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
                         { "✓ Solved" }
                     </span>
                 }
-                <a href={routes::program::lesson(&task.page)}>{ "Lesson" }</a>
+                { for Lesson::numbered(task.number).map(lesson_link) }
             </header>
             if let Some((number, source)) = (*earlier).clone().filter(|_| is_new) {
                 <p class="welcome">
