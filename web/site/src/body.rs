@@ -23,8 +23,7 @@ use crate::{
     references::References,
     static_block,
 };
-pub(crate) use text::escaped;
-use text::slug;
+pub(crate) use text::{escaped, slug};
 
 /// A fragment of a page.
 #[derive(Clone, Debug)]

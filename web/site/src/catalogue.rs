@@ -18,8 +18,6 @@ pub(crate) const TITLE: &str = "What goes wrong";
 /// without JavaScript would lose the anchor.
 pub(crate) const OTHER_ADDRESSES: [&str; 2] =
     ["mistakes/index.html", "reference/service-patterns.html"];
-/// A released anchor, and the heading that it now leads to.
-const FORMER_ANCHOR: (&str, &str) = ("related-mistakes", "in-services-and-sagas");
 
 /// The texts of the links that become a cause's buttons.
 const ACTIONS: [&str; 3] = ["Watch it", "Fix it", "Read why"];
@@ -50,10 +48,6 @@ pub(crate) fn complaints(catalogue: &Page, pages: &[Page]) -> Vec<Complaint> {
 
 /// Lays the entries out as cards and folded rows.
 pub(crate) fn arrange(html: &str) -> String {
-    let (former, heading) = FORMER_ANCHOR;
-    let heading = format!(r#"<h2 id="{heading}">"#);
-    let html = html.replace(&heading, &format!(r#"{heading}<span id="{former}"></span>"#));
-
     let mut sections = html.split("<h3 ");
     let mut arranged = sections.next().unwrap_or_default().to_owned();
     for (index, section) in sections.enumerate() {

@@ -23,7 +23,8 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
         .into_iter()
         .flat_map(|kind| pages.iter().filter(move |(page, _)| page.kind == kind))
         .map(|(page, body)| of_page(page, body));
-    let lists = Kind::ALL.into_iter().map(of_list);
+    // The list of mistakes is the catalogue, which is indexed as a page.
+    let lists = Kind::ALL.into_iter().filter(|kind| *kind != Kind::Mistake).map(of_list);
     let tools = TOOL_PAGES.iter().filter(|tool| !tool.aliases.is_empty()).map(of_tool);
     let course: Vec<Found<'_>> =
         in_order.chain(LIBRARY.iter().map(of_run)).chain(lists).chain(tools).collect();

@@ -84,7 +84,7 @@ impl References<'_> {
                 let kind = kind
                     .ok_or_else(|| format!("unknown link type `{scheme}:`; see docs/writing.md"))?;
                 let address = match rest.split_once('#') {
-                    Some((name, id)) => self.exercise(kind, name, id),
+                    Some((name, id)) => self.anchor(kind, name, id),
                     None => self.page(kind, rest),
                 };
                 found(address?, "to-page")
@@ -114,16 +114,19 @@ impl References<'_> {
         Ok(format!("{TO_LEARN}{}", self.find(kind, name)?.address()))
     }
 
-    /// Returns the URL of an exercise on a page, given an id such as `fix-1`.
-    fn exercise(&self, kind: Kind, name: &str, id: &str) -> Result<String, String> {
+    /// Returns the URL of an exercise on a page, given an id such as `fix-1`, or of a heading, given its anchor.
+    fn anchor(&self, kind: Kind, name: &str, id: &str) -> Result<String, String> {
         let page = self.find(kind, name)?;
         let fences = page.text.lines().filter_map(|line| line.strip_prefix("```"));
         let same_type = fences.filter(|fence| body::is_block(fence) && id.starts_with(fence));
-        if same_type.zip(1..).any(|(fence, place)| id == format!("{fence}-{place}")) {
+        let is_exercise = same_type.zip(1..).any(|(fence, place)| id == format!("{fence}-{place}"));
+        let mut headings = page.text.lines().filter(|line| line.starts_with("##"));
+
+        if is_exercise || headings.any(|heading| body::slug(heading) == id) {
             Ok(format!("{TO_LEARN}{}#{id}", page.address()))
         } else {
             Err(format!(
-                "`{}` has no exercise `{id}`: write its type and place, as in `fix-1`",
+                "`{}` has no exercise `{id}`: write its type and place, as in `fix-1`, or the anchor of a heading",
                 page.path
             ))
         }

@@ -1,7 +1,7 @@
 //! Converts plain text for use in HTML.
 
 /// Converts text to an id of lower-case letters, digits and hyphens.
-pub(super) fn slug(words: &str) -> String {
+pub(crate) fn slug(words: &str) -> String {
     let letter = |letter: char| if letter.is_alphanumeric() { letter } else { ' ' };
     let plain: String = words.to_lowercase().replace(['’', '\''], "").chars().map(letter).collect();
     plain.split_whitespace().collect::<Vec<_>>().join("-")

@@ -8,6 +8,11 @@ use crate::{
 
 const COMPARISON: &str = "comparison";
 const FOLDED: &str = r#"<details class="folded">"#;
+/// The released anchors of renamed `##` headings: the page, the former anchor and the current one.
+const FORMER_ANCHORS: [(&str, &str, &str); 2] = [
+    ("common-mistakes", "related-mistakes", "in-services-and-sagas"),
+    ("isolation-levels", "two-phase-commit-does-not-add-isolation", "isolation-across-databases"),
+];
 
 /// Returns whether the page's blockquotes are cards rather than asides.
 pub(super) fn has_cards(page: &Page) -> bool {
@@ -21,7 +26,8 @@ pub(super) fn is_sheet(page: &Page) -> bool {
 
 /// Lays out a page's HTML. Matching on tags is safe because authors cannot write HTML and all text is escaped.
 pub(super) fn arrange(page: &Page, html: &str) -> String {
-    let html = page.front.folded.iter().fold(scrollable(html), |html, id| fold_section(&html, id));
+    let html = with_former_anchors(page, scrollable(html));
+    let html = page.front.folded.iter().fold(html, |html, id| fold_section(&html, id));
     if catalogue::is(page) {
         return catalogue::arrange(&html);
     }
@@ -33,6 +39,15 @@ pub(super) fn arrange(page: &Page, html: &str) -> String {
         .replace("</blockquote>\n", "</blockquote></div>")
         .replace(r#"</blockquote></div><div class="card-grid">"#, "</blockquote>");
     fold_tables(&html)
+}
+
+/// Makes each former anchor of a page lead to its renamed heading.
+fn with_former_anchors(page: &Page, html: String) -> String {
+    let renamed = FORMER_ANCHORS.iter().filter(|(slug, ..)| *slug == page.slug);
+    renamed.fold(html, |html, (_, former, current)| {
+        let heading = format!(r#"<h2 id="{current}">"#);
+        html.replace(&heading, &format!(r#"{heading}<span id="{former}"></span>"#))
+    })
 }
 
 /// Lets the keyboard scroll code blocks and tables.
