@@ -127,7 +127,7 @@ suite('breaking a run', (test) => {
     await page.getByRole('button', { name: /^2PC · 3 participants.*: crash (p1|Inventory)/ }).waitFor();
     // What is done in it later is told as well.
     await page.keyboard.press('Escape');
-    await choose(page, process(page, 'p1'), 'Recover in 30 ticks');
+    await choose(page, process(page, 'p1'), 'Restart in 30 ticks');
     await button(page, 'Branches').click();
     await page.getByRole('button', { name: /: crash (p1|Inventory).*: recover (p1|Inventory)/ }).waitFor();
     await page.getByRole('button', { name: /^2PC · Everybody votes YES/ }).last().click();

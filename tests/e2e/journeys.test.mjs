@@ -20,7 +20,7 @@ import { suite } from './harness/suite.mjs';
 const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
 
 /**
- * Waits until the counters of messages, hops and synced writes show these values.
+ * Waits until the counters of messages, hops and forced writes show these values.
  * @param {Page} page
  * @param {string[]} expected
  */

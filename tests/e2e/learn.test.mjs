@@ -27,7 +27,7 @@ const WIDE_PAGES = ['index', 'tasks/two-phase-commit', 'reference/comparison'];
 const BREAKS = {
   partition: [[[25, 'p3', [/^Partition the network/, { role: 'menuitemcheckbox', name: 'Payment' }, /^Create the partition/]]]],
   'paxos-commit': [[[1, 'a2', ['Crash here']], [2, 'a3', ['Crash here']]], [[1, 'p3', ['Crash here']]]],
-  idempotency: [[[16, 's2', ['Crash here']], [17, 's2', ['Recover from its log']]]],
+  idempotency: [[[16, 's2', ['Crash here']], [17, 's2', ['Restart from its log']]]],
 };
 
 async function breakRun(page, id, actions) {

@@ -135,7 +135,7 @@ suite('the panels', (test) => {
     assert.equal(await page.locator('.fault.refused').count(), 0);
     await family(page, 'Paxos Commit').click();
     await eventually(async () => assert.match(await library(page).getAttribute('title'), /1 of 2 faults does not happen here$/));
-    const why = /^1 of 2 faults does not happen here: drop the 1st YES from p2 to L \(/;
+    const why = /^1 of 2 faults does not happen here: drop the 1st YES from Payment to Checkout \(/;
     await page.locator('.notice').getByText(why).waitFor();
     await page.locator('.faults > .remark').getByText(why).waitFor();
     assert.equal(await page.locator('.fault.refused').count(), 1);

@@ -84,7 +84,7 @@ suite('programming tasks', (test) => {
 
     await button(page, 'Run').click();
     await endsAs(page, 'Committed');
-    await page.getByRole('combobox', { name: 'Process of the crash map' }).selectOption('What if Checkout reboots?');
+    await page.getByRole('combobox', { name: 'Process of the crash map' }).selectOption('What if Checkout restarts?');
     await crashMap(page).locator('.violation').click();
     await cardsShow(page, 'crashed', ['C']);
     await page.keyboard.press('Home');

@@ -248,7 +248,7 @@ suite('the crash map', (test) => {
 
   test('shows that nothing blocks if the coordinator restarts', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await page.getByLabel('Process of the crash map').selectOption('What if Checkout reboots?');
+    await page.getByLabel('Process of the crash map').selectOption('What if Checkout restarts?');
     await mapShows(page, ['Would abort', 'Would commit']);
     await segment(page, 'Would abort').click();
     await cardsShow(page, 'Crashed', ['C']);

@@ -89,7 +89,7 @@ impl Kind {
     pub(crate) const fn about(self) -> &'static str {
         match self {
             Self::Task => {
-                "Fifteen lessons in which you run a protocol, break it, fix it and check the fix."
+                "Fifteen tasks in which you run a protocol, break it, fix it and check the fix."
             }
             Self::Stage => {
                 "Three tasks of the course can also be implemented in the Lab language, a short notation for protocols."

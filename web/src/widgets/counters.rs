@@ -54,7 +54,7 @@ pub fn Counters(props: &CountersProps) -> Html {
             }
             if !only_messages {
                 { counter(Measure::Hops, "Hops in a row", now.hops, &totals.hops) }
-                { counter(Measure::Writes, "Synced writes", Some(now.writes), &totals.writes) }
+                { counter(Measure::Writes, "Forced writes", Some(now.writes), &totals.writes) }
             }
         </dl>
     }
@@ -109,7 +109,7 @@ pub(crate) fn StageCounters(
         <ul class="stage-counters" aria-label="Counters">
             { counter(Measure::Messages, ["message", "messages"], Some(now.messages), fault_free.map(|all| &all.messages)) }
             { counter(Measure::Hops, ["network hop in a row", "network hops in a row"], now.hops, fault_free.map(|all| &all.hops)) }
-            { counter(Measure::Writes, ["synced disk write", "synced disk writes"], Some(now.writes), fault_free.map(|all| &all.writes)) }
+            { counter(Measure::Writes, ["forced write", "forced writes"], Some(now.writes), fault_free.map(|all| &all.writes)) }
         </ul>
     }
 }

@@ -142,7 +142,7 @@ fn choices(run: &Run, may_move: bool, chosen: Choice, on_choose: &Callback<Choic
         Choice::Add(id, restart) => format!(
             "What if {} {}?",
             setup.display_name(id),
-            if restart { "reboots" } else { "crashes" }
+            if restart { "restarts" } else { "crashes" }
         )
         .into(),
     };

@@ -4,12 +4,14 @@ use std::borrow::Cow;
 
 pub use coordinator_core::report::grouped;
 use coordinator_core::{
+    analysis::narrate,
     event::Planned,
     fault::{Budget, BudgetInfo},
     protocol::{
         Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo,
         Setup, Timer, Work, WorkOutcome,
     },
+    trace::Trace,
 };
 
 /// Returns the names of the processes in `set`, or `none`.
@@ -31,6 +33,11 @@ pub(crate) fn with_display_names(setup: &Setup, sentence: &str) -> String {
         renamed.push_str(&piece[word.len()..]);
     }
     renamed
+}
+
+/// Describes the faults of a run that do not happen, with display names. Returns `None` if all of them happen.
+pub(crate) fn without_effect(trace: &Trace) -> Option<String> {
+    narrate::without_effect(trace).map(|sentence| with_display_names(&trace.setup, &sentence))
 }
 
 /// Returns the display name of a process, followed by its short name if that differs.

@@ -12,7 +12,7 @@ use coordinator_core::{
 };
 
 use super::{Action, Notice, Selection, State, notice::without_effect, removal::without};
-use crate::run::model::run::Run;
+use crate::run::model::{labels, run::Run};
 
 impl State {
     /// The reason for refusing an edit that a recording does not cover.
@@ -122,10 +122,12 @@ impl State {
                 || "it would have no effect".into(),
                 |refused| refused.why.words(&run.trace.setup),
             );
+            let why = labels::with_display_names(&run.trace.setup, &why);
             return self.refuse(&format!("Cannot apply this change: {why}."));
         };
         let done = scenario.interventions[place].clone();
         let what = narrate::intervention(&run.trace.setup, scenario.info(), &done);
+        let what = labels::with_display_names(&run.trace.setup, &what);
         let now = step <= self.cursor.max(1);
         let cursor = if now { step + 1 } else { self.cursor };
         let planned = format!("Scheduled for step {} ({what}).", step + 1);

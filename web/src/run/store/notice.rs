@@ -84,7 +84,7 @@ pub(super) fn without_effect(old: &Run, run: &Run, left_out: &[LeftOut]) -> Opti
     let left: Vec<_> = script.into_iter().chain(dropped(old, run, left_out)).collect();
     let left =
         (!left.is_empty()).then(|| left.join(" ") + " Use Undo to restore the previous run.");
-    let words: Vec<String> = left.into_iter().chain(narrate::without_effect(&run.trace)).collect();
+    let words: Vec<String> = left.into_iter().chain(labels::without_effect(&run.trace)).collect();
     (!words.is_empty()).then(|| Notice::that_stays(words.join(" ")))
 }
 

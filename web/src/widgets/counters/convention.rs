@@ -50,10 +50,10 @@ fn difference(run: &Rc<Run>, convention: Convention) -> Html {
 
     let counted = match convention {
         Convention::RStar => {
-            "This count includes the final acknowledgements and every synced write."
+            "This count includes the final acknowledgements and every forced write."
         }
         Convention::Bernstein => {
-            "This count includes every synced write, but no final acknowledgement."
+            "This count includes every forced write, but no final acknowledgement."
         }
         Convention::GrayLamport => {
             return html! { <p>{ "This is Gray and Lamport’s count. In Compare, a database always starts the commit." }</p> };

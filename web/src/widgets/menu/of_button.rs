@@ -88,7 +88,7 @@ impl Builder<'_> {
 
     fn recoveries(&self) -> Vec<Entry> {
         let down = self.machines().filter(|id| !self.is_up(*id));
-        down.map(|id| self.on_machine("Recover", id, Fault::Recover(id))).collect()
+        down.map(|id| self.on_machine("Restart", id, Fault::Recover(id))).collect()
     }
 
     fn heal(&self) -> Vec<Entry> {

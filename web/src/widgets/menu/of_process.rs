@@ -92,10 +92,10 @@ fn crash(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
             1 => "1 record".to_string(),
             records => format!("{records} records"),
         };
-        let now = Entry::now("recover", "Recover from its log", Fault::Recover(id));
+        let now = Entry::now("recover", "Restart from its log", Fault::Recover(id));
         let later = RECOVERIES.map(|(name, ticks)| {
             let when = Trigger::Tick(around.run.trace.at(around.cursor).0.saturating_add(ticks));
-            Entry::plan(name, format!("Recover in {ticks} ticks"), when, Fault::Recover(id))
+            Entry::plan(name, format!("Restart in {ticks} ticks"), when, Fault::Recover(id))
         });
         return iter::once(now.with_note(Some(log))).chain(later).collect();
     }

@@ -25,7 +25,7 @@ pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) 
             <p>
                 if is_as_play {
                     { "Counted " }{ term("cost", "as Play does (R*)") }
-                    { ": the coordinator starts, and acknowledgements and all synced writes count." }
+                    { ": the coordinator starts, and acknowledgements and all forced writes count." }
                 } else {
                     { "Counted " }{ term("cost", "as Gray and Lamport do") }
                     { ": a database starts, and the decision is not acknowledged." }

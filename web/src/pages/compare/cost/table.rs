@@ -11,7 +11,7 @@ use crate::{
 
 const MESSAGES: &str = "Messages";
 const HOPS: &str = "Network hops in a row";
-const WRITES: &str = "Synced disk writes, in all";
+const WRITES: &str = "Forced writes, in all";
 const CRASH: &str = "If the coordinator crashes";
 
 pub(super) fn table(settings: CostSettings, rows: &[Row], curves: &[Growth]) -> Html {

@@ -28,7 +28,7 @@ const TWO_PHASE: &[Title] = &[
 const THREE_PHASE: &[Title] = &[
     ("3pc-naive-lost-message", "An election instead of naive timeouts, one lost message"),
     ("3pc-naive-lost-ack", "The coordinator does not abort after a lost ACK"),
-    ("3pc-recovered-site-votes", "A recovered participant does not take over"),
+    ("3pc-recovered-site-votes", "A restarted participant does not take over"),
     ("3pc-without-view-rule", "With the view rule, two crashes"),
     ("m9-aborts-without-acks", "The coordinator does not abort when an ACK is missing"),
 ];

@@ -80,7 +80,9 @@ fn a_fault_that_does_not_happen_is_said_in_the_title_and_in_a_notice() {
     );
     let words = said(&carried).expect("a notice");
     assert!(
-        words.starts_with("1 of 2 faults does not happen here: drop the 1st YES from p2 to L ("),
+        words.starts_with(
+            "1 of 2 faults does not happen here: drop the 1st YES from Payment to Checkout ("
+        ),
         "{words}"
     );
 }

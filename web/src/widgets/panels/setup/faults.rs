@@ -35,7 +35,7 @@ pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> H
     html! {
         <section class="faults">
             <h2 id="faults" tabindex="-1">{ term("fault", "Faults") }{ " in this run" }</h2>
-            if let Some(words) = narrate::without_effect(&run.trace) {
+            if let Some(words) = labels::without_effect(&run.trace) {
                 <p class="remark">{ words }</p>
             }
             if faults.is_empty() {

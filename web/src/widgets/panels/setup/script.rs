@@ -18,7 +18,10 @@ const SYNTAX: [(&str, &str); 5] = [
         "Writes back the value that it read if the condition is false.",
     ),
     ("r(cash for update)", "Reads the key and locks it as a write would."),
-    ("order: T1 T2 T1", "Says whose statement runs next. A commit takes a turn too."),
+    (
+        "order: T1 T2 T1",
+        "Says whose statement runs next: T1 is Client 1. A commit takes a turn too.",
+    ),
 ];
 
 const NOT_SQL: &str =
