@@ -268,7 +268,7 @@ impl State {
         if !lost.is_empty() {
             let words = format!(
                 "These faults no longer apply, so they were removed from the comparison: {}. Use Undo to restore them.",
-                lost.join("; ")
+                labels::with_display_names(&before.faults_of().setup(), &lost.join("; "))
             );
             self.notice = Some(Notice::that_stays(words));
         }
