@@ -36,7 +36,7 @@ const STORES: [&str; 3] = [
 fn with_fault(trace: Trace, (kind, place): (u8, Index)) -> Trace {
     let step = u32::try_from(1 + place.index(trace.steps.len().min(50))).expect("it is small");
     let latest = trace.messages.iter().rfind(|message| message.sent_in < step);
-    let Some(message) = latest.or(trace.messages.first()).map(MessageView::named) else {
+    let Some(message) = latest.or_else(|| trace.messages.first()).map(MessageView::named) else {
         return trace;
     };
     let actor = trace.events_of(step - 1).iter().find_map(Event::process).unwrap_or(message.from);
