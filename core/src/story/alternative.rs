@@ -205,6 +205,8 @@ impl Alternative {
             result.is_settled() || matches!(result, Ending::Blocked | Ending::Undecided);
         let prevents = has_ended && flaw.is_none() && run.harm.as_ref().is_some_and(is_enough);
 
+        let needs_retry =
+            !victims.is_empty() || (run.harm.is_none() && !replay.aborted().is_empty());
         let summary = match (flaw, result) {
             (Some(flaw), _) => {
                 let own = run.harm.as_ref().and_then(|harm| harm.flaw.anomaly());
@@ -218,7 +220,7 @@ impl Alternative {
             _ if result.is_settled() && run.harm.is_some() && !prevents => {
                 "Allowed, but not in this order".into()
             }
-            _ if result.is_settled() && victims.is_empty() => success(run, &replay),
+            _ if result.is_settled() && !needs_retry => success(run, &replay),
             _ if result.is_settled() => retry(run, &replay, victims),
             _ => "Does not finish".into(),
         };
@@ -232,7 +234,7 @@ impl Alternative {
             is_fix: prevents && has_all_faults,
             level,
             scenario: trace.scenario.clone(),
-            needs_retry: !victims.is_empty(),
+            needs_retry,
             is_unconfirmed: prevents && !has_all_faults,
             policy: Policy::of(&replay),
         })
@@ -298,7 +300,7 @@ fn success(run: &Store<'_>, replay: &Store<'_>) -> String {
     let value = measure.as_ref().and_then(|measure| measure.text(replay));
 
     let lead = match (&measure, &value) {
-        _ if !waiters.is_empty() && (run.harm.is_some() || replay.aborted().is_empty()) => {
+        _ if !waiters.is_empty() => {
             format!("{} wait{}", replay.clients(waiters), agree(waiters, "s", ""))
         }
         (Some(Measure::Seen(reads)), Some(value)) => {

@@ -96,7 +96,7 @@ impl Standstill {
 }
 
 /// Returns whether a transaction or saga lacks an outcome, or a saga still holds a reservation.
-fn is_open(trace: &Trace, verdict: &Verdict) -> bool {
+pub(super) fn is_open(trace: &Trace, verdict: &Verdict) -> bool {
     let is_held = trace.scenario.info().family.info().has_steps
         && verdict.property("RELEASE").is_some_and(|release| release.ruling != Ruling::Holds);
     match Ending::of(trace, verdict) {
@@ -116,7 +116,16 @@ impl Obstacle {
                 let name = setup.display_name(process);
                 format!("because {name} has reached the limit of the option “{}”", option.name)
             }
-            Self::Awaits(repairs) => format!("until {}", repairs.words(trace, Mood::Present)),
+            Self::Awaits(repairs) if repairs.are_alternatives => {
+                format!("until {}", repairs.words(trace, Mood::Present))
+            }
+            // Other repairs together may be enough too.
+            Self::Awaits(repairs) => {
+                format!(
+                    "without repairs. It would be enough if {}",
+                    repairs.words(trace, Mood::Conditional)
+                )
+            }
             Self::Outstanding(Repairs { restarts: down, heals, .. }) => {
                 let are_down = format!("{} {} down", group(setup, down), agree(down, "is", "are"));
                 match (down.is_empty(), heals) {
@@ -153,21 +162,26 @@ impl Repairs {
         is_reached: &dyn Fn(&Trace) -> bool,
     ) -> Option<Self> {
         let mut suffice = |repairs: &[Fault]| {
-            let replay = replayer.with_repairs(repairs);
-            replay.is_some_and(|replay| replay.end != End::StepLimit && is_reached(&replay))
+            let replay = replayer.with_repairs(repairs)?;
+            // A store may finish with an anomaly, but another violation makes a repair no remedy.
+            let is_store = !replay.setup.script.transactions.is_empty();
+            let is_sound = || is_store || Verdict::at(&replay, replay.len()).violated().is_none();
+            Some(replay.end != End::StepLimit && is_reached(&replay) && is_sound())
         };
         let tested = if all.len() <= MAX_REPAIRS { all } else { &[] };
 
-        let alone: Vec<Fault> =
-            tested.iter().copied().filter(|repair| suffice(&[*repair])).collect();
-        if !alone.is_empty() {
-            return Some(Self::new(&alone, true));
+        let mut kept = Vec::new();
+        for repair in tested {
+            kept.extend(suffice(&[*repair])?.then_some(*repair));
+        }
+        if !kept.is_empty() {
+            return Some(Self::new(&kept, true));
         }
 
-        let mut kept = (all.len() > 1 && suffice(all)).then(|| all.to_vec())?;
+        kept = (all.len() > 1 && suffice(all)?).then(|| all.to_vec())?;
         for repair in tested {
             let others: Vec<Fault> = kept.iter().copied().filter(|other| other != repair).collect();
-            if others.len() > 1 && suffice(&others) {
+            if others.len() > 1 && suffice(&others)? {
                 kept = others;
             }
         }
@@ -179,8 +193,7 @@ impl Repairs {
         let Self { restarts, heals, are_alternatives } = self;
         let setup = &trace.setup;
         let (restart, heal) = match mood {
-            Mood::Present if are_alternatives => ("restarts", "heals"),
-            Mood::Present => (agree(restarts, "restarts", "restart"), "heals"),
+            Mood::Present => ("restarts", "heals"),
             Mood::Conditional => ("restarted", "healed"),
         };
 

@@ -215,8 +215,8 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
     let asked = promises.clone().map(|promise| promise.from).collect();
     let holds_all = |promise: &&MessageView| {
         let own = reported(trace, [*promise].into_iter());
-        let holds =
-            |id| own.iter().any(|(voter, vote, _)| (*voter, Some(vote.ballot)) == (id, newest));
+        let is_yes = found == Found::AllYes;
+        let holds = |id| own.iter().any(|(voter, vote, _)| (*voter, vote.is_yes) == (id, is_yes));
         match found {
             Found::AllYes => trace.setup.workers().into_iter().all(holds),
             Found::Against(who) => who.into_iter().all(holds),

@@ -215,7 +215,7 @@ impl Broken<'_> {
                 return format!("no guarantee is broken, but {who} must wait for a repair");
             }
             _ if awaits_repair(trace) => {
-                return "no guarantee is broken, but the run cannot finish until the faults are repaired".into();
+                return "no guarantee is broken, but a fault is never repaired, and the run has no outcome".into();
             }
             _ => return "no guarantee is broken, but the run ends without an outcome".into(),
         };

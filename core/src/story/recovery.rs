@@ -9,7 +9,7 @@ use super::{
 use crate::{
     event::Event,
     fault::Fault,
-    protocol::{Decision, Phase, ProcessId},
+    protocol::{Decision, Phase, ProcessId, vocabulary::paxos::PaxosMessage},
     trace::{Fate, MessageView, Trace},
 };
 
@@ -89,7 +89,7 @@ fn learned(
 }
 
 /// Returns the restart or the timeout at which a process asked for the decision that it learns in a reaction.
-pub(super) fn question<'r, 'a>(
+fn question<'r, 'a>(
     reactions: &'r [Reaction<'a>],
     reaction: &Reaction<'_>,
 ) -> Option<&'r Reaction<'a>> {
@@ -102,7 +102,7 @@ pub(super) fn question<'r, 'a>(
 
 /// Returns the first timeout after a step at which either end of a missing message sends something to the other, unless it gives up.
 fn retried<'a>(
-    Run { reactions, .. }: Run<'a>,
+    Run { trace, reactions, .. }: Run<'a>,
     missing: &MessageView,
     step: u32,
 ) -> Option<Link<'a>> {
@@ -114,7 +114,11 @@ fn retried<'a>(
         (step..arrival).contains(&reaction.step) && reaction.is_timeout() && reaction.has(joins)
     };
     let index = reactions.iter().position(is_retry)?;
-    reactions[index].decision.is_none().then_some(Link::Reaction(index))
+
+    // The account of Paxos Commit tells of a new ballot itself.
+    let begins_ballot = |event: &Event| matches!(event, Event::Sent { name, .. } if matches!(trace.setup.paxos_message(name), Some(PaxosMessage::Query(_))));
+    (reactions[index].decision.is_none() && !reactions[index].has(begins_ballot))
+        .then_some(Link::Reaction(index))
 }
 
 impl Recovery<'_> {

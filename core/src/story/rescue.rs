@@ -5,14 +5,15 @@ mod messages;
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    Ending, Safeguard,
+    Safeguard,
     beats::fault,
+    blocked::is_open,
     counterfactual::is_repair,
     intervention::stopped,
     mistake, outcome,
     reaction::Reaction,
-    recovery::question,
     statement::message,
+    store::Flaw,
     words::{agree, fault_noun, group},
 };
 use crate::{
@@ -26,9 +27,6 @@ use crate::{
     simulate::SourceLines,
     trace::{Fate, MessageView, Trace},
 };
-
-/// The maximum number of rules to name.
-const MAX_RULES: usize = 2;
 
 /// Describes a rule that a run relied on, if it did.
 type Rule = fn(&Trace, &[Reaction<'_>]) -> Option<String>;
@@ -47,8 +45,8 @@ const CATCHING_UP: [Rule; 7] = [
 ];
 
 impl Safeguard {
-    /// Returns a sentence or two on how a built-in protocol's run got past its faults, for a run in which
-    /// [`Self::all`] finds nothing. If the run has a mistake, they warn of it. This replays nothing.
+    /// Returns a sentence on how a built-in protocol's run got past its faults, for a run in which
+    /// [`Self::all`] finds nothing. If the run has a mistake, a second one warns of it. This replays nothing.
     ///
     /// Returns `None` if the run has no fault, goes wrong or does not finish.
     ///
@@ -61,26 +59,26 @@ impl Safeguard {
     pub fn observed(trace: &Trace) -> Option<String> {
         let is_fault = |step: &u32| fault(trace, *step).is_some() && !is_repair(trace, *step);
         let first = (0..trace.len()).find(is_fault).filter(|_| trace.setup.is_built_in())?;
-        let ending = Ending::of_run(trace);
-        if !ending.is_settled() && !matches!(ending, Ending::Parked | Ending::ReadOnly) {
+        let verdict = Verdict::at(trace, trace.len());
+        let goes_wrong = verdict.violated().is_some() || Flaw::of(trace, &verdict).is_some();
+        if goes_wrong || is_open(trace, &verdict) {
             return None;
         }
 
-        let warning = mistake::enabled(&trace.scenario).next().map(|mistake| {
-            format!("The rule “{}” is a mistake: it did no harm here, but breaks a guarantee in other runs.", mistake.rules.wrong)
-        });
-        let room = MAX_RULES - usize::from(warning.is_some());
+        let mistake = mistake::enabled(&trace.scenario).next();
         let reactions = Reaction::all(trace, &SourceLines::default());
-        let deciding: &[Rule] = if warning.is_none() { &DECIDING } else { &[] };
-        let rules = deciding.iter().chain(&CATCHING_UP);
-        let found = rules.filter_map(|rule| rule(trace, &reactions));
+        let deciding: &[Rule] = if mistake.is_none() { &DECIDING } else { &[] };
+        let found = deciding.iter().chain(&CATCHING_UP).find_map(|rule| rule(trace, &reactions));
 
-        let mut sentences: Vec<String> = found.take(room).collect();
-        if sentences.is_empty() && warning.is_none() {
-            sentences.extend(harmless(trace, first));
-        }
-        sentences.extend(warning);
-        Some(sentences.join(" "))
+        let warning = mistake.map(|mistake| {
+            let rule = mistake.rules.wrong;
+            format!("The rule “{rule}” is a mistake: it did no harm here, but breaks a guarantee in other runs.")
+        });
+        // A process that applies a mistaken rule may decide without any other.
+        let decides_alone = reactions.iter().any(|own| own.is_timeout() && own.decision.is_some());
+        let how = found
+            .or_else(|| harmless(trace, first).filter(|_| warning.is_none() || !decides_alone));
+        Some(how.into_iter().chain(warning).collect::<Vec<_>>().join(" "))
     }
 }
 
@@ -142,7 +140,7 @@ fn new_ballot(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
     (votes.ballot > 0).then(|| {
         let leader = setup.display_name(first.process);
         format!(
-            "The acceptors hold the votes, so {leader} could ask them and finish in a new ballot."
+            "{leader} could finish in a new ballot, by asking a majority of the acceptors which votes they held."
         )
     })
 }
@@ -173,7 +171,9 @@ fn termination(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
 fn quorum(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
     let is_acknowledgement = |sent: &MessageView| Keyword::of(&sent.name) == Some(Keyword::Ack);
     let first = first_decision(trace, reactions)?;
-    let commits = first.decision == Some(Decision::Commit)
+    let commits = trace.scenario.info().id == "3pc-quorum"
+        && trace.setup.leaders().contains(first.process)
+        && first.decision == Some(Decision::Commit)
         && first.message(trace).is_some_and(is_acknowledgement);
 
     let answers = trace.messages.iter().filter(|sent| {
@@ -242,19 +242,26 @@ fn compensation(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
     let first = reactions.iter().find(|reaction| reaction.has(compensates))?;
     first.is_timeout().then(|| {
         let name = trace.setup.display_name(first.process);
-        format!("{name} stopped waiting, and compensated the steps that might have run.")
+        format!("{name} stopped waiting, and asked to undo the steps that might have run.")
     })
 }
 
 /// Describes a process in doubt that asked for the outcome.
 fn inquiry(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
-    let learns =
-        |reaction: &&Reaction<'_>| reaction.obeys(trace) && question(reactions, reaction).is_some();
-    let last = reactions.iter().find(learns)?;
+    let is_inquiry = |sent: &&MessageView| Keyword::of(&sent.name) == Some(Keyword::Inquiry);
+    let polls = |sent: &&MessageView| Keyword::of(&sent.name) == Some(Keyword::Poll);
+    let first = trace.messages.iter().find(|sent| is_inquiry(sent) || polls(sent))?;
 
-    let name = |id| trace.setup.display_name(id);
-    let (who, from) = (name(last.process), name(last.message(trace)?.from));
-    Some(format!("{who} did not decide alone, but asked {from} for the outcome."))
+    let ends = |event: &Event| {
+        matches!(event, Event::Noted { note: Note::Ended { .. }, .. })
+            || event.new_decision().is_some()
+    };
+    let is_own =
+        |reaction: &&Reaction<'_>| reaction.process == first.from && reaction.step > first.sent_in;
+    let last = reactions.iter().filter(is_own).find(|reaction| reaction.has(ends))?;
+
+    let who = trace.setup.display_name(first.from);
+    last.message(trace).map(|_| format!("{who} did not decide alone, but asked for the outcome."))
 }
 
 /// Describes a process that restarted, and sent a message that its log called for.

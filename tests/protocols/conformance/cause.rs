@@ -305,7 +305,7 @@ fn changes_are_permanent_only_where_they_were_made() {
     let text =
         format!("protocol: paxos-commit\nmistake: m12\nonce {lost} is in flight: drop {lost}");
     let told = Explanation::of(&simulate(&Scenario::from_text(&text).unwrap())).to_string();
-    assert!(told.contains("permanent at p1, and"), "{told}");
+    assert!(told.contains("permanent at p1, and missing at p2 and p3"), "{told}");
 }
 
 #[test]

@@ -64,7 +64,7 @@ fn a_cause_names_every_ballot_in_which_a_leader_decided() {
 fn a_run_that_no_known_mistake_breaks_still_says_what_saved_it() {
     for (id, wanted) in [
         ("paxos-commit-partition", "Standby could decide while Acceptor 1 was out of reach"),
-        ("saga-events-stuck", "until it reached Payment"),
+        ("saga-events-stuck", "Inventory stopped waiting, and asked to undo"),
     ] {
         let advice = Advice::of(&in_shop(id)).to_string();
         assert!(advice.contains("What saved it") && advice.contains(wanted), "{id}\n{advice}");

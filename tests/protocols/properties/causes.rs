@@ -171,9 +171,9 @@ fn obstacles_matter(trace: &Trace, cause: &[Cause]) -> bool {
     let all = repairs(trace, trace.len());
     let frees =
         |fault| all.iter().any(|it| it.fault == fault && it.frees == trace.blocked_at(trace.len()));
-    let is_named = |id: &ProcessId| {
-        obstacles.contains(&format!(" {} restarts", trace.setup.display_name(*id)))
-    };
+    let names: Vec<&str> =
+        obstacles.split(" restarts").next().unwrap().trim().split(" or ").collect();
+    let is_named = |id: &ProcessId| names.contains(&trace.setup.display_name(*id));
     let mut named = trace
         .setup
         .ids()
@@ -295,18 +295,40 @@ const fn is_finished(ending: Ending) -> bool {
 }
 
 /// Returns whether a built-in protocol's run that survives a fault says how, and warns of a mistake that did no harm.
-fn survival_is_told(trace: &Trace, result: Ending) -> bool {
+fn survival_is_told(trace: &Trace, Explanation { result, anomaly, .. }: &Explanation) -> bool {
     let is_fault = |place: u16| {
         let fault = trace.scenario.interventions[usize::from(place)].fault;
         fault.kind().info().nature != Nature::Repair
     };
     let has_fault = trace.steps.iter().filter_map(|step| step.intervention).any(is_fault);
-    if !has_fault || !is_finished(result) || trace.scenario.program.is_some() {
+    if !has_fault || !is_finished(*result) || trace.scenario.program.is_some() {
         return true;
     }
 
+    let Verdict { decisions, properties, .. } = Verdict::at(trace, trace.len());
+    let is_held = trace.scenario.info().family.info().has_steps
+        && properties
+            .iter()
+            .any(|property| property.id == "RELEASE" && property.ruling != Ruling::Holds);
+    if is_held || anomaly.is_some() {
+        return Safeguard::observed(trace).is_none();
+    }
+
     let has_mistake = trace.scenario.to_text().contains("\nmistake:");
-    Safeguard::observed(trace).is_some_and(|words| !has_mistake || words.contains("is a mistake"))
+    let has_quorum = ["3pc-quorum", "paxos-commit"].contains(&trace.scenario.info().id);
+    let has = |is_match: &dyn Fn(&Event) -> bool| trace.events.iter().any(is_match);
+    let evidence = [
+        ("majority", has_quorum),
+        ("is a mistake", !trace.scenario.info().mistakes.is_empty()),
+        ("kept sending", has(&|event| matches!(event, Event::Sent { again: true, .. }))),
+        ("twice", has(&|event| matches!(event, Event::Duplicated { .. }))),
+        ("log survived", has(&|event| matches!(event, Event::Recovered { .. }))),
+        ("free to abort", decisions.contains(&Some(Decision::Abort))),
+    ];
+    Safeguard::observed(trace).is_some_and(|words| {
+        evidence.iter().all(|(claim, holds)| *holds || !words.contains(claim))
+            && (!has_mistake || words.contains("is a mistake"))
+    })
 }
 
 fn is_well_formed(trace: &Trace, cause: &[Cause]) -> bool {
@@ -344,7 +366,7 @@ fn the_cause_of_a_run_with_several_faults_is_true_and_relevant() {
             ("timeouts", timeouts_have_their_faults(&trace, &explanation)),
             ("crashes", crashes_are_introduced(&explanation.cause)),
             ("remedy", stuck_run_has_remedy(&trace, &explanation)),
-            ("survival", survival_is_told(&trace, explanation.result)),
+            ("survival", survival_is_told(&trace, &explanation)),
         ];
         for (name, _) in checks.iter().filter(|(_, holds)| !holds) {
             failures.push(format!(

@@ -168,14 +168,15 @@ impl Subject<'_> {
             if to.is_empty() { String::new() } else { format!(" to {}", group(setup, to)) };
         let asker = if setup.leaders().len() > 1 { &receivers } else { "" };
         match meaning {
-            Meaning::Vote if !to.is_empty() && self.gives_up() => {
-                format!("give{s} up on {}", group(setup, to))
+            Meaning::Vote if self.gives_up() => {
+                let whom = if to.is_empty() { "a transaction".into() } else { group(setup, to) };
+                format!("give{s} up on {whom}")
             }
             Meaning::Vote if to.len() <= 1 && Keyword::of(name) == Some(Keyword::Vote) => {
                 format!("vote{s} {label}{repeats}")
             }
             Meaning::Recognised => {
-                format!("recognise{s} the retry, and only report{s} success{asker}")
+                format!("recognise{s} the repeat, and only report{s} success{asker}")
             }
             Meaning::Saga(SagaMessage::Reply(Call::Unlock, Answer::Done)) if !again => {
                 format!("release{s} the lock")

@@ -196,9 +196,8 @@ impl Found {
 /// Returns a noun phrase for a message that belongs to the consensus.
 pub(in crate::story) fn noun(trace: &Trace, name: &str) -> Option<&'static str> {
     Some(match trace.setup.paxos_message(name)? {
-        PaxosMessage::Store(Votes { ballot: 0, are_yes: true }) | PaxosMessage::BeginAndStore => {
-            "a YES vote"
-        }
+        PaxosMessage::Store(Votes { ballot: 0, are_yes: true }) => "a YES vote",
+        PaxosMessage::BeginAndStore => "BEGIN-COMMIT with a YES vote",
         PaxosMessage::Store(Votes { ballot: 0, .. }) => "a NO vote",
         PaxosMessage::Store(_) => "a request to store votes",
         PaxosMessage::Query(_) => "a request for the stored votes",

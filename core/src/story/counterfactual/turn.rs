@@ -1,6 +1,6 @@
 //! Identifies the timeouts and restarts that decided a run, so that they can be looked for in its replays.
 
-use alloc::vec::Vec;
+use alloc::{collections::BTreeMap, vec::Vec};
 
 use crate::{
     event::Event,
@@ -36,10 +36,11 @@ impl<'a> Turn<'a> {
                 && reaction.decision.is_some()
         };
 
-        let indices = (0..reactions.len()).rev().filter(|index| {
+        let is_deciding = |(index, _): &(usize, Self)| {
             past.binary_search(index).is_ok() || ends_transaction(&reactions[*index])
-        });
-        indices.filter_map(|index| Self::at(trace, &reactions[index])).take(MAX_TURNS).collect()
+        };
+        let all = Self::all(reactions).into_iter().rev();
+        all.filter(is_deciding).map(|(_, turn)| turn).take(MAX_TURNS).collect()
     }
 
     /// Returns whether a replay has all of these turns.
@@ -49,26 +50,36 @@ impl<'a> Turn<'a> {
         }
 
         let reactions = Reaction::all(replay, &SourceLines::default());
-        let found: Vec<_> = reactions.iter().filter_map(|own| Turn::at(replay, own)).collect();
-        turns.iter().all(|turn| found.contains(turn))
+        let found = Turn::all(&reactions);
+        turns.iter().all(|turn| found.iter().any(|(_, other)| other == turn))
     }
 
-    fn at(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Self> {
-        let &Reaction { process, decision, states, step, .. } = reaction;
-        let sent = |event: &'a Event| match event {
-            Event::Sent { from, name, .. } if *from == process => Some(&**name),
-            _ => None,
-        };
+    /// Returns the turns among some reactions, each with its index.
+    fn all(reactions: &[Reaction<'a>]) -> Vec<(usize, Self)> {
+        let mut requests = BTreeMap::new();
+        let mut turns = Vec::new();
+        for (index, reaction) in reactions.iter().enumerate() {
+            let &Reaction { process, decision, states, .. } = reaction;
+            match reaction.input {
+                Event::TimedOut { timer, .. } if decision.is_some() || states.0 != states.1 => {
+                    let request = requests.get(&process).copied();
+                    turns.push((
+                        index,
+                        Self { process, timer: Some(timer.kind), request, decision },
+                    ));
+                }
+                Event::Recovered { .. } if decision.is_some() => {
+                    turns.push((index, Self { process, timer: None, request: None, decision }));
+                }
+                _ => {}
+            }
 
-        match reaction.input {
-            Event::TimedOut { timer, .. } if decision.is_some() || states.0 != states.1 => {
-                let request = trace.events_until(step).iter().rev().find_map(sent);
-                Some(Self { process, timer: Some(timer.kind), request, decision })
+            for (_, event) in reaction.effects() {
+                if let Event::Sent { name, .. } = event {
+                    requests.insert(process, &**name);
+                }
             }
-            Event::Recovered { .. } if decision.is_some() => {
-                Some(Self { process, timer: None, request: None, decision })
-            }
-            _ => None,
         }
+        turns
     }
 }

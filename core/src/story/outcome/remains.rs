@@ -51,6 +51,8 @@ fn lost_work(verdict: &Verdict) -> ProcessSet {
 struct Changes {
     kept: ProcessSet,
     discarded: ProcessSet,
+    /// The participants that committed, but have no changes to keep.
+    missing: ProcessSet,
     pending: ProcessSet,
 }
 
@@ -80,6 +82,7 @@ impl Changes {
                 (WorkOutcome::Done, None | Some(OutcomeStatus::InDoubt)) if is_pending => {
                     &mut changes.pending
                 }
+                (_, Some(OutcomeStatus::Decided(Decision::Commit))) => &mut changes.missing,
                 _ => &mut changes.discarded,
             };
             set.insert(id);
@@ -100,13 +103,18 @@ fn last_known(trace: &Trace, id: ProcessId) -> Option<OutcomeStatus> {
 /// Returns the last sentence of a run of a commit protocol.
 pub(in crate::story) fn of_commit(trace: &Trace, lost_work: ProcessSet) -> String {
     let setup = &trace.setup;
-    let Changes { kept, discarded, pending } = Changes::of(trace, lost_work);
-    if kept.union(discarded).union(pending).is_empty() {
+    let Changes { kept, discarded, missing, pending } = Changes::of(trace, lost_work);
+    if kept.union(discarded).union(missing).union(pending).is_empty() {
         return "No data changes, because every participant only reads.".into();
     }
 
     if !is_order(trace) {
-        let fates = [(kept, "permanent"), (discarded, "discarded"), (pending, "still undecided")];
+        let fates = [
+            (kept, "permanent"),
+            (discarded, "discarded"),
+            (missing, "missing"),
+            (pending, "still undecided"),
+        ];
         let fates = fates.into_iter().filter(|(who, _)| !who.is_empty());
         let parts: Vec<_> =
             fates.map(|(who, fate)| format!("{fate} at {}", group(setup, who))).collect();

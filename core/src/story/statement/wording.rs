@@ -134,8 +134,8 @@ impl Action<'_> {
                 } else if lost == to {
                     format!("sent {name} to {}{again} (a partition stopped it)", names(to))
                 } else {
-                    let (reached, lost) = (names(to.without(lost)), names(lost));
-                    format!("sent {name} to {reached}{again} (a partition kept it from {lost})")
+                    let (to, lost) = (names(to), names(lost));
+                    format!("sent {name} to {to}{again} (a partition kept it from {lost})")
                 }
             }
             Self::Voted { name, is_retry } => format!("voted {name}{}", again(is_retry)),

@@ -271,8 +271,8 @@ pub(super) fn wait(store: &Store<'_>, place: Place, blockers: ProcessSet, tense:
         0 => format!("{who} {waits} for the lock on {key}"),
         _ if waits_for_commit(store, place) => {
             format!(
-                "{who} {waits} to read {key}, which {others} {} committing",
-                tense.of(agree(blockers, "is", "are"), agree(blockers, "was", "were"))
+                "{who} {waits} to read {key}, which {others} {} prepared to commit",
+                tense.of(agree(blockers, "has", "have"), "had")
             )
         }
         1 => format!("{who} {waits} for {others}'s lock on {key}"),
@@ -306,6 +306,9 @@ pub(super) fn abort(store: &Store<'_>, place: Place, failure: Failure, tense: Te
         ),
         Failure::Timeout if is_commit => {
             format!("{who} {timed_out} waiting for the votes, and {aborts}")
+        }
+        Failure::Timeout if store.statement(place).verb == Verb::Write => {
+            format!("{who} {timed_out} on its write of {key}, and {aborts}")
         }
         Failure::Timeout => format!("{who} {timed_out} waiting for {key}, and {aborts}"),
         Failure::Refused(shard) if is_commit => {
