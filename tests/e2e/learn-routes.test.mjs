@@ -86,6 +86,23 @@ suite('a path', (test) => {
     await open('learn/index.html');
     await page.getByRole('link', { name: /^Continue: 3\./ }).waitFor();
   });
+
+  test('is kept by Continue, before the first answer and on the way to an optional task', async ({ page, open }) => {
+    const resume = (number) => page.getByRole('link', { name: new RegExp(`^Continue: ${number}\\.`) }).click();
+    await open('learn/index.html');
+    await page.getByText('0 of 15 tasks done').waitFor();
+    await link(page, 'Take the fast track: 6 tasks').click();
+    await position(page, 'Part 1 of 6');
+    await page.goBack();
+    await resume(1);
+    await position(page, 'Part 1 of 6');
+
+    await save(page, ['tasks/three-phase-commit#predict-1']);
+    await open('learn/index.html');
+    await resume(3);
+    await title(page, /^3\. /);
+    assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-learn-path')), 'fast-track');
+  });
 });
 
 suite('the lesson on isolation levels', (test) => {

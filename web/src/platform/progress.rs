@@ -24,8 +24,9 @@ const LAST_TASK_KEY: &str = "coordinator-learn-task";
 const PATH_KEY: &str = "coordinator-learn-path";
 /// The folder in which each task leads to the next by number.
 const ALL_TASKS: &str = "tasks";
-/// Selects the links that choose a path: those that start one, leave one, or lead to its next page.
-const PATH_CHOICES: &str = ".course-start a, .path-bar a, .next-step .player-row a";
+/// Selects the links that choose a path: those that start one, leave one, or lead to its next page. Continue only
+/// follows the path, even to a task that is not on it.
+const PATH_CHOICES: &str = ".course-start a:not(.continues), .path-bar a, .next-step .player-row a";
 /// The window event that reports a change made in this tab. `storage` only fires in other tabs.
 pub(crate) const CHANGED: &str = "progresschange";
 /// The attribute that names the original page of embedded content, such as `interview/saga-or-2pc`.
@@ -164,6 +165,11 @@ pub(crate) fn remember_path(click: &Event) {
 /// Returns whether the learner has chosen the full course. Until they do, the fast track is recommended.
 pub(crate) fn takes_every_task() -> bool {
     storage::read(PATH_KEY).as_deref() == Some(ALL_TASKS)
+}
+
+/// Returns whether the learner has chosen the fast track.
+pub(crate) fn takes_fast_track() -> bool {
+    storage::read(PATH_KEY).as_deref() == Some(FAST_TRACK)
 }
 
 /// Returns the root-relative URL of a task's lesson on the learner's path.

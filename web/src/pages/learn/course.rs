@@ -39,11 +39,13 @@ pub(super) fn Continue() -> Html {
         extra.unwrap_or_else(|| links[index].clone())
     });
     use_effect_with(next.clone(), |next| mark_current(next.clone()));
+    let has_started =
+        progress::takes_fast_track() || tasks.iter().any(|task| task.tally.is_started());
     let (href, label) = match next {
         None => {
             ("interview/index.html".into(), "Course finished: practise for an interview".into())
         }
-        Some(next) if tasks.iter().any(|task| task.tally.is_started()) => {
+        Some(next) if has_started => {
             let heading = next.get_attribute("data-heading").unwrap_or_default();
             (address_on_path(&next), format!("Continue: {heading}"))
         }
@@ -52,7 +54,7 @@ pub(super) fn Continue() -> Html {
     let done = tasks.iter().filter(|task| task.tally.done == task.tally.total).count();
     html! {
         <>
-            <a class="button" {href}>{ label }</a>
+            <a class={classes!("button", has_started.then_some("continues"))} {href}>{ label }</a>
             <label>
                 { format!("{done} of {} tasks done", tasks.len()) }
                 <progress max={tasks.len().to_string()} value={done.to_string()}></progress>
