@@ -216,6 +216,18 @@ suite('a fair exercise', (test) => {
     }
   }, { javaScriptEnabled: false });
 
+  test('folds the figure below a prediction, except in print', async ({ page, url }) => {
+    await page.goto(`${url}learn/tasks/saga.html`);
+    const fold = page.locator('.spoiler').first();
+    const caption = fold.getByText('Checkout runs the three steps in order.');
+    await caption.waitFor({ state: 'hidden' });
+    await page.emulateMedia({ media: 'print' });
+    await caption.waitFor();
+    await page.emulateMedia({ media: 'screen' });
+    await fold.getByText('Show a diagram that explains the answer').click();
+    await caption.waitFor();
+  }, { javaScriptEnabled: false });
+
   test('states a claim that its page has given away', async ({ page, open }) => {
     await open('learn/mistakes/m21-no-outbox.html#prove-1');
     const exercise = block(page, 'prove-1');

@@ -52,6 +52,10 @@ test('the site is downloaded on request, has the stated size, and then works off
   await page.getByRole('region', { name: 'Result' }).getByText(/states/).first().waitFor();
   await page.goto(`${server.url}learn/tasks/two-phase-commit`);
   await live(page);
+  for (const path of ['learn/fast-track/saga.html', 'learn/30-minutes/lost-event']) {
+    await page.goto(server.url + path);
+    await page.getByRole('navigation', { name: 'Your path' }).waitFor();
+  }
   for (const path of ['lab.html#/lab/', 'compare#/compare/2pc-commit,3pc', 'embed.html#/embed/2pc-abort']) {
     await page.goto(server.url + path);
     await page.getByRole('button', { name: /^Process C, / }).first().waitFor();

@@ -34,6 +34,13 @@ pub(crate) enum Piece {
     Block(Box<Block>, usize),
 }
 
+impl Piece {
+    /// Returns whether a `##` section starts in this piece.
+    pub(crate) fn has_heading(&self) -> bool {
+        matches!(self, Self::Html(html) if html.contains("<h2 "))
+    }
+}
+
 /// The parsed body of a page.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Body {

@@ -1,4 +1,4 @@
-//! Rejects exercises that give their answer away.
+//! Rejects exercises that give their answer away, and finds the figures that must be folded for the same reason.
 
 use coordinator_learn::blocks::{Block, Figure};
 
@@ -16,12 +16,17 @@ const MOST_LEAD: usize = 10;
 pub(crate) fn complaints(page: &Page, body: &Body, runs: &Runs) -> Vec<Complaint> {
     let mut figures: Vec<&Figure> = Vec::new();
     let mut complaints = Vec::new();
-    for piece in &body.pieces {
+    for (index, piece) in body.pieces.iter().enumerate() {
         let Piece::Block(block, line) = piece else { continue };
         let leak = match &**block {
             Block::Run(figure) => {
                 figures.push(figure);
-                None
+                let mut predicted = predicted_in_section(&body.pieces[..index]);
+                let is_answer = predicted.any(|run| is_shown(run, &[figure], runs));
+                (is_answer && !is_folded(body, index)).then_some(
+                    "this figure shows the answer to a prediction above; move it directly below that prediction, \
+                     where it is folded",
+                )
             }
             Block::Predict(predict) if is_shown(&predict.run, &figures, runs) => Some(
                 "a figure above shows the run to predict; move it below, or ask about another run",
@@ -35,6 +40,26 @@ pub(crate) fn complaints(page: &Page, body: &Body, runs: &Runs) -> Vec<Complaint
         complaints.extend(errors.map(|what| page.complaint(*line, what)));
     }
     complaints
+}
+
+/// Returns whether the piece at `index` is a figure directly below a prediction. Such a figure is on the screen
+/// together with the question, and shows the answer even if its run differs in size or in a fault.
+pub(crate) fn is_folded(body: &Body, index: usize) -> bool {
+    matches!(
+        &body.pieces[..=index],
+        [.., Piece::Block(above, _), Piece::Block(block, _)]
+            if matches!((&**above, &**block), (Block::Predict(_), Block::Run(_)))
+    )
+}
+
+/// Returns the runs of the predictions that follow the last `##` heading.
+fn predicted_in_section(pieces: &[Piece]) -> impl Iterator<Item = &str> {
+    let section = pieces.iter().rev().take_while(|piece| !piece.has_heading());
+    section.filter_map(|piece| {
+        let Piece::Block(block, _) = piece else { return None };
+        let Block::Predict(predict) = &**block else { return None };
+        Some(&*predict.run)
+    })
 }
 
 /// Returns whether one of the figures shows a run, under any of its names.

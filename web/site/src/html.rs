@@ -13,7 +13,7 @@ use std::{collections::BTreeMap, fmt::Write};
 
 use crate::{
     body::{Body, Piece, Section, escaped},
-    catalogue,
+    catalogue, fairness,
     figures::Figures,
     page::{Kind, Page},
     paths::{Path, Place},
@@ -146,7 +146,7 @@ pub(crate) fn page(
                 let place = places.entry(blocks::name(block)).or_default();
                 *place += 1;
                 let (place, figures) = (*place, &mut *figures);
-                let is_opening = is_lesson && index == 1 && !has_heading(&body.pieces[0]);
+                let is_opening = is_lesson && index == 1 && !body.pieces[0].has_heading();
                 let reasons = body.reasons.get(line).map_or(&[][..], Vec::as_slice);
                 let writer = blocks::Writer {
                     page,
@@ -159,7 +159,9 @@ pub(crate) fn page(
                     figures,
                 };
                 exercises += usize::from(blocks::exercise(block).is_some());
-                main += &writer.block(block, is_lesson.then_some(exercises));
+                let html = writer.block(block, is_lesson.then_some(exercises));
+                main +=
+                    &if fairness::is_folded(body, index) { layout::spoiler(&html) } else { html };
             }
         }
     }
@@ -213,10 +215,6 @@ fn crumbs(page: &Page) -> String {
     format!(
         r#"<nav class="crumbs" aria-label="You are here"><a href="{TO_LEARN}index.html">Learn</a>{list}</nav>"#
     )
-}
-
-fn has_heading(piece: &Piece) -> bool {
-    matches!(piece, Piece::Html(html) if html.contains("<h2 "))
 }
 
 /// The markup that opens a collapsed answer. A link to `#answer` expands it.

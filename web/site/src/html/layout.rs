@@ -55,6 +55,13 @@ pub(super) fn scrollable(html: &str) -> String {
     html.replace("<pre>", r#"<pre tabindex="0">"#).replace("<table>", r#"<table tabindex="0">"#)
 }
 
+/// Folds a figure that would answer the prediction above it. The fold is outside the block, which the live page replaces.
+pub(super) fn spoiler(figure: &str) -> String {
+    format!(
+        r#"<details class="spoiler"><summary>Show a diagram that explains the answer</summary>{figure}</details>"#
+    )
+}
+
 /// Folds the section with this anchor, and says how many exercises it has.
 fn fold_section(html: &str, id: &str) -> String {
     let start = html.find(&format!(r#"<h2 id="{id}">"#)).unwrap_or(html.len());

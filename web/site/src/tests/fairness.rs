@@ -29,6 +29,61 @@ fn a_run_is_not_shown_before_it_is_predicted() {
 }
 
 #[test]
+fn a_predicted_run_is_not_shown_openly_in_the_same_section() {
+    let figure = "```run\nrun = \"2pc-commit\"\n```\n";
+    let question = prediction("They commit");
+    assert_eq!(complaints(&format!("{question}## Later\n{figure}")), [""; 0]);
+    let found = complaints(&format!("{question}Here it is.\n{figure}")).concat();
+    assert!(found.contains("shows the answer to a prediction above"), "{found}");
+}
+
+#[test]
+fn only_the_figure_directly_below_a_prediction_is_folded() {
+    let figure = "```run\nrun = \"2pc-abort\"\n```\n";
+    let question = prediction("They commit");
+    let text =
+        format!("+++\ntitle = \"A\"\nsummary = \"B\"\n+++\n{figure}{question}{figure}{figure}");
+    let page = page::parse(Kind::Reference, "a", "reference/a.md", &text).expect("it is valid");
+    let (pages, runs, root) = ([page.clone()], Runs::default(), project());
+    let references = References { pages: &pages, runs: &runs, root: &root, searches: false };
+
+    let (body, _) = body::read_body(&page, &references);
+    let html = html::page(&page, &body, None, &references, &mut Figures::default(), "");
+    assert_eq!(html.matches(r#"<details class="spoiler">"#).count(), 1);
+    assert!(html.contains(r#"</summary><section class="block run" id="run-2""#));
+}
+
+/// A saved answer is the index of a choice, so each released choice keeps its place and its condition or change.
+#[test]
+fn a_saved_answer_opens_as_the_choice_that_was_made() {
+    let mut current = BTreeMap::new();
+    for (page, body) in &SITE.0.pages {
+        let mut places = BTreeMap::<&str, usize>::new();
+        for piece in &body.pieces {
+            let Piece::Block(block, _) = piece else { continue };
+            let (kind, meanings): (_, Vec<&str>) = match &**block {
+                Block::Predict(predict) => {
+                    ("predict", predict.choices.iter().map(|choice| &*choice.holds).collect())
+                }
+                Block::Fix(fix) => ("fix", fix.choices.iter().map(|choice| &*choice.set).collect()),
+                _ => continue,
+            };
+            let place = places.entry(kind).or_default();
+            *place += 1;
+            current
+                .insert(format!("{}/{}#{kind}-{place}", page.kind.folder(), page.slug), meanings);
+        }
+    }
+
+    let released: BTreeMap<String, Vec<String>> =
+        serde_json::from_str(include_str!("released_choices.json")).expect("it is valid");
+    for (id, meanings) in released {
+        let kept = current.get(&id).and_then(|current| current.get(..meanings.len()));
+        assert_eq!(kept.unwrap_or_default(), meanings, "{id}");
+    }
+}
+
+#[test]
 fn neither_position_nor_length_finds_half_of_the_answers() {
     let (pages, _) = page::read_all(&project());
     let (runs, root) = (Runs::default(), project());

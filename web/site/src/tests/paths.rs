@@ -37,6 +37,7 @@ fn previous_and_next_follow_each_path_to_its_ends() {
 
             let own = target(html, "Leave the path").expect("it has an ordinary URL");
             assert!(!site[&own].contains("path-bar"), "{own}");
+            assert!(html.contains(&format!(r#"<link rel="canonical" href="../{own}">"#)), "{url}");
             assert!(html.contains(&format!(r#"data-page="{}""#, own.trim_end_matches(".html"))));
         }
     }
