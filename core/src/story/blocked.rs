@@ -24,7 +24,7 @@ const MAX_REPAIRS: usize = 6;
 pub(super) enum Standstill {
     /// These processes are blocked.
     Blocked(ProcessSet, Obstacle),
-    /// Nobody is blocked, but a transaction or saga is unfinished until these repairs.
+    /// No process is blocked, but a transaction or saga is unfinished until these repairs.
     Unfinished(Repairs),
 }
 

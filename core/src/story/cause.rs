@@ -24,7 +24,7 @@ use super::{
     saga,
     statement::Statement,
     store::Store,
-    suspects::Run,
+    suspects::{Run, Suspects},
     three_phase,
     variation::Variation,
 };
@@ -175,19 +175,7 @@ pub(super) fn of(
     let deviation =
         fixed.as_ref().and_then(|it| Deviation::of(run, &it.trace, &suspects, &harmful));
 
-    // A run that is stuck, or whose commit goes wrong, is better explained by its messages.
-    let has_ended = Ending::of(trace, verdict).is_settled();
-    let store = store.filter(|it| it.harm.is_some() || has_ended);
-    let of_store = || store.map(|store| store.chain(deviation));
-    let chain = match trace.setup.kind() {
-        RunKind::BuiltIn => saga::chain(run, deviation)
-            .or_else(of_store)
-            .or_else(|| consensus::chain(run))
-            .or_else(|| three_phase::chain(run, deviation, &suspects)),
-        // The other chains rely on the rules of a built-in protocol, whereas every store reports its reads and writes.
-        RunKind::Custom | RunKind::Lab | RunKind::External(_) => of_store(),
-        RunKind::Workflow(_) | RunKind::Design(_) => None,
-    };
+    let chain = chain(run, store, deviation, &suspects);
 
     let mut survived = Vec::new();
     if !is_wrong && faults.iter().all(|step| is_repair(trace, *step)) {
@@ -228,4 +216,27 @@ pub(super) fn of(
         selection.add_reactions(&suspects, blame, comparison);
     }
     selection.finish(&suspects)
+}
+
+/// Returns the account that the run's protocol family gives in its own terms, if it has one.
+fn chain<'a>(
+    run: Run<'a>,
+    store: Option<&'a Store<'a>>,
+    deviation: Option<Deviation<'a>>,
+    suspects: &Suspects,
+) -> Option<Chain<'a>> {
+    // A run that is stuck, or whose commit goes wrong, is better explained by its messages.
+    let has_ended = Ending::of(run.trace, run.verdict).is_settled();
+    let store = store.filter(|store| store.harm.is_some() || has_ended);
+    let of_store = || store.map(|store| store.chain(deviation));
+
+    match run.trace.setup.kind() {
+        RunKind::BuiltIn => saga::chain(run, deviation)
+            .or_else(of_store)
+            .or_else(|| consensus::chain(run))
+            .or_else(|| three_phase::chain(run, deviation, suspects)),
+        // The other chains rely on the rules of a built-in protocol, whereas every store reports its reads and writes.
+        RunKind::Custom | RunKind::Lab | RunKind::External(_) => of_store(),
+        RunKind::Workflow(_) | RunKind::Design(_) => None,
+    }
 }

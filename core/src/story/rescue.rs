@@ -82,7 +82,7 @@ impl Safeguard {
     }
 }
 
-/// Returns the first reaction in which a process reaches a decision that nobody announced to it.
+/// Returns the first reaction in which a process reaches a decision that no message announced.
 fn first_decision<'r, 'a>(
     trace: &Trace,
     reactions: &'r [Reaction<'a>],

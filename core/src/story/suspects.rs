@@ -202,19 +202,8 @@ impl Run<'_> {
 
     /// Returns the reaction that violates a safety property in `step`, and those that the evidence names.
     fn violating(self, step: u32) -> Vec<usize> {
-        let last_note = |is_match: &dyn Fn(Note) -> bool| {
-            let has = |event: &Event| matches!(event, Event::Noted { note, .. } if is_match(*note));
-            (0..=step).rfind(|step| self.trace.events_of(*step).iter().any(has))
-        };
-        let access = |by: ProcessId, at: u8, writes: bool| {
-            last_note(&|note| match note {
-                Note::Read { transaction, key, .. } => {
-                    (transaction, key, false) == (by.0, at, writes)
-                }
-                Note::Wrote { transaction, key } => (transaction, key, true) == (by.0, at, writes),
-                _ => false,
-            })
-        };
+        let last_note = |is_match: &dyn Fn(Note) -> bool| last_note(self.trace, step, is_match);
+        let access = |by, key, writes| last_note(&|note| is_access(note, by, key, writes));
 
         let steps = match outcome::violation(self.verdict).map(|property| &property.reason) {
             Some(
@@ -367,6 +356,21 @@ impl Run<'_> {
             noted.filter(|index| own.is_none_or(|own| self.entry(*index) >= self.entry(own)));
 
         [ignored, timeout, own, entered, noted, other].into_iter().flatten().collect()
+    }
+}
+
+/// Returns the last step, up to `end`, with a matching note.
+fn last_note(trace: &Trace, end: u32, is_match: &dyn Fn(Note) -> bool) -> Option<u32> {
+    let has = |event: &Event| matches!(event, Event::Noted { note, .. } if is_match(*note));
+    (0..=end).rfind(|step| trace.events_of(*step).iter().any(has))
+}
+
+/// Returns whether a note reports a client's read or write of a key.
+fn is_access(note: Note, by: ProcessId, wanted: u8, writes: bool) -> bool {
+    match note {
+        Note::Read { transaction, key, .. } => (transaction, key, false) == (by.0, wanted, writes),
+        Note::Wrote { transaction, key } => (transaction, key, true) == (by.0, wanted, writes),
+        _ => false,
     }
 }
 
