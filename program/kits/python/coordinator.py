@@ -13,7 +13,7 @@ import os
 import re
 import sys
 from collections import Counter, OrderedDict, defaultdict, deque
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from enum import Enum, Flag
 from functools import cached_property
 from types import CodeType, FrameType, FunctionType, GeneratorType, MemberDescriptorType, SimpleNamespace
@@ -31,6 +31,9 @@ _MAX_SOURCE_BYTES = 64 * 1024
 _MAX_DEPTH = 16
 _INTEGERS = range(-(2**63), 2**64)
 _HANDLERS = ("on_boot", "on_start", "on_message", "on_finished", "on_timeout")
+_SCALARS = (type(None), bool, int, str, bytes, range)
+_BUILT_IN = (list, tuple, set, frozenset, dict)
+_COLLECTIONS = (bytearray, deque, defaultdict, Counter, OrderedDict)
 _T = TypeVar("_T")
 
 
@@ -213,17 +216,36 @@ def _state_name(state: Any) -> Any:
 
 
 def _is_frozen(value: Any) -> bool:
-    """Returns whether a container cannot change, so that an equal copy can stand for it."""
-    options = getattr(type(value), "__dataclass_params__", None)
+    """Returns whether the parts of a container cannot be replaced, so that an equal copy can stand for it."""
+    options = vars(type(value)).get("__dataclass_params__")
     return isinstance(value, (tuple, frozenset)) or bool(options and options.frozen and options.eq)
 
 
-def _may_tie(value: Any, depth: int = _MAX_DEPTH) -> bool:
-    """Returns whether `min`, `max` or `sorted` may rank `value` the same as a different value."""
-    if isinstance(value, (list, tuple, deque)):
-        return depth > 0 and any(_may_tie(item, depth - 1) for item in value)
-    owners = type(value).__mro__ if _definitions.is_plain(type(value)) else ()
-    return any(vars(owner).keys() & {"__lt__", "__gt__"} for owner in owners[:-1])
+def _attributes(value: Any) -> dict[str, Any]:
+    slots = {name: getattr(value, name) for name in _slots(type(value)) if hasattr(value, name)}
+    attributes = {**slots, **getattr(value, "__dict__", {})}
+    attributes.pop("__orig_class__", None)  # the type hint that a call such as `Counter[str]()` leaves
+    return attributes
+
+
+def _parts(value: Any) -> Iterator[Any]:
+    """Yields a value and everything that it holds, at any depth."""
+    pending, seen = [value], set()
+    while pending:
+        part = pending.pop()
+        if id(part) in seen:
+            continue
+        seen.add(id(part))
+        yield part
+        if isinstance(part, (*_BUILT_IN, deque)):
+            pending += [*part, *part.values()] if isinstance(part, dict) else part
+        elif type(part) not in _SCALARS and _definitions.is_plain(type(part)):
+            pending += _attributes(part).values()
+
+
+def _may_tie(value: Any) -> bool:
+    """Returns whether a value holds an enum or an object, which may compare equal to a different one."""
+    return any(type(part) not in _SCALARS + _BUILT_IN + _COLLECTIONS for part in _parts(value))
 
 
 def _slots(kind: type) -> dict[str, MemberDescriptorType]:
@@ -232,19 +254,21 @@ def _slots(kind: type) -> dict[str, MemberDescriptorType]:
     return {name: member for name, member in members if isinstance(member, MemberDescriptorType)}
 
 
-def _instance(kind: Any, content: Any) -> Any:
+def _instance(description: str, content: Any) -> Any:
     """Restores an enum member, a named tuple or an object, without running its constructor again."""
+    class_name, _, order = description.removesuffix(")").partition("(")
+    kind = _definitions.find(class_name)
     if issubclass(kind, Enum):
         return kind(content) if issubclass(kind, Flag) else kind[content]
     if issubclass(kind, tuple):
         return tuple.__new__(kind, content)
     instance = kind.__new__(kind)
     slots = _slots(kind)
-    for name, value in content.items():
+    for name in order.split(", ") if order else content:
         if name in slots:
-            slots[name].__set__(instance, value)
+            slots[name].__set__(instance, content[name])
         else:
-            vars(instance)[name] = value
+            vars(instance)[name] = content[name]
     return instance
 
 
@@ -296,11 +320,7 @@ class _Definitions:
         """Returns whether `value` is a record that can never change, and that a program may compare with `is`."""
         if type(value) in (tuple, frozenset) or not _is_frozen(value):
             return False
-        try:
-            hash(value)
-        except TypeError:
-            return False
-        return True
+        return all(type(part) in _SCALARS or isinstance(part, Enum) or _is_frozen(part) for part in _parts(value))
 
     def name(self, value: Any) -> str | None:
         """Returns the name of a class or function, or None if it cannot be found again."""
@@ -321,8 +341,6 @@ class _Definitions:
 
 
 _definitions = _Definitions()
-_BUILT_IN = (list, tuple, set, frozenset, dict)
-_COLLECTIONS = (bytearray, deque, defaultdict, Counter, OrderedDict)
 
 
 class _Encoder:
@@ -393,7 +411,7 @@ class _Encoder:
     def collection(self, value: Any, depth: int, level: int) -> Any:
         """Encodes a named tuple or one of `_COLLECTIONS`."""
         kind = type(value)
-        if getattr(value, "__dict__", None):
+        if _attributes(value):
             raise self.rejection(f"a {kind.__name__} with attributes of its own", "move them to self")
         if kind is bytearray:
             return {"$bytearray": self.items(value, self.deeper(depth, 1), level)}
@@ -421,8 +439,12 @@ class _Encoder:
         # Coordinator removes equal members from a set, but these would be distinct.
         if self.open_sets and not _is_frozen(value):
             raise self.rejection(f"a set of {kind.__name__} objects", "use a list, or @dataclass(frozen=True)")
-        slots = {name: getattr(value, name) for name in _slots(kind) if hasattr(value, name)}
-        return {self.class_tag(kind): self.mapping({**slots, **getattr(value, "__dict__", {})}, depth, _MAX_DEPTH)}
+        tag, attributes = self.class_tag(kind), _attributes(value)
+        if all(map(str.isidentifier, attributes)) and list(attributes) != sorted(attributes):
+            # The tag records the order, because a list of pairs would take two more levels.
+            tag += f"({', '.join(attributes)})"
+            attributes = dict(sorted(attributes.items()))
+        return {tag: self.mapping(attributes, depth, _MAX_DEPTH)}
 
     def mapping(self, value: dict[Any, Any], depth: int, level: int) -> Any:
         # Coordinator sorts the keys of a JSON object, so any other order needs a list of pairs.
@@ -456,7 +478,7 @@ class _AttributeEncoder(_Encoder):
 
     def container(self, value: Any, depth: int, level: int) -> Any:
         if untracked := self.program.statics.untracked.get(id(value)):
-            found = f"the {type(value).__name__} that it shares with {untracked[0]}"
+            found = f"the {type(value).__name__} that it shares with {untracked}"
             raise self.rejection(found, "copy it, or create it in on_boot")
         return super().container(value, depth, level)
 
@@ -502,7 +524,7 @@ class _StateEncoder(_AttributeEncoder):
 
     def may_sort(self, value: dict[Any, Any], level: int) -> bool:
         is_unordered = self.name.isidentifier() and level < self.program.usage.unordered_levels(self.name)
-        return is_unordered and not any(map(_may_tie, value.items()))
+        return is_unordered and not _may_tie(value)
 
 
 _SHARED = "$shared "
@@ -522,7 +544,7 @@ _TAGS: dict[str, Callable[[Any], Any]] = {
 _TAGS_WITH_ARGUMENT: dict[str, Callable[[str, Any], Any]] = {
     "$deque": lambda maxlen, items: deque(items, int(maxlen)),
     "$defaultdict": lambda factory, items: defaultdict(_definitions.find(factory), items),
-    "$class": lambda name, content: _instance(_definitions.find(name), content),
+    "$class": _instance,
     "$constant": lambda name, _: _definitions.find(name),
 }
 _format = json.JSONEncoder(separators=(",", ":"), default=repr).encode
@@ -552,34 +574,59 @@ class _Statics:
 
     def __init__(self, classes: list[type], module: Mapping[str, Any]) -> None:
         self.by_id: dict[int, _Static] = {}
-        self.untracked: dict[int, tuple[str, Any]] = {}
+        self.by_label: dict[str, _Static] = {}
+        self.untracked: dict[int, str] = {}
+        self.visited: dict[int, Any] = {}  # holds each value, so that its id is not reused
         self.classes = [(cls, vars(cls), dict(vars(cls))) for cls in classes]
         self.aliased: set[str] = set()
         self.reported: set[str] = set()
-        members = [(f"{cls.__name__}.", *member) for cls in classes for member in vars(cls).items()]
-        for prefix, name, value in members + [("global ", *member) for member in module.items()]:
-            function = getattr(value, "__func__", None) if isinstance(value, (staticmethod, classmethod)) else value
-            if isinstance(function, FunctionType):
-                parameters = function.__code__.co_varnames[: function.__code__.co_argcount]
-                defaults = dict(zip(reversed(parameters), reversed(function.__defaults__ or ())))
-                for parameter, default in {**defaults, **(function.__kwdefaults__ or {})}.items():
-                    self.add(f"{function.__qualname__}({parameter})", parameter, default)
-            elif not (name.startswith("__") and name.endswith("__")):
-                self.add(prefix + name, name, value)
-        self.by_label = {static.label: static for static in self.by_id.values()}
+        for cls in classes:
+            self.add_members(f"{cls.__name__}.", "", vars(cls))
+        self.add_members("global ", "", module)
+
+    def add_members(self, prefix: str, root: str, members: Mapping[str, Any]) -> None:
+        for name, value in members.items():
+            member = value.__func__ if isinstance(value, (staticmethod, classmethod)) else value
+            if isinstance(member, FunctionType) or not (name.startswith("__") and name.endswith("__")):
+                self.add(prefix + name, root or name, member)
 
     def add(self, label: str, name: str, value: Any) -> None:
-        if id(value) in self.by_id:
+        kind = type(value)
+        if kind in _SCALARS or id(value) in self.visited:
             return
-        if type(value) in (list, set, dict):
-            self.by_id[id(value)] = _Static(label, name, value, value.copy())
-        elif type(value) in _COLLECTIONS or _definitions.is_plain(type(value)):
-            # Even a lookup changes a defaultdict, so changes to these are left to the determinism check.
-            if not _definitions.is_constant(value):
-                self.untracked[id(value)] = (label, value)
-        if isinstance(value, (list, tuple, dict)):
+        self.visited[id(value)] = value
+        if kind in (list, set, dict):
+            while label in self.by_label:
+                label += "'"
+            self.by_id[id(value)] = self.by_label[label] = _Static(label, name, value, value.copy())
+        else:
+            self.forbid(label, value)
+
+        if isinstance(value, (set, frozenset, dict)):
+            # A member or key has no label that is the same in every interpreter.
+            for part in _parts(tuple(value)):
+                self.forbid(label, part)
+        if isinstance(value, (list, tuple, deque, dict)):
             for index, (key, item) in enumerate(value.items() if isinstance(value, dict) else enumerate(value)):
                 self.add(f"{label}[{key if isinstance(key, (str, int)) else index!r}]", name, item)
+
+        if isinstance(value, FunctionType):
+            parameters = value.__code__.co_varnames[: value.__code__.co_argcount]
+            defaults = dict(zip(reversed(parameters), reversed(value.__defaults__ or ())))
+            for parameter, default in {**defaults, **(value.__kwdefaults__ or {})}.items():
+                self.add(f"{value.__qualname__}({parameter})", parameter, default)
+        elif isinstance(value, type):
+            if _definitions.is_own(value) or _definitions.is_plain(value):
+                self.add_members(f"{label}.", name, vars(value))
+        elif _definitions.is_own(kind) or _definitions.is_plain(kind):
+            self.add_members(f"{label}.", name, _attributes(value))
+
+    def forbid(self, label: str, value: Any) -> None:
+        """Notes a mutable object whose changes are not tracked, so that no attribute may refer to it."""
+        # Even a lookup changes a defaultdict, so changes to these are left to the determinism check.
+        is_mutable = type(value) in (list, set, dict, *_COLLECTIONS) or _definitions.is_plain(type(value))
+        if is_mutable and not _definitions.is_constant(value):
+            self.untracked.setdefault(id(value), label)
 
     def restore(self, label: str, value: Any) -> bool:
         """Applies a saved change. Returns False if `label` is the name of an instance attribute."""
@@ -659,12 +706,14 @@ class _Usage:
         self.strings: set[str] = set()
         self.levels: dict[str, int] = {}
         self.is_complete = True
+        self.defines_order = False
         for source in sources:
             try:
                 nodes = list(ast.walk(ast.parse(source)))
             except SyntaxError:
                 nodes = []
             self.is_complete &= len(nodes) > 1
+            self.defines_order |= bool(re.search(r"__[lg]t__|\border\s*=\s*True", source))
             for node in nodes:
                 self.parents.update(dict.fromkeys(ast.iter_child_nodes(node), node))
                 if isinstance(node, (ast.Name, ast.Attribute)):
@@ -697,12 +746,15 @@ class _Usage:
             return int(isinstance(self.parents[call], (ast.Compare, ast.BinOp)) or self.is_aggregated(call))
         if isinstance(parent, ast.BoolOp):
             return self.levels_of(parent)
-        is_tested = isinstance(parent, (ast.Compare, ast.UnaryOp, ast.Expr)) or getattr(parent, "test", None) is node
+        is_negated = isinstance(getattr(parent, "op", None), ast.Not)
+        is_tested = is_negated or isinstance(parent, (ast.Compare, ast.Expr)) or getattr(parent, "test", None) is node
         return _MAX_DEPTH if is_tested or _callee(parent) in ("len", "bool", "print") else int(self.is_aggregated(node))
 
     def is_aggregated(self, node: ast.AST) -> bool:
         """Returns whether the items of `node` are combined into a result that ignores their order."""
         parent = self.parents[node]
+        if self.defines_order and _callee(parent) in ("max", "min", "sorted"):
+            return False  # the items may select objects that tie
         if isinstance(parent, ast.Call):
             return _callee(parent) in _AGGREGATES and parent.args == [node] and not parent.keywords
         if not isinstance(parent, ast.comprehension):

@@ -71,6 +71,11 @@ fn values_survive_between_handlers() {
             format!("this.x = {javascript}"),
             format!("deepStrictEqual(this.x, {javascript})"),
         ),
+        (
+            "javascript",
+            "this.x = new Map([[{ n: 2 }, 0], [{ n: 1 }, 0]])".into(),
+            "deepStrictEqual([...this.x.keys()].sort()[0].n, 2)".into(),
+        ),
     ];
     for (language, boot, start) in cases {
         let reply = boot_and_start(&Project::new(language, "values"), &boot, &start);
