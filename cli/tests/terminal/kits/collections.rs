@@ -202,3 +202,13 @@ fn a_value_that_could_not_be_restored_is_an_error() {
         assert!(saved["error"].as_str().is_some_and(|error| error.contains(&expected)), "{saved}");
     }
 }
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn the_cache_of_an_enum_is_not_state() {
+    let project = Project::new("python", "flags");
+    let set = "self.x = Mode.READ | Mode.WRITE";
+    let (saved, _) = set_and_see(&project, "Participant.Mode = Mode", set, "0");
+    let variables: Vec<_> = saved["state"].as_object().unwrap().keys().collect();
+    assert_eq!(variables, ["state", "x"]);
+}
