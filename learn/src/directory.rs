@@ -15,6 +15,16 @@ const HEAD: &str = "directory 2";
 /// The [`Entry::kind`] of a glossary page.
 const CONCEPT: &str = "Concept";
 
+/// The verbs that begin a request for instructions, as in “share a link”.
+const COMMANDS: [&str; 18] = [
+    "check", "debug", "download", "embed", "export", "grade", "host", "import", "inject",
+    "install", "load", "reset", "run", "save", "share", "simulate", "test", "verify",
+];
+
+/// The pages of the manual that are about developing the project, and seldom answer a user's question.
+const INTERNALS: [&str; 5] =
+    ["/accuracy.", "/architecture.", "/contributing.", "/recipes.", "/writing."];
+
 /// A page or run in the search index.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Entry {
@@ -118,7 +128,7 @@ impl Directory {
 enum Form {
     /// Up to three words.
     Topic,
-    /// A question about something that the user wants to do.
+    /// A question or command about something that the user wants to do.
     HowTo,
     /// Any other sentence.
     Question,
@@ -130,6 +140,7 @@ impl Form {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         match words[..] {
             ["how" | "where", _, "i", ..] | ["how", "to", ..] | ["can", "i", ..] => Self::HowTo,
+            [verb, _, _, ..] if COMMANDS.contains(&verb) => Self::HowTo,
             [_, _, _, _, ..] => Self::Question,
             _ => Self::Topic,
         }
@@ -138,10 +149,12 @@ impl Form {
 
 /// Returns the percentage by which the score of an entry is scaled. Pages that answer a question precede those that show an
 /// example or set an exercise. The manual's sections use most terms of the course, and would otherwise displace the pages
-/// that explain them.
+/// that explain them. A reference page is long enough to have most words of a sentence by chance.
 fn weight(entry: &Entry, form: Form) -> u8 {
     match entry.kind.as_str() {
         "Interview question" if form == Form::Question => 108,
+        "Reference" if form != Form::Topic => 92,
+        "Manual" if INTERNALS.iter().any(|page| entry.address.contains(page)) => 70,
         "Manual" if form == Form::HowTo && entry.address.contains('#') => 90,
         "Manual" if form == Form::HowTo => 105,
         "Manual" if entry.address.contains('#') => 75,

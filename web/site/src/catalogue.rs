@@ -20,7 +20,7 @@ pub(crate) const OTHER_ADDRESSES: [&str; 2] =
     ["mistakes/index.html", "reference/service-patterns.html"];
 
 /// The texts of the links that become a cause's buttons.
-const ACTIONS: [&str; 3] = ["Watch it", "Fix it", "Read why"];
+pub(crate) const ACTIONS: [&str; 3] = ["Watch it", "Fix it", "Read why"];
 /// The number of common mistakes, whose entries come first and are not folded.
 const COMMON: usize = 5;
 
@@ -28,10 +28,15 @@ pub(crate) fn is(page: &Page) -> bool {
     page.kind == Kind::Reference && page.slug == SLUG
 }
 
+/// Returns the Markdown of each entry, which begins with the text of its heading.
+pub(crate) fn entries(catalogue: &Page) -> impl Iterator<Item = &str> {
+    let entries = catalogue.text.split("\n### ").skip(1);
+    entries.filter_map(|entry| entry.split("\n## ").next())
+}
+
 /// Reports each mistake, pattern and bug of a pattern that no entry links to.
 pub(crate) fn complaints(catalogue: &Page, pages: &[Page]) -> Vec<Complaint> {
-    let entries = catalogue.text.split("\n### ").skip(1);
-    let entries: String = entries.filter_map(|entry| entry.split("\n## ").next()).collect();
+    let entries: String = entries(catalogue).collect();
 
     let mistakes = pages.iter().filter(|page| page.kind == Kind::Mistake);
     let mistakes = mistakes.map(|page| format!("[Read why](mistake:{})", page.slug));

@@ -1,5 +1,8 @@
 //! Builds the search index from the pages, their lists, the library of runs and the manual.
 
+pub(crate) mod phrases;
+mod symptoms;
+
 use coordinator_core::{
     scenario::{Entry as Run, LIBRARY},
     text_index::Part,
@@ -8,6 +11,7 @@ use coordinator_learn::directory::{Directory, Entry};
 
 use crate::{
     body::Body,
+    catalogue,
     manual::{self, Manual},
     page::{Kind, Page},
     tool_pages::{TOOL_PAGES, ToolPage},
@@ -28,15 +32,23 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
     let tools = TOOL_PAGES.iter().filter(|tool| !tool.aliases.is_empty()).map(of_tool);
     let course: Vec<Found<'_>> =
         in_order.chain(LIBRARY.iter().map(of_run)).chain(lists).chain(tools).collect();
-    let manual = manual::search::entries(manual);
-    let manual = manual.iter().map(|(entry, parts)| {
+
+    let catalogue = pages.iter().map(|(page, _)| page).filter(|page| catalogue::is(page));
+    // The manual is last, so that the course wins a tie.
+    let sections: Vec<_> =
+        catalogue.flat_map(symptoms::entries).chain(manual::search::entries(manual)).collect();
+    let sections = sections.iter().map(|(entry, parts)| {
         (entry.clone(), parts.iter().map(|(part, text)| (*part, text.as_str())).collect())
     });
-    // The manual is last, so that the course wins a tie.
-    Directory::new(course.into_iter().chain(manual))
+    Directory::new(course.into_iter().chain(sections).map(with_phrases))
 }
 
 type Found<'a> = (Entry, Vec<(Part, &'a str)>);
+
+fn with_phrases((entry, mut parts): Found<'_>) -> Found<'_> {
+    parts.extend(phrases::of(&entry).map(|phrases| (Part::Title, phrases)));
+    (entry, parts)
+}
 
 fn of_page<'a>(page: &'a Page, body: &'a Body) -> Found<'a> {
     let front = &page.front;
@@ -50,10 +62,12 @@ fn of_page<'a>(page: &'a Page, body: &'a Body) -> Found<'a> {
     };
     let names = std::iter::once(&page.slug).chain(&front.aliases);
     let names = names.map(|name| (Part::Name, name.as_str()));
+    // The catalogue's text is indexed under its symptoms.
+    let words = if catalogue::is(page) { "" } else { &body.words };
     let rest = [
         (Part::Title, front.title.as_str()),
         (Part::Summary, front.summary.as_str()),
-        (Part::Body, body.words.as_str()),
+        (Part::Body, words),
     ];
     (entry, names.chain(rest).collect())
 }

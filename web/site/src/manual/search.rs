@@ -20,7 +20,7 @@ const ALIASES: [(&str, &str); 8] = [
 ];
 
 /// An entry and its searchable text.
-type Found = (Entry, Vec<(Part, String)>);
+pub(crate) type Found = (Entry, Vec<(Part, String)>);
 
 /// Returns the entries of the pages, followed by those of the sections.
 pub(crate) fn entries(manual: &Manual) -> Vec<Found> {
@@ -78,7 +78,7 @@ fn aliases(heading: &str) -> impl Iterator<Item = (Part, String)> {
 }
 
 /// Returns the first sentence of a paragraph, or `None` if the paragraph is empty.
-fn first_sentence(text: &str) -> Option<&str> {
+pub(crate) fn first_sentence(text: &str) -> Option<&str> {
     // A full stop after a space is an argument of a command.
     let end = text.match_indices(". ").find(|(end, _)| !text[..*end].ends_with(' '));
     Some(end.map_or(text, |(end, _)| &text[..=end])).filter(|it| !it.is_empty())

@@ -39,6 +39,35 @@ fn only_a_word_that_no_page_has_is_corrected() {
     }
 }
 
+#[test]
+fn a_symptom_leads_to_its_own_entry_of_the_catalogue() {
+    assert_eq!(
+        first("the cache shows an old price"),
+        "learn/reference/common-mistakes.html#a-cache-still-shows-the-old-price"
+    );
+
+    let (site, _) = &*SITE;
+    let (page, body) =
+        site.pages.iter().find(|(page, _)| crate::catalogue::is(page)).expect("it is a page");
+    for section in body.sections.iter().filter(|section| !section.is_main) {
+        let address = format!("learn/{}#{}", page.address(), section.id);
+        let found = DIRECTORY.find(&section.words).entries;
+        assert!(found.iter().take(3).any(|entry| entry.address == address), "{address}");
+    }
+}
+
+#[test]
+fn everyday_phrases_find_their_page() {
+    for (target, phrases) in directory::phrases::all() {
+        let phrase = phrases.split(';').next().unwrap_or_default();
+        let found = DIRECTORY.find(phrase).entries;
+        assert!(
+            found.iter().any(|entry| directory::phrases::target(entry) == target),
+            "“{phrase}” does not find `{target}`. If it has moved, update phrases.txt"
+        );
+    }
+}
+
 // A share, because any edit of a page may reorder close results.
 #[test]
 fn most_queries_have_a_useful_first_result() {
