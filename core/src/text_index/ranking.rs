@@ -186,9 +186,6 @@ fn resemblance(terms: &[Term<'_>], rarities: usize, phrase: &str) -> usize {
         of_query += likeness * term.rarity / rarities;
         of_phrase += likeness / stems.len();
     }
-
-    // Squaring keeps a name that is one word of a long question from outranking the answer.
-    let of_query = of_query * of_query / WHOLE;
     RESEMBLANCE * of_query / WHOLE * (WHOLE + 2 * of_phrase.min(WHOLE)) / (3 * WHOLE)
 }
 
