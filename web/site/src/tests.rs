@@ -96,9 +96,15 @@ fn questions_find_their_answers_among_the_first() {
         ("isolation levels", "learn/reference/isolation-levels.html"),
         ("repeatable read", "learn/reference/isolation-levels.html"),
         ("for update", "learn/reference/isolation-levels.html"),
-        ("customer charged twice", "learn/reference/common-mistakes.html"),
-        ("webhook", "learn/reference/common-mistakes.html"),
-        ("stale cache", "learn/reference/common-mistakes.html"),
+        (
+            "customer charged twice",
+            "learn/reference/common-mistakes.html#a-customer-is-charged-twice",
+        ),
+        (
+            "webhook",
+            "learn/reference/common-mistakes.html#a-cancelled-subscription-is-active-again",
+        ),
+        ("stale cache", "learn/reference/common-mistakes.html#a-cache-still-shows-the-old-price"),
         ("write skew", "learn/concepts/write-skew.html"),
         ("non-repeatable read", "learn/concepts/read-skew.html"),
         ("TCC", "learn/concepts/tcc.html"),
