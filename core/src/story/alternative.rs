@@ -174,6 +174,10 @@ impl Alternatives {
     }
 }
 
+fn has_faults(trace: &Trace) -> bool {
+    (0..trace.len()).any(|step| fault(trace, step).is_some())
+}
+
 /// Returns the run with every read `FOR UPDATE`, if that locks anything new.
 fn with_locking_reads(run: &Store<'_>) -> Option<Draft> {
     let ordered = in_order(run.trace).filter(|_| run.level != Level::NoIsolation)?;
@@ -218,7 +222,9 @@ impl Alternative {
             (_, Ending::Undecided) if prevents => "No anomaly, but does not finish".into(),
             (_, Ending::Blocked) => "Waits for a repair".into(),
             _ if result.is_settled() && run.harm.is_some() && !prevents => {
-                "Allowed, but not in this order".into()
+                let reason =
+                    if has_faults(run.trace) { "with these faults" } else { "in this order" };
+                format!("Allowed, but not {reason}")
             }
             _ if result.is_settled() && !needs_retry => success(run, &replay),
             _ if result.is_settled() => retry(run, &replay, victims),

@@ -206,7 +206,7 @@ fn early_abort(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
         })
     };
 
-    let first = reactions.iter().find(|reaction| {
+    let mut aborts = reactions.iter().filter(|reaction| {
         let own = (reaction.process, reaction.step);
         let (sender, sent_in) =
             reaction.message(trace).map_or(own, |message| (message.from, message.sent_in));
@@ -215,7 +215,11 @@ fn early_abort(trace: &Trace, reactions: &[Reaction<'_>]) -> Option<String> {
             && !has_promised(reaction.process, reaction.step)
             && faults_before(reaction.step).next().is_some()
             && (reaction.is_timeout() || is_faulty(sender, sent_in))
-    })?;
+    });
+    // The leader's abort is the one that frees the others.
+    let by_leader = aborts.clone().find(|abort| setup.leaders().contains(abort.process));
+    let first = by_leader.or_else(|| aborts.next())?;
+
     // A leader of Paxos Commit may only abort what the acceptors let it abort.
     let leads = setup.leaders().contains(first.process);
     let name = setup.display_name(first.process);

@@ -352,6 +352,8 @@ impl Run<'_> {
             reaction.is_idle() && reaction.trigger.is_some() && !is_ignored(reaction)
         };
         let noted = last(&|reaction| waiting.contains(reaction.process) && is_noted(reaction));
+        // A built-in process that only notes a message is counting replies, as it should.
+        let noted = noted.filter(|_| !self.trace.setup.is_built_in());
         let noted =
             noted.filter(|index| own.is_none_or(|own| self.entry(*index) >= self.entry(own)));
 

@@ -300,6 +300,18 @@ fn a_cause_has_the_deciding_event_and_the_fault_that_it_depends_on() {
 }
 
 #[test]
+fn a_level_gets_no_credit_for_an_anomaly_that_a_crash_hides() {
+    let told = in_shop(
+        "protocol: kv-no-locks / \
+         participants: 2 / \
+         script: T1: r(x) w(x); T2: r(x) w(x) / \
+         just after T1's 2nd log write: crash s1 / \
+         at tick 190: recover s1",
+    );
+    assert!(told.contains("Allowed, but not with these faults"), "{told}");
+}
+
+#[test]
 fn changes_are_permanent_only_where_they_were_made() {
     let lost = "the 1st message from p1 to a1";
     let text =

@@ -106,8 +106,11 @@ impl<'a> Selection<'a> {
         let mut steps = Vec::new();
         for (step, recovery) in candidates {
             let count = self.chosen.len();
-            if let Some(link) = recovery {
-                self.add_link(link);
+            match recovery {
+                Some(link) => self.add_link(link),
+                // Beside a fault that needed a recovery, one that needed none would seem to matter.
+                None if !steps.is_empty() => break,
+                None => {}
             }
 
             steps.push(step);
