@@ -11,7 +11,7 @@ use super::{
     hello, numbered, parse_greeting, parse_reply, wire, without_exceptions,
 };
 
-const ADVICE: &str = "Look for a global or class variable, a clock, random numbers, or a loop over an unordered set.";
+const ADVICE: &str = "Look for a global or class variable, a clock, random numbers, or a loop over an unordered set, which needs `sorted(…)` in Python.";
 
 impl Session {
     /// Returns the requests to send to a fresh instance of the program, in order. The first is the greeting, and the
