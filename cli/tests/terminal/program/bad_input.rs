@@ -81,7 +81,11 @@ fn an_oversized_reply_gives_no_verdict() {
 #[test]
 fn hidden_state_gives_no_verdict() {
     for (preamble, statement, words) in [
-        ("class G: seen = set()", "G.seen.add(src); self.yes |= G.seen", "When C in WAIT received"),
+        (
+            "import os\nos.seen = set()",
+            "os.seen.add(src); self.yes |= os.seen",
+            "When C in WAIT received",
+        ),
         ("import os", "self.pid = os.getpid()", "the variable `pid` was"),
         ("", "[self.send(p, \"INQUIRY\") for p in {\"p1\", \"p2\", \"C\"} | self.yes]", "effect "),
     ] {
