@@ -1,5 +1,7 @@
 use std::{collections::BTreeMap, path::Path, sync::LazyLock};
 
+use pulldown_cmark::{Event, Tag, TagEnd};
+
 use super::*;
 
 mod catalogue;
@@ -28,6 +30,30 @@ fn the_texts_say_what_is_so() {
     let (Site { pages, complaints, .. }, _) = &*SITE;
     assert!(complaints.is_empty(), "{}", listed(complaints));
     assert!(!pages.is_empty());
+}
+
+/// A line break or a `>` can turn a claim into text, which is then shown and never checked.
+#[test]
+fn no_page_shows_its_markup() {
+    let (pages, _) = page::read_all(&project());
+    let shows_markup = |page: &&Page| {
+        let events = pulldown_cmark::Parser::new(&page.text);
+        let mut is_code = false;
+        pulldown_cmark::TextMergeStream::new(events).any(|event| {
+            match event {
+                Event::Start(Tag::CodeBlock(_)) => is_code = true,
+                Event::End(TagEnd::CodeBlock) => is_code = false,
+                Event::Text(text) => {
+                    return !is_code && (text.contains("](") || text.contains('`'));
+                }
+                _ => {}
+            }
+            false
+        })
+    };
+
+    let broken: Vec<&str> = pages.iter().filter(shows_markup).map(|page| &*page.path).collect();
+    assert_eq!(broken, [""; 0]);
 }
 
 #[test]
