@@ -171,9 +171,9 @@ fn obstacles_matter(trace: &Trace, cause: &[Cause]) -> bool {
     let all = repairs(trace, trace.len());
     let frees =
         |fault| all.iter().any(|it| it.fault == fault && it.frees == trace.blocked_at(trace.len()));
-    let names: Vec<&str> =
-        obstacles.split(" restarts").next().unwrap().trim().split(" or ").collect();
-    let is_named = |id: &ProcessId| names.contains(&trace.setup.display_name(*id));
+    let subjects = obstacles.split_once(" restarts").map_or("", |(subjects, _)| subjects);
+    let processes: Vec<&str> = subjects.trim().split(" or ").collect();
+    let is_named = |id: &ProcessId| processes.contains(&trace.setup.display_name(*id));
     let mut named = trace
         .setup
         .ids()

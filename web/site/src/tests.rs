@@ -97,12 +97,17 @@ fn the_aliases_of_a_mistake_find_its_run_in_the_library() {
     }
 }
 
-#[test]
-fn questions_find_their_answers_among_the_first() {
+/// Returns the search index of the pages without their bodies.
+fn directory_of_summaries() -> coordinator_learn::directory::Directory {
     let (pages, _) = page::read_all(&project());
     let pages: Vec<(Page, Body)> = pages.into_iter().map(|page| (page, Body::default())).collect();
     let manual = Manual::read(&project(), &pages, &mut Vec::new());
-    let directory = directory::of(&pages, &manual);
+    directory::of(&pages, &manual)
+}
+
+#[test]
+fn questions_find_their_answers_among_the_first() {
+    let directory = directory_of_summaries();
     for (question, address) in [
         ("why does 2PC block", "learn/interview/when-does-2pc-block.html#answer"),
         (
@@ -148,6 +153,11 @@ fn questions_find_their_answers_among_the_first() {
         assert!(first.contains(&address), "{question}: {first:?}");
         assert_eq!(found.missing, None, "{question}");
     }
+}
+
+#[test]
+fn a_term_finds_its_concept_first() {
+    let directory = directory_of_summaries();
     for (query, title) in [
         ("heuristic", "Heuristic decision"),
         ("Split-brain", "Split brain"),
