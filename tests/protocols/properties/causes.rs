@@ -200,15 +200,18 @@ fn violations_are_told(trace: &Trace) -> bool {
 
 /// Returns whether a commit protocol's abort is explained by a NO, if a participant refused before any decision.
 fn refusal_is_told(trace: &Trace, Explanation { result, cause, .. }: &Explanation) -> bool {
-    let is_refusal = |message: &&MessageView| message.vote == Some(WorkOutcome::Refused);
+    // A participant also votes NO after it has timed out, and the timeout is then the reason.
+    let is_refusal = |message: &&MessageView| {
+        let refuses = |event: &Event| matches!(event, Event::WorkEnded { process, outcome: WorkOutcome::Refused, .. } if *process == message.from);
+        message.vote == Some(WorkOutcome::Refused)
+            && trace.events_until(message.sent_in).iter().any(refuses)
+    };
     let Some(refusal) = trace.messages.iter().find(is_refusal) else { return true };
     let earlier = Verdict::at(trace, refusal.sent_in).decisions;
     let is_first = trace.setup.ids().all(|id| id == refusal.from || earlier[id.index()].is_none());
 
     let is_told = |statement: &Cause| {
-        ["NO", "ABORTED", "could not prepare"]
-            .iter()
-            .any(|words| statement.sentence.contains(words))
+        ["NO", "could not prepare"].iter().any(|words| statement.sentence.contains(words))
     };
     *result != Ending::Aborted
         || !trace.setup.script.transactions.is_empty()
