@@ -18,12 +18,13 @@ use crate::{browser, js, page};
 pub(crate) const PURPOSES: [Purpose; 3] = [Purpose::Build, Purpose::Pages, Purpose::Wheel];
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The CLI and the libraries that it depends on.
-const CRATES: [&str; 8] = [
+const CRATES: [&str; 9] = [
     "coordinator-checker",
     "coordinator-lab",
     "coordinator-workflow",
     "coordinator-design",
     "coordinator-saga",
+    "coordinator-input",
     "coordinator-core",
     "coordinator-program",
     "coordinator",

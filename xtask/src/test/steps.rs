@@ -109,7 +109,7 @@ fn deny(environment: &Environment, _: &Parts) -> Result<()> {
 
 /// Checks the `no_std` crates against a target with no operating system or standard library.
 fn no_std(environment: &Environment, _: &Parts) -> Result<()> {
-    let packages = ["checker", "core", "design", "workflow"];
+    let packages = ["checker", "core", "design", "input", "workflow"];
     let packages = packages.map(|name| format!("--package=coordinator-{name}"));
 
     let check = |mut cargo: Command, more: &[&str]| {

@@ -12,7 +12,6 @@ mod draft;
 mod examples;
 mod location;
 mod storage;
-mod syntax;
 #[cfg(test)]
 mod tests;
 

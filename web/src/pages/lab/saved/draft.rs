@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use coordinator_core::workflow::Bounds;
+use coordinator_input::{self as input, Kind};
 use coordinator_learn::solution::Language;
 use coordinator_saga::{Assumptions, Settings, Template};
 use serde::{Deserialize, Serialize};
 
-use super::{EXERCISES, examples, syntax};
+use super::{EXERCISES, examples};
 
 /// The largest number of failures that a bound can be set to.
 pub(in crate::pages::lab) const MAX_FAILURES: u8 = 3;
@@ -108,25 +109,25 @@ impl Draft {
 
     /// Returns the language of the source, unless it is a definition.
     pub(in crate::pages::lab) fn language(&self) -> Option<Language> {
-        syntax::language(&self.name, &self.source)
+        language(&self.name, &self.source)
     }
 
     /// Returns the name of the language. TypeScript has its own, although it runs as JavaScript.
     pub(in crate::pages::lab) fn language_name(&self) -> Option<&'static str> {
         Some(match self.language()? {
-            Language::JavaScript if syntax::is_typescript(&self.name, &self.source) => "TypeScript",
+            Language::JavaScript if input::is_typescript(&self.name, &self.source) => "TypeScript",
             language => language.name(),
         })
     }
 
     /// Returns whether the source is code that does not use a kit.
     pub(in crate::pages::lab) fn is_undeclared(&self) -> bool {
-        self.language().is_some() && !syntax::uses_kit(&self.source)
+        matches!(Kind::of(&self.name, &self.source), Kind::Code(_) | Kind::Program(_))
     }
 
     /// Returns whether the source is neither supported code nor shaped like a definition.
     pub(in crate::pages::lab) fn is_foreign(&self) -> bool {
-        self.language().is_none() && syntax::is_not_data(&self.source)
+        self.language().is_none() && input::is_not_data(&self.source)
     }
 
     /// Returns whether the source is an unchanged example or exercise.
@@ -153,9 +154,17 @@ impl Draft {
     }
 }
 
+fn language(name: &str, source: &str) -> Option<Language> {
+    match Kind::of(name, source).language()? {
+        input::Language::Python => Some(Language::Python),
+        input::Language::JavaScript => Some(Language::JavaScript),
+        _ => None,
+    }
+}
+
 fn default_name(source: &str) -> &'static str {
-    match syntax::language("", source) {
-        Some(Language::JavaScript) if syntax::is_typescript("", source) => "main.ts",
+    match language("", source) {
+        Some(Language::JavaScript) if input::is_typescript("", source) => "main.ts",
         Some(language) => language.file_name(),
         None if source.trim_start().starts_with('{') => "saga.json",
         None => "saga.yaml",

@@ -1,10 +1,29 @@
-//! Distinguishes a saga that is written as code from a definition in YAML or JSON.
+//! Distinguishes Python and JavaScript from each other, and from YAML or JSON.
 
-use coordinator_learn::solution::Language;
+use core::fmt::{self, Display, Formatter};
+
+/// A language whose code Coordinator can check in the browser.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Language {
+    /// Python.
+    Python,
+    /// JavaScript or TypeScript.
+    JavaScript,
+}
+
+impl Display for Language {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Python => "Python",
+            Self::JavaScript => "JavaScript",
+        })
+    }
+}
 
 /// Returns the language of a source, or `None` for a definition. The text decides if it can, because it may have been
 /// pasted over a file of another kind.
-pub(super) fn language(name: &str, source: &str) -> Option<Language> {
+pub(crate) fn language(name: &str, source: &str) -> Option<Language> {
     // The importers explain what to do with CDK code.
     let is_cdk = ["aws-stepfunctions", "aws_stepfunctions"].iter().any(|it| source.contains(it));
     if source.trim_start().starts_with('{') || is_cdk && !source.contains("Saga(") {
@@ -30,7 +49,7 @@ pub(super) fn language(name: &str, source: &str) -> Option<Language> {
 }
 
 /// Returns whether text starts as neither JSON nor a YAML mapping does.
-pub(super) fn is_not_data(source: &str) -> bool {
+pub fn is_not_data(source: &str) -> bool {
     let source = source.trim_start_matches('\u{FEFF}');
     let is_data = |line: &str| {
         line.starts_with(['{', '-', '%', '"'])
@@ -40,13 +59,13 @@ pub(super) fn is_not_data(source: &str) -> bool {
     statements(source).next().is_some_and(|line| !is_data(line)) && !source.contains("\nsteps:")
 }
 
-/// Returns whether code names a kit outside its comments.
-pub(super) fn uses_kit(source: &str) -> bool {
+/// Returns whether code names a saga kit outside its comments.
+pub(crate) fn uses_saga_kit(source: &str) -> bool {
     statements(source).any(|it| it.contains("coordinator_saga") || it.contains("coordinator-saga"))
 }
 
 /// Returns whether JavaScript has types. Only its label depends on this.
-pub(super) fn is_typescript(name: &str, source: &str) -> bool {
+pub fn is_typescript(name: &str, source: &str) -> bool {
     let starts =
         ["interface ", "type ", "enum ", "import type ", "private ", "public ", "protected "];
     let has_type = |line: &str| {
@@ -62,7 +81,7 @@ pub(super) fn is_typescript(name: &str, source: &str) -> bool {
 }
 
 /// Returns the trimmed lines that are neither blank nor comments.
-fn statements(source: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn statements(source: &str) -> impl Iterator<Item = &str> {
     source.lines().map(str::trim).filter(|it| !it.is_empty() && !it.starts_with(['#', '/', '*']))
 }
 
@@ -121,8 +140,6 @@ fn of_line(line: &str) -> Option<Syntax> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_saga::TEMPLATES;
-
     use super::*;
 
     #[test]
@@ -146,7 +163,6 @@ mod tests {
         for text in ["", "# A saga\nversion: 1\n", "version 1\nsteps:\n", "{ \"States\": "] {
             assert!(!is_not_data(text), "{text}");
         }
-        assert!(TEMPLATES.iter().all(|template| !is_not_data(template.source)));
     }
 
     #[test]
@@ -176,6 +192,5 @@ mod tests {
         ] {
             assert_eq!(language(name, source), expected, "{source}");
         }
-        assert!(TEMPLATES.iter().all(|it| language("main.py", it.source).is_none()));
     }
 }

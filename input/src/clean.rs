@@ -1,0 +1,106 @@
+//! The cleaning step that precedes every reader.
+
+use alloc::borrow::Cow;
+
+use crate::{
+    Kind, Language,
+    fence::without_fence,
+    spaces::{Syntax, replace_outside_strings},
+};
+
+/// Removes a surrounding Markdown fence, and the non-breaking and zero-width spaces outside strings and comments.
+///
+/// Every line keeps its number. `is_valid` tells whether the reader accepts a text as it is; such a text is returned
+/// unchanged. It is called only if there is something to clean. For source code it may always return `false`, because
+/// only characters that the language rejects are changed.
+pub fn clean(text: &str, kind: Kind, is_valid: impl FnOnce(&str) -> bool) -> Cow<'_, str> {
+    let syntax = match (kind, kind.language()) {
+        (_, Some(Language::Python)) => Syntax::Python,
+        (_, Some(Language::JavaScript)) => Syntax::JavaScript,
+        (Kind::Lab | Kind::Design, None) => Syntax::Lab,
+        (_, None) => Syntax::Data,
+    };
+    let cleaned = replace_outside_strings(&without_fence(text), syntax);
+    if cleaned == text || is_valid(text) { Cow::Borrowed(text) } else { Cow::Owned(cleaned) }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::string::String;
+
+    use super::*;
+
+    const PYTHON: Kind = Kind::Code(Language::Python);
+    const JAVASCRIPT: Kind = Kind::Code(Language::JavaScript);
+
+    /// Cleans a text in which `·` stands for a non-breaking space, and `¦` for a zero-width one.
+    fn cleaned(kind: Kind, text: &str) -> String {
+        let text = text.replace('·', "\u{a0}").replace('¦', "\u{200b}");
+        clean(&text, kind, |_| false).replace('\u{a0}', "·").replace('\u{200b}', "¦")
+    }
+
+    #[test]
+    fn a_fence_becomes_two_empty_lines() {
+        for (text, expected) in [
+            ("```json\n{}\n```", "\n{}\n"),
+            ("\r\n  ~~~~ yaml\r\na: 1\r\n  ~~~~~ \r\n\r\n", "\r\n\r\na: 1\r\n\r\n\r\n"),
+            ("\u{feff}```\ra: 1\r```¦", "\ra: 1\r"),
+            ("````\n```\na\n```\n````\n", "\n```\na\n```\n\n"),
+        ] {
+            assert_eq!(cleaned(Kind::Unknown, text), expected);
+        }
+    }
+
+    #[test]
+    fn a_fence_that_does_not_surround_the_text_stays() {
+        for text in [
+            "```",
+            "```\na: 1\n",
+            "``\na: 1\n``",
+            "```\na: 1\n~~~",
+            "```\na: 1\n```\nOr:\n```\nb: 2\n```",
+            "Try this:\n```\na: 1\n```",
+        ] {
+            assert_eq!(cleaned(Kind::Unknown, text), text);
+        }
+    }
+
+    #[test]
+    fn strings_and_comments_keep_their_spaces() {
+        for (kind, text, expected) in [
+            (Kind::Scenario, "{·¦\"a·¦\":·\"\\\"·\"·}", "{ \"a·¦\": \"\\\"·\" }"),
+            (
+                Kind::SagaDefinition,
+                "¦a:·Pay·now·\n· b:·'it''s·¦'·#·",
+                "a: Pay·now \n  b: 'it''s·¦' #·",
+            ),
+            (Kind::SagaDefinition, "a: it's·\n·b: 1", "a: it's \n b: 1"),
+            (
+                Kind::Design,
+                "design·1·\"A·B\"·// it's·\n¦role·A",
+                "design 1 \"A·B\" // it's·\nrole A",
+            ),
+            (
+                PYTHON,
+                "def·a():\n··'''·\n·'·'''·# '''\n··b¦('·')",
+                "def a():\n  '''·\n·'·''' # '''\n  b('·')",
+            ),
+            (JAVASCRIPT, "·a¦(`¦\n¦`,¦/¦'/)¦ /* ` */¦ / ¦2", "·a(`¦\n¦`,/¦'/) /* ` */ / 2"),
+        ] {
+            assert_eq!(cleaned(kind, text), expected);
+        }
+    }
+
+    #[test]
+    fn a_valid_text_is_not_changed() {
+        let text = "name: Order\u{a0}\n";
+        assert_eq!(clean(text, Kind::SagaDefinition, |_| true), text);
+        assert_eq!(clean(text, Kind::SagaDefinition, |_| false), "name: Order \n");
+    }
+
+    #[test]
+    fn the_reader_is_not_asked_if_there_is_nothing_to_clean() {
+        let text = "\u{feff}name: Order\r\n";
+        assert_eq!(clean(text, Kind::SagaDefinition, |_| unreachable!()), text);
+    }
+}

@@ -1,0 +1,24 @@
+//! Detects the kind of an input, and cleans pasted text before a reader sees it.
+//!
+//! ```
+//! use coordinator_input::{Kind, clean};
+//!
+//! let pasted = "```yaml\nsteps:\n\u{a0} Pay: { pivot: true }\n```";
+//! let kind = Kind::of("", pasted);
+//! assert_eq!(kind, Kind::SagaDefinition);
+//! assert_eq!(clean(pasted, kind, |_| false), "\nsteps:\n  Pay: { pivot: true }\n");
+//! ```
+#![no_std]
+
+extern crate alloc;
+
+mod clean;
+mod code;
+mod fence;
+mod keys;
+mod kind;
+mod spaces;
+
+pub use clean::clean;
+pub use code::{Language, is_not_data, is_typescript};
+pub use kind::Kind;
