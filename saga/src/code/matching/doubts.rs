@@ -209,7 +209,7 @@ impl<'a> Comparison<'a, '_> {
         }
     }
 
-    /// Returns whether the call has an id such as `try-2` where the request has `try-1`.
+    /// Returns whether the call has an id such as `try-2` where the request has `try-1`, under any name.
     fn has_other_serial(&self, request: &Request<'_>) -> bool {
         let values = self.values;
         let sent = values.content(request.arguments);
@@ -218,19 +218,17 @@ impl<'a> Comparison<'a, '_> {
             && !given.is_disjoint(&self.patterns(&sent.parts, &(&sent.ids - &self.given.ids)))
     }
 
-    /// Returns the name, and the text without its digits, of each part that is among `ids` and contains a word.
-    fn patterns(&self, parts: &[Part<'a>], ids: &Set) -> BTreeSet<(&'a str, String)> {
+    /// Returns the text without its digits of each part that is among `ids` and contains a word.
+    fn patterns(&self, parts: &[Part<'a>], ids: &Set) -> BTreeSet<String> {
         let values = self.values;
         let own = parts.iter().filter(|part| ids.contains(&part.value));
-        own.filter_map(|part| {
-            Some((part.name, values.text(part.value)?.replace(char::is_numeric, "")))
-        })
-        .take_while(|(_, pattern)| values.spend(pattern.len()))
-        // A number or a time has no word.
-        .filter(|(_, pattern)| {
-            pattern.split(|c: char| !c.is_alphabetic()).any(|word| word.len() > 1)
-        })
-        .collect()
+        own.filter_map(|part| Some(values.text(part.value)?.replace(char::is_numeric, "")))
+            .take_while(|pattern| values.spend(pattern.len()))
+            // A number or a time has no word.
+            .filter(|pattern| {
+                pattern.split(|c: char| !c.is_alphabetic()).any(|word| word.len() > 1)
+            })
+            .collect()
     }
 
     /// Returns whether nothing relates the call to a request, and it has another id in the place of the request's.

@@ -32,6 +32,8 @@ for (const [forward, rollback, options, expected] of [
   [pay('order'), 'await refund(paid, order.id)', PAYMENT, /lost-input/],
   [pay("'card'"), 'await refund(order.id, null)', PAYMENT, /always gets an empty/],
   ['await reserve({ order: order.id })', 'await release({ order: order.items[0].sku })', ITEMS, /another id/],
+  ["await reserve({ key: 'try-1' })", "await release({ ref: 'try-2' })", ITEMS, /another id/],
+  ["await reserve(order.id, 'try-1')", "await release('try-2', order.id)", ITEMS, /another id/],
   [pay("'alice', 100"), "await refund('bob', 100)", PAYMENT, /gets a value of `reserve`/],
   [pay('`${order.id}/charge`'), 'await refund(order)', PAYMENT, PASS],
 ]) {
