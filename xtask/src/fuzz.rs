@@ -4,8 +4,8 @@ use anyhow::{Context, Result, ensure};
 use crate::environment::Environment;
 use crate::{files, process};
 
-const TARGETS: [&str; 8] =
-    ["links", "scenarios", "goals", "lab", "wire", "sagas", "recordings", "designs"];
+const TARGETS: [&str; 9] =
+    ["links", "scenarios", "goals", "lab", "wire", "sagas", "recordings", "designs", "pasted"];
 const DEFAULT_SECONDS: u32 = 300;
 
 /// Coverage instrumentation, which the stable compiler supports without cargo-fuzz.

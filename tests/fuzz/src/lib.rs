@@ -9,9 +9,9 @@ mod targets;
 
 use std::{fs, io, path::Path};
 
-use targets::{designs, goals, lab, links, recordings, sagas, scenarios, wire};
+use targets::{designs, goals, lab, links, pasted, recordings, sagas, scenarios, wire};
 
-const TARGETS: [&Target; 8] = [
+const TARGETS: [&Target; 9] = [
     &links::TARGET,
     &scenarios::TARGET,
     &goals::TARGET,
@@ -20,6 +20,7 @@ const TARGETS: [&Target; 8] = [
     &sagas::TARGET,
     &recordings::TARGET,
     &designs::TARGET,
+    &pasted::TARGET,
 ];
 
 /// A parser to fuzz.

@@ -4,6 +4,7 @@ pub(crate) mod designs;
 pub(crate) mod goals;
 pub(crate) mod lab;
 pub(crate) mod links;
+pub(crate) mod pasted;
 pub(crate) mod recordings;
 pub(crate) mod sagas;
 pub(crate) mod scenarios;
