@@ -1,4 +1,4 @@
-// Installs the CLI by running the recipes of docs/install.md.
+// Installs the CLI by running the recipes of docs/install.md and xtask/README.md.
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -13,11 +13,11 @@ process.env.CARGO_PROFILE_RELEASE_OPT_LEVEL = '0';
 process.env.CARGO_PROFILE_RELEASE_LTO = 'off';
 process.env.CARGO_TARGET_DIR ??= join(ROOT, 'target/package-tests');
 
-/** Returns the manual's one shell block that contains `words`. */
-function recipe(words) {
-  const manual = readFileSync(join(ROOT, 'docs/install.md'), 'utf8');
+/** Returns the one shell block of `page` that contains `words`. */
+function recipe(page, words) {
+  const manual = readFileSync(join(ROOT, page), 'utf8');
   const blocks = [...manual.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block).filter((block) => block.includes(words));
-  assert.equal(blocks.length, 1, `docs/install.md must have exactly one sh block that contains "${words}"`);
+  assert.equal(blocks.length, 1, `${page} must have exactly one sh block that contains "${words}"`);
   return blocks[0];
 }
 
@@ -54,7 +54,7 @@ test('the CLI installs from the crates', () => {
     }
   }
 
-  installAndUse(folder, recipe('*.crate'));
+  installAndUse(folder, recipe('xtask/README.md', '*.crate'));
 });
 
 test('the CLI installs from a Git URL', WITH_GIT, () => {
@@ -64,7 +64,7 @@ test('the CLI installs from a Git URL', WITH_GIT, () => {
   run(ROOT, 'git', 'clone', '--bare', '.', clone);
 
   process.env.REPOSITORY = pathToFileURL(clone).href;
-  installAndUse(scratch(), recipe('--git URL').replace('URL', '"$REPOSITORY"'));
+  installAndUse(scratch(), recipe('xtask/README.md', '--git URL').replace('URL', '"$REPOSITORY"'));
 });
 
 // The installation from Git compiles the same files, so this test stops before compiling.
@@ -74,7 +74,7 @@ test('the archive on the site has every file of its commit, and its recipe finds
   cpSync(join(ROOT, 'dist', archive), join(folder, archive));
 
   const resolveOnly = 'cargo() { shift; command cargo tree --depth 0 "$1" --manifest-path "$3/Cargo.toml"; }';
-  const script = recipe(`tar -xzf ${archive}`);
+  const script = recipe('docs/install.md', `tar -xzf ${archive}`);
   assert.match(script, /^cargo install --locked --path \S+$/m);
   assert.ok(run(folder, 'sh', '-ec', `${resolveOnly}\n${script}`).startsWith(`coordinator v${VERSION} `));
 
