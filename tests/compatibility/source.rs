@@ -3,7 +3,7 @@
 //! Each expands to a function that compiles only while an item is as it was released. Nothing calls these functions, so
 //! the compiler generates no code for them. Generic parameters follow a semicolon, as in `; [T] where T: Clone`.
 //!
-//! If a client fails to compile, the change breaks released code. Undo it, and see `docs/compatibility.md`.
+//! If a client fails to compile, the change breaks released code. Undo it, and see `tests/compatibility/README.md`.
 
 use std::{
     marker::PhantomData,

@@ -32,7 +32,7 @@ pub(crate) fn record(words: &[&str]) -> Result<()> {
     for name in ["commands.txt", "client.mjs"] {
         ensure!(
             fixtures.join(name).exists(),
-            "write {FIXTURES}/{commit}/{name} first; see {TABLE}"
+            "write {FIXTURES}/{commit}/{name} first; see {FIXTURES}/README.md"
         );
     }
 
