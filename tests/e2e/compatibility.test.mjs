@@ -1,4 +1,4 @@
-// Routes, browser storage and JavaScript clients from earlier releases. See docs/compatibility.md.
+// Routes, browser storage and JavaScript clients from earlier releases. See tests/compatibility/README.md.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
