@@ -1,7 +1,7 @@
 // Check my saga with functions that have no declaration. If `COORDINATOR` names the CLI, it checks the copied tests.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
@@ -56,6 +56,22 @@ async function start(page, open, text) {
   await button(page, /^Check$/).click();
 }
 
+/** Pastes the first example of the manual, and compares the headline and the table with those that it quotes. */
+async function checkManual(page) {
+  const manual = readFileSync(new URL('../../docs/saga-paste.md', import.meta.url), 'utf8');
+  const [, source, headline, table] = manual.match(/```python\n(.*?)```\s+The page answers "(.*?)".*?\n\n(.*?)\n\n/s);
+  const quoted = table.split('\n').slice(2).flatMap((row) => row.slice(2, -2).split(' | '));
+
+  await paste(page, source);
+  await showsSource(page, source);
+  await verdict(page, headline);
+  await eventually(async () => {
+    const cells = await failures(page).locator('.saga-case > *').allTextContents();
+    // A cell starts with the name of its column, for the layout in which the rows are stacked.
+    assert.deepEqual(cells.map((cell) => cell.replace(/^(\S+: |The caller gets )/, '')), quoted);
+  });
+}
+
 /** Returns the text in a link, including that of the compressed parts, wherever they start. */
 function contents(link) {
   const codes = link.split('#')[1].match(/[\w-]+/g).flatMap((it) => [0, 1, 2, 3].map((start) => Buffer.from(it.slice(start), 'base64url')));
@@ -99,6 +115,7 @@ suite('a pasted function', (test) => {
     await start(page, open, PASTED['booking.py']);
     await button(page, /^Download Python/).click();
     await verdict(page, DEFECTS);
+    await checkManual(page);
     for (const [name, text] of Object.entries(PASTED)) {
       await paste(page, text);
       await showsSource(page, text);
