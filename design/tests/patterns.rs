@@ -143,11 +143,18 @@ fn fetching_in_one_handler_at_a_time_fixes_webhooks() {
 }
 
 #[test]
-fn the_examples_of_the_manual_pass() {
+fn the_examples_of_the_manual_have_their_verdicts() {
     let blocks = include_str!("../../docs/designs.md").split("```design\n").skip(1);
     let blocks: Vec<_> = blocks.filter_map(|it| it.split("```").next()).collect();
-    let [events, calls, expiry] = blocks[..] else { panic!("test each example: {blocks:?}") };
-    assert_eq!([events, calls], ["outbox", "idempotency-key"].map(source));
+    let [bug, expiry, call, caveat] = blocks[..] else { panic!("test each example: {blocks:?}") };
+
+    let [remove, publish] = ["    outbox -= id\n", "    publish PLACED(id) to Shipping\n"];
+    let fixed = bug.replace(&[remove, publish].concat(), &[publish, remove].concat());
+    assert!(!passes(bug));
+    assert_eq!(fixed, source("outbox"));
+    assert!(source("idempotency-key").contains(call));
+    assert!(passes(caveat));
+
     let lock = format!(
         r#"design 1 "Lock" role Shop {{
              saved locked = false, sales = 0
