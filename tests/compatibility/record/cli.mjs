@@ -156,7 +156,13 @@ const library = JSON.parse(run(['list', '--json']).stdout).scenarios;
 // An earlier release has its golden runs directly in `tests`.
 const scenarios = existsSync(join(checkout, 'tests/protocols')) ? 'tests/protocols/scenarios' : 'tests/scenarios';
 const golden = readdirSync(join(checkout, scenarios)).filter((name) => name.endsWith('.txt'));
-const examples = [...read(checkout, 'docs/scenario-file.md').matchAll(/```json\n(.*?)```/gs)];
+// An earlier release has all its examples in the manual.
+const exampleFolder = join(checkout, 'tests/compatibility/links/examples');
+const exampleFiles = existsSync(exampleFolder) ? readdirSync(exampleFolder).sort() : [];
+const examples = [
+  ...[...read(checkout, 'docs/scenario-file.md').matchAll(/```json\n(.*?)```/gs)].map(([, json]) => json),
+  ...exampleFiles.map((name) => read(exampleFolder, name)),
+];
 // The scenario files that the commands wrote hold recordings, workflow models, designs and scripts.
 const files = commands.flatMap(({ args }) => args.filter((name, index) => args[index - 1] === '--output' && name.endsWith('.run.json')));
 // Saga code has no `saga run`, so its models come from the first link of each report.
@@ -170,7 +176,7 @@ const runs = [
     const entry = library.find(({ id }) => `${id}.txt` === name);
     return { names: entry && [entry.id, ...entry.aliases], text, ...scenario(name, '-', text) };
   }),
-  ...examples.map(([, json], index) => scenario(`example ${index + 1}`, '-', json)),
+  ...examples.map((json, index) => scenario(`example ${index + 1}`, '-', json)),
   ...[...sources, ...files].map((path) => scenario(path, path)),
   ...links,
 ];
