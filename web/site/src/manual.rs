@@ -70,15 +70,17 @@ impl Manual {
                 Err(what) => complaints.push(documents[0].complaint(item.line, what)),
             }
         }
+        let mut links = Links::new(root, &documents, pages);
         // Subfolders are left out: `docs/reference` only forwards paths that releases have printed.
         for file in page::files(&docs) {
             let path = format!("{DOCS}/{}", file.file_name().unwrap_or_default().display());
-            if !documents.iter().any(|document| document.path == path) {
+            if let Some(document) = documents.iter().find(|document| leads_to(&path, document)) {
+                links.forward(path, document);
+            } else {
                 let what = format!("the manual's contents omit this file: add it to {CONTENTS}");
                 complaints.push(Complaint { path, line: 1, what });
             }
         }
-        let mut links = Links::new(root, &documents, pages);
         for document in &mut documents {
             links.rewrite(document, complaints);
         }
@@ -121,6 +123,14 @@ impl Manual {
         }
         Ok(())
     }
+}
+
+/// Returns whether a file in `docs` is the document, or forwards to it.
+///
+/// A document that has moved leaves a forwarder at its old path. Both have the same published name.
+fn leads_to(path: &str, document: &Document) -> bool {
+    let is_listed = document.path != CONTENTS;
+    document.path == path || (is_listed && file_name(&document.path) == file_name(path))
 }
 
 /// Returns the name under which a Markdown file is published. `path` is relative to the project root.

@@ -117,6 +117,7 @@ fn the_contents_list_every_manual_once() {
     let with = |entry: &str| format!("{CONTENTS}- {entry}\n");
     for (file, text, error) in [
         ("docs/b.md", "# B\n".into(), "docs/b.md:1: the manual's contents omit this file"),
+        ("docs/index.md", "# B\n".into(), "docs/index.md:1: the manual's contents omit this file"),
         ("docs/a.md", String::new(), "docs/a.md:1: missing title"),
         ("docs/README.md", with("[B](b.md): B."), "docs/README.md:8: cannot read `docs/b.md`"),
         ("docs/README.md", with("[A](a.md): A."), "docs/README.md:8: another page is also"),
@@ -126,6 +127,20 @@ fn the_contents_list_every_manual_once() {
         let (_, errors) = publish(&[(file, &text)]);
         assert!(errors.first().is_some_and(|it| it.starts_with(error)), "{text}: {errors:?}");
     }
+}
+
+#[test]
+fn a_file_with_the_name_of_a_listed_document_forwards_to_it() {
+    let (folder, errors) = publish(&[
+        ("docs/outer.md", "# Moved\n\nSee [Outer](../OUTER.md).\n"),
+        ("docs/a.md", "# A\n\n[x](outer.md#same-1)\n"),
+    ]);
+    assert_eq!(errors, [""; 0]);
+
+    let read =
+        |name: &str| fs::read_to_string(folder.path().join("out/manual").join(name)).unwrap();
+    assert!(read("outer.html").contains(r#"<a href="a.html#a">back</a>"#));
+    assert!(read("a.html").contains(r#"<a href="outer.html#same-1">x</a>"#));
 }
 
 /// Returns the pages of Learn, with their Markdown in place of their words, which saves simulating their runs.
