@@ -1,6 +1,6 @@
 //! The exercises of Learn, and the code that grades them.
 //!
-//! A page is Markdown with interactive blocks, such as a prediction or a goal to reach; see `docs/writing.md`. The site
+//! A page is Markdown with interactive blocks, such as a prediction or a goal to reach; see `web/site/WRITING.md`. The site
 //! generator uses this crate to verify each block, and the live page uses it to grade the learner's answers.
 //!
 //! ```

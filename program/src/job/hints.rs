@@ -1,4 +1,4 @@
-//! Selects the hints that fit a failed check. `docs/grading.md` describes the syntax of [`Hint::when`].
+//! Selects the hints that fit a failed check. `program/GRADING.md` describes the syntax of [`Hint::when`].
 //!
 //! Many mistakes violate the same property, so the property alone cannot show which code is wrong. A hint that blames
 //! particular code therefore also describes a reaction that the specification forbids, and applies only if the

@@ -1,4 +1,4 @@
-//! Chooses the line of the learner's own code that a broken rule points to. `docs/grading.md` describes the method.
+//! Chooses the line of the learner's own code that a broken rule points to. `program/GRADING.md` describes the method.
 //!
 //! The line of a wrong effect is often in a helper that did as it was told, and an omission has no line at all. The
 //! choice therefore compares the wrong reaction with other reactions of the same process, which the rules also judge.

@@ -1,4 +1,4 @@
-//! Generates starters and model answers from a marked source. `docs/writing.md` describes the markers.
+//! Generates starters and model answers from a marked source. `web/site/WRITING.md` describes the markers.
 //!
 //! `xtask` includes this file to lint its output without compiling the core, so it may use only `std`.
 

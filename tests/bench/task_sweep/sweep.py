@@ -1,6 +1,6 @@
 """Grades mutants of the tasks' Python model answers, and searches those that pass with the thorough checks.
 
-Exits with status 1 if a mutant passes its task but fails a thorough check. `docs/grading.md` describes the method.
+Exits with status 1 if a mutant passes its task but fails a thorough check. `program/GRADING.md` describes the method.
 """
 
 from __future__ import annotations

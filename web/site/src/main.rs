@@ -150,10 +150,10 @@ fn blocks_of(page: &Page, body: &Body, references: &References<'_>) -> Vec<Compl
 /// Returns the project root, based on the working directory.
 fn root() -> Result<PathBuf> {
     let root = env::current_dir()?;
-    if root.join("docs/writing.md").is_file() {
+    if root.join("web/site/WRITING.md").is_file() {
         Ok(root)
     } else {
-        bail!("docs/writing.md not found: run this command from the repository root")
+        bail!("web/site/WRITING.md not found: run this command from the repository root")
     }
 }
 

@@ -54,7 +54,7 @@ impl References<'_> {
     pub(crate) fn resolve(&self, link: &str, page: &Page) -> Result<Target, String> {
         let Some((scheme, rest)) = link.split_once(':') else {
             return Err(format!(
-                "unsupported link `{link}`: see docs/writing.md for the link types"
+                "unsupported link `{link}`: see web/site/WRITING.md for the link types"
             ));
         };
         let rest = rest.trim();
@@ -81,8 +81,9 @@ impl References<'_> {
             "http" | "https" => found(link.to_owned(), "to-elsewhere"),
             _ => {
                 let kind = Kind::ALL.into_iter().find(|kind| kind.scheme() == scheme);
-                let kind = kind
-                    .ok_or_else(|| format!("unknown link type `{scheme}:`; see docs/writing.md"))?;
+                let kind = kind.ok_or_else(|| {
+                    format!("unknown link type `{scheme}:`; see web/site/WRITING.md")
+                })?;
                 let address = match rest.split_once('#') {
                     Some((name, id)) => self.anchor(kind, name, id),
                     None => self.page(kind, rest),

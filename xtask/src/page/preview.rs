@@ -130,8 +130,15 @@ impl Preview {
 
         let arguments: Vec<_> = generator.get_args().collect();
         let inputs = Inputs::new().output(&program)?.value(&arguments);
-        let inputs =
-            inputs.sources(&["learn/course", "docs", "ARCHITECTURE.md", "CONTRIBUTING.md"])?;
+        let inputs = inputs.sources(&[
+            "learn/course",
+            "docs",
+            "ARCHITECTURE.md",
+            "CONTRIBUTING.md",
+            "core/RECIPES.md",
+            "program/GRADING.md",
+            "web/site/WRITING.md",
+        ])?;
 
         let output = folder.join("learn");
         stamp::update(&output, &self.folder.join("learn"), &inputs, || {
