@@ -1,4 +1,4 @@
-//! Compares the search with checkers that share no code with it. docs/accuracy.md describes the method.
+//! Compares the search with checkers that share no code with it. tests/oracles/README.md describes the method.
 
 mod models;
 mod reference;
