@@ -41,7 +41,7 @@ suite('the manual', (test) => {
     await page.goto(`${url}learn/manual/install.html`);
     const pages = navigation(page, 'Manual');
     await pages.getByRole('button').click();
-    assert.deepEqual(await pages.locator('summary').allTextContents(), ['Getting started', 'Guides', 'Reference', 'Internals']);
+    assert.deepEqual(await pages.locator('summary').allTextContents(), ['Getting started', 'Guides', 'Reference', 'Evidence', 'For contributors']);
     await pages.getByText('Reference', { exact: true }).click();
     await pages.getByRole('link', { name: 'Command line' }).click();
     await showsTitle(page, /command line/i);
