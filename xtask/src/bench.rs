@@ -74,12 +74,13 @@ pub(crate) fn designs() -> Result<()> {
     measure_site(&environment, &["designs"])
 }
 
-/// Takes screenshots of the site in `dist`, for review and for the README.
+/// Takes screenshots of the site in `dist`, for review, the README and the manual.
 pub(crate) fn screens() -> Result<()> {
     let environment = setup::set_up_all(&SITE_TOOLS)?;
     let chrome = browser::chrome().context("there is no Chromium")?;
     let readme: &[&str] = &["xtask/readme_picture.mjs", "docs/screenshot.png"];
-    for words in [readme, &["xtask/screens.mjs", "all", "target/screens"]] {
+    let manual: &[&str] = &["xtask/manual_pictures.mjs"];
+    for words in [readme, manual, &["xtask/screens.mjs", "all", "target/screens"]] {
         run(environment.command("node")?.args(words).env("CHROME", &chrome))?;
     }
     Ok(())

@@ -1,4 +1,4 @@
-// Joins screenshots into an animated PNG.
+// Encodes screenshots as small PNG files, still or animated.
 import UPNG from 'upng-js';
 
 /** A palette of this size keeps the interface's colours, and makes the file several times smaller. */
@@ -15,3 +15,9 @@ export function animatedPng(frames) {
   const [{ width, height }] = images;
   return Buffer.from(UPNG.encode(pixels, width, height, COLOURS, frames.map(({ ms }) => ms)));
 }
+
+/**
+ * Encodes one screenshot with a palette. A single frame makes a still PNG.
+ * @param {Uint8Array} png
+ */
+export const compactPng = (png) => animatedPng([{ png, ms: 0 }]);
