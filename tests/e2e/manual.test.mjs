@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
+import { outcome, stage } from './harness/play.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -57,4 +58,23 @@ suite('the manual', (test) => {
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), DEVICES.phone.viewport.width, name);
     }
   }, { ...DEVICES.phone, javaScriptEnabled: false });
+
+  test('has a guide to the site whose pictures fit a phone, and whose first run ends as it says', async ({ page, open }) => {
+    await open('learn/manual/playground.html');
+    await live(page);
+    const pictures = await page.locator('main img').all();
+    assert.equal(pictures.length, 3);
+    for (const picture of pictures) {
+      // `decode` fails if the file is missing or damaged.
+      const right = await picture.evaluate((image) => image.decode().then(() => image.getBoundingClientRect().right));
+      assert.ok(right <= DEVICES.phone.viewport.width, await picture.getAttribute('src'));
+    }
+
+    const firstLink = new URL(await page.locator('main pre code').first().innerText());
+    const conclusion = await page.locator('main blockquote p').first().innerText();
+    await open(firstLink.hash);
+    await stage(page).waitFor();
+    await page.keyboard.press('End');
+    await outcome(page).getByText(conclusion).waitFor();
+  }, DEVICES.phone);
 });
