@@ -1,56 +1,56 @@
-//! Ends the `--help` of every command with its page in the manual.
+//! Completes the help that clap derives from the arguments.
+//!
+//! `-h` fits a screen: it has the common options and the examples. `--help` has every option and the whole text of the
+//! command. Both end with the command's page in the manual.
+
+mod options;
+#[cfg(test)]
+mod tests;
+mod topics;
 
 use std::mem;
 
 use clap::{Command, CommandFactory};
 
 use crate::{args::Args, base_url::BaseUrl};
+use topics::{TOPICS, Topic};
 
-/// A page of the manual: the name of its file in `docs/` without `.md`, and an anchor or nothing.
-type Page = (&'static str, &'static str);
-
-/// The page of each command. A subcommand that is not listed has the page of its parent.
-const PAGES: [(&str, Page); 21] = [
-    ("coordinator list", ("cli", "#find-and-play-runs")),
-    ("coordinator run", ("cli", "#find-and-play-runs")),
-    ("coordinator compare", ("cli", "#compare-protocols-and-costs")),
-    ("coordinator batch", ("cli", "#compare-protocols-and-costs")),
-    ("coordinator cost", ("cli", "#compare-protocols-and-costs")),
-    ("coordinator export", ("cli", "#export")),
-    ("coordinator explain", ("cli", "#explain-a-run")),
-    ("coordinator crash-map", ("cli", "#explain-a-run")),
-    ("coordinator check", ("cli", "#search-every-schedule")),
-    ("coordinator shrink", ("cli", "#search-every-schedule")),
-    ("coordinator table", ("cli", "#search-every-schedule")),
-    ("coordinator spec", ("cli", "#search-every-schedule")),
-    ("coordinator lab", ("cli", "#write-your-own-protocol")),
-    ("coordinator program", ("programs", "")),
-    ("coordinator saga", ("sagas", "")),
-    ("coordinator saga check", ("sagas", "#run-the-check")),
-    ("coordinator saga fix", ("sagas", "#fixes")),
-    ("coordinator saga run", ("cli", "#play-a-run")),
-    ("coordinator saga new", ("sagas", "#choose-an-input")),
-    ("coordinator design", ("designs", "")),
-    ("coordinator completions", ("cli", "#shell-completions")),
-];
+/// Longer lines are hard to read, even if the terminal has room for them.
+const MAX_WIDTH: usize = 100;
 
 /// Returns the parser of the command line.
 pub(crate) fn command() -> Command {
     // An invalid URL must not hide the help. It is reported when a command runs.
     let base = BaseUrl::new(None).unwrap_or_default();
-    with_manual(Args::command(), "coordinator", ("cli", ""), &base)
+    with_help(Args::command(), "coordinator", &base).max_term_width(MAX_WIDTH)
 }
 
-fn with_manual(mut command: Command, path: &str, inherited: Page, base: &BaseUrl) -> Command {
-    let page = PAGES.iter().find(|(name, _)| *name == path).map_or(inherited, |(_, page)| *page);
+/// Completes the help of the command that `path` starts, and of its subcommands.
+fn with_help(mut command: Command, path: &str, base: &BaseUrl) -> Command {
     for child in command.get_subcommands_mut() {
         let path = format!("{path} {}", child.get_name());
-        *child = with_manual(mem::take(child), &path, page, base);
+        *child = with_help(mem::take(child), &path, base);
     }
-    let (name, anchor) = page;
+
+    let command = command.mut_args(options::arrange);
+    let Some(position) = TOPICS.iter().position(|topic| topic.command == path) else {
+        return command;
+    };
+
+    let topic = &TOPICS[position];
+    let manual = manual(topic, base);
+    command
+        .display_order(position)
+        .after_help(format!(
+            "{}\n\nUse --help for all options and details.\n{manual}",
+            topic.examples()
+        ))
+        .after_long_help(format!("{}\n\n{manual}", topic.text()))
+}
+
+/// Returns the sentence that names a command's page in the manual.
+fn manual(topic: &Topic, base: &BaseUrl) -> String {
+    let (name, anchor) = topic.page.split_at(topic.page.find('#').unwrap_or(topic.page.len()));
     let url = base.page(&format!("learn/manual/{name}.html{anchor}"));
-    let help = command.get_after_help().map(|help| format!("{help}\n\n")).unwrap_or_default();
-    command.after_help(format!(
-        "{help}Manual: {url} on the site, or docs/{name}.md{anchor} in the source."
-    ))
+    format!("Manual: {url} on the site, or docs/{name}.md{anchor} in the source.")
 }

@@ -6,49 +6,16 @@ use clap::{Args as Arguments, Subcommand, ValueEnum};
 use coordinator_core::lab::Judge;
 
 use super::{
-    ASSERT, EXIT_STATUS, FINE_OR_BAD, Judging, Participants, SURVEY_STATUS,
-    search::{CHECK_STATUS, Schedules, Settings},
+    Judging, Participants,
+    search::{Schedules, Settings},
 };
-
-const CHECK: &str = "\
-Compiles FILE and searches every schedule within the fault budget. Every combination of votes is searched unless \
---votes lists one. A saga is searched with one failure of local work unless --work-failures is given. Options, \
-goals and the verdict table are the same as in `coordinator check`; `state:` takes the states of FILE. If a run is \
-found, its steps are printed up to the violation, each with the line of FILE that it executes.
-
-JSON: as `coordinator check`, and warnings (array of {line, column, message}), story (array of {tick, line, \
-sentence, events}: the run found, up to the step that reaches the goal), endless (true if that run never finishes \
-and story is only its beginning) and unreached (array of {line, column, text}; null without --coverage, or if a run \
-was found or a limit ended the search).";
-
-const WRITES: &str = "\
-Removes each log write from FILE in turn and searches every schedule again. If removing a forced write violates a \
-property, the command also tries `append` in its place. Writes are tested one at a time, so it may be unsafe to remove two \
-writes that are each reported as unneeded. Unless a fault other than --work-failures is given, the budget has one \
-crash and one recovery. As in `lab check`, the defaults are every combination of votes and, for a saga, one failure \
-of local work.
-
-JSON: writes (array of {line, column, write, need, sentence, property, why, link}), states, covered (sentence). \
-need is needed, lazy (the process need not wait for it), unneeded, unreached (no schedule reaches it) or unknown (a \
-limit ended a search); link opens a run of the changed protocol that violates the property.";
-
-const RUN: &str = "\
-Simulates one run and shows the line of FILE that each step executes. EVENT is a line of a scenario file, such as \
-'just before C\u{27}s 1st log write: crash C', 'at tick 200: recover C', 'once the 1st YES from p1 to C is in \
-flight: drop the 1st YES from p1 to C'.
-
-JSON: as `coordinator run`; each step of story has its line.";
-
-const FMT: &str = "\
-Exit status: 0 on success, 1 if --check finds that FILE needs formatting, 2 for invalid input (each error is \
-explained on standard error).";
 
 /// A subcommand of `lab`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Lab {
-    /// Compiles a program, reports errors and warnings, and searches every schedule.
+    /// Compiles a program and searches every schedule.
     Check(Check),
-    /// Reports which log writes a program needs and which it can do without.
+    /// Reports which log writes a program needs.
     Writes(Writes),
     /// Runs a program and shows the source line of each step.
     Run(Run),
@@ -59,7 +26,7 @@ pub(crate) enum Lab {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{CHECK}\n\n{CHECK_STATUS}"))]
+#[command(allow_negative_numbers = true)]
 pub(crate) struct Check {
     #[command(flatten)]
     pub(crate) program: Program,
@@ -74,7 +41,7 @@ pub(crate) struct Check {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{WRITES}\n\n{SURVEY_STATUS}"))]
+#[command(allow_negative_numbers = true)]
 pub(crate) struct Writes {
     #[command(flatten)]
     pub(crate) program: Program,
@@ -86,13 +53,15 @@ pub(crate) struct Writes {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{RUN}\n\n{ASSERT}\n\n{EXIT_STATUS}"))]
+#[command(allow_negative_numbers = true)]
 pub(crate) struct Run {
     #[command(flatten)]
     pub(crate) program: Program,
     #[command(flatten)]
     pub(crate) participants: Participants,
-    /// Injects a fault, written as `trigger: fault`. Can be repeated.
+    /// Injects a fault, written as `trigger: fault`.
+    ///
+    /// Can be repeated.
     #[arg(long, value_name = "EVENT")]
     pub(crate) with: Vec<String>,
     #[command(flatten)]
@@ -127,9 +96,8 @@ impl From<JudgeName> for Judge {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = FMT)]
 pub(crate) struct Fmt {
-    /// A Lab source file to format in place, or - to format standard input to standard output.
+    /// A Lab source file to format in place, or - for standard input.
     pub(crate) file: String,
     /// Reports whether FILE needs formatting, without changing it.
     #[arg(long)]
@@ -137,11 +105,10 @@ pub(crate) struct Fmt {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = FINE_OR_BAD)]
 pub(crate) struct New {
     /// The template to print. Omit it to list the templates.
     pub(crate) template: Option<String>,
-    /// Writes to this file instead of standard output. The file must not exist.
+    /// Writes to this file, which must not exist.
     #[arg(long, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
 }

@@ -15,10 +15,15 @@ const ALL: &str = "all";
 /// Overrides the size and the votes of a scenario.
 #[derive(Debug, Arguments)]
 pub(crate) struct Participants {
-    /// The number of participants, or of services in a saga. A protocol has 3 by default.
+    /// The number of participants, or of services in a saga.
+    ///
+    /// A protocol has 3 by default. The flag removes the last participants of a run, or adds participants that vote
+    /// YES.
     #[arg(long = "participants", value_name = "N", value_parser = number)]
     count: Option<u32>,
-    /// How each participant's local work ends, as in yes,no,read. A search also accepts `all`, for every combination.
+    /// The vote of each participant, as in yes,no,read.
+    ///
+    /// A search also accepts `all`, for every combination.
     #[arg(long, value_name = "VOTES")]
     votes: Option<String>,
 }

@@ -6,43 +6,12 @@ use clap::{Args as Arguments, Subcommand, ValueEnum, value_parser};
 use coordinator_core::{fault::BUDGET_KINDS, job::Options};
 use coordinator_program::Language;
 
-use super::{
-    ASSERT, EXIT_STATUS, FINE_OR_BAD, Judging, Participants,
-    search::{CHECK_STATUS, Settings},
-};
-
-const CHECK: &str = "\
-Starts COMMAND and searches every schedule within the fault budget. Options, goals, defaults and the verdict table \
-are the same as in `coordinator lab check`. Before any verdict, COMMAND is started a second time and must give the \
-same replies. COMMAND is not sandboxed, and its standard error is shown.
-
-  coordinator program check --crashes 1 --recoveries 1 -- python3 mine/main.py
-  coordinator program check --task 2 -- python3 task2/main.py
-
-With --task, the task's own checks run instead, and the status is 0 if they all pass. Tasks 7 and 9 compare your \
-program with two-phase commit. To use yours instead of the built-in one, add its command after a second `--`.
-
-JSON: as `coordinator check`, and story and endless as in `lab check`, and calls (the number of distinct requests). \
-With --task: task, an object of number, passed and checks (array of {name, say, baseline, result (passed, failed, \
-inconclusive or skipped), because, why, link, hints}), with broken_rule and warning ({rule, task, sentence, function, \
-line, what, earlier, link}) if there is one, and explanation (of the run of the failed check, or null).";
-
-const RUN: &str = "\
-Simulates one run and shows the source line of each step. EVENT is a line of a scenario file, such as \
-'just before C\u{27}s 1st log write: crash C' or 'at tick 200: recover C'.
-
-JSON: as `coordinator run`; each step of story has its line.";
-
-const NEW: &str = "\
-Writes a main file and its kit, and prints the command that checks them. No existing file is overwritten.
-
-  coordinator program new 2pc --language python --output mine
-  coordinator program new --task 2 --language javascript --output task2";
+use super::{Judging, Participants, search::Settings};
 
 /// A subcommand of `program`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Program {
-    /// Searches every schedule of a program, or runs the checks of a task.
+    /// Searches every schedule of a program, or checks a task.
     Check(Check),
     /// Runs a program and shows the source line of each step.
     Run(Run),
@@ -50,14 +19,16 @@ pub(crate) enum Program {
     New(New),
     /// Explains the outcome of a run of a program, with source lines.
     Explain(Explain),
-    /// Shows the result of crashing one process of a program after each step.
+    /// Shows the outcome of crashing a process after each step.
     CrashMap(CrashMap),
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{CHECK}\n\n{CHECK_STATUS}"))]
+#[command(allow_negative_numbers = true)]
+// The flag is still parsed, so that the command can say why it does not apply.
+#[command(mut_arg("symmetry", |symmetry| symmetry.hide(true)))]
 pub(crate) struct Check {
-    /// Runs the checks of this task of the course, or of this task file.
+    /// Runs the checks of a task of the course or a task file.
     #[arg(long, value_name = "NUMBER|FILE", conflicts_with_all = search_flags())]
     pub(crate) task: Option<String>,
     /// Adds the task's slower checks, which have more participants and faults.
@@ -87,11 +58,13 @@ fn search_flags() -> impl Iterator<Item = &'static str> {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{RUN}\n\n{ASSERT}\n\n{EXIT_STATUS}"))]
+#[command(allow_negative_numbers = true)]
 pub(crate) struct Run {
     #[command(flatten)]
     pub(crate) participants: Participants,
-    /// Injects a fault, written as `trigger: fault`. Can be repeated.
+    /// Injects a fault, written as `trigger: fault`.
+    ///
+    /// Can be repeated.
     #[arg(long, value_name = "EVENT")]
     pub(crate) with: Vec<String>,
     #[command(flatten)]
@@ -101,14 +74,15 @@ pub(crate) struct Run {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = format!("JSON: as `coordinator explain`.\n\n{EXIT_STATUS}"))]
 pub(crate) struct Explain {
-    /// Starts from this recorded run of the program, given as a link or a file.
+    /// Starts from a recorded run, given as a link or a file.
     #[arg(long, value_name = "SCENARIO", conflicts_with = "script")]
     pub(crate) run: Option<String>,
     #[command(flatten)]
     pub(crate) participants: Participants,
-    /// Injects a fault, written as `trigger: fault`. Can be repeated.
+    /// Injects a fault, written as `trigger: fault`.
+    ///
+    /// Can be repeated.
     #[arg(long, value_name = "EVENT")]
     pub(crate) with: Vec<String>,
     /// Prints JSON.
@@ -119,7 +93,6 @@ pub(crate) struct Explain {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = format!("JSON: as `coordinator crash-map`.\n\n{FINE_OR_BAD}"))]
 pub(crate) struct CrashMap {
     #[command(flatten)]
     pub(crate) crash: super::explain::Crash,
@@ -130,7 +103,9 @@ pub(crate) struct CrashMap {
 /// How to start a program and talk to it.
 #[derive(Debug, Arguments)]
 pub(crate) struct Launch {
-    /// The transactions of a program whose judge is `store`, as in 'T1: r(x) w(y); T2: r(y) w(x)'.
+    /// The transactions of a program that is a store.
+    ///
+    /// Applies if the program's judge is `store`. For example: 'T1: r(x) w(y); T2: r(y) w(x)'.
     #[arg(long, value_name = "SCRIPT")]
     pub(crate) script: Option<String>,
     /// Prints every request and reply on standard error.
@@ -151,7 +126,6 @@ pub(crate) struct Launch {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = format!("{NEW}\n\n{FINE_OR_BAD}"))]
 pub(crate) struct New {
     /// The example to write.
     #[arg(
@@ -167,7 +141,9 @@ pub(crate) struct New {
     /// Writes the task's model answer instead of its starter.
     #[arg(long, requires = "task", conflicts_with = "example")]
     pub(crate) answer: bool,
-    /// The language. Tasks are available in Python and JavaScript.
+    /// The language.
+    ///
+    /// Tasks are available in Python and JavaScript.
     #[arg(long, value_enum, ignore_case = true, default_value = "python")]
     pub(crate) language: LanguageName,
     /// The folder to write to, which is created if necessary.

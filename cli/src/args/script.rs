@@ -8,7 +8,9 @@ use crate::answer::Problem;
 /// Overrides the transactions of a key-value store.
 #[derive(Debug, Arguments)]
 pub(crate) struct StoreScript {
-    /// The transactions of a key-value store, as in 'n = 5; T1: r(n) w(n = n + 1); T2: r(n for update); order: T1 T2'.
+    /// The transactions of a key-value store.
+    ///
+    /// For example: 'n = 5; T1: r(n) w(n = n + 1); T2: r(n for update); order: T1 T2'.
     #[arg(long, value_name = "SCRIPT")]
     script: Option<String>,
 }

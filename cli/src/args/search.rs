@@ -13,94 +13,28 @@ use coordinator_core::{
     scenario::Scenario,
 };
 
-use super::{
-    EXIT_STATUS, PROTOCOL, Participants, SCENARIO, SURVEY_STATUS, StoreScript, number,
-    options::OptionFlags,
-};
+use super::{Participants, StoreScript, number, options::OptionFlags};
 use crate::{answer::Problem, input::Origin};
 
-pub(super) const CHECK_STATUS: &str = "\
-Exit status: 0 on success, 1 if a property can be violated, 2 for invalid input (explained on standard error), 3 if \
-the search is inconclusive. Goals other than violated, safety and violated(ID) exit with 0 whether or not a run is \
-found. With --expect, the status is 0 if the result is as expected, 1 if it is not, and 3 if the search is \
-inconclusive.";
-
-const CHECK: &str = "\
-Searches every schedule of SCENARIO's protocol and options. The faults come from the budget, not from SCENARIO, and \
-may occur at any step and in any order. At least one process never crashes, unless --total-failure is given.
-
-A protocol name or a Lab source is searched with every combination of votes. A library run, a link or a scenario \
-file keeps its own votes. --votes overrides both. A saga written in the Lab has --work-failures 1 by default, as in \
-`lab check`.
-
-The verdict is a table: each property holds, is violated, or is not checked. It applies only within the bounds \
-printed below it.
-
-  coordinator check 2pc --crashes 1 --recoveries 1
-  coordinator check 3pc --participants 2 --crashes 1 --goal blocked --expect none
-  coordinator check 2pc --participants 5 --unbounded
-
---unbounded checks safety with any number of crashes, recoveries, lost and duplicated messages, partitions and \
-timeouts, under asynchronous timing. To allow any number of another kind of fault, set its count to 1, as in \
---work-failures 1. The goal must be violated (which then means safety), safety, or one safety property.
-
-A large search is reduced automatically, and first answers smaller cases with fewer participants or retries. If the \
-search is inconclusive, their results are listed below it. Progress is shown if standard error is a terminal.
-
-GOAL is one of
-  violated         any property is violated, including termination (the default)
-  safety           a safety property is violated; termination is not checked
-  violated(SER)    the property with this code is violated
-  blocked          a process is blocked
-  undecided        a process never decides although every failure is repaired (AC5)
-  commit, abort    a process makes this decision
-  all-know         all processes know the outcome
-  none-knows       some process is in doubt, and no live process knows the outcome
-  one-knows        one process knows the outcome, and all others are in doubt
-  diverged         one process has committed and another has aborted
-  locks-orphaned   locks are held while all coordinators are down
-  state:READY      a process is in this state of the protocol
-or an expression, such as 'blocked(p1) and up(C)', built from
-  blocked, in_doubt, up, down, locks, knows   true of any process; add (p1, p2) to require it of both
-  decided(commit), decided(abort) by p1       some process, or p1, has made this decision
-  state(p1) = READY
-  violated                                    within an expression, a safety property is violated
-with and, or, not and parentheses. For all-know and the goals below it, the link opens at the step that reaches the \
-goal.
-
-JSON: result (found, none or limit), states, transitions, depth, complete_depth, bytes, seconds, goal, limit (why \
-the search is inconclusive, such as states or memory; otherwise null), sentence, covered, property (the violated \
-one), why, faults (array of phrases), ordering (the phrases that only order events), link (opens the run found), \
-properties (array of {id, name, result (holds, violated or not checked), why, faults, link}; empty if the goal is \
-not about properties), bounds (array of {name, value}), smaller_cases (array of {size, result (found or none), \
-sentence, why, link}; empty unless the search is inconclusive), notes (array of {kind (early-timeout, \
-timer-order or false-suspicion), sentence, why, link}), explanation (of the run found, as `coordinator explain`; \
-otherwise null). depth is 0 if a proof answered the search.";
-
-const TABLE: &str = "\
-The bounds of each result are listed below the table. A * marks a cell whose searches differ from the rest of its \
-column. Progress is shown if standard error is a terminal.
-
-JSON: array of {protocol, class, safe (null: inconclusive, a limit ended the search), blocking (null: not \
-searched, or inconclusive), states, limited, as_published (false if the literature says otherwise), why, faults, \
-link, bounds (array of sentences: the bounds within which the cell is safe or non-blocking), exception (null, or how \
-the cell differs from its column)}; the link opens a run that violates a property, or else one in which a process is \
-blocked.";
-
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{SCENARIO}{PROTOCOL}\n\n{CHECK}\n\n{CHECK_STATUS}"))]
+#[command(allow_negative_numbers = true)]
 pub(crate) struct Check {
-    /// A link, a bare code, a library name, a file or a protocol.
+    /// A file, a protocol, a library name, a link or a bare code.
     pub(crate) scenario: String,
     #[command(flatten)]
     pub(crate) script: StoreScript,
     #[command(flatten)]
     pub(crate) settings: Settings,
-    /// The search engine. Builds with the `stateright` feature can use stateright as a multi-core cross-check. It
-    /// checks only safety, with one set of votes, and cannot prove a Lab program correct.
+    /// The search engine.
+    ///
+    /// Builds with the `stateright` feature can use stateright as a multi-core cross-check. It checks only safety, with
+    /// one set of votes, ignores --memory, and cannot prove a Lab program correct.
     #[arg(long, value_enum, ignore_case = true, default_value = "ours")]
     pub(crate) engine: Engine,
-    /// Exits with 1 if the pass of a store's script has a caveat, and with 3 if one is neither shown nor ruled out.
+    /// Fails if a pass has a caveat.
+    ///
+    /// For a store's script or a design, a pass then exits with 1 if it has a caveat, and with 3 if a caveat is neither
+    /// shown nor ruled out. For a saga definition, the flag is that of `saga check`.
     #[arg(long)]
     pub(crate) strict: bool,
     /// Prints JSON.
@@ -127,7 +61,9 @@ pub(crate) struct Settings {
     pub(crate) skip: u8,
     #[command(flatten)]
     pub(crate) options: OptionFlags,
-    /// Exits with status 0 if the search has this result, and 1 if it has the opposite result.
+    /// Asserts the result.
+    ///
+    /// The exit status is 0 if the search has this result, and 1 if it has the opposite result.
     #[arg(long, value_enum, ignore_case = true, value_name = "RESULT")]
     pub(crate) expect: Option<Expect>,
 }
@@ -146,17 +82,21 @@ pub(crate) struct Schedules {
     pub(crate) participants: Participants,
     #[command(flatten)]
     pub(crate) budget: FaultBudget,
-    /// When timers can fire: only if the expected message cannot arrive (sync), or at any time (async). The default
-    /// is sync.
+    /// The timing model.
+    ///
+    /// With sync, the default, a timer fires only if the expected message cannot arrive. With async, it can fire at any
+    /// time.
     #[arg(long, value_enum, ignore_case = true)]
     pub(crate) timing: Option<TimingName>,
-    /// Crash granularity: between any two effects, or only between two inputs.
+    /// Allows a crash between any two effects (effect), or only between two inputs (step).
     #[arg(long, value_enum, ignore_case = true, default_value = "effect")]
     pub(crate) grain: GrainName,
-    /// Symmetry reduction: merges states that differ only in the names of interchangeable participants.
+    /// Merges states that differ only in the names of interchangeable participants.
+    ///
+    /// This replaces the automatic reductions.
     #[arg(long)]
     pub(crate) symmetry: bool,
-    /// The memory limit for the search, in MiB. The stateright engine ignores it.
+    /// The memory limit for the search, in MiB.
     #[arg(long, value_name = "MB", default_value = "2048", value_parser = number)]
     pub(crate) memory: u32,
 }
@@ -322,10 +262,6 @@ impl From<GrainName> for Grain {
 }
 
 #[derive(Debug, Arguments)]
-#[command(after_help = format!("{SCENARIO}\n\nThe outcome is the violated property if there is one, otherwise the \
-blocked processes or, failing that, the decisions.\nJSON: outcome, before and after (numbers of interventions), \
-interventions (array of phrases), ordering (the phrases that only order events), sentence, why, \
-link.\n\n{EXIT_STATUS}"))]
 pub(crate) struct Shrink {
     /// A link, a bare code, a library name or a file.
     pub(crate) scenario: String,
@@ -335,7 +271,7 @@ pub(crate) struct Shrink {
 }
 
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true, after_help = format!("{TABLE}\n\n{SURVEY_STATUS}"))]
+#[command(allow_negative_numbers = true)]
 pub(crate) struct Table {
     /// Checks only this protocol or variant.
     #[arg(long, value_name = "PROTOCOL")]

@@ -1,4 +1,6 @@
-//! The page of the manual that `--help` names.
+//! The help as it is printed: its width, its page of the manual and its JSON fields.
+
+mod fields;
 
 use crate::heard::{Heard, command, program};
 
@@ -6,22 +8,30 @@ use crate::heard::{Heard, command, program};
 const PRINTED: &str = include_str!("../../../tests/tidy/printed.txt");
 const CONTENTS: &str = include_str!("../../../docs/README.md");
 
-/// Returns the help of a command and of all its subcommands.
-fn helps(words: &str) -> Vec<String> {
+/// Returns the words and the help of a command and of all its subcommands.
+fn helps(words: &str) -> Vec<(String, String)> {
     let help = command(&format!("{words} --help")).exits(0).out;
     let rows = help.lines().skip_while(|line| *line != "Commands:").skip(1);
     let names = rows.map_while(|row| row.split_whitespace().next()).filter(|name| *name != "help");
-    let mut all: Vec<String> = names.flat_map(|name| helps(&format!("{words} {name}"))).collect();
-    all.push(help);
+    let mut all: Vec<_> = names.flat_map(|name| helps(&format!("{words} {name}"))).collect();
+    all.push((words.trim().to_owned(), help));
     all
+}
+
+/// Returns the last sentence of a help text, on one line.
+fn manual(help: &str) -> String {
+    let start = help.rfind("\nManual:").expect(help);
+    help[start..].split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]
 fn every_command_names_a_published_page() {
     let helps = helps("");
     assert!(helps.len() > 30);
-    for help in helps {
-        let line = help.lines().last().unwrap();
+    for (words, help) in helps {
+        let line = manual(&help);
+        assert_eq!(manual(&command(&format!("{words} -h")).out), line);
+
         let target = line.split(' ').find_map(|word| word.strip_prefix("docs/")).expect(&help);
         let page = target.replace(".md", ".html");
         assert_eq!(
@@ -37,9 +47,17 @@ fn every_command_names_a_published_page() {
 
 #[test]
 fn a_subcommand_has_its_own_page_or_that_of_its_parent() {
-    let help = command("saga fix -h").out;
-    assert!(help.contains("Exit status: ") && help.contains("docs/sagas.md#fixes "), "{help}");
-    assert!(command("help program check").out.contains("docs/programs.md "));
+    assert!(manual(&command("saga fix -h").out).contains("docs/sagas.md#fixes "));
+    assert!(manual(&command("help program check").out).contains("docs/programs.md "));
+}
+
+#[test]
+fn help_has_at_most_100_columns_in_a_pipe_or_a_wide_terminal() {
+    for columns in ["", "200"] {
+        let output = program().env("COLUMNS", columns).args(["check", "--help"]).output();
+        let help = Heard::from(output.unwrap()).exits(0).out;
+        assert!(help.lines().all(|line| line.chars().count() <= 100), "{help}");
+    }
 }
 
 #[test]
