@@ -2,7 +2,7 @@
 
 use clap::Command;
 
-use super::{TOPICS, command, options};
+use super::{MAX_WIDTH, TOPICS, command, options};
 
 /// Returns every command, with the words that start it.
 fn commands() -> Vec<(String, Command)> {
@@ -23,8 +23,11 @@ fn help(path: &str, flag: &str, columns: usize) -> String {
     command().term_width(columns).try_get_matches_from(words).unwrap_err().to_string()
 }
 
-fn width(text: &str) -> usize {
-    text.lines().map(|line| line.chars().count()).max().unwrap_or(0)
+/// Returns whether the help fits a terminal of this width. Clap never wraps the usage, which may take the maximum.
+fn fits(help: &str, columns: usize) -> bool {
+    help.lines().all(|line| {
+        line.chars().count() <= if line.starts_with("Usage:") { MAX_WIDTH } else { columns }
+    })
 }
 
 #[test]
@@ -33,7 +36,7 @@ fn short_help_fits_a_screen() {
         for (columns, lines) in [(100, 40), (80, 48)] {
             let help = help(&path, "-h", columns);
             assert!(help.lines().count() <= lines, "at {columns} columns:\n{help}");
-            assert!(width(&help) <= columns, "at {columns} columns:\n{help}");
+            assert!(fits(&help, columns), "at {columns} columns:\n{help}");
             assert!(help.contains("Use --help for"), "{help}");
         }
     }
@@ -48,7 +51,7 @@ fn long_help_is_wrapped_and_keeps_its_tables() {
 
         for columns in [80, 100] {
             let help = help(&path, "--help", columns);
-            assert!(width(&help) <= columns, "at {columns} columns:\n{help}");
+            assert!(fits(&help, columns), "at {columns} columns:\n{help}");
             assert!(help.contains(&text), "at {columns} columns:\n{help}");
         }
     }

@@ -37,7 +37,7 @@ const SAMPLES: &[(&str, &str)] = &[
     ("table", "--protocol 2pc --memory 1"),
     ("spec", "TCommit"),
     ("lab check", "mine.lab --participants 1 --coverage"),
-    ("lab writes", "mine.lab --participants 1"),
+    ("lab writes", "mine.lab --votes yes --losses 1"),
     ("lab run", "mine.lab"),
     ("program check", "--participants 1 -- python3 mine/main.py"),
     ("program check", "--task 1 -- python3 task/main.py"),
@@ -88,11 +88,11 @@ fn documented(command: &str, helps: &[(String, String)]) -> String {
     let section = section.split("\nExit status:").next().unwrap_or(section);
 
     let words = section.split(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter));
-    let words = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+    let words = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ") + " ";
     let others =
         helps.iter().filter(|(other, _)| words.contains(&format!("as in coordinator {other} ")));
     let others: String = others.map(|(other, _)| documented(other, helps)).collect();
-    format!(" {words} {others}")
+    format!(" {words}{others}")
 }
 
 #[test]
