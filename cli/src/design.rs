@@ -1,6 +1,6 @@
 //! `coordinator design`: commands for service designs.
 
-use std::{fmt::Display, iter, path::Path};
+use std::{iter, path::Path};
 
 use coordinator_core::{
     analysis::verdict::Ruling,
@@ -10,7 +10,6 @@ use coordinator_core::{
     },
     lab::{Diagnostic, nearest},
     report::{Played, grouped},
-    scenario::Scenario,
     trace::RuleStatus,
 };
 use coordinator_design::{Note, PATTERNS, pattern_source};
@@ -28,19 +27,6 @@ pub(crate) fn design(command: &args::Design, base: &BaseUrl) -> Result<Answer, P
         args::Design::Check(args) => check(args, base),
         args::Design::New(args) => new(args),
     }
-}
-
-/// Fails if a file that was given to another command is a design.
-pub(crate) fn refuse_source(name: impl Display, text: &str) -> Result<(), Problem> {
-    let mut words = input::header(text);
-    if words.next() == Some("design")
-        && words.next().is_some_and(|it| it.starts_with(char::is_numeric))
-    {
-        return Err(Problem::new(format_args!(
-            "{name} is a service design: use `coordinator design check`, which also prints a link to a run"
-        )));
-    }
-    Ok(())
 }
 
 /// Returns the values and the status of each rule at the cursor, if the run is of a design.
@@ -67,24 +53,12 @@ pub(crate) fn verdict(played: &Played) -> Option<Vec<String>> {
 
 /// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name for errors.
 fn read(file: &str) -> Result<(&str, String), Problem> {
-    let is_missing = !Path::new(file).exists();
-    if is_missing && pattern_source(file).is_some() {
+    if !Path::new(file).exists() && pattern_source(file).is_some() {
         return Err(Problem::new(format_args!(
             "`{file}` is a pattern, not a file: save it with `coordinator design new {file} --output mine.design`"
         )));
     }
-    let scenario = if is_missing && file.contains("#/") {
-        // The Lab's links hold the same code.
-        input::read(&file.replace("#/lab/", input::ROUTE))?.scenario
-    } else {
-        let text = input::text(file)?;
-        match Scenario::from_json(&text).or_else(|_| Scenario::from_text(&text)) {
-            Ok(scenario) => scenario,
-            Err(_) => return Ok((file, text)),
-        }
-    };
-    let other = || Problem::new("this run has no service design: use `coordinator check`");
-    Ok(("design", scenario.design().ok_or_else(other)?.source().into()))
+    input::design(file)
 }
 
 fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {

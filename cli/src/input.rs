@@ -1,31 +1,46 @@
 //! Reads the SCENARIO argument: a link, a bare code, a library name, or a JSON or text file. A Lab program becomes a
 //! failure-free run with three participants.
 
-use std::{
-    fmt::Display,
-    fs::File,
-    io::{self, ErrorKind, Read},
-    path::{Path, is_separator},
-};
+mod advice;
+mod file;
+mod link;
+mod pasted;
+
+use std::path::{Path, is_separator};
 
 use coordinator_core::{
+    lab::Diagnostic,
+    protocol::Program,
     protocols::ProtocolId,
-    scenario::{Draft, Link, OverriddenSetting, Scenario, entry},
+    scenario::{Draft, Link, OverriddenSetting, Scenario, TextError, entry},
 };
+use coordinator_design::Design;
+use coordinator_input::{Kind, Language, clean};
+use coordinator_program::Task;
+use coordinator_saga::decode;
 
 use crate::{
     answer::{Problem, warn},
-    design, lab,
+    lab,
 };
+pub(crate) use advice::{advice, launch, misplaced};
+pub(crate) use file::bytes;
+pub(crate) use link::instead_of_file;
+pub(crate) use pasted::Pasted;
 
 /// The prefix of the code in a link.
 pub(crate) const ROUTE: &str = "#/play/";
-/// The maximum file size, which is far above that of any valid scenario.
-const MAX_BYTES: u64 = 1024 * 1024;
 /// The maximum number of warnings about repeated settings.
 const MAX_WARNINGS: usize = 10;
 /// The default number of participants.
 pub(crate) const PARTICIPANTS: u8 = 3;
+
+/// The extensions that mark an argument as the name of a file, even if there is no such file.
+const EXTENSIONS: [&str; 10] =
+    ["json", "txt", "lab", "design", "yaml", "yml", "asl", "py", "js", "mjs"];
+const EMPTY: &str = "it is empty; expected a scenario or a Lab source";
+const NO_HEADER: &str =
+    "not a scenario file or Lab source: it must begin with `{`, `protocol:` or `lab 1`";
 
 /// The kind of input that a scenario came from, which decides the defaults of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +69,7 @@ impl Input {
 
 /// Reads SCENARIO or the name of a protocol. A library run or a file of that name takes precedence.
 pub(crate) fn run_or_protocol(text: &str) -> Result<Input, Problem> {
-    if ProtocolId::variant(text).is_some() && entry(text).is_none() && !Path::new(text).is_file() {
+    if is_protocol(text) {
         return Ok(Input::new(Link::new(protocol(text)?), Origin::Protocol));
     }
     read_with_origin(text)
@@ -73,31 +88,32 @@ pub(crate) fn read(text: &str) -> Result<Link, Problem> {
     read_with_origin(text).map(|input| input.link)
 }
 
+fn is_protocol(text: &str) -> bool {
+    ProtocolId::variant(text).is_some() && entry(text).is_none() && !Path::new(text).is_file()
+}
+
+/// Returns whether [`run_or_protocol`] takes an argument for standard input, a file or a folder.
+pub(crate) fn is_path(text: &str) -> bool {
+    !is_protocol(text) && is_on_disk(text)
+}
+
+fn is_on_disk(text: &str) -> bool {
+    let name = text.split_once('@').map_or(text, |(name, _)| name);
+    text == "-" || !text.contains(ROUTE) && entry(name).is_none() && Path::new(text).exists()
+}
+
 fn read_with_origin(text: &str) -> Result<Input, Problem> {
-    let as_link =
-        || Link::parse(text).map(|link| Input::new(link, Origin::Run)).map_err(Problem::new);
-    if text == "-" {
-        return from_file("standard input", io::stdin().lock(), false);
+    if is_on_disk(text) {
+        return from_file(text);
     }
     let name = text.split_once('@').map_or(text, |(name, _)| name);
-    if text.contains(ROUTE) || entry(name).is_some() {
-        return as_link();
+    let extension = Path::new(text).extension().unwrap_or_default();
+    let is_like_a_path = text.contains(is_separator)
+        || EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known));
+    if is_like_a_path && !link::is_address(text) && entry(name).is_none() {
+        return Err(file::missing(text));
     }
-    let path = Path::new(text);
-    let is_file = |ending: &str| path.extension().is_some_and(|it| it.eq_ignore_ascii_case(ending));
-    if path.exists() {
-        let file = File::open(path).map_err(|why| unreadable(format_args!("`{text}`"), &why))?;
-        return from_file(format_args!("`{text}`"), file, is_file("lab"));
-    }
-    if text.starts_with('#') || text.contains("://") {
-        let missing =
-            format!("the link `{text}` does not point to a run: it must contain `{ROUTE}`");
-        return Err(Problem::new(missing));
-    }
-    if ["json", "txt", "lab", "design"].into_iter().any(is_file) || text.contains(is_separator) {
-        return Err(Problem::new(format_args!("cannot find the file `{text}`")));
-    }
-    as_link()
+    link::read(text).map(|link| Input::new(link, Origin::Run))
 }
 
 /// Returns the scenario with extra lines in scenario file syntax.
@@ -108,123 +124,132 @@ pub(crate) fn with_lines(scenario: &Scenario, lines: &[String]) -> Result<Scenar
     Ok(changed)
 }
 
-/// Reads a text file, or standard input if it is called `-`.
-pub(crate) fn text(path: &str) -> Result<String, Problem> {
-    let (name, file) = open(path)?;
-    text_of(&name, file)
+/// Reads the source of a Lab program, a design or a task, and cleans it. If the reader rejects it and it is of another
+/// kind than `own`, the error names the command that takes it.
+pub(crate) fn source(
+    path: &str,
+    own: Kind,
+    is_valid: impl Fn(&str) -> bool,
+) -> Result<Pasted, Problem> {
+    checked_source(path, file::text(path)?, own, is_valid)
 }
 
-/// Like [`text`], but without decoding. It stops one byte after `limit`, so that the caller can reject a longer file.
-pub(crate) fn bytes(path: &str, limit: u64) -> Result<Vec<u8>, Problem> {
-    let (name, file) = open(path)?;
-    bytes_of(&name, file, limit)
-}
-
-/// Opens a file or standard input, and returns its name for error messages.
-fn open(path: &str) -> Result<(String, Box<dyn Read>), Problem> {
-    if path == "-" {
-        return Ok(("standard input".into(), Box::new(io::stdin().lock())));
-    }
-    let name = format!("`{path}`");
-    match File::open(path) {
-        Ok(file) => Ok((name, Box::new(file))),
-        Err(why) if why.kind() == ErrorKind::NotFound => {
-            Err(Problem::new(format_args!("cannot find the file {name}")))
-        }
-        Err(why) => Err(unreadable(name, &why)),
+fn checked_source(
+    path: &str,
+    text: String,
+    own: Kind,
+    is_valid: impl Fn(&str) -> bool,
+) -> Result<Pasted, Problem> {
+    let kind = kind_of(path, &text);
+    let pasted = Pasted::new(text, own, &is_valid);
+    match misplaced(path, kind) {
+        Some(problem) if kind != own && !is_valid(pasted.cleaned()) => Err(problem),
+        _ => Ok(pasted),
     }
 }
 
-fn bytes_of(name: &impl Display, file: impl Read, limit: u64) -> Result<Vec<u8>, Problem> {
-    let mut bytes = Vec::new();
-    file.take(limit + 1).read_to_end(&mut bytes).map_err(|why| unreadable(name, &why))?;
-    Ok(bytes)
-}
-
-fn text_of(name: &impl Display, file: impl Read) -> Result<String, Problem> {
-    let bytes = bytes_of(name, file, MAX_BYTES)?;
-    if bytes.len() as u64 > MAX_BYTES {
-        return Err(Problem::new(format_args!(
-            "{name} is too large: the limit is {MAX_BYTES} bytes"
-        )));
-    }
-    // Windows PowerShell writes UTF-16 with a byte order mark when output is redirected.
-    match bytes.split_first_chunk() {
-        Some(([0xff, 0xfe], rest)) => return utf16(name, rest, u16::from_le_bytes),
-        Some(([0xfe, 0xff], rest)) => return utf16(name, rest, u16::from_be_bytes),
-        _ => {}
-    }
-    let text = String::from_utf8(bytes).map_err(|error| {
-        let place = error.utf8_error().valid_up_to() + 1;
-        Problem::new(format_args!(
-            "{name} is not UTF-8 text: byte {place} is invalid; save it again as UTF-8"
-        ))
-    })?;
-    // A file without any line feed may end its lines with carriage returns alone.
-    let text = if text.contains('\n') { text } else { text.replace('\r', "\n") };
-    // Some editors start a UTF-8 file with a byte order mark.
-    Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
-}
-
-fn utf16(name: &impl Display, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem> {
-    let (pairs, odd) = bytes.as_chunks();
-    let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
-    String::from_utf16(&units).ok().filter(|_| odd.is_empty()).ok_or_else(|| {
-        Problem::new(format_args!("{name} is not valid UTF-16 text: save it again as UTF-8"))
-    })
-}
-
-fn from_file(name: impl Display, file: impl Read, is_lab: bool) -> Result<Input, Problem> {
-    let text = text_of(&name, file)?;
-    design::refuse_source(&name, &text)?;
-    let scenario = if is_text(&text) {
-        Scenario::from_text(&text).map_err(|why| why.to_string())
-    } else if text.trim_start().starts_with('{') {
-        Scenario::from_json(&text).map_err(|why| why.to_string())
-    } else if text.trim().is_empty() {
-        Err("it is empty; expected a scenario or a Lab source".into())
+/// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name for errors.
+pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
+    let scenario = if link::is_link(path) {
+        link::read(path)?.scenario
     } else {
-        Err("not a scenario file or Lab source: it must begin with `{`, `protocol:` or `lab 1`"
-            .into())
+        let text = file::text(path)?;
+        match scenario(&text) {
+            Ok((scenario, _)) => scenario,
+            Err(why) if kind_of(path, &text) == Kind::Scenario => {
+                return Err(Problem::new(format_args!("{}: {why}", file::name(path))));
+            }
+            Err(_) => {
+                let is_valid = |text: &str| Design::parse(text).is_ok();
+                let source = checked_source(path, text, Kind::Design, is_valid)?;
+                return Ok((path, source.cleaned().into()));
+            }
+        }
     };
-    if scenario.is_err() && (is_lab || header(&text).next() == Some("lab")) {
-        let program = lab::program(&name, &text)?;
-        lab::warn_of_overrides(&name, &program);
-        let run = Draft::of_program(&program, PARTICIPANTS).build();
-        return run.map(|run| Input::new(Link::new(run), Origin::Lab)).map_err(Problem::new);
-    }
-    let assumptions = coordinator_saga::Assumptions::default();
-    if scenario.is_err() && coordinator_saga::read(&text, &assumptions).is_ok() {
-        return Err(Problem::new(format_args!(
-            "{name} is a saga definition: use `coordinator saga check`, or save a scenario with `coordinator saga run --output`"
-        )));
-    }
-    let scenario = scenario.map_err(|why| Problem::new(format_args!("{name}: {why}")))?;
-    let overridden = if is_text(&text) { scenario.overridden_settings(&text) } else { vec![] };
-    for setting in overridden.iter().take(MAX_WARNINGS) {
-        warn(format_args!("{name}: line {}: {setting}", setting.line));
-    }
-    let dropped_mistake = overridden.into_iter().find(|setting| setting.is_mistake);
-    Ok(Input { link: Link::new(scenario), origin: Origin::Run, dropped_mistake })
+    let other = || Problem::new("this run has no service design: use `coordinator check`");
+    Ok(("design", scenario.design().ok_or_else(other)?.source().into()))
 }
 
-/// Returns whether a file is a text scenario, which starts with a comment or its protocol.
-fn is_text(text: &str) -> bool {
-    let text = text.trim_start();
-    text.starts_with('#') || text.to_ascii_lowercase().starts_with("protocol")
+/// Reads a task file.
+pub(crate) fn task(path: &str) -> Result<Task, Problem> {
+    // TOML writes its strings and comments as Python does.
+    let syntax = Kind::Code(Language::Python);
+    let text = file::text(path)?;
+    Ok(Task::parse(&clean(&text, syntax, |raw| Task::parse(raw).is_ok()))?)
 }
 
-/// Returns the words of the first line of code, in which a Lab program or a design names its language.
-pub(crate) fn header(text: &str) -> impl Iterator<Item = &str> {
-    let mut lines = text.lines().map(str::trim);
-    let first =
-        lines.find(|line| !line.is_empty() && !line.starts_with("//") && !line.starts_with('#'));
-    first.unwrap_or_default().split_whitespace()
-}
-
-fn unreadable(name: impl Display, why: &io::Error) -> Problem {
-    if why.kind() == ErrorKind::IsADirectory {
-        return Problem::new(format_args!("{name} is a folder, not a file"));
+/// Returns the kind of SCENARIO. The reader of scenarios decides first, and a run of a design counts as a design.
+///
+/// The input can be read again afterwards, even if it is a pipe. Its errors are left to that reading.
+pub(crate) fn identify(argument: &str) -> Kind {
+    let of_run =
+        |run: &Scenario| if run.design().is_some() { Kind::Design } else { Kind::Scenario };
+    if !is_path(argument) {
+        return link::read(argument).map_or(Kind::Scenario, |link| of_run(&link.scenario));
     }
-    Problem::new(format_args!("cannot read {name}: {why}"))
+    let Ok(bytes) = file::keep(argument) else { return Kind::Unknown };
+    // A saga definition may be larger than a scenario, and has more encodings.
+    let Some(text) = file::text(argument).ok().or_else(|| decode(&bytes).ok()) else {
+        return Kind::Unknown;
+    };
+    match scenario(&text) {
+        Ok((run, _)) => of_run(&run),
+        Err(_) if program(&text).is_ok() => Kind::Lab,
+        Err(_) => kind_of(argument, &text),
+    }
+}
+
+/// Detects the kind of a file.
+pub(crate) fn kind_of(path: &str, text: &str) -> Kind {
+    match (Kind::of(path, text), Kind::of(path, "")) {
+        // Without its header, a Lab program or a design resembles JavaScript.
+        (Kind::Code(_), by_name @ (Kind::Lab | Kind::Design)) => by_name,
+        (kind, _) => kind,
+    }
+}
+
+/// Parses a scenario file, and also returns the settings that it gives twice.
+fn scenario(text: &str) -> Result<(Scenario, Vec<OverriddenSetting>), String> {
+    let parse = |text: &str| {
+        if text.trim_start().starts_with('{') {
+            return Ok((Scenario::from_json(text).map_err(|why| why.to_string())?, Vec::new()));
+        }
+        match Scenario::from_text(text) {
+            Ok(scenario) => {
+                let overridden = scenario.overridden_settings(text);
+                Ok((scenario, overridden))
+            }
+            Err(_) if text.trim().is_empty() => Err(EMPTY.into()),
+            Err(TextError::NoProtocol) => Err(NO_HEADER.into()),
+            Err(why) => Err(why.to_string()),
+        }
+    };
+    parse(&clean(text, Kind::Scenario, |raw| parse(raw).is_ok()))
+}
+
+fn program(text: &str) -> Result<Program, Vec<Diagnostic>> {
+    Program::parse(&clean(text, Kind::Lab, |raw| Program::parse(raw).is_ok()))
+}
+
+fn from_file(path: &str) -> Result<Input, Problem> {
+    let (name, text) = (file::name(path), file::text(path)?);
+    let why = match scenario(&text) {
+        Ok((scenario, overridden)) => {
+            for setting in overridden.iter().take(MAX_WARNINGS) {
+                warn(format_args!("{name}: line {}: {setting}", setting.line));
+            }
+            let dropped_mistake = overridden.into_iter().find(|setting| setting.is_mistake);
+            return Ok(Input { link: Link::new(scenario), origin: Origin::Run, dropped_mistake });
+        }
+        Err(why) => Problem::new(format_args!("{name}: {why}")),
+    };
+
+    let program = program(&text).map_err(|errors| match kind_of(path, &text) {
+        Kind::Lab => lab::mistakes(&name, &errors),
+        Kind::Scenario => why,
+        other => misplaced(path, other).unwrap_or(why),
+    })?;
+    lab::warn_of_overrides(&name, &program);
+    let run = Draft::of_program(&program, PARTICIPANTS).build();
+    run.map(|run| Input::new(Link::new(run), Origin::Lab)).map_err(Problem::new)
 }

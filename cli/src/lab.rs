@@ -17,14 +17,15 @@ use coordinator_core::{
     report::{SearchResult, WriteReport, WritesReport},
     scenario::{Draft, Link, Scenario},
 };
+use coordinator_input::Kind;
 use serde::Serialize;
 
 use crate::{
     answer::{Answer, Problem, Status, json, warn},
     args::lab as args,
     base_url::BaseUrl,
-    check, design,
-    input::{self, Origin},
+    check,
+    input::{self, Origin, Pasted},
     output, run,
 };
 use story::Story;
@@ -40,15 +41,13 @@ pub(crate) fn lab(command: &args::Lab, base: &BaseUrl) -> Result<Answer, Problem
     }
 }
 
-fn source(file: &str) -> Result<String, Problem> {
-    let text = input::text(file)?;
-    design::refuse_source(format_args!("`{file}`"), &text)?;
-    Ok(text)
+fn source(file: &str) -> Result<Pasted, Problem> {
+    input::source(file, Kind::Lab, |text| Program::parse(text).is_ok())
 }
 
 /// Reads a program, reporting each error with its location.
 fn read(args: &args::Program) -> Result<Program, Problem> {
-    let program = program(&args.file, &source(&args.file)?)?;
+    let program = program(&args.file, source(&args.file)?.cleaned())?;
     match args.judge {
         Some(judge) => {
             program.judged_as(judge.into()).map_err(|errors| mistakes(&args.file, &errors))
@@ -58,7 +57,7 @@ fn read(args: &args::Program) -> Result<Program, Problem> {
 }
 
 /// Parses a program from its source.
-pub(crate) fn program(file: impl Display, text: &str) -> Result<Program, Problem> {
+fn program(file: impl Display, text: &str) -> Result<Program, Problem> {
     Program::parse(text).map_err(|errors| mistakes(file, &errors))
 }
 
@@ -217,9 +216,10 @@ fn play(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
 }
 
 fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
-    let text = source(&args.file)?;
-    let formatted = format(&text).map_err(|errors| mistakes(&args.file, &errors))?;
-    let differs = formatted != text;
+    let source = source(&args.file)?;
+    let formatted = format(source.cleaned()).map_err(|errors| mistakes(&args.file, &errors))?;
+    let formatted = source.in_fence(&formatted);
+    let differs = formatted != source.original();
     if args.check {
         let note = differs.then(|| format!("`{}` is not formatted", args.file));
         return Ok(Answer { text: String::new(), note, status: Status::failed_if(differs) });

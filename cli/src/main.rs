@@ -14,6 +14,7 @@ mod compare;
 mod completions;
 mod cost;
 mod design;
+mod dispatch;
 mod explain;
 mod export;
 mod help;
@@ -25,6 +26,7 @@ mod program;
 mod progress;
 mod run;
 mod saga;
+mod shell;
 mod shrink;
 mod spec;
 #[cfg(feature = "stateright")]
@@ -33,7 +35,7 @@ mod table;
 #[cfg(feature = "stateright")]
 mod worlds;
 
-use std::process::ExitCode;
+use std::{env, process::ExitCode};
 
 use clap::{CommandFactory, FromArgMatches, error::ErrorKind};
 
@@ -42,7 +44,14 @@ use args::{Args, Command};
 use base_url::BaseUrl;
 
 fn main() -> ExitCode {
-    match help::command().try_get_matches().and_then(|matches| Args::from_arg_matches(&matches)) {
+    let words = match dispatch::command_line(env::args_os().collect()) {
+        Ok(words) => words,
+        Err(problem) => return answer::give(Err(problem)),
+    };
+    match help::command()
+        .try_get_matches_from(words)
+        .and_then(|matches| Args::from_arg_matches(&matches))
+    {
         Ok(args) => answer::give(execute(&args)),
         Err(usage) => help_or_error(&usage),
     }

@@ -22,6 +22,7 @@ use crate::{
     answer::{Answer, Problem},
     args::saga as args,
     base_url::BaseUrl,
+    shell::file_argument,
 };
 
 /// The number of names that an error message suggests.
@@ -61,7 +62,7 @@ fn code_command(file: &str) -> Option<String> {
         "js" | "mjs" => "node",
         _ => return None,
     };
-    Some(format!("coordinator saga check --exec -- {interpreter} {}", text::file_argument(file)))
+    Some(format!("coordinator saga check --exec -- {interpreter} {}", file_argument(file)))
 }
 
 /// Creates an error whose message may contain names from the user's file.

@@ -27,7 +27,7 @@ struct Graded {
 pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let task = match name.parse() {
         Ok(number) => Task::numbered(number)?.clone(),
-        Err(_) => Task::parse(&input::text(name)?)?,
+        Err(_) => input::task(name)?,
     };
     let task = if args.thorough { task.thorough()? } else { task };
     // In any other task, a second `--` belongs to the command.

@@ -7,10 +7,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents};
+use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents, decode};
 use walkdir::{DirEntry, WalkDir};
 
-use super::{problem, text::plain};
+use super::{problem, source::definition, text::plain};
 use crate::{
     answer::{Problem, warn},
     input,
@@ -193,7 +193,11 @@ fn is_definition(path: &Path) -> bool {
 }
 
 fn contents_of(path: &str) -> Option<Contents> {
-    input::bytes(path, MAX_BYTES as u64).ok().map(|bytes| contents(&bytes))
+    let bytes = input::bytes(path, MAX_BYTES as u64).ok()?;
+    Some(match decode(&bytes) {
+        Ok(text) => contents(definition(text).cleaned().as_bytes()),
+        Err(_) => contents(&bytes),
+    })
 }
 
 /// Returns the identities of a file and of the definitions that it refers to.

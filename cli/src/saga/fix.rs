@@ -12,7 +12,7 @@ use encoding::Encoding;
 use super::{
     check::{MEMORY_ADVICE, status},
     problem,
-    source::{Source, errors, located, search},
+    source::{Source, definition, errors, located, search},
     text::{Text, count, join, plain, section},
 };
 use crate::{
@@ -37,20 +37,21 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     let before = search(&mut checker);
     let fixed = fix_all(&source.text, &source.saved, settings, selection.machine.as_deref());
     let fixed = fixed.map_err(|error| located(file, &error))?;
-    let encoding = Encoding::of(&source.bytes, &source.text);
+    let original = source.pasted.original();
+    let edited = edited(&source, &fixed.source)?;
+    let encoding = Encoding::of(&source.bytes, original);
     let encoding =
         encoding.ok_or_else(|| problem(format_args!("cannot keep the encoding of `{file}`")))?;
     let (report, is_changed) = (report(&source, args, &fixed), fixed.source != source.text);
     let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
     if args.write {
         if is_changed {
-            write(&source, &encoding.encode(&fixed.source))?;
+            write(&source, &encoding.encode(&edited))?;
         }
         return Ok(Answer { text: report, note, status: status(&fixed.review) });
     }
     tell(&report);
-    let mut text =
-        patch::patch(file, &encoding.in_patch(&source.text), &encoding.in_patch(&fixed.source));
+    let mut text = patch::patch(file, &encoding.in_patch(original), &encoding.in_patch(&edited));
     if io::stdout().is_terminal() {
         text = text.lines().map(|it| plain(it) + "\n").collect();
     }
@@ -62,6 +63,19 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
         "nothing was changed: add --write to apply this diff, because `patch` cannot edit UTF-16"
     };
     Ok(Answer { text, note: is_changed.then(|| advice.into()).or(note), status: status(&before) })
+}
+
+/// Returns the text of the file with the edits that turned its cleaned text into `fixed`.
+fn edited(source: &Source<'_>, fixed: &str) -> Result<String, Problem> {
+    let edited = source.pasted.with_edits(fixed);
+    // The fixes were verified on the cleaned text, so the next check must read exactly that.
+    if edited == fixed || definition(edited.clone()).cleaned() == fixed {
+        return Ok(edited);
+    }
+    Err(problem(format_args!(
+        "cannot edit `{}` without changing other text: remove its Markdown fence and its non-breaking and zero-width spaces",
+        source.file
+    )))
 }
 
 fn write(Source { file, bytes: before, .. }: &Source<'_>, after: &[u8]) -> Result<(), Problem> {

@@ -3,12 +3,19 @@
 use std::path::Path;
 
 use coordinator_core::workflow::Workflow;
+use coordinator_input::{Kind, clean};
 use coordinator_saga::{
-    Assumptions, Checker, Document, Error, MAX_BYTES, Model, Review, Settings, decode,
+    Assumptions, Checker, Contents, Document, Error, MAX_BYTES, Model, Review, Settings, contents,
+    decode,
 };
 
-use super::{code_command, files, problem, text::plain, unknown};
-use crate::{answer::Problem, args::saga as args, input, progress};
+use super::{files, problem, text::plain, unknown};
+use crate::{
+    answer::Problem,
+    args::saga as args,
+    input::{self, Pasted},
+    progress,
+};
 
 /// The number of moves that a search follows between updates of the progress line.
 pub(super) const SLICE: u32 = 10_000;
@@ -18,6 +25,9 @@ pub(super) struct Source<'a> {
     pub(super) file: &'a str,
     selection: &'a args::Selection,
     pub(super) bytes: Vec<u8>,
+    /// The decoded file, which a fix must otherwise leave as it is.
+    pub(super) pasted: Pasted,
+    /// The cleaned text.
     pub(super) text: String,
     pub(super) saved: Assumptions,
     /// The file that `saved` was read from.
@@ -63,12 +73,29 @@ impl From<Failure> for Problem {
     }
 }
 
-pub(super) fn read(file: &str) -> Result<(Vec<u8>, String), Failure> {
+fn read(file: &str) -> Result<(Vec<u8>, String), Failure> {
     let bytes = input::bytes(file, MAX_BYTES as u64)?;
     let invalid = |error| Failure::Invalid { file: file.into(), text: None, error };
     let text = decode(&bytes).map_err(invalid)?;
-    crate::design::refuse_source(format_args!("`{file}`"), &text)?;
     Ok((bytes, text))
+}
+
+/// Cleans the text of a definition or a template.
+pub(super) fn definition(text: String) -> Pasted {
+    Pasted::new(text, Kind::SagaDefinition, |raw| {
+        let Ok(document) = coordinator_saga::read(raw, &Assumptions::default()) else {
+            return false;
+        };
+        // The reader calls a state machine invalid if its definition is in another file.
+        let elsewhere = match contents(raw.as_bytes()) {
+            Contents::Definition { references, .. } => references,
+            _ => Vec::new(),
+        };
+        document.machines.iter().all(|machine| {
+            !matches!(machine.model, Model::Invalid(_))
+                || elsewhere.iter().any(|(name, _)| *name == machine.name)
+        })
+    })
 }
 
 impl<'a> Source<'a> {
@@ -81,6 +108,8 @@ impl<'a> Source<'a> {
         let exists = |path: &String| selection.assumptions.is_some() || Path::new(path).exists();
         if let Some(file) = source.assumptions_path().filter(exists) {
             let (_, text) = read(&file)?;
+            let text =
+                clean(&text, Kind::Assumptions, |raw| Assumptions::parse(raw).is_ok()).into_owned();
             match Assumptions::parse(&text) {
                 Ok(saved) => (source.saved, source.saved_in) = (saved, Some(file)),
                 Err(error) => return Err(Failure::Invalid { file, text: Some(text), error }),
@@ -99,7 +128,7 @@ impl<'a> Source<'a> {
     /// Applies the time limits of Express deployments, each given as a template's path and a name in it.
     pub(super) fn deploy(&mut self, express_in: &[(String, String)]) -> Result<(), Failure> {
         for (template, machine) in express_in {
-            self.saved.deploy_as_express(&read(template)?.1, machine);
+            self.saved.deploy_as_express(definition(read(template)?.1).cleaned(), machine);
             self.templates.push(template.clone());
         }
         self.templates.dedup();
@@ -112,11 +141,13 @@ impl<'a> Source<'a> {
         selection: &'a args::Selection,
     ) -> Result<Self, Failure> {
         let (bytes, text) = read(file)?;
+        let pasted = definition(text);
         Ok(Self {
             file,
             selection,
             bytes,
-            text,
+            text: pasted.cleaned().into(),
+            pasted,
             saved: Assumptions::default(),
             saved_in: None,
             templates: Vec::new(),
@@ -140,13 +171,15 @@ impl<'a> Source<'a> {
 
     /// Prepares the check of every state machine. The one that `--machine` names must be among them.
     pub(super) fn checker_of_all(&self, settings: Settings) -> Result<Checker, Failure> {
-        let as_code = |command| {
-            Error::new(0, 0, format!("this is code, not a definition: check it with `{command}`"))
+        let misplaced = || {
+            let kind = input::kind_of(self.file, &self.text);
+            let advice = input::advice(self.file, kind).filter(|_| kind != Kind::SagaDefinition)?;
+            Some(Error::new(0, 0, format!("this is {kind}: {advice}")))
         };
         let invalid = |error| Failure::Invalid {
             file: self.file.into(),
             text: Some(self.text.clone()),
-            error: code_command(self.file).map_or(error, as_code),
+            error: misplaced().unwrap_or(error),
         };
         let checker = Checker::new(&self.text, &self.saved, settings).map_err(invalid)?;
         let names = || checker.document().machines.iter().map(|it| it.name.as_str());

@@ -15,6 +15,7 @@ use serde_json::Value;
 
 use super::source::Source;
 use crate::args::saga::{Bounds, Links, Selection};
+use crate::shell::{file_argument, word};
 
 /// The width beyond which a cell no longer widens its column.
 const MAX_COLUMN: usize = 40;
@@ -295,19 +296,6 @@ fn shortened(line: &str) -> String {
         Some((end, _)) => format!("{}…", &line[..end]),
         None => line.into(),
     }
-}
-
-/// Quotes a path for a POSIX shell, in a form that no command takes for a flag.
-pub(super) fn file_argument(path: &str) -> String {
-    if path.starts_with('-') { word(&format!("./{path}")) } else { word(path) }
-}
-
-/// Quotes an argument for a POSIX shell, if it needs that.
-fn word(text: &str) -> String {
-    if text.chars().all(|it| it.is_alphanumeric() || "_-./:".contains(it)) {
-        return text.into();
-    }
-    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 fn table<const N: usize>(rows: &[[String; N]]) -> Vec<String> {

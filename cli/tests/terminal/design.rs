@@ -92,14 +92,12 @@ fn control_characters_do_not_reach_the_terminal() {
 
 #[test]
 fn other_commands_point_to_design_check() {
-    for words in ["run", "check", "explain", "lab check", "lab fmt", "saga check", "saga run"] {
+    for words in ["run", "explain", "lab check", "lab fmt", "saga check", "saga run"] {
         let args: Vec<_> = words.split(' ').chain(["-"]).collect();
         say_with(&args, &format!("// Mine\n# Draft\n{}", bug())).is_refused_with(&["design check"]);
     }
     let link = link(bug());
-    for words in
-        ["check", "batch", "compare 2pc", "compare 2pc 3pc --faults-of", "run --votes yes,no"]
-    {
+    for words in ["batch", "compare 2pc", "compare 2pc 3pc --faults-of", "run --votes yes,no"] {
         command(&format!("{words} {link}")).is_refused_with(&["service design"]);
     }
     let expected = check(bug()).out;

@@ -1,0 +1,95 @@
+//! Reads the links of the site's pages.
+
+use std::path::Path;
+
+use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Link};
+
+use super::{ROUTE, advice::SAGA_PAGE};
+use crate::{answer::Problem, shell::word};
+
+/// The length above which an error message does not repeat a part of a link.
+const MAX_QUOTED: usize = 80;
+
+/// Returns whether an argument has the form of a URL or of its fragment.
+pub(super) fn is_address(text: &str) -> bool {
+    text.starts_with('#') || text.contains("#/") || text.contains("://")
+}
+
+/// Returns whether an argument is an address, and not the name of a file.
+pub(super) fn is_link(text: &str) -> bool {
+    is_address(text) && !Path::new(text).exists()
+}
+
+/// Reads a bare code, a library name, or the link of any page that shows one run.
+pub(super) fn read(text: &str) -> Result<Link, Problem> {
+    if !is_address(text) {
+        return Link::parse(text).map_err(Problem::new);
+    }
+    let fragment = text.find(ROUTE).or_else(|| text.find("#/")).map_or("", |at| &text[at + 2..]);
+    // On these pages, the query holds only the settings of the view.
+    let route = fragment.split('?').next().unwrap_or_default().trim_end();
+    let (page, rest) = route.split_once('/').unwrap_or((route, ""));
+    let is_template = TEMPLATES.iter().any(|template| template.id.eq_ignore_ascii_case(rest));
+
+    let advice = match (page, rest) {
+        ("lab", _) if is_template => template("lab", rest),
+        ("saga" | "design", id) if !id.is_empty() => template(page, id),
+        ("lab", "" | "new" | "own") | ("saga" | "design" | "program" | "stage", _) => {
+            "opens an editor, whose text stays in the browser: save that text as a file, and give the file to \
+             `coordinator check`"
+                .into()
+        }
+        ("play" | "lab" | "embed" | "present", _) => {
+            return Link::parse(&format!("{ROUTE}{rest}")).map_err(Problem::new);
+        }
+        ("check", _) => format!(
+            "opens a search: use `coordinator check {}`, and give its faults and its goal as flags. \
+             The link of a run must contain `{ROUTE}`",
+            quoted(rest, "RUN")
+        ),
+        ("compare", _) => {
+            let runs: Vec<_> = rest.split(',').take(4).map(|run| quoted(run, "RUN")).collect();
+            format!(
+                "opens a comparison: give the runs between its commas to `coordinator compare {}`",
+                runs.join(" ")
+            )
+        }
+        ("table", _) => "opens the fault matrix: use `coordinator table`".into(),
+        _ => format!("does not point to a run: it must contain `{ROUTE}`"),
+    };
+    let name =
+        if text.len() > MAX_QUOTED { "this link".into() } else { format!("the link `{text}`") };
+    Err(Problem::new(format_args!("{name} {advice}")))
+}
+
+fn template(command: &str, id: &str) -> String {
+    format!(
+        "opens a template: save it with `coordinator {command} new {} --output FILE`, and use that file",
+        quoted(id, "NAME")
+    )
+}
+
+/// Returns an argument for a suggested command, or `placeholder` if it is empty or long.
+fn quoted(text: &str, placeholder: &str) -> String {
+    if (1..=MAX_QUOTED).contains(&text.len()) { word(text) } else { placeholder.into() }
+}
+
+/// Returns the error for a link that was given to a command that takes only files.
+pub(crate) fn instead_of_file(text: &str) -> Problem {
+    let scenario = match read(text) {
+        Ok(link) => link.scenario,
+        Err(problem) => return problem,
+    };
+    let link = quoted(text, "LINK");
+    let play = format!("play it with `coordinator run {link}`");
+    let advice = if scenario.program.as_ref().and_then(Program::workflow).is_some() {
+        format!(
+            "{play}. It lacks the saga's definition, so check that file, or open the link in {SAGA_PAGE}"
+        )
+    } else if scenario.capabilities().can_search().is_ok() || scenario.design().is_some() {
+        format!("{play}, or check it with `coordinator check {link}`")
+    } else {
+        play
+    };
+    Problem::new(format_args!("expected a file, but this is a link to a run: {advice}"))
+}

@@ -1,0 +1,15 @@
+//! Quotes the arguments of the commands that the output suggests.
+
+/// Quotes a path for a POSIX shell, in a form that no command takes for a flag.
+pub(crate) fn file_argument(path: &str) -> String {
+    if path.starts_with('-') { word(&format!("./{path}")) } else { word(path) }
+}
+
+/// Quotes an argument for a POSIX shell, if it needs that.
+pub(crate) fn word(text: &str) -> String {
+    let is_plain = |letter: char| letter.is_alphanumeric() || "_-./:".contains(letter);
+    if !text.is_empty() && text.chars().all(is_plain) {
+        return text.into();
+    }
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
