@@ -18,6 +18,7 @@ use crate::{
     answer::{Answer, Problem, json},
     args::Cost,
     base_url::BaseUrl,
+    input,
 };
 
 /// Measures the run that a convention describes, and prints the formulas next to the measurements.
@@ -52,6 +53,17 @@ pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
 }
 
 fn unknown(found: &str) -> Problem {
+    if found != "-"
+        && input::is_path(found)
+        && let Some(problem) = input::misplaced(found, input::identify(found))
+    {
+        return problem;
+    }
+    if found.contains("#/") {
+        return Problem::new(
+            "`cost` takes a protocol, not a link: `coordinator run` prints the costs of a run",
+        );
+    }
     let variants = ProtocolId::all().flat_map(|protocol| protocol.info().variants);
     let known: Vec<String> = variants.map(|variant| format!("`{}`", variant.id)).collect();
     Problem::new(format_args!("unknown protocol `{found}`; expected one of {}", known.join(", ")))

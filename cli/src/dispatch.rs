@@ -114,9 +114,14 @@ fn without_dashes(name: &str, line: &Line<'_>) -> Problem {
     match line.operands[..] {
         [path] if input::is_path(path) => match input::identify(path) {
             Kind::Program(language) => with(input::launch(path, language)),
+            kind @ Kind::Code(language) => Problem::new(format_args!(
+                "{}. If it is a protocol nevertheless, use `{start} -- {}`",
+                input::misplaced(path, kind).unwrap_or_else(as_typed).text(),
+                input::launch(path, language)
+            )),
             kind => input::misplaced(path, kind).unwrap_or_else(as_typed),
         },
-        [link] if link.contains("#/") => input::instead_of_file(link),
+        [address] if address.contains("#/") => input::instead_of_file(address),
         _ => as_typed(),
     }
 }

@@ -39,8 +39,8 @@ pub(crate) const PARTICIPANTS: u8 = 3;
 const EXTENSIONS: [&str; 10] =
     ["json", "txt", "lab", "design", "yaml", "yml", "asl", "py", "js", "mjs"];
 const EMPTY: &str = "it is empty; expected a scenario or a Lab source";
-const NO_HEADER: &str =
-    "not a scenario file or Lab source: it must begin with `{`, `protocol:` or `lab 1`";
+const NO_HEADER: &str = "not a scenario file or Lab source: it must begin with `{`, `protocol:` or `lab 1`. \
+    A design begins with `design 1`. If this is a saga, `coordinator saga check` says why it cannot be read";
 
 /// The kind of input that a scenario came from, which decides the defaults of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -68,8 +68,8 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
 /// Returns the text of the file with the edits that turned its cleaned text into `fixed`.
 fn edited(source: &Source<'_>, fixed: &str) -> Result<String, Problem> {
     let edited = source.pasted.with_edits(fixed);
-    // The fixes were verified on the cleaned text, so the next check must read exactly that.
-    if edited == fixed || definition(edited.clone()).cleaned() == fixed {
+    // The fixes were verified on the cleaned text, so the next check must read the same lines.
+    if edited == fixed || definition(edited.clone()).cleaned().lines().eq(fixed.lines()) {
         return Ok(edited);
     }
     Err(problem(format_args!(

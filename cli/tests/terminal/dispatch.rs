@@ -101,6 +101,7 @@ fn every_command_names_the_place_of_source_code() {
             assert_eq!(heard.err.contains("--exec"), advice.contains("--exec"), "{}", heard.err);
         }
     }
+    say(&["cost", &file("cost.yaml", SAGA.as_bytes())]).is_refused_with(&["saga check"]);
     command("program run --json python3 main.py")
         .is_refused_with(&["`coordinator program run --json -- python3 main.py`"]);
 }
