@@ -21,7 +21,7 @@ const TABLE: [(&str, [Cell; 7]); 17] = [
     ("explain RUN", ALL),
     ("crash-map RUN --process PROCESS", ALL),
     ("shrink RUN", ALL),
-    ("check RUN --states 200", [WORKS, WORKS, WORKS, RECORDING, WORKS, WORKS, DESIGN]),
+    ("check RUN --states 200", [WORKS, WORKS, WORKS, RECORDING, WORKS, WORKS, WORKS]),
     ("compare RUN RUN", [WORKS, WORKS, WORKS, WORKS, WORKS, WORKS, DESIGN]),
     ("batch RUN --seeds 0..2", [WORKS, WORKS, WORKS, RECORDING, WORKS, WORKS, DESIGN]),
     ("export RUN --format svg", ALL),
