@@ -37,6 +37,18 @@ pub(crate) struct Args {
     /// The URL of a Coordinator site, to print clickable links. Defaults to `COORDINATOR_BASE_URL`.
     #[arg(long, global = true, value_name = "URL", display_order = 100)]
     pub(crate) base_url: Option<String>,
+    /// Prints long links in a terminal too. Redirected output has them unless WHEN is `never`.
+    #[arg(long, global = true, value_name = "WHEN", value_enum, display_order = 101)]
+    #[arg(num_args = 0..=1, require_equals = true, default_value = "auto", default_missing_value = "always")]
+    pub(crate) links: Links,
+}
+
+/// The values of `--links`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum Links {
+    Auto,
+    Always,
+    Never,
 }
 
 /// A subcommand.

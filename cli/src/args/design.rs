@@ -18,7 +18,8 @@ pub(crate) enum Design {
 #[command(allow_negative_numbers = true)]
 pub(crate) struct Check {
     /// A design file, a link or scenario file with a design, or - for standard input.
-    pub(crate) file: String,
+    #[arg(value_name = "FILE", required = true)]
+    pub(crate) files: Vec<String>,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,

@@ -78,14 +78,6 @@ pub(crate) struct Bounds {
     pub(crate) strict: bool,
 }
 
-/// The values of `--links`.
-#[derive(Clone, Copy, Debug, clap::ValueEnum)]
-pub(crate) enum Links {
-    Auto,
-    Always,
-    Never,
-}
-
 impl Bounds {
     /// Returns the flags that differ from their defaults.
     pub(crate) fn flags(&self) -> impl Iterator<Item = String> + use<> {
@@ -143,9 +135,6 @@ pub(crate) struct Check {
     /// uncertain, asks whether the workflow is a saga.
     #[arg(long, conflicts_with = "exec")]
     pub(crate) only_sagas: bool,
-    /// When the text has the link to each run. `auto` leaves links out in a terminal.
-    #[arg(long, value_name = "WHEN", value_enum, default_value_t = Links::Auto)]
-    pub(crate) links: Links,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,
