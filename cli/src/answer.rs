@@ -9,14 +9,18 @@ use std::{
 use coordinator_core::report::{Unplayable, legible};
 use serde::Serialize;
 
-/// The exit status of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The exit status of a command. In JSON, it is the `check_status` of a check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(crate) enum Status {
+    #[serde(rename = "pass")]
     Fine = 0,
     /// A property is violated, or an assertion or expectation is not met.
+    #[serde(rename = "fail")]
     Failed = 1,
+    #[serde(rename = "error")]
     BadInput = 2,
     /// A search ended without a result.
+    #[serde(rename = "inconclusive")]
     Inconclusive = 3,
 }
 
@@ -27,6 +31,17 @@ impl Status {
 
     pub(crate) const fn inconclusive_if(inconclusive: bool) -> Self {
         if inconclusive { Self::Inconclusive } else { Self::Fine }
+    }
+
+    /// Returns the status of several checks, which pass only if there is one and all of them do.
+    pub(crate) fn most_serious(statuses: impl Iterator<Item = Self>) -> Self {
+        let rank = |status: &Self| match status {
+            Self::Fine => 0,
+            Self::Inconclusive => 1,
+            Self::Failed => 2,
+            Self::BadInput => 3,
+        };
+        statuses.max_by_key(rank).unwrap_or(Self::BadInput)
     }
 }
 
@@ -105,9 +120,21 @@ pub(crate) fn json(value: &impl Serialize) -> String {
 
 /// Escapes every control character except the line feed, so that a terminal shows it as text. JSON keeps its value.
 pub(crate) fn printable(text: &str) -> String {
+    escape(text, |character| character.is_control() && character != '\n')
+}
+
+/// Escapes the marks, overrides and isolates with which a name could reorder the text around it. JSON keeps its value.
+pub(crate) fn escape_directions(text: &str) -> String {
+    escape(
+        text,
+        |character| matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}'),
+    )
+}
+
+fn escape(text: &str, is_unsafe: impl Fn(char) -> bool) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
-        if character.is_control() && character != '\n' {
+        if is_unsafe(character) {
             let _ = write!(escaped, "\\u{:04x}", u32::from(character));
         } else {
             escaped.push(character);
@@ -116,12 +143,11 @@ pub(crate) fn printable(text: &str) -> String {
     escaped
 }
 
-/// Prints a result and returns its exit status.
-pub(crate) fn give(answer: Result<Answer, Problem>) -> ExitCode {
-    let answer = match answer.and_then(|it| print(&it.text).map(|()| it)) {
-        Ok(answer) => answer,
-        Err(problem) => return refuse(&problem.to_string()),
-    };
+/// Prints a result exactly as it is, and returns its exit status.
+pub(crate) fn give(answer: &Answer) -> ExitCode {
+    if let Err(problem) = print_exactly(&answer.text) {
+        return refuse(&problem.to_string());
+    }
     if let Some(note) = &answer.note {
         tell(&format!("{}\n", complaint(note)));
     }
@@ -143,6 +169,10 @@ fn complaint(sentence: &str) -> String {
 
 /// Prints a part of the output before the command ends.
 pub(crate) fn print(text: &str) -> Result<(), Problem> {
+    print_exactly(&escape_directions(text))
+}
+
+fn print_exactly(text: &str) -> Result<(), Problem> {
     write(io::stdout().lock(), text)
         .map_err(|why| Problem::new(format_args!("cannot write the output: {why}")))
 }
@@ -159,7 +189,7 @@ pub(crate) fn warn(sentence: impl Display) {
 
 /// Writes to standard error. Failures are ignored because they cannot be reported.
 pub(crate) fn tell(text: &str) {
-    let _ = write(io::stderr().lock(), text);
+    let _ = write(io::stderr().lock(), &escape_directions(text));
 }
 
 /// Writes all of `text`. A closed pipe, as with `head`, is not an error.

@@ -275,7 +275,7 @@ impl Report {
                 format!(
                     "\nEvery schedule of {number}. {}:\n{}",
                     runs.protocol,
-                    search.text().trim_end()
+                    search.text(search.check_status(false)).trim_end()
                 )
             }));
         }

@@ -17,13 +17,15 @@ use coordinator_core::{
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, Status, json},
+    answer::{Answer, Problem, Status},
     args::search::{self as args, Engine, Expect},
     base_url::BaseUrl,
     explain,
     input::{self, Input},
     progress::{self, SLICE},
+    verdict,
 };
+pub(crate) use text::Details;
 
 /// A finished search and the time it took.
 #[derive(Serialize)]
@@ -42,6 +44,12 @@ pub(crate) struct Report {
     /// The anomalies that a pass does not rule out.
     #[serde(skip)]
     allowed: Vec<Anomaly>,
+    /// Whether a run that reaches the goal violates a property.
+    #[serde(skip)]
+    is_about_properties: bool,
+    /// Whether `--skip` has left out the first runs that reach the goal.
+    #[serde(skip)]
+    has_skipped: bool,
 }
 
 #[cfg(not(feature = "stateright"))]
@@ -80,10 +88,14 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
         #[cfg(not(feature = "stateright"))]
         Engine::Stateright => return Err(Problem::new(WITHOUT_STATERIGHT)),
     };
-    let text = if args.json { json(&report) } else { report.text() };
+    let is_unreached = report.job.check.search.result == SearchResult::None;
+    let status = match dropped_mistake {
+        Some(_) if is_unreached => Some(Status::BadInput),
+        _ => report.check_status(args.strict),
+    };
+    let text = if args.json { verdict::json(status, &report) } else { report.text(status) };
     let mut answer = report.answer(text, args.settings.expect);
-    let is_pass =
-        report.job.check.search.result == SearchResult::None && answer.status == Status::Fine;
+    let is_pass = is_unreached && answer.status == Status::Fine;
     if let Some(mistake) = dropped_mistake.filter(|_| is_pass) {
         return Err(Problem::new(format_args!(
             "there is no verdict, because `{}` on line {} was not checked: a scenario has only one mistake, so check each in its own file",
@@ -92,8 +104,7 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     }
     if args.strict && is_pass {
         // A run fails a check only if it violates a property, or if none is expected.
-        let is_failure = args.settings.expect.is_some()
-            || query.target().is_ok_and(|target| target.is_about_properties());
+        let is_failure = args.settings.expect.is_some() || report.is_about_properties;
         answer.status = report.strict_status(is_failure);
     }
     let is_too_large = matches!(
@@ -147,7 +158,16 @@ impl Report {
         base.apply(&mut check.search.link);
         base.apply(check.properties.iter_mut().flat_map(|property| &mut property.link));
         base.apply(check.smaller_cases.iter_mut().flat_map(|case| &mut case.link));
-        Self { job, seconds, explanation, summary, early_timeout, allowed }
+        Self {
+            job,
+            seconds,
+            explanation,
+            summary,
+            early_timeout,
+            allowed,
+            is_about_properties: query.target().is_ok_and(|target| target.is_about_properties()),
+            has_skipped: query.skip > 0,
+        }
     }
 
     /// Returns the exit status that applies without `--expect`.
@@ -158,6 +178,18 @@ impl Report {
                 Status::failed_if(self.job.check.search.is_violation())
             }
         }
+    }
+
+    /// Returns the verdict, or `None` if the search has succeeded without showing that the properties hold.
+    pub(crate) fn check_status(&self, is_strict: bool) -> Option<Status> {
+        let is_unreached = self.job.check.search.result == SearchResult::None;
+        let status = if is_strict && is_unreached {
+            self.strict_status(self.is_about_properties)
+        } else {
+            self.status()
+        };
+        let is_proof = is_unreached && self.is_about_properties && !self.has_skipped;
+        (status != Status::Fine || is_proof).then_some(status)
     }
 
     /// Returns the exit status of a pass under `--strict`. `is_failure` is whether a run that reaches the goal fails the check.

@@ -1,6 +1,7 @@
 //! `coordinator compare`: compares runs side by side.
 
 use coordinator_core::{
+    analysis::verdict::Verdict,
     compare::{MOST_RUNS, Under, as_variant},
     protocols::ProtocolId,
     report::{Comparison, NOT_RECORDED, Played},
@@ -62,8 +63,8 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
         operands.into_iter().zip(&args.runs).map(run).collect::<Result<Vec<_>, Problem>>()?;
     let mut report = Comparison::new(&runs, args.convention);
     base.apply(report.runs.iter_mut().map(|run| &mut run.link));
-    let verdict = report.measures.iter().find(|measure| measure.id == "verdict");
-    let violated = verdict.is_some_and(|it| it.values.iter().any(|value| value.text != "nothing"));
+    let violated =
+        runs.iter().any(|(_, trace)| Verdict::at(trace, trace.len()).violated().is_some());
     let text = if args.json { json(&report) } else { words(&report) };
     Ok(Answer { text, note: None, status: Status::failed_if(violated) })
 }

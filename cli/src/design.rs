@@ -1,5 +1,7 @@
 //! `coordinator design`: commands for service designs.
 
+mod several;
+
 use std::{iter, path::Path};
 
 use coordinator_core::{
@@ -15,10 +17,10 @@ use coordinator_core::{
 use coordinator_design::{Note, PATTERNS, pattern_source};
 
 use crate::{
-    answer::{Answer, Problem, Status, json, printable},
+    answer::{Answer, Problem, Status, printable},
     args::design as args,
     base_url::BaseUrl,
-    input, lab, output, progress,
+    input, lab, output, progress, verdict,
 };
 
 /// Runs a `design` subcommand.
@@ -62,7 +64,19 @@ fn read(file: &str) -> Result<(&str, String), Problem> {
 }
 
 fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
-    let (name, source) = read(&args.file)?;
+    let [file] = &args.files[..] else { return Ok(several::check(args, base)) };
+    let (status, report) = check_file(file, args, base)?;
+    let text =
+        if args.json { verdict::json(status, &report) } else { printable(&text(&report, status)) };
+    Ok(Answer { text, note: None, status })
+}
+
+fn check_file(
+    file: &str,
+    args: &args::Check,
+    base: &BaseUrl,
+) -> Result<(Status, DesignReport), Problem> {
+    let (name, source) = read(file)?;
     let mut report =
         search(&source, args.limits()).map_err(|errors| lab::mistakes(name, &errors))?;
     let of_rules = report.rules.iter_mut().flat_map(|rule| &mut rule.counterexample);
@@ -78,8 +92,7 @@ fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
         DesignResult::Broken => Status::Failed,
         _ => Status::Inconclusive,
     };
-    let text = if args.json { json(&report) } else { printable(&text(&report)) };
-    Ok(Answer { text, note: None, status })
+    Ok((status, report))
 }
 
 /// Checks a design, and shows the progress.
@@ -95,15 +108,11 @@ fn search(source: &str, limits: SearchLimits) -> Result<DesignReport, Vec<Diagno
     })
 }
 
-fn text(report: &DesignReport) -> String {
-    let verdict = match report.result {
-        // The sentence then begins with the verdict.
-        DesignResult::Holds if !report.caveats.is_empty() => "",
-        DesignResult::Holds => "Pass. ",
-        DesignResult::Broken => "Fail. ",
-        _ => "Inconclusive. ",
-    };
-    let mut lines = vec![format!("{verdict}{}", report.sentence)];
+fn text(report: &DesignReport, status: Status) -> String {
+    let mut lines = vec![verdict::headline(status, !report.caveats.is_empty(), &report.sentence)];
+    if report.result == DesignResult::Holds && status != Status::Fine {
+        lines.push(verdict::STRICT.into());
+    }
     for rule in &report.rules {
         let result = match rule.result {
             DesignResult::Holds => "holds",

@@ -24,9 +24,9 @@ use crate::{
     answer::{Answer, Problem, Status, json, warn},
     args::lab as args,
     base_url::BaseUrl,
-    check,
+    check::{self, Details},
     input::{self, Origin, Pasted},
-    output, run,
+    output, run, verdict,
 };
 use story::Story;
 
@@ -135,7 +135,12 @@ fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
         .then(|| program.checked().unreached(job.reached()).iter().map(unreached).collect());
     let (coverage, early_timeout) = (args.coverage, Story::of_early_timeout(&job));
     let checked = Checked { warnings, search, story, unreached, coverage, early_timeout };
-    let text = if args.json { json(&checked) } else { checked.text(&args.program.file) };
+    let status = checked.search.check_status(false);
+    let text = if args.json {
+        verdict::json(status, &checked)
+    } else {
+        checked.search.text_with(status, checked.details(&args.program.file))
+    };
     Ok(checked.search.answer(text, args.settings.expect))
 }
 
@@ -175,18 +180,21 @@ fn told(report: &WritesReport) -> String {
 }
 
 impl Checked {
-    fn text(&self, file: &str) -> String {
-        let mut text = String::new();
+    fn details(&self, file: &str) -> Details {
+        let mut warnings = String::new();
         for Warning { line, column, message } in &self.warnings {
-            let _ = writeln!(text, "{file}:{line}:{column}: warning: {message}");
+            let _ = writeln!(warnings, "{file}:{line}:{column}: warning: {message}");
         }
-        if !self.warnings.is_empty() {
-            text.push('\n');
+        Details {
+            steps: self.story.text(),
+            remarks: vec![self.early_timeout.clone(), warnings, self.coverage(file)],
+            // Each link is as long as the program, so only the JSON has all of them.
+            links: self.search.main_link().map(|link| format!("Run: {link}")).unwrap_or_default(),
         }
-        // A link is as long as the program, and the user already has the file. Only the JSON output includes links.
-        text.push_str(&self.search.text_without_links());
-        text.push_str(&self.story.text());
-        text.push_str(&self.early_timeout);
+    }
+
+    fn coverage(&self, file: &str) -> String {
+        let mut text = String::new();
         match &self.unreached {
             None if self.coverage => {
                 text.push_str(

@@ -22,6 +22,7 @@ mod input;
 mod lab;
 mod list;
 mod output;
+mod presentation;
 mod program;
 mod progress;
 mod run;
@@ -32,6 +33,7 @@ mod spec;
 #[cfg(feature = "stateright")]
 mod stateright;
 mod table;
+mod verdict;
 #[cfg(feature = "stateright")]
 mod worlds;
 
@@ -42,23 +44,29 @@ use clap::{CommandFactory, FromArgMatches, error::ErrorKind};
 use answer::{Answer, Problem};
 use args::{Args, Command};
 use base_url::BaseUrl;
+use presentation::Presentation;
 
 fn main() -> ExitCode {
-    let words = match dispatch::command_line(env::args_os().collect()) {
+    let words = match dispatch::command_line(presentation::join_links(env::args_os())) {
         Ok(words) => words,
-        Err(problem) => return answer::give(Err(problem)),
+        Err(problem) => return Presentation::of_invalid_usage().refuse(&problem),
     };
-    match help::command()
-        .try_get_matches_from(words)
-        .and_then(|matches| Args::from_arg_matches(&matches))
-    {
-        Ok(args) => answer::give(execute(&args)),
-        Err(usage) => help_or_error(&usage),
-    }
+    let matches = help::command().try_get_matches_from(words);
+    let parsed = matches.and_then(|matches| Ok((Args::from_arg_matches(&matches)?, matches)));
+    let (args, matches) = match parsed {
+        Ok(parsed) => parsed,
+        Err(usage) => return help_or_error(&usage),
+    };
+
+    let presentation = Presentation::new(&matches, args.links);
+    let given = BaseUrl::new(args.base_url.as_deref()).and_then(|base| {
+        let base = base.with_links(presentation.links);
+        Ok(presentation.give(execute(&args, &base)?, &base))
+    });
+    given.unwrap_or_else(|problem| presentation.refuse(&problem))
 }
 
-fn execute(args: &Args) -> Result<Answer, Problem> {
-    let base = &BaseUrl::new(args.base_url.as_deref())?;
+fn execute(args: &Args, base: &BaseUrl) -> Result<Answer, Problem> {
     match &args.command {
         Command::List(args) => Ok(list::list(args)),
         Command::Run(args) => run::run(args, base),
@@ -99,5 +107,5 @@ fn help_or_error(usage: &clap::Error) -> ExitCode {
     let wrong = text.strip_prefix("error: ").unwrap_or(&text);
     let wrong = wrong.lines().take_while(|line| !line.is_empty()).map(str::trim);
     let sentence = wrong.collect::<Vec<_>>().join(" ");
-    answer::refuse(&Problem::new(format_args!("{sentence}; see `--help`")).to_string())
+    Presentation::of_invalid_usage().refuse(&Problem::new(format_args!("{sentence}; see `--help`")))
 }

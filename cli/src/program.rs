@@ -17,13 +17,13 @@ use coordinator_program::{Error, Session, Source};
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, Status, json, tell},
+    answer::{Answer, Problem, Status, tell},
     args::program::{self as args, Launch},
     base_url::BaseUrl,
-    check,
+    check::{self, Details},
     input::{self, Origin},
     lab::story::Story,
-    output, run,
+    output, run, verdict,
 };
 use pipe::{Instance, Pipe};
 
@@ -41,7 +41,7 @@ pub(crate) fn program(command: &args::Program, base: &BaseUrl) -> Result<Answer,
         }
         args::Program::New(args) => new::new(args),
         args::Program::Explain(args @ args::Explain { launch, .. }) => {
-            Connection::with(launch, &launch.command, |it| explain::explain(it, args))
+            Connection::with(launch, &launch.command, |it| explain::explain(it, args, base))
         }
         args::Program::CrashMap(args) => {
             let launch = &args.run.launch;
@@ -140,36 +140,37 @@ fn check(
     let witness = job.witness();
     let story = witness.map(Story::of).unwrap_or_default();
     let checked = Checked { search, story, calls: session.calls() };
-    let text = if args.json { json(&checked) } else { checked.text(&job) };
+
+    // The result is still printed if the run cannot be saved.
+    let unsaved = (args.output.as_ref().zip(witness))
+        .and_then(|(path, run)| output::create(path, &run.scenario.to_json()).err())
+        .inspect(|problem| tell(&problem.to_string()))
+        .map(|_| Status::BadInput);
+    let status = unsaved.or_else(|| checked.search.check_status(false));
+    let text = if args.json {
+        verdict::json(status, &checked)
+    } else {
+        checked.search.text_with(status, checked.details(&job))
+    };
+
     let mut answer = checked.search.answer(text, args.settings.expect);
     if checked.search.job.check.search.result == SearchResult::Limit {
         answer.note = session.growth_hint();
     }
-    if let (Some(path), Some(witness)) = (&args.output, witness) {
-        // The verdict is still printed if the run cannot be saved.
-        if let Err(problem) = output::create(path, &witness.scenario.to_json()) {
-            tell(&problem.to_string());
-            answer.status = Status::BadInput;
-        }
-    }
+    answer.status = unsaved.unwrap_or(answer.status);
     Ok(answer)
 }
 
 impl Checked {
-    fn text(&self, job: &Job) -> String {
+    fn details(&self, job: &Job) -> Details {
         // Links are long, so print only the one for the run shown. The JSON output includes all of them.
-        let mut text = self.search.text_without_links();
-        text += &self.story.text();
-        text += &Story::of_early_timeout(job);
-        let report = &self.search.job;
-        if let Some(run) = job.witness() {
-            text += &invitation(&run.scenario, report.check.search.link.as_deref());
-        } else if let Some(run) = job.early_timeout_run()
-            && let Some(link) = report.notes.iter().find_map(|note| note.link.as_deref())
-        {
-            text += &invitation(&run.scenario, Some(link));
+        let link = self.search.main_link();
+        let run = job.witness().or_else(|| job.early_timeout_run().filter(|_| link.is_some()));
+        Details {
+            steps: self.story.text(),
+            remarks: vec![Story::of_early_timeout(job)],
+            links: run.map(|run| invitation(&run.scenario, link)).unwrap_or_default(),
         }
-        text
     }
 }
 
@@ -181,7 +182,7 @@ fn invitation(scenario: &Scenario, link: Option<&str>) -> String {
     let has_source = scenario.program.as_ref().is_some_and(|it| it.source().is_some());
     let content =
         if has_source { "your source (--no-source omits it)" } else { "the values of variables" };
-    format!("\nThis link opens the run in a browser. It contains {content}.\n{link}\n")
+    format!("\nThe link to this run contains {content}.\nRun: {link}\n")
 }
 
 fn play(connection: &Connection<'_>, args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {

@@ -1,43 +1,135 @@
-//! The result of a search as text: the headline, the run found, the notes, the verdict table, the bounds and the smaller cases.
+//! The result of a search as text: the verdict, the cause, the fix, the run found, the notes, the verdict table, the
+//! bounds, the smaller cases and the links.
 
 use std::iter::once;
 
-use coordinator_core::report::{
-    BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult, SearchReport,
+use coordinator_core::{
+    report::{
+        BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult,
+        SearchReport, SearchResult,
+    },
+    story::Fix,
 };
 
 use super::Report;
-use crate::answer::interventions;
+use crate::{
+    answer::{Status, interventions},
+    verdict,
+};
+
+/// The paragraphs that a command adds to the text of a search. Each may be empty.
+#[derive(Default)]
+pub(crate) struct Details {
+    /// The steps of the run that was found.
+    pub(crate) steps: String,
+    /// The paragraphs that follow the notes, such as warnings about the source.
+    pub(crate) remarks: Vec<String>,
+    pub(crate) links: String,
+}
 
 impl Report {
-    /// Formats the report. Each link is on a line of its own that starts with `Run: `.
-    pub(crate) fn text(&self) -> String {
-        let sections = [
-            self.headline(),
-            self.notes(),
-            self.table(),
-            self.bounds(),
-            self.smaller_cases(),
-            self.statistics(),
+    /// Formats the report with all of its links. Each is on a line of its own that starts with `Run: `, and only that
+    /// of the run found is not indented.
+    pub(crate) fn text(&self, status: Option<Status>) -> String {
+        self.text_with(status, Details { links: self.links().join("\n"), ..Details::default() })
+    }
+
+    /// Formats the report with the paragraphs and the links of another command.
+    pub(crate) fn text_with(&self, status: Option<Status>, details: Details) -> String {
+        let lines = |sections: &[Vec<String>]| -> Vec<String> {
+            sections.iter().map(|lines| lines.join("\n")).collect()
+        };
+        let paragraphs = [
+            lines(&[self.headline(status), self.cause(), self.fix(), self.run()]),
+            vec![details.steps, self.notes().join("\n")],
+            details.remarks,
+            lines(&[self.table(), self.bounds(), self.smaller_cases(), self.statistics()]),
+            vec![details.links],
         ];
-        let sections = sections.iter().filter(|lines| !lines.is_empty());
-        sections.map(|lines| lines.join("\n") + "\n").collect::<Vec<_>>().join("\n")
+        let paragraphs = paragraphs.iter().flatten().map(|text| text.trim_matches('\n'));
+        paragraphs.filter(|text| !text.is_empty()).collect::<Vec<_>>().join("\n\n") + "\n"
     }
 
-    /// Like [`Self::text`], but omits the links.
-    pub(crate) fn text_without_links(&self) -> String {
-        let text = self.text();
-        text.split_inclusive('\n').filter(|line| !line.trim_start().starts_with("Run: ")).collect()
+    /// Returns the link to the run that was found or, after a pass, to the one with an early timeout.
+    pub(crate) fn main_link(&self) -> Option<&str> {
+        let early = self.job.notes.iter().find(|note| note.kind == NoteKind::EarlyTimeout);
+        self.job.check.search.link.as_deref().or_else(|| early?.link.as_deref())
     }
 
-    fn headline(&self) -> Vec<String> {
+    fn headline(&self, status: Option<Status>) -> Vec<String> {
         let search = &self.job.check.search;
-        let mut lines = vec![search.sentence.clone()];
+        let has_caveats = !self.job.caveats.is_empty()
+            || self.job.has_open_caveats()
+            || self.early_timeout.is_some();
+        let with_verdict = |status| verdict::headline(status, has_caveats, &search.sentence);
+        let mut lines = vec![status.map_or_else(|| search.sentence.clone(), with_verdict)];
+
+        let is_rejected = search.result == SearchResult::None
+            && matches!(status, Some(Status::Failed | Status::Inconclusive));
+        lines.extend(is_rejected.then(|| verdict::STRICT.into()));
         lines.extend(self.script());
-        lines.extend(self.summary.iter().map(|summary| format!("\n{summary}")));
-        lines.extend(search.why.clone());
-        lines.extend(interventions(&search.faults, &search.ordering));
-        lines.extend(search.link.iter().map(|link| format!("Run: {link}")));
+        lines
+    }
+
+    fn cause(&self) -> Vec<String> {
+        self.summary.iter().cloned().collect()
+    }
+
+    /// Returns the change that repairs the run found, unless its outcome is beside the point or has a table of repairs.
+    fn shown_fix(&self) -> Option<&Fix> {
+        let advice = &self.explanation.as_ref()?.advice;
+        advice.fix.as_ref().filter(|_| self.summary.is_some() && advice.alternatives.is_none())
+    }
+
+    fn fix(&self) -> Vec<String> {
+        if let Some(Fix { wrong, right, sentence, .. }) = self.shown_fix() {
+            return vec![format!("The fix:\n  - {wrong}\n  + {right}\n  {sentence}")];
+        }
+        let explanation = self.explanation.as_ref().filter(|_| self.summary.is_some());
+        let Some(alternatives) = explanation.and_then(|found| found.advice.alternatives.as_ref())
+        else {
+            return Vec::new();
+        };
+
+        let width = alternatives.rows.iter().map(|row| row.name.len()).max().unwrap_or(0);
+        let mut lines = Vec::new();
+        for (heading, rows) in alternatives.groups() {
+            lines.push(format!("{heading}:"));
+            lines.extend(rows.iter().map(|row| format!("  {:width$}  {}", row.name, row.summary)));
+        }
+        lines
+    }
+
+    fn run(&self) -> Vec<String> {
+        let SearchReport { why, faults, ordering, .. } = &self.job.check.search;
+        why.iter().cloned().chain(interventions(faults, ordering)).collect()
+    }
+
+    fn links(&self) -> Vec<String> {
+        let check = &self.job.check;
+        let mut lines: Vec<_> =
+            check.search.link.iter().map(|link| format!("Run: {link}")).collect();
+        let mut add = |name: &str, link: Option<&String>| {
+            lines.extend(link.map(|link| format!("{name}:\n  Run: {link}")));
+        };
+
+        add("With the fix", self.shown_fix().map(|fix| &fix.link));
+        for (number, caveat) in (1..).zip(&self.job.caveats) {
+            add(&format!("Caveat {number}"), caveat.link.as_ref());
+        }
+        for note in &self.job.notes {
+            match note.kind {
+                NoteKind::EarlyTimeout => add("The early timeout", note.link.as_ref()),
+                NoteKind::AllowedAnomaly => add("The allowed anomaly", note.link.as_ref()),
+                _ => {}
+            }
+        }
+        for property in check.properties.iter().filter(|property| self.has_own_run(property)) {
+            add(&format!("The violation of {}", property.id), property.link.as_ref());
+        }
+        for case in &check.smaller_cases {
+            add(&format!("The smaller case ({})", case.size), case.link.as_ref());
+        }
         lines
     }
 
@@ -48,7 +140,6 @@ impl Report {
             // The first caveat is the headline.
             lines.extend((place > 0).then(|| caveat.sentence.clone()));
             lines.extend(caveat.why.iter().map(|why| format!("  {why}")));
-            lines.extend(caveat.link.iter().map(|link| format!("  Run: {link}")));
         }
         for note in self.job.notes.iter().filter(|note| is_about_script(note)) {
             if note.kind == NoteKind::OneShard {
@@ -75,13 +166,11 @@ impl Report {
         if let Some(summary) = &self.early_timeout {
             let indented = |line: &str| format!("  {line}").trim_end().to_owned();
             lines.extend(summary.lines().filter(|line| !line.is_empty()).map(indented));
-            lines.extend(notes.iter().flat_map(|it| &it.link).map(|it| format!("  Run: {it}")));
             lines.push("  To check every early timeout, add `--timing async`.".into());
         }
         for note in anomalies {
             lines.push(format!("Note: {}", note.sentence));
             lines.extend(note.why.iter().map(|why| format!("  {why}")));
-            lines.extend(note.link.iter().map(|link| format!("  Run: {link}")));
         }
         if !self.allowed.is_empty() {
             let goals = self.allowed.iter().map(|it| format!("`--goal 'violated({})'`", it.id()));
@@ -98,16 +187,20 @@ impl Report {
     }
 
     fn row(&self, property: &PropertyReport) -> Vec<String> {
-        let PropertyReport { id, name, result, why, faults, link } = property;
+        let PropertyReport { id, name, result, why, faults, .. } = property;
         let result = if *result == PropertyResult::Violated { "VIOLATED" } else { result.name() };
         let why = why.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
         let mut lines = vec![format!("  {result:11}  {name} ({id}){why}")];
-        // Skip the run if the headline already shows it.
-        if (link, faults) != (&self.job.check.search.link, &self.job.check.search.faults) {
-            let run = faults.iter().cloned().chain(link.iter().map(|it| format!("Run: {it}")));
-            lines.extend(run.map(|line| format!("{:17}{line}", "")));
+        if self.has_own_run(property) {
+            lines.extend(faults.iter().map(|fault| format!("{:17}{fault}", "")));
         }
         lines
+    }
+
+    /// Returns whether the run of a property differs from the one below the headline.
+    fn has_own_run(&self, property: &PropertyReport) -> bool {
+        let search = &self.job.check.search;
+        property.link != search.link || property.faults != search.faults
     }
 
     fn bounds(&self) -> Vec<String> {
@@ -117,9 +210,8 @@ impl Report {
 
     fn smaller_cases(&self) -> Vec<String> {
         let rows = self.job.check.smaller_cases.iter().flat_map(|case| {
-            let run =
-                case.why.iter().cloned().chain(case.link.iter().map(|it| format!("Run: {it}")));
-            once(format!("  {}", smaller_case(case))).chain(run.map(|line| format!("    {line}")))
+            let why = case.why.iter().map(|why| format!("    {why}"));
+            once(format!("  {}", smaller_case(case))).chain(why)
         });
         titled("These results apply only to smaller cases, not to the bounds above:", rows)
     }

@@ -12,14 +12,17 @@ use super::Connection;
 use crate::{
     answer::{Answer, Problem},
     args::program as args,
+    base_url::BaseUrl,
     explain, input,
 };
 
 pub(super) fn explain(
     connection: &Connection<'_>,
     args: &args::Explain,
+    base: &BaseUrl,
 ) -> Result<Answer, Problem> {
-    let explanation = AdvisedExplanation::of(&play(connection, args)?);
+    let mut explanation = AdvisedExplanation::of(&play(connection, args)?);
+    base.apply(explanation.links_mut());
     connection.confirm()?;
     Ok(explain::explained(&explanation, args.json))
 }

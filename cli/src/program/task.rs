@@ -2,18 +2,16 @@
 
 mod text;
 
-use std::io::{IsTerminal, stdout};
-
 use coordinator_core::{scenario::Link, simulate::simulate, story::Explanation};
 use coordinator_program::{CheckOutcome, CheckResult, Error, Job, Task, TaskOutcome, TaskReport};
 use serde::Serialize;
 
 use super::Connection;
 use crate::{
-    answer::{Answer, Problem, Status, json, printable},
+    answer::{Answer, Problem, Status, printable},
     args::program as args,
     base_url::BaseUrl,
-    input,
+    input, verdict,
 };
 use text::Text;
 
@@ -69,9 +67,12 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
             graded: &graded,
             source: connection.session.program().source().map(|source| &*source.text),
             is_thorough: args.thorough,
-            has_link: args.link || !stdout().is_terminal(),
         };
-        let text = if args.json { json(&graded) } else { printable(&text.render()) };
+        let text = if args.json {
+            verdict::json(status, &graded)
+        } else {
+            printable(&text.render(status))
+        };
         Ok(Answer { text, note: None, status })
     })
 }

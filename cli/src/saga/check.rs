@@ -57,11 +57,11 @@ fn one(file: &str, args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem
     let note = (!notes.is_empty()).then(|| notes.join("; "));
     let status = status(&checked.review);
     let text = if args.json {
-        json::one(&checked.review)
+        json::one(&checked.review, status)
     } else if args.sarif {
         sarif(&[(file, Ok(checked))])
     } else {
-        text(&checked, args)
+        text(&checked, args).with_verdict(&checked.review, status)
     };
     Ok(Answer { text, note, status })
 }
@@ -142,8 +142,8 @@ fn add_links(review: &mut Review, document: &Document, base: &BaseUrl) {
     }
 }
 
-fn text(Checked { source, review, .. }: &Checked<'_>, args: &args::Check) -> String {
-    Text::new(source, &args.selection, &args.bounds).with_links(args.links).review(review)
+fn text<'a>(checked: &'a Checked<'_>, args: &args::Check) -> Text<'a> {
+    Text::new(&checked.source, &args.selection, &args.bounds)
 }
 
 fn sarif(outcomes: &[Outcome<'_>]) -> String {
@@ -162,7 +162,7 @@ fn sarif(outcomes: &[Outcome<'_>]) -> String {
 
 /// Returns the most serious status of any state machine. A file passes only if all of them do.
 pub(super) fn status(review: &Review) -> Status {
-    most_serious(review.machines.iter().map(|it| match it.report.verdict {
+    Status::most_serious(review.machines.iter().map(|it| match it.report.verdict {
         Verdict::Passed => Status::Fine,
         Verdict::Defects => Status::Failed,
         Verdict::Inconclusive | Verdict::NotASaga => Status::Inconclusive,
@@ -172,14 +172,4 @@ pub(super) fn status(review: &Review) -> Status {
 
 pub(super) fn status_of((_, outcome): &Outcome<'_>) -> Status {
     outcome.as_ref().map_or(Status::BadInput, |it| status(&it.review))
-}
-
-fn most_serious(statuses: impl Iterator<Item = Status>) -> Status {
-    let rank = |status: &Status| match status {
-        Status::Fine => 0,
-        Status::Inconclusive => 1,
-        Status::Failed => 2,
-        Status::BadInput => 3,
-    };
-    statuses.max_by_key(rank).unwrap_or(Status::BadInput)
 }

@@ -5,8 +5,6 @@ mod code;
 mod failures;
 pub(super) mod summary;
 
-use std::io::{self, IsTerminal};
-
 use coordinator_core::report::grouped;
 use coordinator_saga::{
     AssumptionRow, FindingReport, Fix, MachineReport, MachineReview, Review, Verdict,
@@ -14,8 +12,12 @@ use coordinator_saga::{
 use serde_json::Value;
 
 use super::source::Source;
-use crate::args::saga::{Bounds, Links, Selection};
-use crate::shell::{file_argument, word};
+use crate::{
+    answer::Status,
+    args::saga::{Bounds, Selection},
+    shell::{file_argument, word},
+    verdict,
+};
 
 /// The width beyond which a cell no longer widens its column.
 const MAX_COLUMN: usize = 40;
@@ -25,12 +27,12 @@ const MAX_LINE: usize = 240;
 /// Lines that belong together.
 type Paragraph = Vec<String>;
 
-/// Escapes the characters with which a name could control the terminal, start a line or reorder text.
+/// Escapes the characters with which a name could control the terminal or start a line.
 pub(super) fn plain(text: &str) -> String {
     let mut plain = String::new();
     for letter in text.chars() {
-        let is_layout = matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if (letter.is_control() && letter != '\t') || is_layout {
+        let is_separator = matches!(letter, '\u{2028}' | '\u{2029}');
+        if (letter.is_control() && letter != '\t') || is_separator {
             plain.extend(letter.escape_unicode());
         } else {
             plain.push(letter);
@@ -64,7 +66,6 @@ pub(super) struct Text<'a> {
     arguments: String,
     /// The text of the file, if the saga is written as code.
     code: Option<&'a str>,
-    shows_links: bool,
 }
 
 impl<'a> Text<'a> {
@@ -82,22 +83,19 @@ impl<'a> Text<'a> {
             assumptions: source.saved_in.as_deref(),
             arguments: arguments.join(" "),
             code: None,
-            shows_links: true,
         }
     }
 
-    pub(super) fn with_links(self, links: Links) -> Self {
-        let shows_links = match links {
-            Links::Auto => !io::stdout().is_terminal(),
-            Links::Always => true,
-            Links::Never => false,
+    /// Formats a review below its verdict.
+    pub(super) fn with_verdict(&self, review: &Review, status: Status) -> String {
+        let text = self.review(review);
+        let text = match review.machines.len() {
+            _ if text.is_empty() => return text,
+            1 => text,
+            // The first state machine may have another verdict than the file.
+            machines => format!("The file has {machines} state machines.\n\n{text}"),
         };
-        Self { shows_links, ..self }
-    }
-
-    /// Returns a link, or the way to get it.
-    const fn link<'b>(&self, link: &'b str) -> &'b str {
-        if self.shows_links { link } else { "use `--links always` to print its link" }
+        verdict::headline(status, has_caveats(review), &text)
     }
 
     /// Formats a review. The errors of invalid state machines belong on standard error, and are left out.
@@ -142,6 +140,7 @@ impl<'a> Text<'a> {
             .extend((of_defects.is_empty() && !of_requirements.is_empty()).then(how_to_apply));
         paragraphs.push(self.assumptions(&report.assumptions));
         paragraphs.push(bounds(report));
+        paragraphs.push(links("Defect", (1..).zip(&report.defects)));
         paragraphs
     }
 
@@ -190,7 +189,8 @@ impl<'a> Text<'a> {
             add("Fix:", &format!("{fix}."));
         }
         match link {
-            Some(link) => add("Run:", self.link(link)),
+            // The link follows the bounds.
+            Some(_) => {}
             None if self.code.is_some() => add("Run:", "too long for a link"),
             None => {
                 add("Run:", &format!("coordinator saga run {} --finding {number}", self.arguments));
@@ -274,6 +274,23 @@ impl<'a> Text<'a> {
         let rows: Vec<_> = [header].into_iter().chain(rows.iter().map(cells)).collect();
         section(&heading, table(&rows))
     }
+}
+
+/// Returns whether a pass would rest on accepted defects, on cautions, or on the assumed roles of pasted code.
+pub(super) fn has_caveats(review: &Review) -> bool {
+    review.machines.iter().any(|machine| {
+        !machine.accepted.is_empty()
+            || !machine.cautions.is_empty()
+            || machine.table.as_ref().is_some_and(|table| table.is_pasted)
+    })
+}
+
+/// Lists the links of some numbered findings.
+fn links<'a>(noun: &str, findings: impl Iterator<Item = (usize, &'a FindingReport)>) -> Paragraph {
+    let lines = findings.filter_map(|(number, finding)| {
+        Some([format!("{noun} {number}:"), format!("  Run:  {}", finding.link.as_ref()?)])
+    });
+    lines.flatten().collect()
 }
 
 fn fix(review: &MachineReview, fix: &Fix) -> Paragraph {

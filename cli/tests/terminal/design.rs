@@ -164,10 +164,12 @@ fn check_with(flags: &[&str], source: &str) -> Heard {
 #[test]
 fn a_caveat_is_in_the_headline_and_fails_only_a_strict_check() {
     let out = check_with(&["--base-url=https://example.org"], OVERSELL).exits(0).out;
-    let headline = "Passes as written, but “Never oversold” breaks if two runs of “buy” overlap.\n";
+    let headline = "Pass, with caveats. Passes as written, but “Never oversold” breaks if two runs of “buy” overlap.\n";
     assert!(out.starts_with(headline) && out.contains("`assume one worker`"), "{out}");
     assert!(out.contains("Link to the run of caveat 1: https://example.org/#/"), "{out}");
-    check_with(&["--strict"], OVERSELL).exits(1);
+    let strict = check_with(&["--strict"], OVERSELL).exits(1).out;
+    assert!(strict.starts_with("Fail. ") && strict.contains("With --strict"), "{strict}");
+    assert_eq!(check_with(&["--strict", "--json"], OVERSELL).json()["check_status"], "fail");
     check_with(&["--strict"], &OVERSELL.replace("saved", "assume one worker saved")).exits(0);
 
     let caveat = &report(OVERSELL)["caveats"][0];
@@ -211,7 +213,12 @@ fn a_weakened_design_that_cannot_be_searched_is_an_undecided_caveat() {
         always "R": not A.bad"#;
     for (source, reason) in [(padded.as_str(), "16 KiB"), (empty_set, "can be empty")] {
         let out = check(source).exits(0).out;
-        assert!(out.starts_with("Passes as written, but the check could not decide"), "{out}");
+        assert!(
+            out.starts_with(
+                "Pass, with caveats. Passes as written, but the check could not decide"
+            ),
+            "{out}"
+        );
         assert!(out.contains(reason), "{out}");
         check_with(&["--strict"], source).exits(3);
     }
@@ -224,7 +231,10 @@ fn a_limit_names_the_flag_that_raises_it() {
 
     let enough = format!("--states={}", report(source)["states"]);
     let out = check_with(&[&enough, "--strict"], source).exits(3).out;
-    assert!(out.starts_with("Passes as written") && out.contains("raise --states"), "{out}");
+    assert!(
+        out.starts_with("Inconclusive. Passes as written") && out.contains("raise --states"),
+        "{out}"
+    );
 
     for flag in ["--states=0", "--states=-1", "--memory=0", "--memory=1GB"] {
         check_with(&[flag], source).is_refused_with(&["whole number"]);

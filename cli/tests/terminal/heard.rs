@@ -85,12 +85,21 @@ impl Heard {
         assert_eq!(run.exits(1).property(id)["ruling"], "violated");
     }
 
+    /// Checks that it was bad input, which prints nothing on standard output but the JSON error of a check.
+    #[track_caller]
+    fn has_no_result(&self) {
+        assert_eq!(self.status, 2);
+        if !self.out.is_empty() {
+            let report = self.json();
+            assert!(report["check_status"] == "error" && report["error"].is_string(), "{report}");
+        }
+    }
+
     /// Checks that it was bad input, and that this sentence says so, alone.
     #[track_caller]
     pub(crate) fn is_refused(&self, sentence: &str) {
         assert_eq!(self.err, format!("coordinator: {sentence}\n"));
-        assert_eq!(self.status, 2);
-        assert_eq!(self.out, "");
+        self.has_no_result();
     }
 
     /// Checks that it was bad input, and that one sentence with these words in it says so.
@@ -101,7 +110,6 @@ impl Heard {
         }
         assert!(self.err.starts_with("coordinator: "), "{}", self.err);
         assert_eq!(self.err.lines().count(), 1, "{}", self.err);
-        assert_eq!(self.status, 2);
-        assert_eq!(self.out, "");
+        self.has_no_result();
     }
 }

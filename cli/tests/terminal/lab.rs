@@ -40,7 +40,7 @@ fn a_right_protocol_passes_and_a_mistake_is_found_with_its_lines() {
     let heard = lab(&budget, &template("2pc"));
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
     assert!(
-        heard.out.starts_with("No property can be violated within these bounds.\n"),
+        heard.out.starts_with("Pass. No property can be violated within these bounds.\n"),
         "{}",
         heard.out
     );
@@ -183,7 +183,7 @@ fn what_no_schedule_runs_is_listed() {
     assert!(!unreached(&[]).contains(&"on prepare no in PREPARING".into()));
     let found = lab(&["check", "-", "--coverage", "--crashes", "1", "--recoveries", "1"], &hasty());
     assert!(
-        found.out.ends_with("available only when every schedule has been searched.\n"),
+        found.out.contains("available only when every schedule has been searched.\n"),
         "{}",
         found.out
     );

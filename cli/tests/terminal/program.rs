@@ -104,7 +104,10 @@ fn new_prints_a_command_that_passes_and_overwrites_nothing() {
     let mut words: Vec<&str> = words[1..].iter().map(String::as_str).collect();
     words.splice(2..2, ["--participants", "2", "--reply-timeout", "120"]);
     assert!(
-        say(&words).exits(0).out.starts_with("No property can be violated within these bounds.")
+        say(&words)
+            .exits(0)
+            .out
+            .starts_with("Pass. No property can be violated within these bounds.")
     );
 
     fs::write(folder.join("main.py"), "my work").unwrap();

@@ -90,7 +90,7 @@ fn the_hint_after_an_unbounded_check_is_a_valid_command() {
 fn an_inconclusive_check_lists_its_smaller_cases() {
     let heard = command("check 3pc-commit --participants 5 --crashes 1 --goal blocked --memory 32")
         .exits(3);
-    assert!(heard.out.starts_with("Inconclusive: "), "{}", heard.out);
+    assert!(heard.out.starts_with("Inconclusive. "), "{}", heard.out);
     let passes: Vec<&str> = heard.out.lines().filter(|it| it.contains("No process")).collect();
     assert!(passes.iter().all(|it| it.starts_with("  Smaller case (")), "{}", heard.out);
     assert!(passes.first().is_some_and(|it| it.contains("(2 participants)")), "{}", heard.out);

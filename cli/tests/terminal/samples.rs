@@ -130,7 +130,7 @@ fn the_story_ends_at_the_step_that_violates_the_named_property() {
 fn the_story_of_an_endless_run_shows_each_retry_once() {
     let text = sample("lab check", "never-decides.lab").exits(1).out;
     assert_eq!(text.matches("p1 sends INQUIRY to C again.").count(), 1, "{text}");
-    assert!(text.ends_with("The run continues like this and never finishes.\n"), "{text}");
+    assert!(text.contains("The run continues like this and never finishes.\n"), "{text}");
 }
 
 /// Checks each protocol of a folder with the flags on its first line, against the result on its second.

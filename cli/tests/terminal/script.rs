@@ -57,7 +57,8 @@ fn a_pass_that_rests_on_a_false_condition_has_a_caveat() {
     let run = say(&["explain", text(&report["caveats"][0]["link"]), "--json"]).json();
     assert_eq!(run["anomaly"], "Write skew");
     assert!(kinds(&run).is_empty(), "{run}");
-    assert!(check("kv-snapshot", ORPHAN, SER, &["--strict"]).exits(1).out.starts_with(headline));
+    let strict = check("kv-snapshot", ORPHAN, SER, &["--strict"]).exits(1).out;
+    assert!(strict.starts_with(&format!("Fail. {headline}\nWith --strict")), "{strict}");
 }
 
 #[test]

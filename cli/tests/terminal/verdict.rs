@@ -5,7 +5,7 @@ use crate::heard::{command, say, say_with};
 #[test]
 fn the_verdict_names_each_property_and_then_the_bounds() {
     let text = command("check 2pc --participants 2").exits(0).out;
-    assert!(text.starts_with("No property can be violated without faults.\n"), "{text}");
+    assert!(text.starts_with("Pass. No property can be violated without faults.\n"), "{text}");
     let (table, bounds) = text.split_once("\nBounds:\n").expect("bounds follow the table");
     let report = command("check 2pc --participants 2 --json");
     for id in ["AC1", "AC5", "FORGET", "RELEASE"] {
@@ -51,7 +51,7 @@ fn expect_sets_the_exit_status() {
 fn running_out_of_memory_is_status_3_and_proves_no_property() {
     let limited = "--crashes 2 --recoveries 2 --memory 1";
     let heard = command(&format!("check 2pc {limited}")).exits(3);
-    assert!(heard.out.starts_with("Inconclusive: out of memory."), "{}", heard.out);
+    assert!(heard.out.starts_with("Inconclusive. Out of memory."), "{}", heard.out);
     assert!(!heard.out.contains("  holds  "), "{}", heard.out);
     assert!(heard.err.contains(" --votes all`"), "the smaller case keeps the votes: {}", heard.err);
     let source = command("lab new 2pc").out;

@@ -9,7 +9,7 @@ use coordinator_core::{
 use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, Task};
 
 use super::{Graded, failed_check};
-use crate::{explain, lab::story::Story, program::invitation};
+use crate::{answer::Status, explain, lab::story::Story, program::invitation, verdict};
 
 /// The number of columns of the rule and the excerpt.
 const WIDTH: usize = 80;
@@ -21,16 +21,15 @@ pub(super) struct Text<'a> {
     pub(super) graded: &'a Graded,
     pub(super) source: Option<&'a str>,
     pub(super) is_thorough: bool,
-    /// Whether to print the link to a failing run, which can fill a terminal.
-    pub(super) has_link: bool,
 }
 
 impl Text<'_> {
-    pub(super) fn render(&self) -> String {
+    pub(super) fn render(&self, status: Status) -> String {
         let outcome = &self.graded.task.outcome;
         let body =
             failed_check(outcome).map_or_else(|| self.all_checks(), |failed| self.failure(failed));
-        format!("Task {}: {}\n{body}", self.task.number, self.task.title)
+        let text = format!("Task {}: {}\n{body}", self.task.number, self.task.title);
+        verdict::headline(status, self.graded.task.warning.is_some(), &text)
     }
 
     /// Describes a pass or an inconclusive result.
@@ -79,8 +78,7 @@ impl Text<'_> {
             let _ = writeln!(text, "Start with the broken rule above, at line {place}.");
         }
         match link.and_then(parse) {
-            Some(run) if self.has_link => text + &invitation(&run.scenario, link),
-            Some(_) => text + "For a link that opens the run in a browser, add --link.\n",
+            Some(run) => text + &invitation(&run.scenario, link),
             None => text,
         }
     }

@@ -15,6 +15,7 @@ use crate::{
         source::{Failure, search},
         text::Text,
     },
+    verdict,
 };
 
 /// The flags that a user may add to the end of a command line, where a kit would ignore them.
@@ -59,23 +60,29 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     add_links(&mut review, checker.document(), base);
     let file = review.code.as_ref().map_or("", |it| &it.file);
     let source = source(file).unwrap_or_default();
+    let is_cautioned = review.machines.iter().any(|machine| !machine.cautions.is_empty());
+    let fails_strictly = args.bounds.strict && is_cautioned;
+    let lenient = status(&review);
+    let status = if fails_strictly { Status::Failed } else { lenient };
+
     let text = if args.json {
-        json::one(&review)
+        json::one(&review, status)
     } else if args.sarif {
         let mut log = SarifLog::default();
         log.add_review(file, &source, &review);
         log.finish()
+    } else if status == lenient {
+        Text::of_code(file, &source).with_verdict(&review, status)
     } else {
-        Text::of_code(file, &source).with_links(args.links).review(&review)
+        let report = Text::of_code(file, &source).review(&review);
+        verdict::headline(status, true, &format!("{}\n\n{report}", verdict::STRICT))
     };
 
-    let is_cautioned = review.machines.iter().any(|machine| !machine.cautions.is_empty());
-    let fails_strictly = args.bounds.strict && is_cautioned;
     let notes = [(fails_strictly, STRICT_ADVICE), (checker.reached_memory_limit(), MEMORY_ADVICE)];
     let notes: Vec<_> =
         notes.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect();
     let note = (!notes.is_empty()).then(|| notes.join("; "));
-    Ok(Answer { text, note, status: if fails_strictly { Status::Failed } else { status(&review) } })
+    Ok(Answer { text, note, status })
 }
 
 /// Reads the user's file, from which lines are quoted. It may be missing, as when the command runs in a container.

@@ -8,7 +8,7 @@ use coordinator_saga::{
 use serde::Serialize;
 
 use super::{Outcome, several::Skipped, status_of};
-use crate::{answer::json, saga::source::Failure};
+use crate::{answer::Status, saga::source::Failure, verdict};
 
 #[derive(Serialize)]
 struct Files<'a> {
@@ -20,6 +20,7 @@ struct Files<'a> {
 #[derive(Serialize)]
 struct Entry<'a> {
     file: &'a str,
+    check_status: Status,
     status: u8,
     error: Option<FileError<'a>>,
     #[serde(flatten)]
@@ -69,12 +70,16 @@ struct Edit<'a> {
     remaining: Option<&'a str>,
 }
 
-pub(super) fn one(review: &Review) -> String {
-    json(&report(review))
+pub(super) fn one(review: &Review, status: Status) -> String {
+    verdict::json(status, report(review))
 }
 
-pub(super) fn several(outcomes: &[Outcome<'_>], skipped: Option<&[Skipped<'_>]>) -> String {
-    json(&Files { files: outcomes.iter().map(file).collect(), skipped })
+pub(super) fn several(
+    outcomes: &[Outcome<'_>],
+    status: Status,
+    skipped: Option<&[Skipped<'_>]>,
+) -> String {
+    verdict::json(status, Files { files: outcomes.iter().map(file).collect(), skipped })
 }
 
 fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {
@@ -83,7 +88,8 @@ fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {
         Failure::Unreadable(_) => FileError { file: path, error: failure.error() },
     });
     let report = result.as_ref().map(|it| report(&it.review)).unwrap_or_default();
-    Entry { file: path, status: status_of(outcome) as u8, error, report }
+    let status = status_of(outcome);
+    Entry { file: path, check_status: status, status: status as u8, error, report }
 }
 
 fn report(review: &Review) -> Report<'_> {

@@ -4,9 +4,9 @@ use coordinator_core::workflow::{Role, Workflow};
 use coordinator_saga::{Format, Machine, Model, Question, TaskRole, without_rollback};
 use serde::Serialize;
 
-use super::{MEMORY_ADVICE, Outcome, Pending, json, most_serious, sarif, status_of, text};
+use super::{MEMORY_ADVICE, Outcome, Pending, json, sarif, status_of, text};
 use crate::{
-    answer::{Answer, Problem, note, print, tell},
+    answer::{Answer, Problem, Status, note, print, tell},
     args::saga as args,
     base_url::BaseUrl,
     saga::{
@@ -60,7 +60,8 @@ pub(super) fn check(
     let mut printed = 0;
     for (source, omitted, undeclared) in slow {
         if !args.json && !args.sarif {
-            reports(&outcomes[printed..], args).try_for_each(|it| print(&(it + "\n")))?;
+            reports(&outcomes[printed..], args)
+                .try_for_each(|it| print(&base.present(&(it + "\n"))))?;
             printed = outcomes.len();
         }
         let file = source.file;
@@ -175,7 +176,10 @@ fn reports(outcomes: &[Outcome<'_>], args: &args::Check) -> impl Iterator<Item =
             machines().all(|it| it.questions.is_empty()),
         )
     });
-    checked.into_iter().map(|it| text(it, args)).filter(|it| !it.is_empty())
+    checked
+        .into_iter()
+        .map(|file| text(file, args).review(&file.review))
+        .filter(|it| !it.is_empty())
 }
 
 fn answer(
@@ -184,20 +188,23 @@ fn answer(
     skipped: &[Skipped<'_>],
     args: &args::Check,
 ) -> Answer {
+    let status = match outcomes {
+        [] => Status::Inconclusive,
+        _ => Status::most_serious(outcomes.iter().map(status_of)),
+    };
     let text = if args.json {
-        json::several(outcomes, args.only_sagas.then_some(skipped))
+        json::several(outcomes, status, args.only_sagas.then_some(skipped))
     } else if args.sarif {
         // A result for each of them would become an alert.
         tell(&summary::skipped(skipped));
         sarif(outcomes)
     } else {
-        summary::around(outcomes, reports.into_iter().chain([summary::skipped(skipped)]))
+        summary::around(outcomes, status, reports.into_iter().chain([summary::skipped(skipped)]))
     };
     if outcomes.is_empty() {
         return Answer { text, ..Answer::inconclusive(NOTHING_CHECKED) };
     }
     let is_limited =
         outcomes.iter().any(|it| it.1.as_ref().is_ok_and(|it| it.reached_memory_limit));
-    let status = most_serious(outcomes.iter().map(status_of));
     Answer { text, note: is_limited.then(|| MEMORY_ADVICE.into()), status }
 }

@@ -2,46 +2,42 @@
 
 use coordinator_saga::{FindingReport, MachineReview, workflow::FindingKind};
 
-use super::{Paragraph, Text, bounds, failures, section, shortened};
+use super::{Paragraph, Text, bounds, failures, links, section, shortened};
 
 impl<'a> Text<'a> {
     /// Refers to a file of code. `source` is its text, or empty if it cannot be read.
     pub(in crate::saga) fn of_code(file: &'a str, source: &'a str) -> Self {
-        Self {
-            file,
-            assumptions: None,
-            arguments: String::new(),
-            code: Some(source),
-            shows_links: true,
-        }
+        Self { file, assumptions: None, arguments: String::new(), code: Some(source) }
     }
 
     pub(super) fn function(&self, review: &MachineReview) -> Vec<Paragraph> {
         let report = &review.report;
         let mut paragraphs = vec![self.answer(review)];
-        paragraphs.extend(review.table.as_ref().map(failures::table));
-        paragraphs.push(self.manual_checks(review));
         paragraphs.extend((1..).zip(&report.defects).map(|(n, it)| self.defect(n, it, true)));
         for gap in &review.gaps {
             let first = format!("{}: not checked: {}.", self.place(gap.line), gap.message);
             paragraphs.push([first].into_iter().chain(self.quotation(gap.line)).collect());
         }
+        paragraphs.extend(review.table.as_ref().map(failures::table));
+        paragraphs.push(self.manual_checks(review));
         paragraphs.extend(self.accepted_and_warnings(review));
-        let requirements = (report.defects.len() + 1..).zip(&report.requirements);
-        let requirements = requirements.flat_map(|(number, it)| self.requirement(number, it));
+        let numbered = || (report.defects.len() + 1..).zip(&report.requirements);
+        let requirements = numbered().flat_map(|(number, it)| self.requirement(number, it));
         let heading = "Requirements, which do not fail the check (--json has a link to each):";
         paragraphs.push(section(heading, requirements));
         paragraphs.push(bounds(report));
+
+        // Links are long, and most sagas have many requirements on their services.
+        let crashes = numbered().filter(|(_, finding)| finding.kind == FindingKind::MustNotCrash);
+        let of_defects = links("Defect", (1..).zip(&report.defects));
+        paragraphs.push([of_defects, links("Requirement", crashes)].concat());
         paragraphs
     }
 
     fn requirement(&self, number: usize, requirement: &FindingReport) -> Paragraph {
-        let FindingReport { kind, line, message, link, .. } = requirement;
+        let FindingReport { line, message, .. } = requirement;
         let mut lines = vec![format!("{}: requirement {number}: {message}.", self.place(*line))];
         lines.extend(self.quotation(*line));
-        // A link fills a dozen lines of a terminal, and most sagas have many requirements on their services.
-        let link = link.as_ref().filter(|_| *kind == FindingKind::MustNotCrash);
-        lines.extend(link.map(|it| format!("  Run:  {}", self.link(it))));
         lines.iter().map(|it| format!("  {it}")).collect()
     }
 

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use coordinator_saga::{Review, Verdict};
 
-use super::{Paragraph, count, join, section, table};
+use super::{Paragraph, count, has_caveats, join, section, table};
 use crate::{
     answer::Status,
     saga::check::{Outcome, several::Skipped, status, status_of},
+    verdict,
 };
 
 /// Lists the verdict of each state machine.
@@ -64,12 +65,15 @@ pub(in crate::saga) fn skipped(all: &[Skipped<'_>]) -> String {
     )])
 }
 
-/// Puts the totals before the reports of several files, and one line for each file after them.
+/// Puts the verdict and the totals before the reports of several files, and one line for each file after them.
 pub(in crate::saga) fn around(
     outcomes: &[Outcome<'_>],
+    status: Status,
     reports: impl Iterator<Item = String>,
 ) -> String {
-    let first = totals(outcomes) + "\n";
+    let mut checked = outcomes.iter().flat_map(|(_, outcome)| outcome);
+    let is_qualified = checked.any(|file| has_caveats(&file.review));
+    let first = verdict::headline(status, is_qualified, &totals(outcomes)) + "\n";
     let rows = outcomes.iter().map(|(path, outcome)| {
         [outcome.as_ref().map_or_else(|_| "error".into(), |it| result(&it.review)), (*path).into()]
     });

@@ -107,7 +107,7 @@ fn an_ever_growing_counter_is_inconclusive() {
     ];
     let heard = Project::example("counter", &edits).run(CRASH).exits(3);
     assert!(heard.err.contains("The variable `retries` of C has had"), "{}", heard.err);
-    assert_eq!(heard.out, "");
+    assert!(heard.out.starts_with("Inconclusive. "), "{}", heard.out);
 }
 
 #[cfg(unix)]

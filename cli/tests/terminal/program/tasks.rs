@@ -216,7 +216,8 @@ fn a_failed_task_shows_the_run_a_hint_and_a_link() {
         ["  FAILED  ", "\nWhy:\n", "  step  line\n", "\nHint: "].iter().all(|it| out.contains(it)),
         "{out}"
     );
-    say(&["run", out.lines().last().unwrap()]).exits(1);
+    assert!(out.starts_with("Fail. Task 2: "), "{out}");
+    say(&["run", out.lines().find_map(|line| line.strip_prefix("Run: ")).unwrap()]).exits(1);
 }
 
 #[test]

@@ -15,7 +15,8 @@ fn a_vote_after_a_timeout_passes_with_a_note_that_replays_without_the_program() 
     let run = crate::heard::say(&["run", report["notes"][0]["link"].as_str().unwrap(), "--json"]);
     assert_eq!(run.exits(1).property("AC1")["ruling"], "violated");
     let out = project.run("check --participants 2").exits(0).out;
-    assert!(out.contains("Note: ") && out.contains("This link opens the run"), "{out}");
+    assert!(out.contains("Note: ") && out.contains("\nRun: #/play/"), "{out}");
+    assert!(out.starts_with("Pass, with caveats. "), "{out}");
 }
 
 #[test]

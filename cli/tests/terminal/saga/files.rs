@@ -46,7 +46,8 @@ fn a_folder_is_checked_in_order_and_a_bad_file_hides_no_other() {
     assert_eq!(report["files"][3]["machines"], alone["machines"]);
 
     let heard = saga_in(&folder, "check .").exits(2);
-    let totals = "Checked 6 files: 1 with defects, 3 with errors, 1 inconclusive, 1 passed.\n";
+    let totals =
+        "Error. Checked 6 files: 1 with defects, 3 with errors, 1 inconclusive, 1 passed.\n";
     assert!(heard.out.starts_with(totals), "{}", heard.out);
     assert!(
         heard.out.ends_with("  passed      d.yaml\n  error       e.yaml\n  not a saga  f.yaml\n"),

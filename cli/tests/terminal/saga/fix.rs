@@ -90,7 +90,8 @@ fn what_cannot_be_fixed_does_not_pass() {
         let heard = saga_in(&folder, &format!("fix {file} --write"));
         let check = saga_in(&folder, &format!("check {file}")).exits(heard.status);
         assert_ne!(heard.status, 0);
-        assert_has(&heard.out, &[check.out.lines().next().unwrap()]);
+        let (_verdict, answer) = check.out.lines().next().unwrap().split_once(". ").unwrap();
+        assert_has(&heard.out, &[answer]);
     }
 }
 

@@ -74,7 +74,7 @@ fn a_slow_file_is_checked_after_the_others_are_reported() {
 fn links_can_be_left_out_of_the_text() {
     assert_has(&saga("check", "", ORDER).out, &["#/play/"]);
     let out = saga("check", "--links never", ORDER).exits(1).out;
-    assert!(!out.contains("#/play/") && out.contains("--links always"), "{out}");
+    assert!(!out.contains("#/play/") && out.contains("use --links"), "{out}");
 }
 
 #[test]
