@@ -109,7 +109,7 @@ fn other_commands_point_to_design_check() {
 
 #[test]
 fn a_run_is_described_as_a_design() {
-    let out = say(&["run", &link(bug())]).exits(1).out;
+    let out = say(&["run", &link(bug()), "--links=never"]).exits(1).out;
     assert!(
         out.contains("BROKEN   Every order ships") && out.contains("Orders.placed = {A}"),
         "{out}"
