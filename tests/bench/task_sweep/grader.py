@@ -104,14 +104,15 @@ class Grader:
         """Runs checks until one does not pass, and caches their results."""
         with self._project(source) as main:
             done = self._check(main, checks, hints)
-        if not done.stdout.startswith("{"):
+        report = json.loads(done.stdout) if done.stdout.startswith("{") else {}
+        if "task" not in report:
             if len(checks) == 1:
                 self._save(_key(source, *checks), Result("inconclusive", done.stderr.strip() or "CPU limit"))
             else:
                 # It is unknown which check was running, so they are repeated one at a time.
                 any(self.grade(source, [it], hints)[1].mark != "passed" for it in checks)
             return
-        for check, outcome in zip(checks, json.loads(done.stdout)["task"]["checks"], strict=True):
+        for check, outcome in zip(checks, report["task"]["checks"], strict=True):
             if outcome["result"] != "skipped":
                 why = f"{outcome['because']}: {outcome['why']}" if outcome["result"] != "passed" else ""
                 self._save(_key(source, check), Result(outcome["result"], why, [it["when"] for it in outcome["hints"]]))
