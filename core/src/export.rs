@@ -25,10 +25,21 @@ use crate::trace::Trace;
 #[doc(hidden)]
 pub use crate::compat::items::export::*;
 
-/// Replaces a character that would end a line, or that XML forbids, with a space.
-fn printable(character: char) -> char {
+/// Replaces a character that would end a line, or that XML forbids, with a space, and makes the others [`visible`].
+fn printable(character: char) -> impl Iterator<Item = char> {
     let is_special = matches!(character, '\u{2028}' | '\u{2029}' | '\u{fffe}' | '\u{ffff}');
-    if character.is_control() || is_special { ' ' } else { character }
+    visible(if character.is_control() || is_special { ' ' } else { character })
+}
+
+/// Replaces a character that changes the direction of text with an escape such as `\u{202e}`.
+fn visible(character: char) -> impl Iterator<Item = char> {
+    let escape = changes_direction(character).then(|| character.escape_unicode());
+    escape.is_none().then_some(character).into_iter().chain(escape.into_iter().flatten())
+}
+
+/// Returns whether a character is an embedding, override or isolate, which can reorder the text after it.
+const fn changes_direction(character: char) -> bool {
+    matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 /// The metadata of an export format.
@@ -103,5 +114,25 @@ impl Format {
     /// Returns the format with this id.
     pub fn named(id: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|format| format.info().id.eq_ignore_ascii_case(id))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{design, simulate::simulate};
+
+    #[test]
+    fn only_a_scenario_file_keeps_a_direction_override() {
+        let source = "design 1 \"A\u{2066}\"\nrole A {\n  saved n = 0\n  once \"go\u{202e}\" { n = 1 }\n}\n\
+                      always \"a\u{202e}bc\": A.n == 0\n";
+        let report = design::check(source).unwrap();
+        let run = report.rules[0].counterexample.as_ref().unwrap().run.scenario().unwrap();
+        let trace = simulate(&run);
+        for format in Format::ALL {
+            let text = format.write(&trace);
+            assert_eq!(text.contains(changes_direction), *format == Format::Json, "{format:?}");
+        }
+        assert!(Format::Csv.write(&trace).contains("\\u{202e}"));
     }
 }

@@ -14,7 +14,8 @@ pub(super) fn csv(trace: &Trace) -> String {
         let processes: ProcessSet = processes.collect();
         let names: Vec<&str> = processes.into_iter().map(|id| trace.setup.name(id)).collect();
         let intervention = info.intervention.map_or_else(String::new, |it| format!("{}", it + 1));
-        let (names, words) = (quoted(&names.join(" ")), quoted(&narrate::step(trace, step)));
+        let words: String = narrate::step(trace, step).chars().flat_map(super::visible).collect();
+        let (names, words) = (quoted(&names.join(" ")), quoted(&words));
         let tick = info.at.0;
         writeln!(text, "{},{tick},{names},{intervention},{words}", step + 1)
             .expect("a string takes every text");

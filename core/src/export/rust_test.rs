@@ -46,7 +46,7 @@ pub(super) fn rust_test(trace: &Trace) -> String {
 
 /// Returns a string literal for a text, which is a raw one if rustc accepts that.
 fn literal(text: &str) -> String {
-    let needs_escape = |it| matches!(it, '\r' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let needs_escape = |character| character == '\r' || super::changes_direction(character);
     let mut marks = (0..=u8::MAX).map(|count| "#".repeat(count.into()));
     match marks.find(|mark| !text.contains(&format!("\"{mark}"))) {
         Some(mark) if !text.contains(needs_escape) => format!("r{mark}\"{text}\"{mark}"),

@@ -59,7 +59,7 @@ pub(super) fn lane(trace: &Trace, id: ProcessId) -> &str {
 /// Replaces each character that a diagram language could read as markup with its `escape`.
 pub(super) fn escaped(text: &str, escape: fn(u32) -> String) -> String {
     let (mut escaped, mut previous) = (String::new(), None);
-    for character in text.chars().map(super::printable) {
+    for character in text.chars().flat_map(super::printable) {
         // A single hyphen or full stop is plain text, but two of them, or one at the start, can be markup.
         let is_plain = match character {
             '-' | '.' | '\'' => previous.is_some_and(|it| it != character),

@@ -28,7 +28,7 @@ pub(super) fn shiviz(trace: &Trace) -> String {
         let hosts: Vec<&str> = hosts.collect();
         let known = hosts.iter().zip(&clock).filter(|(_, count)| **count > 0);
         let known: Vec<String> = known.map(|(host, count)| format!("\"{host}\":{count}")).collect();
-        let words: String = narrate::step(trace, step).chars().map(super::printable).collect();
+        let words: String = narrate::step(trace, step).chars().flat_map(super::printable).collect();
         let host = hosts[host];
         writeln!(text, "{words}\n{host} {{{}}}", known.join(", "))
             .expect("a string takes every text");

@@ -72,12 +72,14 @@ pub(in crate::export) struct Escaped<'a>(pub(in crate::export) &'a str);
 
 impl Display for Escaped<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        self.0.chars().try_for_each(|character| match character {
-            '&' => f.write_str("&amp;"),
-            '<' => f.write_str("&lt;"),
-            '>' => f.write_str("&gt;"),
-            other => f.write_char(crate::export::printable(other)),
-        })
+        self.0.chars().flat_map(crate::export::printable).try_for_each(
+            |character| match character {
+                '&' => f.write_str("&amp;"),
+                '<' => f.write_str("&lt;"),
+                '>' => f.write_str("&gt;"),
+                other => f.write_char(other),
+            },
+        )
     }
 }
 
