@@ -44,6 +44,17 @@ pub(crate) fn printable(text: &str) -> String {
     result
 }
 
+/// Replaces each direction override or isolate, which can reorder a report, with its code point, as in `U+202E`.
+pub(crate) fn with_visible_direction(text: &str) -> String {
+    let visible = |character: char| match character {
+        '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {
+            format!("U+{:04X}", u32::from(character))
+        }
+        _ => character.into(),
+    };
+    text.chars().map(visible).collect()
+}
+
 /// Puts a user's text in backticks, and shortens it if it is long.
 pub(crate) fn quoted(text: &str) -> String {
     match text.char_indices().nth(MAX_QUOTED) {

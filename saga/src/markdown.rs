@@ -7,7 +7,7 @@ use escape::{code_block, prose, text};
 
 use crate::{
     AcceptedFinding, AssumptionRow, Error, FindingReport, Fix, MachineReview, Question, Review,
-    table::ManualCheck,
+    error::with_visible_direction, table::ManualCheck,
 };
 
 /// Formats a review as GitHub Flavored Markdown. `file` is the name of the definition, and may be empty.
@@ -17,7 +17,7 @@ use crate::{
 pub fn markdown(file: &str, review: &Review) -> String {
     let blocks: Vec<String> =
         review.machines.iter().flat_map(|checked| machine(file, checked)).collect();
-    blocks.join("\n\n") + "\n"
+    with_visible_direction(&blocks.join("\n\n")) + "\n"
 }
 
 fn machine(file: &str, review: &MachineReview) -> Vec<String> {

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::{
     AcceptedFinding, Error, FindingReport, MachineReport, MachineReview, Question, Report, Review,
-    Verdict,
+    Verdict, error::with_visible_direction,
 };
 
 const SCHEMA: &str =
@@ -198,7 +198,7 @@ impl SarifLog {
         self.results.push(json!({
             "ruleId": rule.id,
             "level": level,
-            "message": { "text": double_braces(&text) },
+            "message": { "text": double_braces(&with_visible_direction(&text)) },
             "locations": [{ "physicalLocation": location }],
             // GitHub ignores every other key.
             "partialFingerprints": { "primaryLocationLineHash": format!("{hash:08x}:{count}") },
