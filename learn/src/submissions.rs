@@ -7,12 +7,17 @@ mod paste;
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{scenario::Scenario, simulate::simulate, trace::Trace};
+use coordinator_core::{
+    scenario::{LinkError, Scenario},
+    simulate::simulate,
+    trace::Trace,
+};
 
 use crate::{
     blocks::Break,
     judge::{self, Score},
-    missed_goal, run,
+    missed_goal,
+    run::{self, RunError},
     task_link::{TaskLink, TaskLinkError},
 };
 use paste::Target;
@@ -208,7 +213,12 @@ impl Assignment {
             }
             Target::Run(run) => run,
         };
-        let run = run::read(code).map_err(|_| damaged())?;
+        let run = run::read(code).map_err(|error| match error {
+            RunError::Link(_, LinkError::Protocol(id)) if id == "lab" || id == "program" => {
+                unreadable("This link is a run of a program, not an answer to this task. It opens in the Lab.")
+            }
+            _ => damaged(),
+        })?;
         let broken = judge::against_the_rules(self.task.may.as_deref(), &self.start, &run);
         if broken.is_empty() {
             Ok(run)

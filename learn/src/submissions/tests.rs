@@ -1,4 +1,8 @@
-use coordinator_core::scenario::Link;
+use coordinator_core::{
+    lab::TEMPLATES,
+    protocol::Program,
+    scenario::{Draft, Link},
+};
 
 use super::*;
 
@@ -173,4 +177,12 @@ fn no_cell_becomes_a_formula_or_another_cell() {
         let expected = format!("Line\tName\tResult\tFaults\tDetails\n1\t{cell}\tUnreadable\t\t");
         assert_eq!(spreadsheet(&[row]), expected);
     }
+}
+
+#[test]
+fn an_intact_link_to_a_program_is_not_called_damaged() {
+    let program = Program::parse(TEMPLATES[0].source).unwrap();
+    let link = Link::new(Draft::of_program(&program, 2).build().unwrap());
+    let rows = grade(&task(), &format!("A https://example.org/#/play/{}", link.code()));
+    assert!(rows[0].details.ends_with("It opens in the Lab."), "{}", rows[0].details);
 }
