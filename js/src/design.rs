@@ -1,6 +1,7 @@
 //! Checks of service designs.
 
 use coordinator_core::design;
+use coordinator_input::{Kind, clean};
 use wasm_bindgen::prelude::*;
 
 use crate::object;
@@ -14,7 +15,9 @@ pub fn check_design(
 ) -> Result<JsValue, JsError> {
     let source = source.as_string();
     let source = source.ok_or_else(|| JsError::new("the source of a design must be a string"))?;
-    let report = design::check(&source).map_err(|errors| {
+    // Only a rejected source is cleaned, so a valid one keeps its meaning.
+    let check_clean = |_| design::check(&clean(&source, Kind::Design, |_| false));
+    let report = design::check(&source).or_else(check_clean).map_err(|errors| {
         JsError::new(&errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))
     })?;
     object(&report)

@@ -4,6 +4,7 @@ use coordinator_core::{
     protocols::ProtocolId,
     scenario::{Draft, Link, Scenario, entry},
 };
+use coordinator_input::{Kind, clean};
 use wasm_bindgen::prelude::*;
 
 use crate::text;
@@ -26,8 +27,7 @@ pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
     if let Some(draft) = protocol(scenario) {
         return Ok(Link::new(draft.build()?));
     }
-    // Node's `readFile` keeps a byte order mark.
-    let given = scenario.as_string().map(|text| text.trim_start_matches('\u{feff}').to_owned());
+    let given = scenario.as_string().map(|text| cleaned(&text));
     match &given {
         Some(link) if !link.trim_start().starts_with('{') => return Ok(Link::parse(link)?),
         _ => {}
@@ -40,4 +40,10 @@ pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
         )
     })?;
     Ok(Link::new(Scenario::from_json(&file)?))
+}
+
+fn cleaned(text: &str) -> String {
+    // Node's `readFile` keeps a byte order mark.
+    let text = text.trim_start_matches('\u{feff}');
+    clean(text, Kind::Scenario, |text| Scenario::from_json(text).is_ok()).into_owned()
 }
