@@ -145,6 +145,7 @@ suite('saga definitions in the Lab', (test) => {
     const source = 'version: 1\ndefaults: { timeout: 30s, retries: 1 }\nsteps:\n  Reserve: { compensation: Release }\n  Pay: { compensation: Refund }\n';
     await open('lab.html#/lab/');
     await drop(editor(page), 'fragile.yaml', source);
+    await button(page, 'Open it in Check my saga').click();
     await verdict(page, ALERT);
     await button(page, 'What was checked').click();
     await page.getByLabel(/^Strict/).check();

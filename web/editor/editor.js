@@ -110,6 +110,19 @@ class CodeEditor {
     this.#view.focus();
   }
 
+  /** @param {string} text The text that replaces the selection, as one step that the user can undo. */
+  replaceSelection(text) {
+    const { from, to } = this.#view.state.selection.main;
+    this.replace(from, to, text);
+  }
+
+  /** Returns whether there is nothing but white space outside the selection. */
+  isAllSelected() {
+    const { state } = this.#view;
+    const { from, to } = state.selection.main;
+    return (state.sliceDoc(0, from) + state.sliceDoc(to)).trim() === '';
+  }
+
   /**
    * Focuses the editor, selects a range and scrolls to it.
    * @param {number} from

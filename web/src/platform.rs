@@ -7,6 +7,7 @@ pub mod dialog;
 pub mod files;
 pub mod focus;
 pub mod fullscreen;
+pub(crate) mod handover;
 pub mod media;
 pub mod one_file;
 pub mod page;

@@ -12,6 +12,7 @@ pub(crate) mod crash_map;
 pub mod dashboard;
 pub(crate) mod design_guide;
 pub(crate) mod design_link;
+pub(crate) mod elsewhere;
 pub(crate) mod fault_chips;
 pub(crate) mod lazy;
 pub mod menu;

@@ -32,7 +32,8 @@ use crate::{
     run::store::Dispatch,
     widgets::{
         conclusion::Look,
-        controls::{footer::footer, help::Help, notices::notice},
+        controls::{footer::footer, help::Help, notices::notice_with},
+        elsewhere::LabLink,
         parting,
     },
 };
@@ -103,7 +104,7 @@ fn SideBySide() -> Html {
             { top_bar(&state, theme, &on_theme, &in_all) }
             <main class="comparison" tabindex="-1">
                 if let Some(said) = &state.notice {
-                    <div role="alert">{ notice(&said.words, &in_all) }</div>
+                    <div role="alert">{ notice_with(&said.words, html! { <LabLink message={said.words.to_string()} /> }, &in_all) }</div>
                 }
                 { headline(&state) }
                 if state.panes.len() > 1 {

@@ -14,6 +14,7 @@ mod frame;
 mod guidance;
 mod header;
 mod hooks;
+mod intake;
 mod languages;
 pub mod model_run;
 mod names;
@@ -35,6 +36,7 @@ mod writes;
 use std::rc::Rc;
 
 use coordinator_core::lab::TEMPLATES;
+use coordinator_worker::input::Destination;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -46,6 +48,7 @@ use frame::{Frame, Player, use_frame};
 use hooks::{
     use_address, use_filtered_document, use_found, use_line_to_edit, use_replay, use_stage,
 };
+use intake::Intake;
 use problems::problems;
 use requests::Requests;
 use run_view::{Maps, RunView};
@@ -99,6 +102,7 @@ fn LabLanguage() -> Html {
             { parts(state.front, &dispatching(&state, Action::Front)) }
             <section class="lab-editor" aria-label="Editor">
                 { text_bar(&state, &send) }
+                { intake(&state, &send) }
                 { files_menu::unreadable(&document.saved, &send) }
                 if document.is_read_only() {
                     { from_link(&state) }
@@ -122,6 +126,16 @@ fn LabLanguage() -> Html {
             </section>
             { frame::run_pane("lab-run".into(), player.as_ref().map(|it| run(&state, it)), "") }
         </Frame>
+    }
+}
+
+/// Renders the notices about input. A text that is dropped or handed over opens read-only, as that of a link does.
+fn intake(state: &Store, send: &Callback<frame::Command>) -> Html {
+    let document = &state.document;
+    let is_invalid = document.program.is_none() && !document.is_read_only();
+    let on_open = dispatching(state, |(_, text)| Action::Open(routes::lab::Opened::Text(text)));
+    html! {
+        <Intake home={Some(Destination::Lab)} invalid={is_invalid.then(|| document.text.clone())} {on_open} {send} />
     }
 }
 

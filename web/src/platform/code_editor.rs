@@ -25,6 +25,12 @@ extern "C" {
     #[wasm_bindgen(method)]
     pub(crate) fn replace(this: &CodeEditor, from: u32, to: u32, text: &str);
 
+    #[wasm_bindgen(method, js_name = replaceSelection)]
+    pub(crate) fn replace_selection(this: &CodeEditor, text: &str);
+
+    #[wasm_bindgen(method, js_name = isAllSelected)]
+    pub(crate) fn is_all_selected(this: &CodeEditor) -> bool;
+
     #[wasm_bindgen(method)]
     pub(crate) fn select(this: &CodeEditor, from: u32, to: u32);
 

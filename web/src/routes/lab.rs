@@ -122,6 +122,9 @@ pub(super) fn without_lab_program(text: &str) -> Result<Link, String> {
         Err(LinkError::Protocol(id)) if id == "program" => {
             Link::parse_recording(text).map_err(|why| why.to_string()).and_then(if_recorded)
         }
+        Err(LinkError::Protocol(id)) if id == "lab" => {
+            Err("this is a run of a Lab program, which only the Lab can play".into())
+        }
         other => other.map_err(|why| link::describe(&why)),
     }
 }
@@ -189,6 +192,15 @@ pub(crate) fn url_from_compare(fragment: &str) -> Option<String> {
     url_of(fragment).filter(|_| run.is_none_or(|run| without_lab_program(run).is_err()))
 }
 
+/// Returns the Lab's URL for the first run in a fragment that belongs to a Lab program or a design.
+pub(crate) fn url_of_source(fragment: &str) -> Option<String> {
+    let has_source = |code: &&str| match link::parse(code) {
+        Ok(link) => link.scenario.design().is_some(),
+        Err(error) => matches!(error, LinkError::Protocol(id) if id == "lab"),
+    };
+    fragment.split(['/', ',', '?']).find(has_source).map(of_play_link)
+}
+
 /// Returns the URL that opens a stage in the Lab.
 pub(crate) fn of_stage(name: &str) -> String {
     format!("{LAB_PAGE}{STAGE_ROUTE}{name}")
@@ -252,6 +264,16 @@ mod tests {
         }
         assert_eq!(url_of("#/stage/one"), Some(of_stage("one")));
         assert_eq!(["", "#/play/2pc-commit", "#/compare/3pc"].map(url_of), [None, None, None]);
+    }
+
+    #[test]
+    fn a_page_that_cannot_play_a_program_leads_to_the_lab() {
+        let code = link().code();
+        assert!(without_lab_program(&code).unwrap_err().contains("only the Lab"));
+        for fragment in [format!("#/compare/2pc,{code}"), format!("#/embed/{code}?show=both")] {
+            assert_eq!(url_of_source(&fragment), Some(format!("lab.html#/lab/{code}")));
+        }
+        assert_eq!(url_of_source("#/compare/2pc-commit,rubbish"), None);
     }
 
     #[test]

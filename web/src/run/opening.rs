@@ -109,7 +109,7 @@ fn unread(received: &str, error: &LinkError) -> Problem {
         }
         error => routes::link::describe(error),
     };
-    Problem { received: received.into(), why, suggestion: error.suggestion() }
+    Problem { received: received.into(), why, suggestion: error.suggestion(), destination: None }
 }
 
 /// Returns an error if a URL requests something that its protocol does not support.
@@ -118,7 +118,7 @@ fn misfit(received: &str, route: &Route, scenario: &Scenario) -> Option<Problem>
         return None;
     }
     let why = SearchSettings::misfit(&route.query, scenario.info())?;
-    Some(Problem { received: received.into(), why, suggestion: None })
+    Some(Problem { received: received.into(), why, suggestion: None, destination: None })
 }
 
 #[cfg(test)]

@@ -23,7 +23,7 @@ use coordinator_core::{
 #[cfg(feature = "saga")]
 use crate::saga::SagaCheck;
 use crate::{
-    crash_map, design,
+    crash_map, design, input,
     messages::{
         CONVENTION, Figures, Reply, Request, SmallerCase, Ticket, split_options, with_options,
     },
@@ -105,7 +105,8 @@ impl JobQueue {
             Request::Design { source } => {
                 return Some((ticket, design::answer(&source, || now, drop)));
             }
-            Request::Read { text } => return answer(read(&text)),
+            Request::Read { name, text } => return answer(input::read(&name, &text)),
+            Request::CleanScript { text } => return answer(Ok(input::clean_script(&text))),
             Request::Shrink { link } => return answer(shrunk(&link)),
             Request::Check { link, settings } => {
                 Checking::new(&link, settings).map(|it| Work::Check(Box::new(it)))
@@ -287,11 +288,6 @@ fn write(link: &str, format: &str) -> Result<Reply, String> {
     let format =
         Format::named(format).ok_or_else(|| format!("unknown export format `{format}`"))?;
     Ok(Reply::Written(format.write(&simulate(&scenario))))
-}
-
-fn read(text: &str) -> Result<Reply, String> {
-    let scenario = Scenario::from_json(text).map_err(|error| error.to_string())?;
-    Ok(Reply::Read(Link::new(scenario).code()))
 }
 
 fn shrunk(link: &str) -> Result<Reply, String> {

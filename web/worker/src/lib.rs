@@ -9,6 +9,7 @@ pub mod saga;
 
 pub mod crash_map;
 pub mod design;
+pub mod input;
 mod job_queue;
 pub mod safeguard;
 mod serve;

@@ -24,12 +24,12 @@ use coordinator_learn::{
 pub use envelope::{Unread, decode, encode};
 use serde::{Deserialize, Serialize};
 
-use crate::safeguard::Safeguard;
 #[cfg(feature = "saga")]
 use crate::saga;
+use crate::{input::Destination, safeguard::Safeguard};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
-pub const VERSION: u32 = 31;
+pub const VERSION: u32 = 32;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -47,9 +47,16 @@ pub enum Request {
         /// The id of an [export format](coordinator_core::export::Format).
         format: String,
     },
-    /// Imports a run from a JSON file.
+    /// Imports a run from a scenario file or a link.
     Read {
+        /// The name of the file, or nothing.
+        name: String,
         /// The contents of the file.
+        text: String,
+    },
+    /// Removes a Markdown fence and invisible characters from the script of a store.
+    CleanScript {
+        /// The script, which its parser has rejected.
         text: String,
     },
     /// Searches every schedule.
@@ -171,10 +178,17 @@ pub fn split_options(link: &str) -> (&str, Options) {
 pub enum Reply {
     /// The worker is ready for requests. Sent at startup with ticket 0.
     Ready,
-    /// The text that [`Request::Write`] asked for.
+    /// The text that [`Request::Write`] or [`Request::CleanScript`] asked for.
     Written(String),
     /// The link of the run that [`Request::Read`] asked for.
     Read(String),
+    /// The text of a [`Request::Read`] is another kind of input.
+    Misplaced {
+        /// A sentence fragment that names the kind.
+        why: String,
+        /// The place that opens the text.
+        destination: Destination,
+    },
     /// The progress of a search. More replies follow.
     Progress(Figures),
     /// The result of [`Request::Check`].

@@ -4,6 +4,7 @@ use coordinator_core::{
     scenario::Link,
     workflow::{Definition, FindingKind, Reactions},
 };
+use coordinator_input::{Kind, clean};
 use coordinator_saga::{
     Assumptions, Attachment, Checker, Error, Machine, MachineReview, Review, Settings, Verdict,
     suggest_fixes,
@@ -100,6 +101,8 @@ impl SagaCheck {
         let (checker, origin) = match input {
             Input::File { source, assumptions } => {
                 if !assumptions.is_empty() {
+                    let is_valid = |text: &str| Assumptions::parse(text).is_ok();
+                    let assumptions = clean(&assumptions, Kind::Assumptions, is_valid);
                     saved = Assumptions::parse(&assumptions).map_err(Answer::BadAssumptions)?;
                 }
                 (Checker::new(&source, &saved, settings), Origin::Source(source))

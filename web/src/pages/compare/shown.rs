@@ -16,6 +16,7 @@ use crate::{
             icon::{Icon, icon},
             notices::quoting,
         },
+        elsewhere::LabLink,
         presentation::{Presentation, Progress},
         stage::Stage,
     },
@@ -50,7 +51,9 @@ pub(super) fn presentation(state: &State, dispatch: &Dispatch) -> Html {
 pub(super) fn told(state: &State) -> Html {
     html! {
         if let Some(notice) = &state.notice {
-            <p class="shown-notice" role="alert">{ quoting(&notice.words) }</p>
+            <p class="shown-notice" role="alert">
+                { quoting(&notice.words) }{ " " }<LabLink message={notice.words.to_string()} target="_blank" />
+            </p>
         }
     }
 }

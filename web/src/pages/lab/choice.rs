@@ -6,10 +6,12 @@ use coordinator_learn::{
     course::Lesson,
     solution::{Language, Slot},
 };
+use coordinator_worker::input::Destination;
 use yew::prelude::*;
 
 use super::{
     frame::{self, Command, Frame},
+    intake::Intake,
     languages::Entry,
     saved::{Browser, Location},
 };
@@ -36,11 +38,15 @@ pub(super) fn Choice() -> Html {
         Command::Refresh => update.force_update(),
         _ => {}
     });
+    let on_open = send.reform(|_| {
+        Command::Say("The Lab does not recognise this text. Choose what to write first.".into())
+    });
     let link = |()| Ok((routes::lab::choice(), "The link opens this page."));
     html! {
         <Frame view={VIEW} style={STYLE} title={"What to write".to_owned()} layout="lab-start" front="choice"
             player={None::<frame::Player>} {link} send={send.clone()}>
             { frame::notice(notice.as_deref(), None, &send) }
+            <Intake home={None::<Destination>} {on_open} send={&send} />
             <h2>{ "What do you want to write?" }</h2>
             <p>{ "The Lab runs your code in this browser, and checks it against crashes, lost messages and every order of events." }</p>
             { saved_work() }

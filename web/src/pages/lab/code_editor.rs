@@ -175,6 +175,16 @@ pub(super) fn replace(text: &str, range: Range<usize>, with: &str) {
     with_editor(|editor| editor.replace(offsets.at(range.start), offsets.at(range.end), with));
 }
 
+/// Replaces the selection, as one step that the user can undo.
+pub(super) fn replace_selection(with: &str) {
+    with_editor(|editor| editor.replace_selection(with));
+}
+
+/// Returns whether a paste would replace the whole text.
+pub(super) fn is_all_selected() -> bool {
+    with_editor(Handle::is_all_selected) == Some(true)
+}
+
 /// Focuses the editor, selects a byte range of its content `text`, and scrolls to it.
 pub(super) fn select(text: &str, range: Range<usize>) {
     let offsets = Offsets::new(text);

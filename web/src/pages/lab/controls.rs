@@ -10,7 +10,7 @@ use super::{
     Store, code_editor, dispatching,
     files_menu::{self, item},
     frame::{Command, banner},
-    languages, on,
+    intake, languages, on,
     state::Action,
     versions::{file_name, summary},
 };
@@ -60,13 +60,18 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
     let text = document.text.clone();
     let save = send.reform(move |_| files_menu::download(&file_name(&text), &text));
     let (open, say) = (replace.clone(), send.reform(Command::Say));
-    let on_read = Callback::from(move |read: Result<String, String>| match read {
-        Ok(source) => open.emit(source.into()),
-        Err(why) => say.emit(why.into()),
-    });
     let on_file = files_menu::on_files(move |all| {
         for file in all {
-            files::read(file, on_read.clone());
+            let (name, open, say) = (file.name(), open.clone(), say.clone());
+            let done = move |read: Result<String, String>| match read {
+                Ok(text) => {
+                    if let Some(text) = intake::admit(&name, &text) {
+                        open.emit(text.into());
+                    }
+                }
+                Err(why) => say.emit(why.into()),
+            };
+            files::read(file, Callback::from(done));
         }
     });
     files_menu::menu(html! {

@@ -10,14 +10,16 @@ use coordinator_core::{
     design::Counterexample,
     story::{SourceMark, SourceMarkKind},
 };
-use coordinator_worker::messages::Request;
+use coordinator_learn::solution::MAX_SOURCE;
+use coordinator_worker::{input::Destination, messages::Request};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use super::{
     code_editor::{self, CodeEditor, Language},
     dispatching, files_menu,
-    frame::{self, Frame, Player, use_frame},
+    frame::{self, Command, Frame, Player, use_frame},
+    intake::Intake,
     on, parts, problems,
     run_view::{self, Maps, RunView},
     saved::Browser,
@@ -74,6 +76,7 @@ pub(super) fn Designs(props: &DesignsProps) -> Html {
             { frame::notice(state.notice.as_deref(), None, &send) }
             <div class="design-head">
                 { toolbar::view(&state, &send) }
+                { intake(&state, &send) }
                 { files_menu::unreadable(&state.saved, &send) }
             </div>
             { parts(state.front, &dispatching(&state, Action::Front)) }
@@ -84,6 +87,25 @@ pub(super) fn Designs(props: &DesignsProps) -> Html {
                 { frame::run_pane(class, player.map(|it| run(&state, it, on_line)), "A run of the design appears here.") }
             </div>
         </Frame>
+    }
+}
+
+/// Renders the notices about input, and opens the files that belong here.
+fn intake(state: &Store, send: &Callback<Command>) -> Html {
+    let is_invalid = matches!(state.check, Check::Invalid(_)) && state.linked.is_none();
+    let is_linked = state.linked.is_some();
+    let on_open = dispatching(state, move |(_, text): (String, String)| {
+        let why = if is_linked {
+            "A design from a link is open. Choose “My design” under Patterns, and then open the file."
+        } else if text.len() > MAX_SOURCE {
+            "That file is too large to be a design, so it was not opened."
+        } else {
+            return Action::Replace(text.into());
+        };
+        Command::Say(why.into()).into()
+    });
+    html! {
+        <Intake home={Some(Destination::Design)} invalid={is_invalid.then(|| state.text.clone())} {on_open} {send} />
     }
 }
 

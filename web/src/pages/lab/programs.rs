@@ -19,12 +19,14 @@ use std::rc::Rc;
 
 use coordinator_core::{scenario::Link, simulate::Variables};
 use coordinator_learn::solution::{Language, Slot};
+use coordinator_worker::input::Destination;
 use yew::prelude::*;
 
 use super::{
     code_editor::{self, CodeEditor, TaskSources},
     dispatching,
-    frame::{self, Frame, use_frame},
+    frame::{self, Command, Frame, use_frame},
+    intake::Intake,
     on, parts, python, run_view,
     saved::Browser,
 };
@@ -100,6 +102,7 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
             link={move |()| shared.share()} send={send.clone()}>
             <div class="lab-notices">
                 { frame::notice(state.notice.as_deref(), None, &send) }
+                { intake(&state, error.is_some(), &send) }
                 { python::download(&state.python, set_python) }
             </div>
             { parts(state.front, &dispatching(&state, Action::Front)) }
@@ -122,6 +125,17 @@ pub(super) fn Programs(props: &ProgramsProps) -> Html {
             <RunPane state={state.clone()} player={player.clone()} jobs={jobs.clone()} />
         </Frame>
     }
+}
+
+/// Renders the notices about input, and opens the files that belong here.
+fn intake(state: &Store, has_error: bool, send: &Callback<Command>) -> Html {
+    let slot = state.slot();
+    let home = slot.map(|slot| Destination::of_program(slot.language));
+    let invalid = state.source().filter(|_| has_error && !state.is_read_only());
+    let on_open = dispatching(state, move |(name, text): (String, String)| {
+        toolbar::opened(slot, &name, &text)
+    });
+    html! { <Intake {home} {invalid} {on_open} {send} /> }
 }
 
 fn check_pane(state: &Store, jobs: &Jobs) -> Html {

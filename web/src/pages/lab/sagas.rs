@@ -28,12 +28,14 @@ mod toolbar;
 
 use coordinator_learn::solution::Language as Code;
 use coordinator_saga::Format;
+use coordinator_worker::input::Destination;
 use yew::prelude::*;
 
 use super::{
     code_editor::{CodeEditor, Language},
     dispatching, files_menu,
-    frame::{self, Frame, use_frame},
+    frame::{self, Command, Frame, use_frame},
+    intake::Intake,
     on,
     saved::Browser,
 };
@@ -44,8 +46,7 @@ use crate::{
 use annotations::Annotations;
 use calls::Calls;
 use findings::Findings;
-pub(super) use opening::use_dropped_saga;
-use opening::{DropZone, Dropped};
+use opening::DropZone;
 use played::Played;
 use start::Start;
 use state::{Action, Pane, State};
@@ -58,14 +59,9 @@ const STYLE: &str = include_str!("sagas/sagas.css");
 /// The handle of the view's state.
 type Store = UseReducerHandle<State>;
 
-#[derive(PartialEq, Properties)]
-pub(super) struct SagasProps {
-    pub(super) dropped: Dropped,
-}
-
 /// Renders the view.
 #[component]
-pub(super) fn Sagas(props: &SagasProps) -> Html {
+pub(super) fn Sagas() -> Html {
     let state: Store = use_reducer(|| {
         let mut state = State::load(&Browser);
         if start::was_left_typing() {
@@ -104,6 +100,7 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
             player={player.clone()} {exported} link={move |()| shared.share()} send={send.clone()}>
             <div class="saga-bar">
                 { toolbar::view(&state, &dispatch) }
+                { intake(&state, &send) }
                 { files_menu::unreadable(&state.saved, &send) }
                 { frame::notice(state.notice.as_deref(), toolbar::remedy(&state), &send) }
                 if !is_starting && state.front != Pane::Run {
@@ -127,9 +124,18 @@ pub(super) fn Sagas(props: &SagasProps) -> Html {
                 }
                 { run_pane::steps(&state, player.as_ref().map(|it| &*it.at), on_select, &send) }
             }
-            <DropZone {dispatch} dropped={props.dropped.clone()} />
+            <DropZone {dispatch} />
         </Frame>
     }
+}
+
+/// Renders the notices about input, and opens the text that another page hands over.
+fn intake(state: &Store, send: &Callback<Command>) -> Html {
+    let is_shown = state.shared.is_none() && state.front != Pane::Start;
+    let invalid = (is_shown && state.check.problem.is_some()).then(|| state.draft.source.clone());
+    let on_open =
+        dispatching(state, |(name, text): (String, String)| opening::action(&name, &text));
+    html! { <Intake home={Some(Destination::Saga)} {invalid} {on_open} {send} /> }
 }
 
 /// Returns the tabs of a narrow screen.

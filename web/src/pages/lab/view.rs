@@ -12,7 +12,7 @@ use super::{
     designs::Designs,
     languages,
     programs::{Content, Programs},
-    sagas::{Sagas, use_dropped_saga},
+    sagas::Sagas,
     saved::{Browser, Location},
 };
 use crate::{
@@ -35,7 +35,6 @@ enum View {
 #[component]
 pub fn Lab() -> Html {
     let view = use_state(first_view);
-    let dropped = use_dropped_saga(matches!(*view, View::Choice | View::LabLanguage));
     let setter = view.setter();
     let url = use_hash_change(move |fragment| setter.set(view_of(&fragment)));
     let setter = view.setter();
@@ -58,7 +57,7 @@ pub fn Lab() -> Html {
                 View::Choice => html! { <Choice /> },
                 View::LabLanguage => html! { <LabLanguage /> },
                 View::Programs(content) => html! { <Programs {key} {content} {on_copy} /> },
-                View::Sagas => html! { <Sagas {dropped} /> },
+                View::Sagas => html! { <Sagas /> },
                 View::Designs(content) => html! { <Designs {key} {content} /> },
             } }
         </>

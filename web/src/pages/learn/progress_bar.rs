@@ -1,10 +1,12 @@
 //! The controls that export, import and reset the saved progress, with undo.
 
+use coordinator_input::{Kind, clean};
 use coordinator_learn::{
     course::without_programs,
     progress::{Change, Record, RecordError},
     solution::Slot,
 };
+use coordinator_worker::input::Destination;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{Event, HtmlInputElement};
 use yew::prelude::*;
@@ -15,18 +17,21 @@ use crate::{
     platform::{clipboard, files, page, progress, solutions},
     routes::learn::PROGRESS,
     run::model::labels::count,
+    widgets::elsewhere,
 };
 
 /// The name of the exported file.
 const FILE: &str = "coordinator-progress.json";
 
 /// The latest status message.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 struct Said {
     words: String,
     is_bad: bool,
     /// A link for a visitor whose browser has no clipboard.
     link: Option<String>,
+    /// The button that opens a file of another kind on its own page.
+    elsewhere: Option<Html>,
 }
 
 impl Said {
@@ -35,7 +40,7 @@ impl Said {
     }
 
     fn badly(words: impl Into<String>) -> Self {
-        Self { words: words.into(), is_bad: true, link: None }
+        Self { words: words.into(), is_bad: true, ..Self::default() }
     }
 }
 
@@ -74,6 +79,7 @@ pub(super) fn SavedProgress() -> Html {
             <p ref={line} role="status" tabindex="-1" class={classes!("said", said.is_bad.then_some("said-badly"))}>
                 { &said.words }
             </p>
+            { said.elsewhere.clone() }
             if let Some(link) = &said.link {
                 <input type="text" class="link-field" readonly=true value={link.clone()} aria-label="Progress link" />
             }
@@ -174,13 +180,28 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
     let (name, act) = (file.name(), act.clone());
     let done = move |read: Result<String, String>| {
         act.emit(match read {
-            Ok(text) => add(&name, Record::parse(&text)),
+            Ok(text) => add_file(&name, &text),
             Err(why) => Said::badly(format!("Nothing was imported. {why}")),
         });
     };
     files::read(file, Callback::from(done));
     // Clear the input, so that the same file can be selected again.
     input.set_value("");
+}
+
+/// Imports a file, unless it belongs on another page.
+fn add_file(name: &str, text: &str) -> Said {
+    let kind = Kind::of(name, text);
+    let record = Record::parse(&clean(text, Kind::Progress, |text| Record::parse(text).is_ok()));
+    // A record with only answers has the keys of a saga's assumptions.
+    let is_progress = kind == Kind::Progress || kind == Kind::Assumptions && record.is_ok();
+    match Destination::of(kind).filter(|_| !is_progress) {
+        Some(destination) => Said {
+            elsewhere: Some(elsewhere::button(destination, name, text)),
+            ..Said::badly(format!("Nothing was imported, because {name} is {kind}."))
+        },
+        None => add(name, record),
+    }
 }
 
 /// Merges an imported record into the saved one. `from` names its origin.

@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn an_answer_belongs_to_what_was_asked() {
-        let ask = |text: &str| Request::Read { text: text.into() };
+        let ask = |text: &str| Request::Read { name: String::new(), text: text.into() };
         let reply = Reply::Read("1a".into());
         let job = told([News::Asked(ask("a")), News::Heard(Ok(reply.clone()))]);
         assert_eq!(job.answer(Some(&ask("a"))), Some(&reply));

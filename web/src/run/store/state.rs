@@ -9,6 +9,7 @@ use coordinator_core::{
     protocol::ProcessId,
     scenario::{Intervention, Link, View},
 };
+use coordinator_worker::input::Destination;
 
 use super::{Acts, FaultButton, notice::Notice};
 use crate::{
@@ -231,6 +232,8 @@ pub struct Problem {
     pub why: String,
     /// The run of the library that may have been meant.
     pub suggestion: Option<&'static str>,
+    /// The place that opens the input, if it is not a run.
+    pub destination: Option<Destination>,
 }
 
 /// A released name that nothing uses, because every run ends with its next actions.

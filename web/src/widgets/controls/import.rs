@@ -1,6 +1,9 @@
 //! Imports a run from a selected, dropped or pasted file or link.
 
-use coordinator_worker::messages::{Reply, Request, Unread};
+use coordinator_worker::{
+    input::Destination,
+    messages::{Reply, Request, Unread},
+};
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, DataTransfer, DragEvent, Element, Event, EventTarget, File};
 use yew::prelude::*;
@@ -27,47 +30,32 @@ pub fn open_file(file: File, dispatch: &Dispatch, worker: &WorkerHandle) {
     let place = format!("In the file {name}");
     let (dispatch, worker) = (dispatch.clone(), worker.clone());
     let done = move |read: Result<String, String>| match read {
-        Ok(text) if is_lab_source(&name, &text) => {
-            let why = "this is the source of a Lab program. Open it from the Files menu in the Lab";
-            dispatch.dispatch(refusal(text, &place, why));
-        }
-        Ok(text) if is_saga(&name, &text) => {
-            let why = "this looks like a saga definition. To check it, open “Check my saga” and drop the file there";
-            dispatch.dispatch(refusal(String::new(), &place, why));
-        }
-        Ok(text) => open_json(text, place.clone(), &dispatch, &worker),
-        Err(why) => dispatch.dispatch(refusal(String::new(), &place, &why)),
+        Ok(text) => open_text(name.clone(), text, place.clone(), &dispatch, &worker),
+        Err(why) => dispatch.dispatch(refusal(String::new(), &place, &why, None)),
     };
     files::read(file, Callback::from(done));
 }
 
-/// Returns whether a file is meant for the Lab. JSON opens as a run under any file name.
-fn is_lab_source(name: &str, text: &str) -> bool {
-    let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
-    extension.eq_ignore_ascii_case("lab") && Kind::of(text.trim_start()) != Kind::Json
-}
-
-/// Returns whether a file is YAML, or the JSON of a Step Functions or Seata state machine, rather than a run.
-fn is_saga(name: &str, text: &str) -> bool {
-    let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
-    let is_yaml = ["yaml", "yml"].iter().any(|it| extension.eq_ignore_ascii_case(it));
-    let is_machine = ["\"StartAt\"", "\"StartState\""].iter().any(|key| text.contains(key));
-    (is_yaml || is_machine) && !text.contains("\"coordinator\"")
-}
-
-/// Opens the text of a file. `place` says where it comes from.
-fn open_json(text: String, place: String, dispatch: &Dispatch, worker: &WorkerHandle) {
+/// Opens a text, whose file is called `name` if it has one. `place` says where it comes from.
+fn open_text(
+    name: String,
+    text: String,
+    place: String,
+    dispatch: &Dispatch,
+    worker: &WorkerHandle,
+) {
     let dispatch = dispatch.clone();
     let received = text.clone();
     let answered = move |answer: Answer| {
-        let refuse = |why: &str| refusal(received.clone(), &place, why);
-        dispatch.dispatch(match answer {
+        let (why, destination) = match answer {
             Ok(Reply::Read(link)) => return open_link(&link, &dispatch),
-            Ok(Reply::Failed(why)) | Err(why) => refuse(&why),
-            Ok(_) => refuse(&Unread::Garbled.to_string()),
-        });
+            Ok(Reply::Misplaced { why, destination }) => (why, Some(destination)),
+            Ok(Reply::Failed(why)) | Err(why) => (why, None),
+            Ok(_) => (Unread::Garbled.to_string(), None),
+        };
+        dispatch.dispatch(refusal(received.clone(), &place, &why, destination));
     };
-    worker.ask(&Request::Read { text }, Callback::from(answered));
+    worker.ask(&Request::Read { name, text }, Callback::from(answered));
 }
 
 /// Opens a link here, or on the page that it belongs to, such as the Lab.
@@ -81,28 +69,9 @@ fn open_link(link: &str, dispatch: &Dispatch) {
     chunks::with_code_for(link, move || dispatch.dispatch(opening::action(&text, false)));
 }
 
-fn refusal(received: String, place: &str, why: &str) -> Action {
-    Action::CannotOpen(Problem { received, why: format!("{place}: {why}"), suggestion: None })
-}
-
-/// The kind of content in dropped or pasted text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
-    Address,
-    Json,
-    Other,
-}
-
-impl Kind {
-    fn of(text: &str) -> Self {
-        if text.starts_with('{') {
-            Self::Json
-        } else if routes::is_link(text) {
-            Self::Address
-        } else {
-            Self::Other
-        }
-    }
+fn refusal(received: String, place: &str, why: &str, destination: Option<Destination>) -> Action {
+    let why = format!("{place}: {why}");
+    Action::CannotOpen(Problem { received, why, suggestion: None, destination })
 }
 
 /// Returns whether an event targets a text field.
@@ -119,14 +88,13 @@ fn open_transfer(transfer: &DataTransfer, how: &str, dispatch: &Dispatch, worker
     }
     let text = transfer.get_data("text/plain").unwrap_or_default();
     let text = text.trim();
-    match Kind::of(text) {
-        Kind::Address => open_link(text, dispatch),
-        Kind::Json => open_json(text.to_owned(), format!("In the {how} text"), dispatch, worker),
-        Kind::Other => {
-            let words =
-                format!("The {how} text is neither a link to a run nor a run in JSON format.");
-            dispatch.dispatch(Action::Complain(words.into()));
-        }
+    if routes::is_link(text) {
+        open_link(text, dispatch);
+    } else if text.starts_with('{') || text.contains('\n') {
+        open_text(String::new(), text.to_owned(), format!("In the {how} text"), dispatch, worker);
+    } else {
+        let words = format!("The {how} text is neither a link to a run nor a run in JSON format.");
+        dispatch.dispatch(Action::Complain(words.into()));
     }
 }
 
@@ -196,31 +164,5 @@ pub fn DropTarget(props: &DropTargetProps) -> Html {
             <style>{ STYLE }</style>
             <div class="drop-target">{ "Drop a link or a JSON file to open the run" }</div>
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{Kind, is_lab_source, is_saga};
-
-    #[test]
-    fn a_text_is_opened_only_if_it_may_hold_a_run() {
-        assert_eq!(Kind::of("https://example.org/coordinator/#/play/x5"), Kind::Address);
-        assert_eq!(Kind::of(r#"{"protocol": "2pc"}"#), Kind::Json);
-        for other in ["", "x5", "a sentence with #/ in it"] {
-            assert_eq!(Kind::of(other), Kind::Other, "{other}");
-        }
-    }
-
-    #[test]
-    fn a_saga_definition_is_not_read_as_a_run() {
-        assert!(is_saga("order.saga.YAML", "") && is_saga("trip.json", r#"{"StartAt": "A"}"#));
-        assert!(!is_saga("run.json", r#"{"coordinator": 1, "title": "StartAt"}"#));
-    }
-
-    #[test]
-    fn a_lab_file_is_not_read_as_json() {
-        assert!(is_lab_source("mine.lab", "") && is_lab_source("MINE.LAB", "protocl"));
-        assert!(!is_lab_source("run.json", "") && !is_lab_source("run.lab", " {}"));
     }
 }

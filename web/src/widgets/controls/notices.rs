@@ -7,10 +7,13 @@ use coordinator_core::{
 use yew::prelude::*;
 
 use super::icon::{Icon, IconButton, icon};
-use crate::run::{
-    model::labels,
-    opening,
-    store::{Action, Dispatch, Problem},
+use crate::{
+    run::{
+        model::labels,
+        opening,
+        store::{Action, Dispatch, Problem},
+    },
+    widgets::elsewhere,
 };
 
 /// The maximum length of the input quoted in an error.
@@ -26,6 +29,8 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
             <button type="button" class="primary" {onclick}>{ format!("Open {}", entry.id) }</button>
         }
     });
+    let elsewhere = |destination| elsewhere::button(destination, "", &problem.received);
+    let open = open.or_else(|| problem.destination.map(elsewhere));
     let go_on = if open.is_some() { None } else { Some("primary") };
     let received: String = problem.received.chars().take(MOST_SHOWN).collect();
     let length = problem.received.chars().count();
@@ -70,11 +75,17 @@ pub fn quoting(sentence: &str) -> Html {
 
 /// Renders a notice. Screen readers receive it through the live region.
 pub fn notice(said: &str, dispatch: &Dispatch) -> Html {
+    notice_with(said, html! {}, dispatch)
+}
+
+/// Like [`notice`], with a link after the message.
+pub(crate) fn notice_with(said: &str, link: Html, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let dismiss = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Dismiss));
     html! {
         <div class="notice">
             <p>{ quoting(said) }</p>
+            { link }
             <IconButton icon={Icon::Cross} name="Close this message" onclick={dismiss} />
         </div>
     }

@@ -65,7 +65,7 @@ fn a_run_written_as_json_is_read_as_the_same_run() {
     let Reply::Written(text) = written else {
         panic!("it is written: {written:?}");
     };
-    assert_eq!(answer(Request::Read { text }), Reply::Read(link));
+    assert_eq!(answer(Request::Read { name: String::new(), text }), Reply::Read(link));
 }
 
 #[test]
@@ -81,7 +81,8 @@ fn every_format_is_written_of_the_run_that_was_asked_for() {
 
 #[test]
 fn what_cannot_be_read_is_refused_with_a_reason() {
-    let refused = answer(Request::Read { text: "{ \"coordinator\": 9 }".into() });
+    let refused =
+        answer(Request::Read { name: String::new(), text: "{ \"coordinator\": 9 }".into() });
     assert!(matches!(refused, Reply::Failed(why) if why.contains("version 9")));
     for request in [
         Request::Write { link: "1!".into(), format: "json".into() },

@@ -2,7 +2,6 @@
 
 use coordinator_core::design::DesignResult;
 use coordinator_design::{Bug, PATTERNS, Pattern};
-use coordinator_learn::solution::MAX_SOURCE;
 use yew::prelude::*;
 
 use super::{
@@ -16,11 +15,11 @@ use crate::{
         dispatching,
         files_menu::{self, item},
         frame::Command,
-        on,
+        intake, on,
         saved::{Browser, Location, SavedDocument},
         versions::{file_stem, summary_of},
     },
-    platform::{dialog, files, page},
+    platform::{dialog, page},
     routes::{
         self,
         design::{home, of_pattern},
@@ -187,22 +186,7 @@ fn files(state: &Store, send: &Callback<Command>) -> Html {
     let save = send.reform(move |_| {
         files_menu::download(&format!("{}.design", file_stem(&text, "design")), &text)
     });
-    let on_read = dispatching(state, |read: Result<String, String>| match read {
-        Ok(text) if text.contains('\0') => {
-            Command::Say("That is not a text file. Open a .design file.".into()).into()
-        }
-        Ok(text) if text.len() > MAX_SOURCE => {
-            Command::Say("That file is too large to be a design, so it was not opened.".into())
-                .into()
-        }
-        Ok(text) => Action::Replace(text.into()),
-        Err(why) => Command::Say(why.into()).into(),
-    });
-    let onchange = files_menu::on_files(move |all| {
-        for file in all {
-            files::read(file, on_read.clone());
-        }
-    });
+    let onchange = files_menu::on_files(|all| all.into_iter().for_each(intake::open_file));
     files_menu::menu(html! {
         <>
             <ul>

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use coordinator_core::scenario::Link;
+use coordinator_input::Kind;
 use coordinator_learn::solution::{Language, MAX_SOURCE, Slot};
-use coordinator_worker::messages::{Reply, Request};
 use yew::prelude::*;
 
 use super::{
@@ -15,17 +15,13 @@ use super::{
     state::{Action, Work},
 };
 use crate::{
-    hooks::use_pasted_link::follow,
     pages::lab::{
         files_menu::{self, item},
         frame::{self, Command},
-        languages,
+        intake, languages,
         saved::SavedDocument,
     },
-    platform::{
-        files,
-        worker::{Answer, WorkerHandle},
-    },
+    platform::{files, worker::WorkerHandle},
     routes,
     run::model::labels,
     widgets::controls::footer::manual_link,
@@ -124,52 +120,39 @@ fn on_file(state: &Store, worker: &WorkerHandle) -> Callback<Event> {
         let Some(file) = all.pop() else { return };
         let (name, dispatch, worker) = (file.name(), dispatch.clone(), worker.clone());
         let done = move |read: Result<String, String>| match read {
-            Ok(text) if text.trim_start().starts_with('{') => {
-                open_run(text, name.clone(), &worker, &dispatch);
+            Ok(text) if is_run(&name, &text) => {
+                intake::open_run(&name, &text, &worker, &dispatch.reform(Action::Frame));
             }
-            read => dispatch.emit(
-                read.and_then(|text| as_source(slot, &name, &text))
-                    .map_or_else(|why| Command::Say(why.into()).into(), Action::Replace),
-            ),
+            Ok(text) => {
+                if let Some(text) = intake::admit(&name, &text) {
+                    dispatch.emit(opened(slot, &name, &text));
+                }
+            }
+            Err(why) => dispatch.emit(Command::Say(why.into()).into()),
         };
         files::read(file, Callback::from(done));
     })
 }
 
-/// Returns a file's text if it can replace the open program.
-fn as_source(slot: Option<Slot>, name: &str, text: &str) -> Result<Rc<str>, String> {
-    let language = match name.rsplit('.').next() {
-        Some("py") => Some(Language::Python),
-        Some("js" | "mjs") => Some(Language::JavaScript),
-        _ => None,
-    };
-    match (slot, language) {
-        (None, _) => Err(format!(
-            "{name} is not a recorded run. To open a program, choose “Back to my program” first."
-        )),
-        (Some(slot), Some(language)) if language != slot.language => Err(format!(
-            "{name} is written in {0}. Choose the language {0}, then open it again.",
-            language.name()
-        )),
-        _ if text.len() > MAX_SOURCE => {
-            Err(format!("{name} is larger than 64 KiB, the limit for a program."))
-        }
-        _ => Ok(text.into()),
-    }
+/// Returns whether a file is a scenario, or JSON whose error the reader of scenarios should explain.
+fn is_run(name: &str, text: &str) -> bool {
+    let kind = Kind::of(name, text);
+    kind == Kind::Scenario || kind == Kind::Unknown && text.trim_start().starts_with('{')
 }
 
-/// Opens a scenario file on the page that plays it.
-fn open_run(text: String, name: String, worker: &WorkerHandle, dispatch: &Callback<Action>) {
-    let dispatch = dispatch.clone();
-    let answered = move |answer: Answer| match answer {
-        Ok(Reply::Read(link)) => follow(&link),
-        Ok(Reply::Failed(why)) | Err(why) => {
-            let words = labels::sentence(&format!("{name} cannot be opened: {why}"));
-            dispatch.emit(Command::Say(words.into()).into());
-        }
-        Ok(_) => {}
+/// Returns the action that replaces the open program with a text, or says why it cannot.
+pub(super) fn opened(slot: Option<Slot>, name: &str, text: &str) -> Action {
+    let name = if name.is_empty() { "The text" } else { name };
+    let why = if slot.is_none() {
+        format!(
+            "{name} is not a recorded run. To open a program, choose “Back to my program” first."
+        )
+    } else if text.len() > MAX_SOURCE {
+        format!("{name} is larger than 64 KiB, the limit for a program.")
+    } else {
+        return Action::Replace(text.into());
     };
-    worker.ask(&Request::Read { text }, Callback::from(answered));
+    Command::Say(why.into()).into()
 }
 
 /// Renders the banner of a recording, the model answer or unreadable saved data.

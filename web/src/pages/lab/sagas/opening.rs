@@ -2,24 +2,27 @@
 
 use std::{cell::RefCell, rc::Rc};
 
+use coordinator_input::Kind;
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast as _;
-use web_sys::{ClipboardEvent, DataTransfer, Element, File, HtmlTextAreaElement};
+use web_sys::{DataTransfer, File, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::{start::PASTE_BOX, state::Action};
 use crate::{
     hooks::use_pasted_link::follow,
-    pages::lab::{files_menu::files_of, frame::Command, saved::Draft},
-    platform::{files, page},
+    pages::lab::{
+        files_menu::files_of,
+        frame::Command,
+        intake::{self, is_for_a_field, transfer_of},
+        saved::Draft,
+    },
+    platform::files,
     routes,
 };
 
 /// Marks the name of an assumptions file. A browser may add a number before the extension.
 const ASSUMPTIONS: &str = ".assumptions";
-
-/// The files that were dropped on another view of the Lab, until the saga view opens them.
-pub(in crate::pages::lab) type Dropped = Rc<RefCell<Vec<File>>>;
 
 fn say(dispatch: &Callback<Action>, words: &str) {
     dispatch.emit(Command::Say(words.into()).into());
@@ -49,6 +52,10 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
                 );
             }
             Ok(text) => {
+                // The worker cleans assumptions, since no editor shows them.
+                let is_assumptions = name.contains(ASSUMPTIONS);
+                let text = if is_assumptions { Some(text) } else { intake::admit(&name, &text) };
+                let Some(text) = text else { return };
                 read.borrow_mut().push(Draft::new(&name, &text));
                 if read.borrow().len() == count {
                     dispatch.emit(opened(&read.take()));
@@ -58,6 +65,22 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
         };
         files::read(file, Callback::from(done));
     }
+}
+
+/// Returns the action that opens a clean text. `name` is that of its file, and may be empty.
+pub(super) fn action(name: &str, text: &str) -> Action {
+    if Kind::of(name, text) == Kind::Assumptions {
+        Action::OpenFiles { definition: None, assumptions: Some(text.into()) }
+    } else if name.is_empty() {
+        Action::Replace(Draft::unnamed(text))
+    } else {
+        opened(&[Draft::new(name, text)])
+    }
+}
+
+/// Opens a whole text that has no file, unless it belongs in another view. Returns whether it was opened.
+pub(super) fn open_text(text: &str, dispatch: &Callback<Action>) -> bool {
+    intake::admit("", text).map(|text| dispatch.emit(action("", &text))).is_some()
 }
 
 fn opened(files: &[Draft]) -> Action {
@@ -81,7 +104,7 @@ fn open_transfer(event: &Event, transfer: &DataTransfer, dispatch: &Callback<Act
     }
     match text.find('#').filter(|_| routes::is_link(text.trim())) {
         Some(start) => follow(text[start..].trim()),
-        None if is_definition(&text) => dispatch.emit(Action::Replace(Draft::unnamed(&text))),
+        None if is_definition(&text) => _ = open_text(&text, dispatch),
         None => {
             say(dispatch, "Ignored a single line of text. To insert it, paste it in the editor.");
         }
@@ -89,23 +112,10 @@ fn open_transfer(event: &Event, transfer: &DataTransfer, dispatch: &Callback<Act
     true
 }
 
-/// Returns whether text may be a whole definition: it has several lines, or is a definition in minified JSON.
+/// Returns whether text may be a whole document: it has several lines, or is one in minified JSON.
 fn is_definition(text: &str) -> bool {
     let text = text.trim();
-    text.contains(['\n', '\r'])
-        || (text.starts_with('{')
-            && ["\"States\"", "\"steps\""].iter().any(|key| text.contains(key)))
-}
-
-fn is_yaml_or_json(name: &str) -> bool {
-    let extension = name.rsplit('.').next().unwrap_or_default();
-    ["yaml", "yml", "json"].iter().any(|it| extension.eq_ignore_ascii_case(it))
-}
-
-fn is_for_a_field(event: &Event) -> bool {
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let fields = "input:not([type=range], [type=file]), textarea, [contenteditable]";
-    target.is_some_and(|it| it.closest(fields).ok().flatten().is_some())
+    text.contains(['\n', '\r']) || text.starts_with('{') && Kind::of("", text) != Kind::Unknown
 }
 
 /// Returns whether an event is for the paste box, while the user has typed nothing into it.
@@ -114,17 +124,9 @@ fn is_for_empty_box(event: &Event) -> bool {
     field.is_some_and(|it| it.id() == PASTE_BOX && it.value().trim().is_empty())
 }
 
-fn transfer_of(event: &Event) -> Option<DataTransfer> {
-    match event.dyn_ref::<DragEvent>() {
-        Some(event) => event.data_transfer(),
-        None => event.dyn_ref::<ClipboardEvent>()?.clipboard_data(),
-    }
-}
-
 #[derive(PartialEq, Properties)]
 pub(super) struct DropZoneProps {
     pub(super) dispatch: Callback<Action>,
-    pub(super) dropped: Dropped,
 }
 
 /// Opens files that are dropped anywhere on the page, and text that is dropped or pasted outside a field.
@@ -132,9 +134,7 @@ pub(super) struct DropZoneProps {
 pub(super) fn DropZone(props: &DropZoneProps) -> Html {
     let is_over = use_state_eq(|| false);
     let set_over = is_over.setter();
-    let dropped = props.dropped.clone();
     use_effect_with(props.dispatch.clone(), move |dispatch| {
-        open_files(dropped.take(), dispatch);
         let dispatch = dispatch.clone();
         let heard = move |event: &Event| {
             let Some(transfer) = transfer_of(event).filter(|_| !event.default_prevented()) else {
@@ -173,36 +173,6 @@ pub(super) fn DropZone(props: &DropZoneProps) -> Html {
     }
 }
 
-/// Switches to the saga view when a YAML or JSON file is dropped on the page, while `is_active` is set.
-#[hook]
-pub(in crate::pages::lab) fn use_dropped_saga(is_active: bool) -> Dropped {
-    let dropped: Dropped = use_mut_ref(Vec::new);
-    let kept = dropped.clone();
-    use_effect_with(is_active, move |is_active| {
-        let heard = move |event: &Event| {
-            let Some(transfer) = transfer_of(event) else { return };
-            // The names of the files are not known before the drop.
-            if event.type_() == "dragover" && transfer.types().includes(&"Files".into(), 0) {
-                return event.prevent_default();
-            }
-            let files = transfer.files().as_ref().map(files_of).unwrap_or_default();
-            if files.iter().any(|file| is_yaml_or_json(&file.name())) {
-                event.prevent_default();
-                event.stop_propagation();
-                kept.replace(files);
-                page::navigate(&routes::saga::home());
-            }
-        };
-        let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
-        let listeners = web_sys::window().filter(|_| *is_active).map(|window| {
-            ["dragover", "drop"]
-                .map(|name| EventListener::new_with_options(&window, name, options, heard.clone()))
-        });
-        move || drop(listeners)
-    });
-    dropped
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -213,10 +183,5 @@ mod tests {
         assert!(!is_definition(r#"{"ErrorEquals": ["States.ALL"], "Next": "Undo"}"#));
         assert!(is_definition(r#"{"StartAt":"A","States":{}}"#));
         assert!(is_definition("version: 1\nsteps: {}"));
-    }
-
-    #[test]
-    fn only_yaml_and_json_files_switch_the_view() {
-        assert_eq!(["a.saga.YML", "a.json", "a.lab"].map(is_yaml_or_json), [true, true, false]);
     }
 }

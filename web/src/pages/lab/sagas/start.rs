@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use super::{
     emit,
+    opening::open_text,
     state::{Action, Pane},
     toolbar,
 };
@@ -68,16 +69,16 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
     let field = use_node_ref();
     let oninput = use_typed_text(&field);
     let onsubmit = {
-        let field = field.clone();
-        dispatch.reform(move |event: SubmitEvent| {
+        let (field, dispatch) = (field.clone(), dispatch.clone());
+        Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let text = field.cast::<HtmlTextAreaElement>().map(|it| it.value()).unwrap_or_default();
             if text.trim().is_empty() {
-                return Command::Say("Paste a saga first, or open a file or an example.".into())
-                    .into();
+                let words = "Paste a saga first, or open a file or an example.";
+                dispatch.emit(Command::Say(words.into()).into());
+            } else if open_text(&text, &dispatch) {
+                storage::keep_in_tab(TYPED, "");
             }
-            storage::keep_in_tab(TYPED, "");
-            Action::Replace(Draft::unnamed(&text))
         })
     };
     let example = |it: &Template| {

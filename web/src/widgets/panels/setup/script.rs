@@ -3,12 +3,16 @@
 use coordinator_core::{
     analysis::script_warning::ScriptWarning, protocol::Workload, simulate::edited,
 };
+use coordinator_worker::messages::{Reply, Request};
 use yew::prelude::*;
 
-use crate::widgets::controls::{
-    choices::{Change, Choices},
-    field::{field, text_field},
-    footer::manual_link,
+use crate::{
+    platform::worker::WorkerHandle,
+    widgets::controls::{
+        choices::{Change, Choices},
+        field::{field, text_field},
+        footer::manual_link,
+    },
 };
 
 /// An example of each construct that only the built-in stores take, and its meaning.
@@ -29,15 +33,10 @@ const SYNTAX: [(&str, &str); 5] = [
     ),
 ];
 
-/// Renders the script editor, if the protocol runs a script.
-pub(super) fn script(props: &Choices) -> Html {
-    let scenario = props.run.scenario();
-    let (Some(info), Some(workload)) = (scenario.info().script, Workload::of(&scenario.setup()))
-    else {
-        return html! {};
-    };
+/// Returns the callback that applies a script. An invalid one is cleaned in a worker, which keeps that code out of Play.
+fn on_script(props: &Choices) -> Callback<String> {
     let run = props.run.clone();
-    let onchange = props.onchange.reform(move |text: String| Change {
+    let apply = props.onchange.reform(move |text: String| Change {
         control: "script".into(),
         edited: match run.scenario().draft().with_script(&text) {
             Ok(scripted) => Ok(edited(run.scenario(), |draft| *draft = scripted)),
@@ -45,6 +44,32 @@ pub(super) fn script(props: &Choices) -> Html {
         },
         typed: Some(text.into()),
     });
+
+    let run = props.run.clone();
+    Callback::from(move |text: String| {
+        let is_plain = text.is_ascii() && !text.contains(['`', '~']);
+        if is_plain || run.scenario().draft().with_script(&text).is_ok() {
+            return apply.emit(text);
+        }
+        let worker = WorkerHandle::default();
+        let (request, kept) = (Request::CleanScript { text: text.clone() }, worker.clone());
+        let answered = apply.reform(move |answer| {
+            // The worker ends with its last handle.
+            let _ = &kept;
+            if let Ok(Reply::Written(clean)) = answer { clean } else { text.clone() }
+        });
+        worker.ask(&request, answered);
+    })
+}
+
+/// Renders the script editor, if the protocol runs a script.
+pub(super) fn script(props: &Choices) -> Html {
+    let scenario = props.run.scenario();
+    let (Some(info), Some(workload)) = (scenario.info().script, Workload::of(&scenario.setup()))
+    else {
+        return html! {};
+    };
+    let onchange = on_script(props);
     // Keep invalid input in the field, so that the user can fix it.
     let typed = props.wrong_at("script").and_then(|wrong| wrong.typed.clone());
     let control =

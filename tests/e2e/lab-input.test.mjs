@@ -1,0 +1,75 @@
+// Text that is pasted or opened in the wrong place, or with a Markdown fence or invisible characters.
+import assert from 'node:assert/strict';
+import { editor, select, setSource, source } from './harness/editor.mjs';
+import { importRun, sharedLink } from './harness/header.mjs';
+import { button, link, problem } from './harness/play.mjs';
+import { STILL, showsSource } from './harness/programs.mjs';
+import { SAGA, calls } from './harness/saga.mjs';
+import { suite } from './harness/suite.mjs';
+
+const DESIGN = 'design 1 "One"\nrole A {\n  saved n = 0\n  once "go" { n = 1 }\n}\nalways "small": A.n <= 1\n';
+const FUNCTION = `async function checkout(order) {
+  const hold = await stock.reserve(order);
+  try { await cards.charge(order); } catch (error) { await stock.release(hold); throw error; }
+}`;
+/** @param {string} text */
+const fenced = (text) => `\`\`\`\n${text}\n\`\`\``;
+
+/**
+ * @param {import('playwright-core').Locator} target
+ * @param {string} text
+ */
+const paste = (target, text) =>
+  target.evaluate((element, text) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', text);
+    element.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+  }, text);
+
+suite('input in the wrong place or form', (test) => {
+  test('a design that is pasted into the Lab replaces nothing, and opens as a design', async ({ page, open }) => {
+    await open('lab.html#/lab/');
+    const mine = `${await source(page)}// Mine.\n`;
+    await setSource(page, mine);
+    await select(page, 0, mine.length);
+    await paste(editor(page), fenced(DESIGN));
+    await page.getByText(/^This is a service design\./).waitFor();
+    assert.equal(await source(page), mine);
+    await button(page, 'Open it as a design').click();
+    await showsSource(page, `\n${DESIGN}\n`);
+
+    await setSource(page, DESIGN.replaceAll('  ', '\u00a0\u200b '));
+    await button(page, 'Remove them').click();
+    await showsSource(page, DESIGN);
+
+    await select(page, 0, DESIGN.length);
+    await paste(editor(page), '{ "coordinator": 1, "protocol": "3pc" }');
+    await button(page, 'Open it').click();
+    await page.getByRole('button', { name: /^Run: 3PC/ }).waitFor();
+    await open('lab.html#/lab/');
+    await showsSource(page, mine);
+  }, STILL);
+
+  test('Play hands a design to its editor, and Check my saga checks fenced code', async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await importRun(page, 'one.design', DESIGN);
+    await problem(page).getByText(/this is a service design/).waitFor();
+    await button(page, 'Open it as a design').click();
+    await showsSource(page, DESIGN);
+
+    await open(SAGA);
+    await paste(page.getByLabel(/^Paste a Python/), fenced(FUNCTION));
+    await showsSource(page, `\n${FUNCTION}\n`);
+    await calls(page).getByText(/cards\.charge/).first().waitFor();
+  }, STILL);
+
+  test('Compare and an embed lead from the run of a Lab program to the Lab', async ({ page, open }) => {
+    await open('lab.html#/lab/');
+    const [, code] = (await sharedLink(page, /opens this program/)).split('#/lab/');
+    for (const url of [`compare.html#/compare/${code},2pc`, `embed.html#/embed/${code}`]) {
+      await open(url);
+      await problem(page).getByText(/is a run of a Lab program/).waitFor();
+      assert.equal(await link(page, 'Open it in the Lab').getAttribute('href'), `lab.html#/lab/${code}`);
+    }
+  }, STILL);
+});

@@ -1,0 +1,259 @@
+//! Receives the text that is pasted, dropped or opened in a view of the Lab. It cleans the text that belongs there,
+//! and offers the right view for any other, which therefore replaces nothing.
+
+mod sorting;
+
+use std::{cell::RefCell, rc::Rc};
+
+use coordinator_worker::{
+    input::Destination,
+    messages::{Reply, Request},
+};
+use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
+use wasm_bindgen::JsCast as _;
+use web_sys::{ClipboardEvent, DataTransfer, Element, File};
+use yew::prelude::*;
+
+use super::{
+    code_editor,
+    frame::{Command, banner},
+};
+use crate::{
+    hooks::{use_pasted_link::follow, use_worker::use_worker},
+    platform::{
+        files, handover,
+        worker::{Answer, WorkerHandle},
+    },
+    routes,
+    run::model::labels,
+    widgets::elsewhere,
+};
+use sorting::{Extent, Misplaced, cleaned, misplaced};
+
+thread_local! {
+    /// The mounted [`Intake`], for the controls that are outside it.
+    static MOUNTED: RefCell<Option<Receiver>> = const { RefCell::new(None) };
+}
+
+#[derive(Clone, PartialEq, Properties)]
+pub(super) struct IntakeProps {
+    /// The view, or `None` if it has no editor.
+    pub(super) home: Option<Destination>,
+    /// The editor's text, while it can be edited and has an error.
+    #[prop_or_default]
+    pub(super) invalid: Option<Rc<str>>,
+    /// Opens a file name, which may be empty, and a clean text. Only the first render's callback is used.
+    pub(super) on_open: Callback<(String, String)>,
+    pub(super) send: Callback<Command>,
+}
+
+/// Listens for pasted and dropped text, opens what another page has handed over, and renders the notices about both.
+#[component]
+pub(super) fn Intake(props: &IntakeProps) -> Html {
+    let (found, worker) = (use_state(|| None), use_worker());
+    let receiver = Receiver {
+        home: props.home,
+        on_open: props.on_open.clone(),
+        send: props.send.clone(),
+        set_found: found.setter(),
+    };
+    use_effect_with((), move |()| receiver.mount());
+    let repair = use_memo((props.home, props.invalid.clone()), |(home, text)| {
+        let text = text.clone()?;
+        let clean = cleaned(*home, "", &text);
+        (clean != *text).then(|| {
+            Callback::from(move |_: MouseEvent| code_editor::replace(&text, 0..text.len(), &clean))
+        })
+    });
+
+    let set_found = found.setter();
+    html! {
+        if let Some(found) = &*found {
+            <div class="told lab-intake" role="alert">
+                <p>{ sentence(found) }</p>
+                { button(found, &worker, &props.send) }
+                <button type="button" onclick={move |_| set_found.set(None)}>{ "Close" }</button>
+            </div>
+        } else if let Some(onclick) = (*repair).clone() {
+            { banner(
+                "The text has a Markdown fence or invisible characters, which may be the cause of the error.",
+                html! { <button type="button" {onclick}>{ "Remove them" }</button> },
+            ) }
+        }
+    }
+}
+
+fn sentence(found: &Misplaced) -> String {
+    let subject = if found.name.is_empty() { "This" } else { &found.name };
+    let effect = match found.destination {
+        Destination::Play | Destination::Learn | Destination::Lab => "",
+        _ => {
+            " If you open it, your work in that editor is kept under Files, in “Earlier versions”."
+        }
+    };
+    format!("{subject} is {}.{effect}", found.kind)
+}
+
+fn button(found: &Misplaced, worker: &WorkerHandle, send: &Callback<Command>) -> Html {
+    let Misplaced { destination, name, text, .. } = found.clone();
+    if destination != Destination::Play {
+        return elsewhere::button(destination, &name, &text);
+    }
+    let (worker, send) = (worker.clone(), send.clone());
+    let onclick = move |_| open_run(&name, &text, &worker, &send);
+    html! { <button type="button" class="primary" {onclick}>{ "Open it" }</button> }
+}
+
+/// Opens a link or a scenario file on the page that plays it.
+pub(super) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Callback<Command>) {
+    let subject = if name.is_empty() { "The run" } else { name }.to_owned();
+    let send = send.clone();
+    let answered = move |answer: Answer| match answer {
+        Ok(Reply::Read(link)) => follow(link.find('#').map_or(&link, |start| &link[start..])),
+        Ok(Reply::Failed(why) | Reply::Misplaced { why, .. }) | Err(why) => {
+            let words = labels::sentence(&format!("{subject} cannot be opened: {why}"));
+            send.emit(Command::Say(words.into()));
+        }
+        Ok(_) => {}
+    };
+    worker.ask(&Request::Read { name: name.into(), text: text.into() }, Callback::from(answered));
+}
+
+/// Returns a whole text in its clean form. If it belongs in another view, shows the notice and returns `None`.
+pub(super) fn admit(name: &str, text: &str) -> Option<String> {
+    MOUNTED.with_borrow(Clone::clone)?.admit(name, text, Extent::Whole)
+}
+
+/// Reads a file, and opens it if it belongs in the view.
+pub(super) fn open_file(file: File) {
+    let Some(receiver) = MOUNTED.with_borrow(Clone::clone) else { return };
+    let name = file.name();
+    let done = move |read: Result<String, String>| match read {
+        Ok(text) if text.contains('\0') => receiver.say(&format!("{name} is not a text file.")),
+        Ok(text) => receiver.open(&name, &text),
+        Err(why) => receiver.say(&why),
+    };
+    files::read(file, Callback::from(done));
+}
+
+/// The view that receives input.
+#[derive(Clone)]
+struct Receiver {
+    home: Option<Destination>,
+    on_open: Callback<(String, String)>,
+    send: Callback<Command>,
+    set_found: UseStateSetter<Option<Misplaced>>,
+}
+
+impl Receiver {
+    /// Starts to receive input, and returns the function that stops it.
+    fn mount(self) -> impl FnOnce() {
+        MOUNTED.set(Some(self.clone()));
+        let url = self.home.map(elsewhere::url).unwrap_or_default();
+        if let Some((name, text)) = handover::take(&url) {
+            self.open(&name, &text);
+        }
+
+        // In the capture phase, because the editor inserts the text before the event bubbles.
+        let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+        let listeners = web_sys::window().map(|window| {
+            ["dragover", "drop", "paste"].map(|name| {
+                let receiver = self.clone();
+                EventListener::new_with_options(&window, name, options, move |event| {
+                    if !event.default_prevented() && receiver.takes(event) {
+                        event.prevent_default();
+                    }
+                })
+            })
+        });
+        move || {
+            drop(listeners);
+            // The next view may already be mounted.
+            MOUNTED.with_borrow_mut(|mounted| {
+                mounted.take_if(|mounted| mounted.set_found == self.set_found);
+            });
+        }
+    }
+
+    fn say(&self, words: &str) {
+        self.send.emit(Command::Say(words.into()));
+    }
+
+    fn admit(&self, name: &str, text: &str, extent: Extent) -> Option<String> {
+        let found = misplaced(self.home, name, text, extent);
+        let clean = found.is_none().then(|| cleaned(self.home, name, text));
+        self.set_found.set(found);
+        clean
+    }
+
+    fn open(&self, name: &str, text: &str) {
+        if let Some(clean) = self.admit(name, text, Extent::Whole) {
+            self.on_open.emit((name.into(), clean));
+        }
+    }
+
+    /// Handles a paste, a drag or a drop. Returns whether the browser and the editor must ignore it.
+    fn takes(&self, event: &Event) -> bool {
+        let Some(transfer) = transfer_of(event) else { return false };
+        let is_for_editor = is_inside(event, ".editor");
+        let has_files = transfer.types().includes(&"Files".into(), 0);
+        // Check my saga has a drop zone of its own, which takes several files and calls `admit`.
+        if self.home == Some(Destination::Saga) && (has_files || !is_for_editor) {
+            return false;
+        }
+        if event.type_() == "dragover" {
+            return has_files || !is_for_a_field(event);
+        }
+
+        let file = transfer.files().and_then(|files| files.get(0));
+        let text = transfer.get_data("text/plain").unwrap_or_default();
+        let is_drop = event.type_() == "drop";
+        // A word processor adds a picture of the text that it copies.
+        if let Some(file) = file.filter(|_| is_drop || text.is_empty()) {
+            open_file(file);
+            return true;
+        }
+        if is_for_editor {
+            self.takes_for_editor(&text, is_drop)
+        } else if is_for_a_field(event) || !is_drop && routes::is_link(text.trim()) {
+            false
+        } else {
+            self.admit("", &text, Extent::Whole).is_none() || is_drop
+        }
+    }
+
+    fn takes_for_editor(&self, text: &str, is_drop: bool) -> bool {
+        // `use_pasted_link` opens these at once.
+        let is_lab_link =
+            routes::is_link(text.trim()) && routes::lab::url_of(text.trim()).is_some();
+        if is_lab_link && !is_drop && self.home != Some(Destination::Saga) {
+            return false;
+        }
+
+        let is_whole = !is_drop && code_editor::is_all_selected();
+        let extent = if is_whole { Extent::Whole } else { Extent::Fragment };
+        let Some(clean) = self.admit("", text, extent) else { return true };
+        // A single line may be pasted into a string, where every character counts.
+        let is_cleaned = !is_drop && clean != text && (is_whole || text.contains('\n'));
+        if is_cleaned {
+            code_editor::replace_selection(&clean);
+        }
+        is_cleaned
+    }
+}
+
+pub(super) fn transfer_of(event: &Event) -> Option<DataTransfer> {
+    match event.dyn_ref::<DragEvent>() {
+        Some(event) => event.data_transfer(),
+        None => event.dyn_ref::<ClipboardEvent>()?.clipboard_data(),
+    }
+}
+
+pub(super) fn is_for_a_field(event: &Event) -> bool {
+    is_inside(event, "input:not([type=range], [type=file]), textarea, [contenteditable]")
+}
+
+fn is_inside(event: &Event, selector: &str) -> bool {
+    let target = event.target_dyn_into::<Element>();
+    target.is_some_and(|target| target.closest(selector).ok().flatten().is_some())
+}

@@ -1,0 +1,115 @@
+//! Decides whether a text belongs in the open editor, and cleans it if it does.
+
+use coordinator_core::protocol::Program;
+use coordinator_input::{Kind, Language, clean};
+use coordinator_worker::input::Destination;
+
+/// A text that belongs in another view.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Misplaced {
+    pub(super) kind: Kind,
+    pub(super) destination: Destination,
+    /// The name of its file, or nothing.
+    pub(super) name: String,
+    pub(super) text: String,
+}
+
+/// The amount of a document that a text is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Extent {
+    Whole,
+    /// A part, which may resemble any language.
+    Fragment,
+}
+
+/// Returns the text for another view, unless it may be meant for the editor of `home`.
+pub(super) fn misplaced(
+    home: Option<Destination>,
+    name: &str,
+    text: &str,
+    extent: Extent,
+) -> Option<Misplaced> {
+    let kind = Kind::of(name, text);
+    let has_own_language = matches!(home, Some(Destination::Lab | Destination::Design));
+    let is_program = matches!(home, Some(Destination::Python | Destination::JavaScript));
+    let is_certain = match kind {
+        // Without its header, a Lab program or a design can resemble JavaScript.
+        Kind::Code(_) if has_own_language && text.lines().any(|line| line.starts_with("role ")) => {
+            false
+        }
+        _ if extent == Extent::Whole => true,
+        _ if !text.trim().contains('\n') => false,
+        Kind::Lab | Kind::Design => true,
+        Kind::Code(_) | Kind::Assumptions | Kind::Progress => false,
+        _ => has_own_language,
+    };
+
+    let destination = Destination::of(match kind {
+        // An unfinished protocol may not import its kit yet.
+        Kind::Code(language) if is_program => Kind::Program(language),
+        kind => kind,
+    })?;
+    let is_misplaced = is_certain && Some(destination) != home && !is_valid(home, text);
+    is_misplaced.then(|| Misplaced { kind, destination, name: name.into(), text: text.into() })
+}
+
+/// Cleans a text for the editor of `home`.
+pub(super) fn cleaned(home: Option<Destination>, name: &str, text: &str) -> String {
+    let kind = match home {
+        Some(Destination::Lab) => Kind::Lab,
+        Some(Destination::Design) => Kind::Design,
+        Some(Destination::Python) => Kind::Program(Language::Python),
+        Some(Destination::JavaScript) => Kind::Program(Language::JavaScript),
+        _ => Kind::of(name, text),
+    };
+    clean(text, kind, |text| is_valid(home, text)).into_owned()
+}
+
+/// Returns whether the editor is known to accept a text. The parsers of the other editors are in workers.
+fn is_valid(home: Option<Destination>, text: &str) -> bool {
+    home == Some(Destination::Lab) && Program::parse(text).is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DESIGN: &str = "design 1\nrole A {}\n";
+    const SAGA: &str = "version: 1\nsteps:\n";
+    const FUNCTION: &str = "def pay():\n    charge()\n";
+
+    fn destination(home: Destination, text: &str, extent: Extent) -> Option<Destination> {
+        misplaced(Some(home), "", text, extent).map(|found| found.destination)
+    }
+
+    #[test]
+    fn a_whole_text_goes_to_the_view_of_its_kind() {
+        for (home, text, expected) in [
+            (Destination::Lab, DESIGN, Some(Destination::Design)),
+            (Destination::Design, DESIGN, None),
+            (Destination::Design, "let a = 1\nrole A {}\n", None),
+            (Destination::Design, FUNCTION, Some(Destination::Saga)),
+            (Destination::Python, FUNCTION, None),
+            (Destination::JavaScript, FUNCTION, Some(Destination::Python)),
+            (Destination::Saga, "from coordinator import serve\n", Some(Destination::Python)),
+            (Destination::Saga, "#/play/2pc-commit", Some(Destination::Play)),
+            (Destination::Saga, "Milk\nEggs\n", None),
+        ] {
+            assert_eq!(destination(home, text, Extent::Whole), expected, "{home:?}: {text}");
+        }
+    }
+
+    #[test]
+    fn a_fragment_stays_unless_it_cannot_be_meant_for_the_editor() {
+        for (home, text, expected) in [
+            (Destination::Lab, "let a = 1\nlet b = 2\n", None),
+            (Destination::Lab, "design review", None),
+            (Destination::Lab, SAGA, Some(Destination::Saga)),
+            (Destination::Python, SAGA, None),
+            (Destination::Saga, "protocol: http\nport: 80\n", None),
+            (Destination::Saga, DESIGN, Some(Destination::Design)),
+        ] {
+            assert_eq!(destination(home, text, Extent::Fragment), expected, "{home:?}: {text}");
+        }
+    }
+}

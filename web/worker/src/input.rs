@@ -1,0 +1,121 @@
+//! Reads the text that users import, and finds the page for text that belongs elsewhere.
+
+use coordinator_core::scenario::{Link, Scenario};
+use coordinator_input::{self as input, Kind, clean};
+use coordinator_learn::solution::Language;
+use serde::{Deserialize, Serialize};
+
+use crate::messages::Reply;
+
+/// A page or view of the site that opens some kinds of input.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Destination {
+    /// The page that plays a run.
+    Play,
+    /// The editor for the Lab's language.
+    Lab,
+    /// The editor for protocols in Python.
+    Python,
+    /// The editor for protocols in JavaScript.
+    JavaScript,
+    /// The editor for service designs.
+    Design,
+    /// Check my saga.
+    Saga,
+    /// The front page of the course, which imports progress.
+    Learn,
+}
+
+impl Destination {
+    /// Returns the place that opens a kind of input, or `None` if the site has none.
+    pub const fn of(kind: Kind) -> Option<Self> {
+        Some(match kind {
+            Kind::Link | Kind::Scenario => Self::Play,
+            Kind::Lab => Self::Lab,
+            Kind::Program(input::Language::Python) => Self::Python,
+            Kind::Program(input::Language::JavaScript) => Self::JavaScript,
+            Kind::Design => Self::Design,
+            Kind::SagaDefinition | Kind::Assumptions | Kind::SagaCode(_) | Kind::Code(_) => {
+                Self::Saga
+            }
+            Kind::Progress => Self::Learn,
+            _ => return None,
+        })
+    }
+
+    /// Returns the editor for protocols in a language.
+    pub const fn of_program(language: Language) -> Self {
+        match language {
+            Language::Python => Self::Python,
+            Language::JavaScript => Self::JavaScript,
+        }
+    }
+}
+
+/// Answers [`Request::Read`](crate::messages::Request::Read).
+pub(crate) fn read(name: &str, text: &str) -> Result<Reply, String> {
+    let kind = Kind::of(name, text);
+    let text = clean(text, kind, |text| scenario(text, kind).is_ok());
+    if kind == Kind::Link {
+        return Ok(Reply::Read(text.trim().into()));
+    }
+    match (scenario(&text, kind), Destination::of(kind)) {
+        (Ok(scenario), _) => Ok(Reply::Read(Link::new(scenario).code())),
+        (Err(_), Some(destination)) if destination != Destination::Play => {
+            Ok(Reply::Misplaced { why: format!("this is {kind}, not a run"), destination })
+        }
+        (Err(why), _) if kind == Kind::Scenario || is_json(&text) => Err(why),
+        (Err(_), _) => Err("this is neither a link to a run nor a scenario file".into()),
+    }
+}
+
+/// Answers [`Request::CleanScript`](crate::messages::Request::CleanScript).
+pub(crate) fn clean_script(text: &str) -> Reply {
+    // As in the Lab's language, a space between two words is never part of a name.
+    Reply::Written(clean(text, Kind::Lab, |_| false).trim().into())
+}
+
+fn scenario(text: &str, kind: Kind) -> Result<Scenario, String> {
+    if kind == Kind::Scenario && !is_json(text) {
+        Scenario::from_text(text).map_err(|error| error.to_string())
+    } else {
+        Scenario::from_json(text).map_err(|error| error.to_string())
+    }
+}
+
+fn is_json(text: &str) -> bool {
+    text.trim_start_matches('\u{feff}').trim_start().starts_with('{')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_scenario_is_read_however_it_was_copied() {
+        let expected = read("", r#"{"coordinator": 1, "protocol": "3pc"}"#).unwrap();
+        for text in [
+            "```json\n{\u{a0}\"coordinator\": 1,\u{200b}\"protocol\": \"3pc\"}\n```",
+            "```\nprotocol: 3pc\n```",
+        ] {
+            assert_eq!(read("", text).unwrap(), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn other_input_gets_its_destination() {
+        for (name, text, expected) in [
+            ("mine.lab", "", Destination::Lab),
+            ("run.json", "design 1", Destination::Design),
+            ("run.json", r#"{"StartAt": "A"}"#, Destination::Saga),
+            ("", "from coordinator import serve", Destination::Python),
+            ("", r#"{"version": 1, "solved": []}"#, Destination::Learn),
+        ] {
+            let Ok(Reply::Misplaced { destination, .. }) = read(name, text) else {
+                panic!("{text}")
+            };
+            assert_eq!(destination, expected);
+        }
+    }
+}
