@@ -60,7 +60,7 @@ suite('input in the wrong place or form', (test) => {
     await open(SAGA);
     await paste(page.getByLabel(/^Paste a Python/), fenced(FUNCTION));
     await showsSource(page, `\n${FUNCTION}\n`);
-    await calls(page).getByText(/cards\.charge/).first().waitFor();
+    await calls(page).getByLabel(/^cards\.charge/).waitFor();
   }, STILL);
 
   test('Compare and an embed lead from the run of a Lab program to the Lab', async ({ page, open }) => {
