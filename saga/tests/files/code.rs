@@ -153,6 +153,7 @@ fn a_wrong_recording_is_an_error() {
         (String::new(), "printed no recording"),
         (edited("", "").repeat(2), "several recordings"),
         (fatal.into(), "wrong declaration"),
+        (fatal.replace("wrong declaration", " "), "without a message"),
         (edited(r#""saga-code":1"#, r#""saga-code":3"#), "upgrade Coordinator"),
         (edited(r#""line":6"#, r#""line":6,"pivot":true"#), "unknown field `pivot`"),
         (edited(r#""to":5"#, r#""to":0"#), "later node"),

@@ -59,6 +59,11 @@ impl Recording {
         }
         if let Some(Fatal { file, line, message }) = error {
             let file = file.filter(|it| !it.is_empty()).map(|it| printable(&it));
+            let message = if message.trim().is_empty() {
+                "the kit reported an error without a message: run the program alone to see why"
+            } else {
+                &message
+            };
             return Err(CodeError { file, error: Error::new(line, 0, message) });
         }
         let recording: Self = serde_json::from_str(json).map_err(malformed)?;
