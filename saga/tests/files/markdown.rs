@@ -53,6 +53,12 @@ fn questions_are_listed() {
 }
 
 #[test]
+fn a_direction_override_is_written_as_its_code_point() {
+    let text = markdown("trip\u{202e}.json", &reviewed(template("step-functions")));
+    assert!(text.contains("U+202E") && !text.contains('\u{202e}'), "{text}");
+}
+
+#[test]
 fn names_stay_text() {
     let names = ["[a](b)", "<img src=x>", "*a* _b_ ~~c~~", "a | b", "# a", "1. a", "a`<b>", "```"];
     for name in names {

@@ -126,3 +126,12 @@ fn braces_are_doubled() {
         results.iter().any(|it| it["message"]["text"].as_str().unwrap().contains("Hold {{0}}"))
     );
 }
+
+#[test]
+fn a_message_has_no_direction_override() {
+    let source = template("step-functions").replace("BookHotel", "Book\u{202e}Hotel");
+    let results = results(&source);
+    let messages: String =
+        results.iter().map(|result| result["message"]["text"].as_str().unwrap()).collect();
+    assert!(messages.contains("U+202E") && !messages.contains('\u{202e}'), "{messages}");
+}
