@@ -44,6 +44,9 @@ suite('input in the wrong place or form', (test) => {
 
     await select(page, 0, DESIGN.length);
     await paste(editor(page), '{ "coordinator": 1, "protocol": "3pc" }');
+    await button(page, 'Use it here anyway').click();
+    await showsSource(page, '{ "coordinator": 1, "protocol": "3pc" }');
+    await paste(page.getByRole('main'), '{ "coordinator": 1, "protocol": "3pc" }');
     await button(page, 'Open it').click();
     await page.getByRole('button', { name: /^Run: 3PC/ }).waitFor();
     await open('lab.html#/lab/');

@@ -33,7 +33,7 @@ use crate::{
     widgets::{
         conclusion::Look,
         controls::{footer::footer, help::Help, notices::notice_with},
-        elsewhere::LabLink,
+        elsewhere::lab_link,
         parting,
     },
 };
@@ -104,7 +104,7 @@ fn SideBySide() -> Html {
             { top_bar(&state, theme, &on_theme, &in_all) }
             <main class="comparison" tabindex="-1">
                 if let Some(said) = &state.notice {
-                    <div role="alert">{ notice_with(&said.words, html! { <LabLink message={said.words.to_string()} /> }, &in_all) }</div>
+                    <div role="alert">{ notice_with(&said.words, lab_link(state.lab_url(), None), &in_all) }</div>
                 }
                 { headline(&state) }
                 if state.panes.len() > 1 {

@@ -27,7 +27,7 @@ use crate::{
         conclusion::{Conclusion, Offer},
         controls::{live_line::live_line, transport::transport},
         design_link::DesignLink,
-        elsewhere::LabLink,
+        elsewhere::lab_link,
         lazy::{LOADING, placeholder},
         scene::{Place, caption, scene},
         space_time::SpaceTime,
@@ -98,7 +98,7 @@ fn run_in_frame(address: &str) -> Html {
             <section class="embed-problem" role="alert">
                 <h1>{ "This run cannot be shown" }</h1>
                 <p>{ labels::sentence(&why) }</p>
-                <p><LabLink message={address.to_owned()} target="_blank" /></p>
+                <p>{ lab_link(routes::lab::url_of_source(&decoded(address)), Some("_blank")) }</p>
                 <p><a href="./" target="_blank" rel="noopener">{ "Open Coordinator" }</a></p>
             </section>
         },

@@ -1,6 +1,5 @@
 //! The controls that lead to the page on which an input belongs.
 
-use coordinator_core::scenario::query::decoded;
 use coordinator_learn::solution::{Language, Slot};
 use coordinator_worker::input::Destination;
 use yew::prelude::*;
@@ -9,6 +8,9 @@ use crate::{
     platform::{handover, page},
     routes,
 };
+
+const NOT_CARRIED: &str = "The text cannot be carried to its editor, because this browser's storage is blocked or full. \
+                           Go to that editor in the Lab, and open or paste the text there.";
 
 /// Returns the root-relative URL of a destination.
 pub(crate) fn url(destination: Destination) -> String {
@@ -25,7 +27,14 @@ pub(crate) fn url(destination: Destination) -> String {
 }
 
 /// Renders the button that goes to a destination. An editor there opens the text, whose file is called `name`.
-pub(crate) fn button(destination: Destination, name: &str, text: &str) -> Html {
+///
+/// If the text cannot be carried there, the page stays open, and `on_failure` receives the explanation.
+pub(crate) fn button(
+    destination: Destination,
+    name: &str,
+    text: &str,
+    on_failure: Callback<&'static str>,
+) -> Html {
     let label = match destination {
         Destination::Play => "Go to Play to import it",
         Destination::Learn => "Go to Learn to import it",
@@ -36,28 +45,20 @@ pub(crate) fn button(destination: Destination, name: &str, text: &str) -> Html {
     let (name, text) = (name.to_owned(), text.to_owned());
     let onclick = Callback::from(move |_: MouseEvent| {
         let url = url(destination);
-        if !matches!(destination, Destination::Play | Destination::Learn) {
-            handover::give(&url, &name, &text);
+        let has_editor = !matches!(destination, Destination::Play | Destination::Learn);
+        if has_editor && !handover::give(&url, &name, &text) {
+            return on_failure.emit(NOT_CARRIED);
         }
         page::navigate(&page::absolute(&url));
     });
     html! { <button type="button" class="primary" {onclick}>{ label }</button> }
 }
 
-#[derive(PartialEq, Properties)]
-pub(crate) struct LabLinkProps {
-    /// The message beside the link. The URL is parsed again only when this changes.
-    pub(crate) message: String,
-    #[prop_or_default]
-    pub(crate) target: Option<&'static str>,
-}
-
-/// Renders the link to the Lab, if the page's URL has a run of a Lab program or of a design.
-#[component]
-pub(crate) fn LabLink(props: &LabLinkProps) -> Html {
+/// Renders the link to a run that only the Lab can show, if there is one.
+pub(crate) fn lab_link(url: Option<String>, target: Option<&'static str>) -> Html {
     html! {
-        if let Some(href) = routes::lab::url_of_source(&decoded(&page::fragment())) {
-            <a {href} target={props.target}>{ "Open it in the Lab" }</a>
+        if let Some(href) = url {
+            <a {href} {target}>{ "Open it in the Lab" }</a>
         }
     }
 }

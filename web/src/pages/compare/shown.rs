@@ -16,7 +16,7 @@ use crate::{
             icon::{Icon, icon},
             notices::quoting,
         },
-        elsewhere::LabLink,
+        elsewhere::lab_link,
         presentation::{Presentation, Progress},
         stage::Stage,
     },
@@ -52,7 +52,7 @@ pub(super) fn told(state: &State) -> Html {
     html! {
         if let Some(notice) = &state.notice {
             <p class="shown-notice" role="alert">
-                { quoting(&notice.words) }{ " " }<LabLink message={notice.words.to_string()} target="_blank" />
+                { quoting(&notice.words) }{ " " }{ lab_link(state.lab_url(), Some("_blank")) }
             </p>
         }
     }

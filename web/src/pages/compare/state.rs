@@ -7,7 +7,7 @@ use coordinator_core::{
         Cursors, FaultFate, Lock, Measure, Parting, Side, Under, aligned, divergence, measures,
     },
     num::bounded,
-    scenario::Link,
+    scenario::{Link, query::decoded},
     trace::{Tick, Trace},
 };
 use coordinator_worker::messages::CONVENTION;
@@ -19,6 +19,7 @@ use crate::{
     routes::{
         Screen,
         compare::{Address, lineup::Lineup, settings::Settings},
+        lab::url_of_source,
     },
     run::{
         model::labels,
@@ -53,6 +54,8 @@ pub struct State {
     pub front: usize,
     /// The current notice.
     pub notice: Option<Notice>,
+    /// The notice about a run of the URL that only the Lab can show, and the Lab's URL for that run.
+    skipped: Option<(Notice, String)>,
     past: Vec<Rc<Lineup>>,
     future: Vec<Rc<Lineup>>,
 }
@@ -74,8 +77,11 @@ const MOST_UNDONE: usize = 100;
 impl State {
     /// Builds the state from a URL, reporting any errors in a notice.
     pub fn of(address: &str) -> Self {
-        let (address, complaints) = Address::parse(address);
-        let Address { lineup, row, lock, diagram, presented, batch } = address;
+        let (Address { lineup, row, lock, diagram, presented, batch }, complaints) =
+            Address::parse(address);
+        let notice = (!complaints.is_empty()).then(|| Notice::that_stays(complaints.join(" ")));
+        let skipped =
+            notice.clone().and_then(|notice| Some((notice, url_of_source(&decoded(address))?)));
         let mut state = Self {
             lineup: Rc::new(lineup),
             panes: vec![],
@@ -88,7 +94,8 @@ impl State {
             diagram,
             batch,
             front: 0,
-            notice: (!complaints.is_empty()).then(|| Notice::that_stays(complaints.join(" "))),
+            notice,
+            skipped,
             past: vec![],
             future: vec![],
         };
@@ -98,6 +105,12 @@ impl State {
             state.walk(&RunAction::Go(Screen::Present));
         }
         state
+    }
+
+    /// Returns the Lab's URL for the run that the current notice is about, if only the Lab can show it.
+    pub(super) fn lab_url(&self) -> Option<String> {
+        let (notice, url) = self.skipped.as_ref()?;
+        (self.notice.as_ref() == Some(notice)).then(|| url.clone())
     }
 
     /// Converts the state to a URL.

@@ -24,11 +24,11 @@ use crate::{
         files, handover,
         worker::{Answer, WorkerHandle},
     },
-    routes,
+    routes::{self, Screen},
     run::model::labels,
     widgets::elsewhere,
 };
-use sorting::{Extent, Misplaced, cleaned, misplaced};
+use sorting::{Extent, Misplaced, cleaned, misplaced, repaired};
 
 thread_local! {
     /// The mounted [`Intake`], for the controls that are outside it.
@@ -57,10 +57,11 @@ pub(super) fn Intake(props: &IntakeProps) -> Html {
         send: props.send.clone(),
         set_found: found.setter(),
     };
-    use_effect_with((), move |()| receiver.mount());
+    let mounted = receiver.clone();
+    use_effect_with((), move |()| mounted.mount());
     let repair = use_memo((props.home, props.invalid.clone()), |(home, text)| {
         let text = text.clone()?;
-        let clean = cleaned(*home, "", &text);
+        let clean = repaired(*home, &text);
         (clean != *text).then(|| {
             Callback::from(move |_: MouseEvent| code_editor::replace(&text, 0..text.len(), &clean))
         })
@@ -72,6 +73,9 @@ pub(super) fn Intake(props: &IntakeProps) -> Html {
             <div class="told lab-intake" role="alert">
                 <p>{ sentence(found) }</p>
                 { button(found, &worker, &props.send) }
+                if props.home.is_some() {
+                    <button type="button" onclick={receiver.keeping(found.clone())}>{ "Use it here anyway" }</button>
+                }
                 <button type="button" onclick={move |_| set_found.set(None)}>{ "Close" }</button>
             </div>
         } else if let Some(onclick) = (*repair).clone() {
@@ -97,7 +101,8 @@ fn sentence(found: &Misplaced) -> String {
 fn button(found: &Misplaced, worker: &WorkerHandle, send: &Callback<Command>) -> Html {
     let Misplaced { destination, name, text, .. } = found.clone();
     if destination != Destination::Play {
-        return elsewhere::button(destination, &name, &text);
+        let on_failure = send.reform(|why: &str| Command::Say(why.into()));
+        return elsewhere::button(destination, &name, &text, on_failure);
     }
     let (worker, send) = (worker.clone(), send.clone());
     let onclick = move |_| open_run(&name, &text, &worker, &send);
@@ -109,7 +114,10 @@ pub(super) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Cal
     let subject = if name.is_empty() { "The run" } else { name }.to_owned();
     let send = send.clone();
     let answered = move |answer: Answer| match answer {
-        Ok(Reply::Read(link)) => follow(link.find('#').map_or(&link, |start| &link[start..])),
+        Ok(Reply::Read(link)) => match link.find('#') {
+            Some(start) => follow(&link[start..]),
+            None => follow(&format!("{}{link}", Screen::Play.route())),
+        },
         Ok(Reply::Failed(why) | Reply::Misplaced { why, .. }) | Err(why) => {
             let words = labels::sentence(&format!("{subject} cannot be opened: {why}"));
             send.emit(Command::Say(words.into()));
@@ -192,10 +200,23 @@ impl Receiver {
         }
     }
 
+    /// Returns the callback that accepts a text in this view after all, since its kind is only a guess.
+    fn keeping(self, found: Misplaced) -> Callback<MouseEvent> {
+        Callback::from(move |_| {
+            self.set_found.set(None);
+            let clean = cleaned(self.home, &found.name, &found.text);
+            match found.extent {
+                Extent::Whole => self.on_open.emit((found.name.clone(), clean)),
+                Extent::Fragment => code_editor::replace_selection(&clean),
+            }
+        })
+    }
+
     /// Handles a paste, a drag or a drop. Returns whether the browser and the editor must ignore it.
     fn takes(&self, event: &Event) -> bool {
         let Some(transfer) = transfer_of(event) else { return false };
-        let is_for_editor = is_inside(event, ".editor");
+        // The editor also contains its search field.
+        let is_for_editor = is_inside(event, ".cm-content");
         let has_files = transfer.types().includes(&"Files".into(), 0);
         // Check my saga has a drop zone of its own, which takes several files and calls `admit`.
         if self.home == Some(Destination::Saga) && (has_files || !is_for_editor) {

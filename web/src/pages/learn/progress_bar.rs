@@ -180,7 +180,7 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
     let (name, act) = (file.name(), act.clone());
     let done = move |read: Result<String, String>| {
         act.emit(match read {
-            Ok(text) => add_file(&name, &text),
+            Ok(text) => add_file(&name, &text, &act),
             Err(why) => Said::badly(format!("Nothing was imported. {why}")),
         });
     };
@@ -190,14 +190,14 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
 }
 
 /// Imports a file, unless it belongs on another page.
-fn add_file(name: &str, text: &str) -> Said {
+fn add_file(name: &str, text: &str, act: &Callback<Said>) -> Said {
     let kind = Kind::of(name, text);
     let record = Record::parse(&clean(text, Kind::Progress, |text| Record::parse(text).is_ok()));
     // A record with only answers has the keys of a saga's assumptions.
     let is_progress = kind == Kind::Progress || kind == Kind::Assumptions && record.is_ok();
     match Destination::of(kind).filter(|_| !is_progress) {
         Some(destination) => Said {
-            elsewhere: Some(elsewhere::button(destination, name, text)),
+            elsewhere: Some(elsewhere::button(destination, name, text, act.reform(Said::badly))),
             ..Said::badly(format!("Nothing was imported, because {name} is {kind}."))
         },
         None => add(name, record),

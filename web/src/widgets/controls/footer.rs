@@ -15,3 +15,8 @@ pub(crate) fn footer() -> Html {
 pub(crate) fn manual_link(name: &str, text: &'static str) -> Html {
     html! { <a href={page::root() + &learn::page("manual", name)}>{ text }</a> }
 }
+
+/// Like [`manual_link`], for the section with the id `anchor`.
+pub(crate) fn manual_section_link(name: &str, anchor: &str, text: &'static str) -> Html {
+    html! { <a href={page::root() + &learn::page("manual", name) + "#" + anchor}>{ text }</a> }
+}

@@ -29,7 +29,11 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
             <button type="button" class="primary" {onclick}>{ format!("Open {}", entry.id) }</button>
         }
     });
-    let elsewhere = |destination| elsewhere::button(destination, "", &problem.received);
+    let elsewhere = |destination| {
+        let dispatch = dispatch.clone();
+        let complain = move |why: &str| dispatch.dispatch(Action::Complain(why.into()));
+        elsewhere::button(destination, "", &problem.received, Callback::from(complain))
+    };
     let open = open.or_else(|| problem.destination.map(elsewhere));
     let go_on = if open.is_some() { None } else { Some("primary") };
     let received: String = problem.received.chars().take(MOST_SHOWN).collect();

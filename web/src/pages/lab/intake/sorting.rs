@@ -12,6 +12,7 @@ pub(super) struct Misplaced {
     /// The name of its file, or nothing.
     pub(super) name: String,
     pub(super) text: String,
+    pub(super) extent: Extent,
 }
 
 /// The amount of a document that a text is.
@@ -50,19 +51,47 @@ pub(super) fn misplaced(
         kind => kind,
     })?;
     let is_misplaced = is_certain && Some(destination) != home && !is_valid(home, text);
-    is_misplaced.then(|| Misplaced { kind, destination, name: name.into(), text: text.into() })
+    is_misplaced.then(|| Misplaced {
+        kind,
+        destination,
+        name: name.into(),
+        text: text.into(),
+        extent,
+    })
 }
 
-/// Cleans a text for the editor of `home`.
+/// Cleans a text that arrives in the editor of `home`, unless it may be valid as it is.
 pub(super) fn cleaned(home: Option<Destination>, name: &str, text: &str) -> String {
-    let kind = match home {
+    let kind = syntax(home, name, text);
+    let is_data = home == Some(Destination::Saga) && kind.language().is_none();
+    clean(text, kind, |text| if is_data { may_be_valid_data(text) } else { is_valid(home, text) })
+        .into_owned()
+}
+
+/// Cleans a text that the editor of `home` has rejected.
+pub(super) fn repaired(home: Option<Destination>, text: &str) -> String {
+    clean(text, syntax(home, "", text), |_| false).into_owned()
+}
+
+/// Returns whether a definition has neither a fence nor an unusual space as its indentation.
+///
+/// Anywhere else, such a space may belong to a YAML value without quotes. Only the parser knows, and it is in a worker.
+fn may_be_valid_data(text: &str) -> bool {
+    let is_unusual = |first: char| first.is_whitespace() && !first.is_ascii();
+    let start = text.trim_start_matches('\u{feff}').trim_start();
+    let is_fenced = start.starts_with("```") || start.starts_with("~~~");
+    !is_fenced && !text.lines().any(|line| line.starts_with(is_unusual))
+}
+
+/// Returns the kind whose strings and comments a text has in the editor of `home`.
+fn syntax(home: Option<Destination>, name: &str, text: &str) -> Kind {
+    match home {
         Some(Destination::Lab) => Kind::Lab,
         Some(Destination::Design) => Kind::Design,
         Some(Destination::Python) => Kind::Program(Language::Python),
         Some(Destination::JavaScript) => Kind::Program(Language::JavaScript),
         _ => Kind::of(name, text),
-    };
-    clean(text, kind, |text| is_valid(home, text)).into_owned()
+    }
 }
 
 /// Returns whether the editor is known to accept a text. The parsers of the other editors are in workers.
@@ -97,6 +126,16 @@ mod tests {
         ] {
             assert_eq!(destination(home, text, Extent::Whole), expected, "{home:?}: {text}");
         }
+    }
+
+    #[test]
+    fn a_definition_is_cleaned_unasked_only_if_it_cannot_be_valid() {
+        let home = Some(Destination::Saga);
+        let valid = "name: Pay\u{a0}!\nsteps:\n";
+        assert_eq!(cleaned(home, "", valid), valid);
+        assert_eq!(repaired(home, valid), "name: Pay !\nsteps:\n");
+        assert_eq!(cleaned(home, "", "steps:\n\u{a0} Pay: {}"), "steps:\n  Pay: {}");
+        assert_eq!(cleaned(home, "", "```\nsteps:\n```"), "\nsteps:\n");
     }
 
     #[test]

@@ -11,7 +11,7 @@ use crate::{
     widgets::controls::{
         choices::{Change, Choices},
         field::{field, text_field},
-        footer::manual_link,
+        footer::manual_section_link,
     },
 };
 
@@ -92,7 +92,7 @@ pub(super) fn script(props: &Choices) -> Html {
                             <dd>{ meaning }</dd>
                         }
                     </dl>
-                    <p>{ "The manual has the defaults and limits: " }{ manual_link("scripts", "Scripts") }{ "." }</p>
+                    <p>{ "The manual has the defaults and limits: " }{ manual_section_link("scripts", "write-a-script", "Isolation levels") }{ "." }</p>
                 </details>
             }
         </div>
