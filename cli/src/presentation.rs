@@ -32,6 +32,8 @@ pub(crate) struct Presentation {
     content: Content,
     /// Whether the command is a check whose format states a verdict, which SARIF does not.
     has_verdict: bool,
+    /// Whether a text ends with advice on opening its links. Scripts take a link from the last line of other commands.
+    has_advice: bool,
     pub(crate) links: Links,
 }
 
@@ -55,6 +57,7 @@ impl Presentation {
         Self {
             content,
             has_verdict: name == "check" && !has("sarif"),
+            has_advice: name == "check" || io::stdout().is_terminal(),
             links: if wants_link { Links::Always } else { links },
         }
     }
@@ -63,7 +66,12 @@ impl Presentation {
     pub(crate) fn of_invalid_usage() -> Self {
         let has = |word| env::args_os().take_while(|own| own != "--").any(|own| own == word);
         let content = if has("--json") { Content::Json } else { Content::Text };
-        Self { content, has_verdict: has("check") && !has("--sarif"), links: Links::Auto }
+        Self {
+            content,
+            has_verdict: has("check") && !has("--sarif"),
+            has_advice: false,
+            links: Links::Auto,
+        }
     }
 
     /// Prints a result and returns its exit status.
@@ -77,7 +85,8 @@ impl Presentation {
             Content::Text if self.has_verdict && has_only_reason => {
                 verdict::headline(answer.status, false, "The search did not finish.\n")
             }
-            Content::Text => base.present(&answer.text) + &base.advice(),
+            Content::Text if self.has_advice => base.present(&answer.text) + &base.advice(),
+            Content::Text => base.present(&answer.text),
             Content::Json | Content::File => answer.text,
         };
         answer::give(&Answer { text: escape_directions(&text), ..answer })

@@ -87,6 +87,15 @@ fn only_a_link_without_a_site_needs_advice() {
 }
 
 #[test]
+fn the_piped_output_of_other_commands_still_ends_with_its_link() {
+    let out = command("run 2pc-commit").out;
+    assert!(out.ends_with("Link: #/play/2pc-commit@39\n"), "{out}");
+    for line in ["explain 2pc-commit", "shrink m1-yes-before-force"] {
+        assert!(!command(line).out.contains("To open"), "{line}");
+    }
+}
+
+#[test]
 fn one_invalid_design_does_not_hide_the_others() {
     let file = |name: &str, source: &str| {
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("several-{name}.design"));
