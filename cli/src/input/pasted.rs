@@ -5,6 +5,9 @@ use std::{borrow::Cow, ops::Range};
 use coordinator_input::{Kind, clean};
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 
+const FENCE_MARKS: [char; 2] = ['`', '~'];
+const LINE_BREAKS: [char; 2] = ['\n', '\r'];
+
 /// A text as it was read, and as its reader sees it.
 pub(crate) struct Pasted {
     original: String,
@@ -25,14 +28,11 @@ impl Pasted {
             return Self { original, cleaned: None, inside };
         };
 
-        // Cleaning keeps every line, and removes visible characters only from those of a fence.
-        let (before, after) = (lines(&original), lines(&cleaned));
-        let has_mark = |line: &&str| line.contains(['`', '~']);
-        let mut fence = (0..before.len())
-            .filter(|line| has_mark(&before[*line]) && !after.get(*line).is_some_and(has_mark));
-        if let (Some(opening), Some(closing)) = (fence.next(), fence.next()) {
-            inside = starts(&before)[opening + 1]..starts(&before)[closing];
-            cleaned = after[..closing.min(after.len())].concat();
+        // Cleaning keeps every line break, and removes no visible characters but those of a fence.
+        if cleaned.matches(FENCE_MARKS).count() < original.matches(FENCE_MARKS).count() {
+            inside = inside_fence(&original).unwrap_or(inside);
+            let breaks = original[..inside.end].matches(LINE_BREAKS).count();
+            cleaned = cleaned.split_inclusive(LINE_BREAKS).take(breaks).collect();
         }
         Self { original, cleaned: Some(cleaned), inside }
     }
@@ -83,6 +83,15 @@ impl Pasted {
         }
         places
     }
+}
+
+/// Returns the part of a fenced text between the two lines of its fence.
+fn inside_fence(text: &str) -> Option<Range<usize>> {
+    let opening = text.find(FENCE_MARKS)?;
+    let line_end = opening + text[opening..].find(LINE_BREAKS)?;
+    let start = line_end + if text[line_end..].starts_with("\r\n") { 2 } else { 1 };
+    let end = text[..text.rfind(FENCE_MARKS)?].rfind(LINE_BREAKS)? + 1;
+    Some(start..end)
 }
 
 /// Compares two texts, which `split` divides into the parts that are kept or replaced as a whole. The two kinds of
@@ -149,6 +158,13 @@ mod tests {
             pasted.with_edits("a: 1\r\nb: 2\r\nx: 0\nc: 4\r\n"),
             "a: 1\r\nb: 2\nx: 0\nc: 4\n"
         );
+    }
+
+    #[test]
+    fn a_carriage_return_next_to_a_fence_hides_no_line() {
+        let pasted = Pasted::new("```\ra: 1\nb: 2\r```".into(), Kind::SagaDefinition, |_| false);
+        assert_eq!(pasted.cleaned(), "\ra: 1\nb: 2\r");
+        assert_eq!(pasted.in_fence("c: 3\n"), "```\rc: 3\n```");
     }
 
     #[test]
