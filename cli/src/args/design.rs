@@ -17,7 +17,7 @@ pub(crate) enum Design {
 #[derive(Debug, Arguments)]
 #[command(allow_negative_numbers = true)]
 pub(crate) struct Check {
-    /// A design file, a link or scenario file with a design, or - for standard input.
+    /// One or more designs: files, links or scenario files with a design, or - for standard input.
     #[arg(value_name = "FILE", required = true)]
     pub(crate) files: Vec<String>,
     /// Prints JSON.
