@@ -35,7 +35,8 @@ pub(crate) fn language(name: &str, source: &str) -> Option<Language> {
         _ => None,
     };
     // A line of a docstring or a comment can look like any language, but hardly like the import of a kit.
-    let kits = ["coordinator_saga", "coordinator-saga.mjs"];
+    let kits =
+        ["coordinator_saga", "coordinator-saga.mjs", "from coordinator import", "coordinator.mjs"];
     let imports = source.lines().filter(|line| kits.iter().any(|it| line.contains(it)));
     match imports
         .chain(source.lines())
@@ -176,6 +177,12 @@ mod tests {
                 "a.py",
                 "\"\"\"A\nfunction that pays.\"\"\"\nfrom coordinator_saga import Saga\n",
                 python,
+            ),
+            ("", "\"\"\"A\nfunction that votes.\"\"\"\nfrom coordinator import serve\n", python),
+            (
+                "",
+                "/*\nimport this first\n*/\nimport { serve } from './coordinator.mjs';\n",
+                javascript,
             ),
             ("a.JS", "checkout();\n", javascript),
             ("a.py", "", python),

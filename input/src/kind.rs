@@ -58,15 +58,21 @@ impl Kind {
         let text = replace_everywhere(&without_fence(text)).replace('\r', "\n");
         let extension = name.rsplit_once('.').map(|(_, ending)| ending.to_ascii_lowercase());
         let extension = extension.as_deref().unwrap_or_default();
+        let by_extension = match extension {
+            "lab" => Some(Self::Lab),
+            "design" => Some(Self::Design),
+            _ => None,
+        };
+        // Without its header, a Lab program or a design resembles JavaScript.
+        let is_certain =
+            |kind: &Self| by_extension.is_none() || *kind != Self::Code(Language::JavaScript);
+
         by_start(&text)
-            .or_else(|| by_code(name, &text))
+            .or_else(|| by_code(name, &text).filter(is_certain))
             .or_else(|| OTHER_CODE.contains(&extension).then_some(Self::OtherCode))
             .or_else(|| by_keys(&text))
-            .unwrap_or(match extension {
-                "lab" => Self::Lab,
-                "design" => Self::Design,
-                _ => Self::Unknown,
-            })
+            .or(by_extension)
+            .unwrap_or(Self::Unknown)
     }
 
     /// Returns the language of Python or JavaScript source code, and `None` for every other kind.
@@ -205,6 +211,13 @@ mod tests {
         for (name, text, expected) in [
             ("a.LAB", "role A {}", Kind::Lab),
             ("a.design", "role A {}", Kind::Design),
+            ("a.design", "let a = 1\nrole A {}", Kind::Design),
+            ("a.lab", "const a = 1\nrole A {}", Kind::Lab),
+            (
+                "a.lab",
+                "import { serve } from './coordinator.mjs';",
+                Kind::Program(Language::JavaScript),
+            ),
             ("a.lab", "design 1", Kind::Design),
             ("a.design", "steps:\n", Kind::SagaDefinition),
             ("a.py", "pay()", Kind::Code(Language::Python)),
