@@ -59,6 +59,7 @@ const WITHOUT_STATERIGHT: &str = "this build does not include stateright: remove
 /// Runs the `check` command.
 pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let Input { link, origin, dropped_mistake } = input::run_or_protocol(&args.scenario)?;
+    input::refuse_settings(&args.scenario)?;
     link.scenario.capabilities().can_have_goal().map_err(Problem::new)?;
     let query = args.settings.query(&args.script.apply(&link.scenario)?, origin)?;
     let report = match args.engine {

@@ -25,7 +25,7 @@ use crate::{
 };
 pub(crate) use advice::{advice, launch, misplaced};
 pub(crate) use file::bytes;
-pub(crate) use link::instead_of_file;
+pub(crate) use link::{instead_of_file, refuse_settings};
 pub(crate) use pasted::Pasted;
 
 /// The prefix of the code in a link.
@@ -140,7 +140,7 @@ fn checked_source(
     own: Kind,
     is_valid: impl Fn(&str) -> bool,
 ) -> Result<Pasted, Problem> {
-    let kind = kind_of(path, &text);
+    let kind = Kind::of(path, &text);
     let pasted = Pasted::new(text, own, &is_valid);
     match misplaced(path, kind) {
         Some(problem) if kind != own && !is_valid(pasted.cleaned()) => Err(problem),
@@ -156,7 +156,7 @@ pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
         let text = file::text(path)?;
         match scenario(&text) {
             Ok((scenario, _)) => scenario,
-            Err(why) if kind_of(path, &text) == Kind::Scenario => {
+            Err(why) if Kind::of(path, &text) == Kind::Scenario => {
                 return Err(Problem::new(format_args!("{}: {why}", file::name(path))));
             }
             Err(_) => {
@@ -195,16 +195,7 @@ pub(crate) fn identify(argument: &str) -> Kind {
     match scenario(&text) {
         Ok((run, _)) => of_run(&run),
         Err(_) if program(&text).is_ok() => Kind::Lab,
-        Err(_) => kind_of(argument, &text),
-    }
-}
-
-/// Detects the kind of a file.
-pub(crate) fn kind_of(path: &str, text: &str) -> Kind {
-    match (Kind::of(path, text), Kind::of(path, "")) {
-        // Without its header, a Lab program or a design resembles JavaScript.
-        (Kind::Code(_), by_name @ (Kind::Lab | Kind::Design)) => by_name,
-        (kind, _) => kind,
+        Err(_) => Kind::of(argument, &text),
     }
 }
 
@@ -244,7 +235,7 @@ fn from_file(path: &str) -> Result<Input, Problem> {
         Err(why) => Problem::new(format_args!("{name}: {why}")),
     };
 
-    let program = program(&text).map_err(|errors| match kind_of(path, &text) {
+    let program = program(&text).map_err(|errors| match Kind::of(path, &text) {
         Kind::Lab => lab::mistakes(&name, &errors),
         Kind::Scenario => why,
         other => misplaced(path, other).unwrap_or(why),

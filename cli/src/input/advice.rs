@@ -24,12 +24,12 @@ pub(crate) fn advice(path: &str, kind: Kind) -> Option<String> {
         Kind::Scenario => {
             format!("play it with `coordinator run {file}`, or check it with `coordinator check {file}`")
         }
-        Kind::Lab => format!("check it with `coordinator lab check {file}`"),
+        Kind::Lab => format!("check it with `coordinator check {file}`"),
         Kind::Design => {
-            format!("check it with `coordinator design check {file}`, which also prints a link to a run")
+            format!("check it with `coordinator check {file}`, which also prints a link to a run")
         }
         Kind::SagaDefinition => format!(
-            "check it with `coordinator saga check {file}`, or play and save one of its runs with `coordinator saga run {file}`"
+            "check it with `coordinator check {file}`, or play and save one of its runs with `coordinator saga run {file}`"
         ),
         Kind::Assumptions => format!(
             "check the definition that it describes, as in `coordinator saga check DEFINITION --assumptions {file}`"

@@ -20,14 +20,30 @@ pub(super) fn is_link(text: &str) -> bool {
     is_address(text) && !Path::new(text).exists()
 }
 
+/// Returns the text after the `#/` of an address.
+fn fragment(text: &str) -> &str {
+    text.find(ROUTE).or_else(|| text.find("#/")).map_or("", |at| &text[at + 2..])
+}
+
+/// Fails if a link may have settings of a search, because a check without them could pass wrongly.
+pub(crate) fn refuse_settings(text: &str) -> Result<(), Problem> {
+    match fragment(text).split_once('?') {
+        // The query of a frame holds only the settings of the view.
+        Some((route, _)) if is_link(text) && !route.starts_with("embed/") => Err(Problem::new(
+            "`check` does not read the settings after the `?` of a link: remove them, and give them as flags, \
+             such as --crashes 2 or --votes all",
+        )),
+        _ => Ok(()),
+    }
+}
+
 /// Reads a bare code, a library name, or the link of any page that shows one run.
 pub(super) fn read(text: &str) -> Result<Link, Problem> {
     if !is_address(text) {
         return Link::parse(text).map_err(Problem::new);
     }
-    let fragment = text.find(ROUTE).or_else(|| text.find("#/")).map_or("", |at| &text[at + 2..]);
-    // On these pages, the query holds only the settings of the view.
-    let route = fragment.split('?').next().unwrap_or_default().trim_end();
+    // The query does not change the run.
+    let route = fragment(text).split('?').next().unwrap_or_default().trim_end();
     let (page, rest) = route.split_once('/').unwrap_or((route, ""));
     let is_template = TEMPLATES.iter().any(|template| template.id.eq_ignore_ascii_case(rest));
 

@@ -172,7 +172,7 @@ impl<'a> Source<'a> {
     /// Prepares the check of every state machine. The one that `--machine` names must be among them.
     pub(super) fn checker_of_all(&self, settings: Settings) -> Result<Checker, Failure> {
         let misplaced = || {
-            let kind = input::kind_of(self.file, &self.text);
+            let kind = Kind::of(self.file, &self.text);
             let advice = input::advice(self.file, kind).filter(|_| kind != Kind::SagaDefinition)?;
             Some(Error::new(0, 0, format!("this is {kind}: {advice}")))
         };

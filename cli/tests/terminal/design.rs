@@ -94,7 +94,8 @@ fn control_characters_do_not_reach_the_terminal() {
 fn other_commands_point_to_design_check() {
     for words in ["run", "explain", "lab check", "lab fmt", "saga check", "saga run"] {
         let args: Vec<_> = words.split(' ').chain(["-"]).collect();
-        say_with(&args, &format!("// Mine\n# Draft\n{}", bug())).is_refused_with(&["design check"]);
+        say_with(&args, &format!("// Mine\n# Draft\n{}", bug()))
+            .is_refused_with(&["service design", "`coordinator check FILE`"]);
     }
     let link = link(bug());
     for words in ["batch", "compare 2pc", "compare 2pc 3pc --faults-of", "run --votes yes,no"] {

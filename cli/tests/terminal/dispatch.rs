@@ -101,7 +101,7 @@ fn every_command_names_the_place_of_source_code() {
             assert_eq!(heard.err.contains("--exec"), advice.contains("--exec"), "{}", heard.err);
         }
     }
-    say(&["cost", &file("cost.yaml", SAGA.as_bytes())]).is_refused_with(&["saga check"]);
+    say(&["cost", &file("cost.yaml", SAGA.as_bytes())]).is_refused_with(&["`coordinator check "]);
     command("program run --json python3 main.py")
         .is_refused_with(&["`coordinator program run --json -- python3 main.py`"]);
 }
@@ -113,9 +113,9 @@ fn every_command_names_the_place_of_another_file() {
         (
             &["shrink", "compare 2pc", "batch", "lab run", "design check"][..],
             SAGA,
-            "saga check FILE",
+            "`coordinator check FILE`",
         ),
-        (&["saga check", "saga fix", "design check"], &lab, "lab check FILE"),
+        (&["saga check", "saga fix", "design check"], &lab, "`coordinator check FILE`"),
         (&["saga run", "lab check"], "protocol: 2pc\n", "coordinator run FILE"),
         (&["check", "saga check"], "version: 1\nmachines: {}\n", "--assumptions FILE"),
     ] {
@@ -123,6 +123,15 @@ fn every_command_names_the_place_of_another_file() {
             piped(&format!("{words} -"), text).is_refused_with(&[advice]);
         }
     }
+}
+
+#[test]
+fn a_check_does_not_ignore_the_settings_of_a_link() {
+    for link in ["#/play/2pc-commit?crashes=2", "lab.html#/lab/2pc-commit?votes=all"] {
+        say(&["check", link, "--participants=1"]).is_refused_with(&["give them as flags"]);
+        say(&["run", link]).exits(0);
+    }
+    command("check #/embed/2pc-commit?from=3 --participants 1 --votes all").exits(0);
 }
 
 #[test]

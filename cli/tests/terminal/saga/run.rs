@@ -133,7 +133,8 @@ fn other_commands_describe_a_workflow_in_its_own_terms() {
     let batch = say(&["batch", "workflow-parallel", "--seeds", "0..3"]).out;
     assert!(batch.contains("failed") && !batch.contains("compensated"), "{batch}");
     say(&["check", "workflow-parallel", "--participants", "2"]).is_refused_with(&["exactly 3"]);
-    say_with(&["run", "-"], ORDER).is_refused_with(&["is a saga definition", "saga check"]);
+    say_with(&["run", "-"], ORDER)
+        .is_refused_with(&["is a saga definition", "`coordinator check FILE`"]);
 }
 
 #[test]
