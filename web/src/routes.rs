@@ -106,6 +106,15 @@ pub(crate) fn is_link(text: &str) -> bool {
     text.contains("#/") && !text.contains(char::is_whitespace)
 }
 
+/// Returns the fragment of a link, or the fragment that plays a bare code.
+#[cfg(feature = "course")]
+pub(crate) fn fragment_of(link: &str) -> String {
+    match link.find('#') {
+        Some(start) => link[start..].into(),
+        None => format!("{}{link}", Screen::Play.route()),
+    }
+}
+
 /// Returns whether a fragment selects nothing.
 pub(crate) fn is_blank(fragment: &str) -> bool {
     matches!(fragment, "" | "#" | "#/")

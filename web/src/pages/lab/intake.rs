@@ -24,7 +24,7 @@ use crate::{
         files, handover,
         worker::{Answer, WorkerHandle},
     },
-    routes::{self, Screen},
+    routes,
     run::model::labels,
     widgets::elsewhere,
 };
@@ -114,10 +114,7 @@ pub(super) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Cal
     let subject = if name.is_empty() { "The run" } else { name }.to_owned();
     let send = send.clone();
     let answered = move |answer: Answer| match answer {
-        Ok(Reply::Read(link)) => match link.find('#') {
-            Some(start) => follow(&link[start..]),
-            None => follow(&format!("{}{link}", Screen::Play.route())),
-        },
+        Ok(Reply::Read(link)) => follow(&routes::fragment_of(&link)),
         Ok(Reply::Failed(why) | Reply::Misplaced { why, .. }) | Err(why) => {
             let words = labels::sentence(&format!("{subject} cannot be opened: {why}"));
             send.emit(Command::Say(words.into()));
