@@ -35,7 +35,8 @@ fn the_search_finds_what_random_runs_do_not() {
     assert_eq!(row.map(str::trim), Some("0"), "{}", alone.out);
     let with_search = say(&[&args[..], &["--search"]].concat());
     assert_eq!(with_search.status, 1);
-    assert!(with_search.out.contains("Every schedule of 1. 3pc:\nA property can be violated"));
+    let verdict = "Every schedule of 1. 3pc:\nFail. A property can be violated";
+    assert!(with_search.out.contains(verdict), "{}", with_search.out);
 }
 
 #[test]
