@@ -50,7 +50,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// Detects the kind of a text, which need not be [clean](crate::clean).
+    /// Detects the kind of a text, which need not be [clean](crate::clean()).
     ///
     /// `name` is the name of its file, and may be empty. It counts only if the text does not decide, because the text
     /// may have been pasted over a file of another kind.
