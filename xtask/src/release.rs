@@ -16,8 +16,10 @@ use crate::setup::{self, Purpose};
 const TABLE: &str = "docs/compatibility.md";
 const FIXTURES: &str = "tests/compatibility";
 /// The crates that `record/rust.mjs` reads.
-const CRATES: [&str; 11] =
-    ["checker", "core", "lab", "workflow", "design", "saga", "input", "program", "learn", "worker", "web"];
+const CRATES: [&str; 11] = [
+    "checker", "core", "lab", "workflow", "design", "saga", "input", "program", "learn", "worker",
+    "web",
+];
 
 /// Records a release, given `VERSION [--built CHECKOUT]`.
 pub(crate) fn record(words: &[&str]) -> Result<()> {

@@ -13,7 +13,7 @@ import { Printer } from './rust/syntax.mjs';
 /** @typedef {import('./rust/api.mjs').Json} Json */
 
 /** The crates whose items are frozen. */
-const LIBRARIES = ['checker', 'lab', 'workflow', 'design', 'core', 'saga', 'program', 'learn'];
+const LIBRARIES = ['checker', 'lab', 'workflow', 'design', 'core', 'saga', 'input', 'program', 'learn'];
 /** The crates of the site, which promise only their paths. */
 const APPLICATIONS = ['worker', 'web'];
 /** The CLI's feature that enables `reference-model` in the core. */
