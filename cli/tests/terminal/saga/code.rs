@@ -149,8 +149,7 @@ fn a_damaged_recording_is_an_error() {
 #[test]
 fn without_exec_the_arguments_after_two_dashes_are_files() {
     let code = format!("from coordinator_saga import Saga\n{SOURCE}");
-    let folder =
-        folder("code-files", &[("-a.yaml", ORDER), ("b.yaml", ORDER), ("shop.py", &code)]);
+    let folder = folder("code-files", &[("-a.yaml", ORDER), ("b.yaml", ORDER), ("shop.py", &code)]);
     let report = saga_in(&folder, "check --json -- -a.yaml").exits(1).json();
     assert!(report.get("code").is_none(), "{report}");
     assert_has(&saga_in(&folder, "check b.yaml -- -a.yaml").exits(1).out, &["Checked 2 files"]);
