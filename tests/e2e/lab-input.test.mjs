@@ -4,7 +4,7 @@ import { editor, select, setSource, source } from './harness/editor.mjs';
 import { importRun, sharedLink } from './harness/header.mjs';
 import { button, link, problem } from './harness/play.mjs';
 import { STILL, showsSource } from './harness/programs.mjs';
-import { SAGA, calls } from './harness/saga.mjs';
+import { SAGA, failures } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
 const DESIGN = 'design 1 "One"\nrole A {\n  saved n = 0\n  once "go" { n = 1 }\n}\nalways "small": A.n <= 1\n';
@@ -38,11 +38,11 @@ suite('input in the wrong place or form', (test) => {
     await button(page, 'Open it as a design').click();
     await showsSource(page, `\n${DESIGN}\n`);
 
-    await setSource(page, DESIGN.replaceAll('  ', '\u00a0\u200b '));
+    await setSource(page, fenced(DESIGN.replaceAll('  ', '\u00a0\u200b ').trimEnd()));
     await button(page, 'Remove them').click();
-    await showsSource(page, DESIGN);
+    await showsSource(page, `\n${DESIGN}`);
 
-    await select(page, 0, DESIGN.length);
+    await select(page, 0, DESIGN.length + 1);
     await paste(editor(page), '{ "coordinator": 1, "protocol": "3pc" }');
     await button(page, 'Use it here anyway').click();
     await showsSource(page, '{ "coordinator": 1, "protocol": "3pc" }');
@@ -63,7 +63,7 @@ suite('input in the wrong place or form', (test) => {
     await open(SAGA);
     await paste(page.getByLabel(/^Paste a Python/), fenced(FUNCTION));
     await showsSource(page, `\n${FUNCTION}\n`);
-    await calls(page).getByLabel(/^cards\.charge/).waitFor();
+    await failures(page).getByText(/cards\.charge/).first().waitFor();
   }, STILL);
 
   test('Compare and an embed lead from the run of a Lab program to the Lab', async ({ page, open }) => {
