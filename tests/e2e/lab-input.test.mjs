@@ -63,7 +63,7 @@ suite('input in the wrong place or form', (test) => {
     await open(SAGA);
     await paste(page.getByLabel(/^Paste a Python/), fenced(FUNCTION));
     await showsSource(page, `\n${FUNCTION}\n`);
-    await failures(page).getByText(/cards\.charge/).first().waitFor();
+    await failures(page).getByRole('row', { name: /cards\.charge/ }).first().waitFor();
   }, STILL);
 
   test('Compare and an embed lead from the run of a Lab program to the Lab', async ({ page, open }) => {
