@@ -58,7 +58,7 @@ impl Answer {
 }
 
 /// A command error, with one message per problem.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Problem(Vec<String>);
 
 impl Problem {
@@ -133,9 +133,9 @@ fn escape(text: &str, is_unsafe: impl Fn(char) -> bool) -> String {
 }
 
 /// Prints a result exactly as it is, and returns its exit status.
-pub(crate) fn give(answer: &Answer) -> ExitCode {
+pub(crate) fn finish(answer: &Answer) -> ExitCode {
     if let Err(problem) = print_exactly(&answer.text) {
-        return refuse(&problem.to_string());
+        return fail(&problem.to_string());
     }
     if let Some(note) = &answer.note {
         tell(&format!("{}\n", complaint(note)));
@@ -144,7 +144,7 @@ pub(crate) fn give(answer: &Answer) -> ExitCode {
 }
 
 /// Prints an error and returns the exit status for invalid input.
-pub(crate) fn refuse(text: &str) -> ExitCode {
+pub(crate) fn fail(text: &str) -> ExitCode {
     tell(text);
     ExitCode::from(Status::BadInput as u8)
 }

@@ -1,8 +1,12 @@
 //! The command-line arguments and their descriptions. [`crate::help`] adds the rest of the help.
 
+pub(crate) mod check;
 mod conflicts;
 pub(crate) mod design;
 pub(crate) mod explain;
+mod faults;
+mod given;
+mod heading;
 pub(crate) mod lab;
 mod numbers;
 mod options;
@@ -24,22 +28,27 @@ use coordinator_core::{
     scenario::{Latency, Slow},
 };
 
+use crate::help::{self, Topic, text};
+use faults::Faults;
+pub(crate) use given::Given;
 use numbers::{number, seeds};
 use participants::Participants;
 use script::StoreScript;
 
 /// Checks, explains and simulates distributed transactions.
 #[derive(Debug, Parser)]
-#[command(name = "coordinator", version)]
+#[command(name = "coordinator", version, max_term_width = help::MAX_WIDTH)]
+#[command(topic(text!("coordinator"), "cli"))]
 pub(crate) struct Args {
     #[command(subcommand)]
     pub(crate) command: Command,
     /// The URL of a Coordinator site, to print clickable links. Defaults to `COORDINATOR_BASE_URL`.
-    #[arg(long, global = true, value_name = "URL", display_order = 100)]
+    #[arg(long, global = true, value_name = "URL", display_order = 100, hide_short_help = true)]
     pub(crate) base_url: Option<String>,
     /// Prints long links in a terminal too. Redirected output has them unless WHEN is `never`.
     #[arg(long, global = true, value_name = "WHEN", value_enum, display_order = 101)]
     #[arg(num_args = 0..=1, require_equals = true, default_value = "auto", default_missing_value = "always")]
+    #[arg(hide_short_help = true)]
     pub(crate) links: Links,
 }
 
@@ -51,46 +60,63 @@ pub(crate) enum Links {
     Never,
 }
 
-/// A subcommand.
+/// A subcommand. The help lists them in this order, and a newcomer needs the first ones most.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Lists the library runs and protocols, or searches the library.
-    List(List),
-    /// Simulates a run and prints its steps, verdict and costs.
-    Run(Run),
-    /// Compares the outcomes and costs of two to four runs.
-    Compare(Compare),
-    /// Repeats a run with many random seeds and counts the outcomes.
-    Batch(Batch),
-    /// Compares the costs of a failure-free run with the formulas.
-    Cost(Cost),
-    /// Exports a run as a diagram, a test, SQL or TLA+.
-    Export(Export),
+    /// Checks every schedule of protocols, designs or sagas.
+    #[command(topic(text!("check"), "cli#search-every-schedule"))]
+    Check(check::Check),
     /// Explains the outcome of a run, its cause and its fix.
+    #[command(topic(text!("explain"), "cli#explain-a-run"))]
     Explain(explain::Explain),
-    /// Shows the outcome of crashing a process after each step.
-    CrashMap(explain::CrashMap),
-    /// Checks every schedule of a protocol, a design or a saga.
-    Check(search::Check),
-    /// Minimises a run to the fewest faults with the same outcome.
-    Shrink(search::Shrink),
-    /// Checks each built-in protocol under each class of faults.
-    Table(search::Table),
-    /// Checks every reachable state of a published specification.
-    Spec(Spec),
-    /// Checks, runs and formats your protocols in the Lab language.
-    #[command(subcommand, arg_required_else_help = false)]
-    Lab(lab::Lab),
-    /// Checks and runs your protocols in Python or another language.
-    #[command(subcommand, arg_required_else_help = false)]
-    Program(program::Program),
+    /// Simulates a run and prints its steps, verdict and costs.
+    #[command(topic(text!("run"), "cli#find-and-play-runs"))]
+    Run(Run),
+    /// Lists the library runs and protocols, or searches the library.
+    #[command(topic(text!("list"), "cli#find-and-play-runs"))]
+    List(List),
     /// Checks, fixes and runs your sagas, as definitions or as code.
     #[command(subcommand, arg_required_else_help = false)]
+    #[command(topic(text!("saga"), "sagas"))]
     Saga(saga::Saga),
     /// Checks your service designs, such as an outbox or a webhook.
     #[command(subcommand, arg_required_else_help = false)]
+    #[command(topic(text!("design"), "designs"))]
     Design(design::Design),
+    /// Checks, runs and formats your protocols in the Lab language.
+    #[command(subcommand, arg_required_else_help = false)]
+    #[command(topic(text!("lab"), "cli#write-your-own-protocol"))]
+    Lab(lab::Lab),
+    /// Checks and runs your protocols in Python or another language.
+    #[command(subcommand, arg_required_else_help = false)]
+    #[command(topic(text!("program"), "programs"))]
+    Program(program::Program),
+    /// Compares the outcomes and costs of two to four runs.
+    #[command(topic(text!("compare"), "cli#compare-protocols-and-costs"))]
+    Compare(Compare),
+    /// Compares the costs of a failure-free run with the formulas.
+    #[command(topic(text!("cost"), "cli#compare-protocols-and-costs"))]
+    Cost(Cost),
+    /// Repeats a run with many random seeds and counts the outcomes.
+    #[command(topic(text!("batch"), "cli#compare-protocols-and-costs"))]
+    Batch(Batch),
+    /// Shows the outcome of crashing a process after each step.
+    #[command(topic(text!("crash-map"), "cli#explain-a-run"))]
+    CrashMap(explain::CrashMap),
+    /// Minimises a run to the fewest faults with the same outcome.
+    #[command(topic(text!("shrink"), "cli#search-every-schedule"))]
+    Shrink(search::Shrink),
+    /// Exports a run as a diagram, a test, SQL or TLA+.
+    #[command(topic(text!("export"), "cli#export"))]
+    Export(Export),
+    /// Checks each built-in protocol under each class of faults.
+    #[command(topic(text!("table"), "cli#search-every-schedule"))]
+    Table(search::Table),
+    /// Checks every reachable state of a published specification.
+    #[command(topic(text!("spec"), "cli#search-every-schedule"))]
+    Spec(Spec),
     /// Prints a completion script for a shell.
+    #[command(topic(text!("completions"), "cli#shell-completions"))]
     Completions {
         /// The shell that will load the script.
         #[arg(ignore_case = true)]
@@ -116,11 +142,8 @@ pub(crate) struct Run {
     pub(crate) participants: Participants,
     #[command(flatten)]
     pub(crate) script: StoreScript,
-    /// Injects a fault, written as `trigger: fault`.
-    ///
-    /// Can be repeated.
-    #[arg(long, value_name = "EVENT")]
-    pub(crate) with: Vec<String>,
+    #[command(flatten)]
+    pub(crate) faults: Faults,
     #[command(flatten)]
     pub(crate) judging: Judging,
 }
@@ -176,18 +199,18 @@ pub(crate) struct Batch {
     #[arg(long, value_name = "TICKS")]
     pub(crate) latency: Option<Latency>,
     /// Slows down one participant, as in `participant 2, 10 times`. Defaults to the run's setting.
-    #[arg(long, value_name = "PARTICIPANT")]
+    #[arg(long, value_name = "PARTICIPANT", hide_short_help = true)]
     pub(crate) slow: Option<Slow>,
     /// The loss rate, per 1000 messages between machines.
-    #[arg(long, value_name = "K", default_value = "0")]
+    #[arg(long, value_name = "K", default_value = "0", help_heading = heading::FAULTS)]
     pub(crate) loss: u16,
     /// The crash rate, per 1000 processes.
-    #[arg(long, value_name = "K", default_value = "0")]
+    #[arg(long, value_name = "K", default_value = "0", help_heading = heading::FAULTS)]
     pub(crate) crash: u16,
     /// Restarts a crashed process after this many ticks.
     ///
     /// Applies to random crashes. By default, the process stays down.
-    #[arg(long, value_name = "TICKS", value_parser = number)]
+    #[arg(long, value_name = "TICKS", value_parser = number, help_heading = heading::FAULTS)]
     pub(crate) recover_after: Option<u32>,
     /// Also searches every schedule.
     ///
@@ -212,23 +235,26 @@ pub(crate) struct Cost {
     pub(crate) protocol: String,
     /// The number of participants.
     #[arg(long, value_name = "N", default_value = "3", value_parser = number)]
+    #[arg(help_heading = heading::SCENARIO)]
     pub(crate) participants: u32,
     /// The number of crashes to tolerate, if configurable.
-    #[arg(long, value_name = "F", value_parser = number)]
+    #[arg(long, value_name = "F", value_parser = number, help_heading = heading::SCENARIO)]
     pub(crate) faults: Option<u32>,
     /// Makes the last K participants vote NO.
     #[arg(long, value_name = "K", default_value = "0", value_parser = number)]
+    #[arg(help_heading = heading::SCENARIO)]
     pub(crate) no_votes: u32,
     /// Makes R participants read-only.
     ///
     /// They come just before those that vote NO.
     #[arg(long, value_name = "R", default_value = "0", value_parser = number)]
+    #[arg(help_heading = heading::SCENARIO)]
     pub(crate) read_only: u32,
     /// The participant or saga step that refuses its work, numbered from 1.
-    #[arg(long, value_name = "K", value_parser = number)]
+    #[arg(long, value_name = "K", value_parser = number, help_heading = heading::SCENARIO)]
     pub(crate) fail_at: Option<u32>,
     /// Places processes on shared machines where the convention allows it.
-    #[arg(long)]
+    #[arg(long, help_heading = heading::SCENARIO, hide_short_help = true)]
     pub(crate) colocated: bool,
     /// The convention for counting costs.
     ///
@@ -273,10 +299,11 @@ pub(crate) struct Spec {
     #[arg(long, value_name = "B", value_parser = number)]
     pub(crate) max_ballot: Option<u32>,
     /// Merges states that differ only in the names of resource managers and acceptors.
-    #[arg(long)]
+    #[arg(long, help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) symmetry: bool,
     /// The memory limit for the search, in MiB.
     #[arg(long, value_name = "MIB", default_value = "2048", value_parser = number)]
+    #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) memory: u32,
     /// Prints JSON.
     #[arg(long)]

@@ -1,4 +1,4 @@
-//! `coordinator check`: searches every schedule of a run.
+//! Searches every schedule of a protocol, for `check` and the commands that build on it.
 #![expect(clippy::disallowed_types, reason = "how long a search took is told to people only")]
 
 mod hint;
@@ -23,7 +23,7 @@ use crate::{
     explain,
     input::{self, Input},
     progress::{self, SLICE},
-    verdict::{self, Certainty, CheckVerdict},
+    verdict::{Certainty, CheckVerdict, Outcome},
 };
 pub(crate) use text::Details;
 
@@ -62,10 +62,14 @@ pub(crate) struct Report {
 const WITHOUT_STATERIGHT: &str = "this build does not include stateright: remove --engine, or rebuild with \
 `--features stateright`";
 
-/// Runs the `check` command.
-pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
-    let Input { link, origin, dropped_mistake } = input::run_or_protocol(&args.scenario)?;
-    input::refuse_settings(&args.scenario)?;
+/// Checks the protocol that an argument names.
+pub(crate) fn check(
+    argument: &str,
+    args: &args::CheckFlags,
+    base: &BaseUrl,
+) -> Result<Outcome<Report>, Problem> {
+    let Input { link, origin, dropped_mistake } = input::run_or_protocol(argument)?;
+    input::refuse_settings(argument)?;
     link.scenario.capabilities().can_have_goal().map_err(Problem::new)?;
     let query = args.settings.query(&args.script.apply(&link.scenario)?, origin)?;
     let report = match args.engine {
@@ -100,8 +104,7 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
         Some(_) if is_unreached => Some(CheckVerdict::Error),
         _ => report.verdict(args.settings.strict),
     };
-    let text = if args.json { verdict::json(verdict, &report) } else { report.text(verdict) };
-    let mut answer = report.answer(text, &args.settings);
+    let mut answer = report.answer(report.text(verdict), &args.settings);
 
     let is_pass = is_unreached && !matches!(args.settings.expect, Some(Expect::Found));
     if let Some(mistake) = dropped_mistake.filter(|_| is_pass) {
@@ -118,7 +121,7 @@ pub(crate) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     if is_too_large && !args.json {
         answer.note = hint::after_limit(&query, args.settings.method(), &report.job.check);
     }
-    Ok(answer)
+    Ok(Outcome { verdict, report, answer })
 }
 
 impl Report {

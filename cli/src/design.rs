@@ -1,7 +1,5 @@
 //! `coordinator design`: commands for service designs.
 
-mod several;
-
 use std::{iter, path::Path};
 
 use coordinator_core::{
@@ -18,16 +16,17 @@ use coordinator_design::{PATTERNS, pattern_source};
 
 use crate::{
     answer::{Answer, Problem, printable},
-    args::design as args,
+    args::{check::Checker, design as args},
     base_url::BaseUrl,
     input, lab, output, progress,
-    verdict::{self, Certainty, CheckVerdict},
+    several::{self, Entry},
+    verdict::{Certainty, CheckVerdict, Outcome},
 };
 
 /// Runs a `design` subcommand.
 pub(crate) fn design(command: &args::Design, base: &BaseUrl) -> Result<Answer, Problem> {
     match command {
-        args::Design::Check(args) => check(args, base),
+        args::Design::Check(args) => check_all(args, base),
         args::Design::New(args) => new(args),
     }
 }
@@ -64,25 +63,28 @@ fn read(file: &str) -> Result<(&str, String), Problem> {
     input::design(file)
 }
 
-fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
-    let [file] = &args.files[..] else { return Ok(several::check(args, base)) };
-    let (verdict, report) = check_file(file, args, base)?;
-    let text = if args.json {
-        verdict::json(verdict, &report)
-    } else {
-        printable(&text(&report, verdict))
-    };
-    Ok(Answer { text, note: None, status: verdict.status() })
+fn check_all(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
+    let args::Check { files, flags } = args;
+    if let [file] = &files[..] {
+        return Ok(check(file, flags, base)?.into_answer(flags.json));
+    }
+
+    // An invalid flag is reported once, not for each file.
+    flags.limits()?;
+    let entry = |file: &String| Entry::new(file, Checker::Design, check(file, flags, base));
+    Ok(several::answer(&files.iter().map(entry).collect::<Vec<_>>(), flags.json))
 }
 
-fn check_file(
+/// Checks the design in a file or a link.
+pub(crate) fn check(
     file: &str,
-    args: &args::Check,
+    args: &args::CheckFlags,
     base: &BaseUrl,
-) -> Result<(CheckVerdict, DesignReport), Problem> {
+) -> Result<Outcome<DesignReport>, Problem> {
+    let limits = args.limits()?;
     let (name, source) = read(file)?;
-    let mut report =
-        search(&source, args.limits()).map_err(|errors| lab::mistakes(name, &errors))?;
+    let mut report = search(&source, limits).map_err(|errors| lab::mistakes(name, &errors))?;
+
     let of_rules = report.rules.iter_mut().flat_map(|rule| &mut rule.counterexample);
     let of_caveats = report.caveats.iter_mut().flat_map(|caveat| &mut caveat.counterexample);
     let runs = of_rules.chain(of_caveats).map(|counterexample| &mut counterexample.run);
@@ -94,7 +96,9 @@ fn check_file(
         DesignResult::Broken => CheckVerdict::Fail,
         _ => CheckVerdict::Inconclusive,
     };
-    Ok((verdict, report))
+    let text = printable(&text(&report, verdict));
+    let answer = Answer { text, note: None, status: verdict.status() };
+    Ok(Outcome { verdict: Some(verdict), report, answer })
 }
 
 /// Checks a design, and shows the progress.

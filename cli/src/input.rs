@@ -3,6 +3,7 @@
 
 mod advice;
 mod file;
+pub(crate) mod folder;
 mod link;
 mod pasted;
 
@@ -40,7 +41,7 @@ const EXTENSIONS: [&str; 10] =
     ["json", "txt", "lab", "design", "yaml", "yml", "asl", "py", "js", "mjs"];
 const EMPTY: &str = "it is empty; expected a scenario or a Lab source";
 const NO_HEADER: &str = "not a scenario file or Lab source: it must begin with `{`, `protocol:` or `lab 1`. \
-    A design begins with `design 1`. If this is a saga, `coordinator saga check` says why it cannot be read";
+    A design begins with `design 1`, and a saga definition has the key `steps`, `StartAt` or `StartState`";
 
 /// The kind of input that a scenario came from, which decides the defaults of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -150,7 +151,8 @@ fn checked_source(
 
 /// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name for errors.
 pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
-    let scenario = if link::is_link(path) {
+    let is_bare_code = || !is_path(path) && link::read(path).is_ok();
+    let scenario = if link::is_link(path) || is_bare_code() {
         link::read(path)?.scenario
     } else {
         let text = file::text(path)?;
@@ -168,6 +170,13 @@ pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
     };
     let other = || Problem::new("this run has no service design: use `coordinator check`");
     Ok(("design", scenario.design().ok_or_else(other)?.source().into()))
+}
+
+/// Reads the script of a store from a file.
+pub(crate) fn script(path: &str) -> Result<String, Problem> {
+    // No script is valid with a fence or an invisible character.
+    let text = file::keep(path).and_then(|_| file::text(path))?;
+    Ok(clean(&text, Kind::Unknown, |_| false).into())
 }
 
 /// Reads a task file.
@@ -188,15 +197,36 @@ pub(crate) fn identify(argument: &str) -> Kind {
         return link::read(argument).map_or(Kind::Scenario, |link| of_run(&link.scenario));
     }
     let Ok(bytes) = file::keep(argument) else { return Kind::Unknown };
-    // A saga definition may be larger than a scenario, and has more encodings.
-    let Some(text) = file::text(argument).ok().or_else(|| decode(&bytes).ok()) else {
-        return Kind::Unknown;
-    };
+    // A saga definition may be larger than a scenario, and has more encodings. The start of a file that is too large
+    // for every reader still selects the one whose limit applies.
+    let text = file::text(argument).ok().or_else(|| decode(&bytes).ok());
+    let text = text.unwrap_or_else(|| String::from_utf8_lossy(&bytes).into());
+
     match scenario(&text) {
         Ok((run, _)) => of_run(&run),
         Err(_) if program(&text).is_ok() => Kind::Lab,
-        Err(_) => Kind::of(argument, &text),
+        Err(_) => match Kind::of(argument, &text) {
+            // No other input is YAML, so the reader of sagas has the most useful error.
+            Kind::Unknown if folder::has_extension(Path::new(argument), &["yaml", "yml"]) => {
+                Kind::SagaDefinition
+            }
+            kind => kind,
+        },
     }
+}
+
+/// Returns the error that [`run_or_protocol`] would, but prints none of its warnings.
+pub(crate) fn verify(argument: &str) -> Result<(), Problem> {
+    let is_valid_file =
+        is_path(argument) && file::text(argument).is_ok_and(|text| scenario(&text).is_ok());
+    if is_valid_file { Ok(()) } else { run_or_protocol(argument).map(drop) }
+}
+
+/// Returns whether a file that resembles a scenario is one. Other JSON can have a key `protocol` too.
+pub(crate) fn is_meant_as_scenario(path: &str) -> bool {
+    let is_other_json =
+        |text: String| text.trim_start().starts_with('{') && !text.contains("\"coordinator\"");
+    !file::text(path).is_ok_and(is_other_json)
 }
 
 /// Parses a scenario file, and also returns the settings that it gives twice.

@@ -26,14 +26,17 @@ use crate::{
     base_url::BaseUrl,
     check::{self, Details},
     input::{self, Origin, Pasted},
-    output, run, verdict,
+    output, run,
+    verdict::Outcome,
 };
 use story::Story;
 
 /// Runs a `lab` subcommand.
 pub(crate) fn lab(command: &args::Lab, base: &BaseUrl) -> Result<Answer, Problem> {
     match command {
-        args::Lab::Check(args) => check(args, base),
+        args::Lab::Check(args) => {
+            Ok(check(&args.file, &args.flags, base)?.into_answer(args.flags.json))
+        }
         args::Lab::Writes(args) => writes(args, base),
         args::Lab::Run(args) => play(args, base),
         args::Lab::Fmt(args) => fmt(args),
@@ -46,12 +49,10 @@ fn source(file: &str) -> Result<Pasted, Problem> {
 }
 
 /// Reads a program, reporting each error with its location.
-fn read(args: &args::Program) -> Result<Program, Problem> {
-    let program = program(&args.file, source(&args.file)?.cleaned())?;
-    match args.judge {
-        Some(judge) => {
-            program.judged_as(judge.into()).map_err(|errors| mistakes(&args.file, &errors))
-        }
+fn read(file: &str, properties: &args::Properties) -> Result<Program, Problem> {
+    let program = program(file, source(file)?.cleaned())?;
+    match properties.judge {
+        Some(judge) => program.judged_as(judge.into()).map_err(|errors| mistakes(file, &errors)),
         None => Ok(program),
     }
 }
@@ -76,8 +77,9 @@ fn scenario(program: &Program) -> Result<Scenario, Problem> {
     Draft::of_program(program, input::PARTICIPANTS).build().map_err(Problem::new)
 }
 
+/// The report of `lab check`.
 #[derive(Serialize)]
-struct Checked {
+pub(crate) struct Checked {
     warnings: Vec<Warning>,
     #[serde(flatten)]
     search: check::Report,
@@ -107,8 +109,13 @@ struct Unreached {
     text: String,
 }
 
-fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
-    let program = read(&args.program)?;
+/// Checks the Lab program in a file.
+pub(crate) fn check(
+    file: &str,
+    args: &args::CheckFlags,
+    base: &BaseUrl,
+) -> Result<Outcome<Checked>, Problem> {
+    let program = read(file, &args.properties)?;
     let query = args.settings.query(&scenario(&program)?, Origin::Lab)?;
     if args.coverage && query.budget.unbounded {
         return Err(Problem::new(
@@ -136,16 +143,13 @@ fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     let (coverage, early_timeout) = (args.coverage, Story::of_early_timeout(&job));
     let checked = Checked { warnings, search, story, unreached, coverage, early_timeout };
     let verdict = checked.search.verdict(args.settings.strict);
-    let text = if args.json {
-        verdict::json(verdict, &checked)
-    } else {
-        checked.search.text_with(verdict, checked.details(&args.program.file))
-    };
-    Ok(checked.search.answer(text, &args.settings))
+    let text = checked.search.text_with(verdict, checked.details(file));
+    let answer = checked.search.answer(text, &args.settings);
+    Ok(Outcome { verdict, report: checked, answer })
 }
 
 fn writes(args: &args::Writes, base: &BaseUrl) -> Result<Answer, Problem> {
-    let program = read(&args.program)?;
+    let program = read(&args.program.file, &args.program.properties)?;
     warn_of_overrides(&args.program.file, &program);
     let mut query = args.schedules.query(&scenario(&program)?, Origin::Lab)?;
     // Work failures alone never make a process read its log, so add a crash and a recovery.
@@ -217,10 +221,10 @@ impl Checked {
 }
 
 fn play(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
-    let program = read(&args.program)?;
+    let program = read(&args.program.file, &args.program.properties)?;
     warn_of_overrides(&args.program.file, &program);
     let scenario = args.participants.for_run(&scenario(&program)?)?;
-    run::judge(Link::new(input::with_lines(&scenario, &args.with)?), &args.judging, base)
+    run::judge(Link::new(input::with_lines(&scenario, &args.faults.with)?), &args.judging, base)
 }
 
 fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {

@@ -27,46 +27,55 @@ mod program;
 mod progress;
 mod run;
 mod saga;
+mod several;
 mod shell;
 mod shrink;
 mod spec;
 #[cfg(feature = "stateright")]
 mod stateright;
 mod table;
+mod usage;
 mod verdict;
 #[cfg(feature = "stateright")]
 mod worlds;
 
 use std::{env, process::ExitCode};
 
-use clap::{CommandFactory, FromArgMatches, error::ErrorKind};
+use clap::{CommandFactory, FromArgMatches};
 
 use answer::{Answer, Problem};
-use args::{Args, Command};
+use args::{Args, Command, Given};
 use base_url::BaseUrl;
 use presentation::Presentation;
 
 fn main() -> ExitCode {
-    let words = match dispatch::command_line(presentation::join_links(env::args_os())) {
-        Ok(words) => words,
-        Err(problem) => return Presentation::of_invalid_usage().refuse(&problem),
-    };
-    let matches = help::command().try_get_matches_from(words);
-    let parsed = matches.and_then(|matches| Ok((Args::from_arg_matches(&matches)?, matches)));
-    let (args, matches) = match parsed {
+    let (args, given) = match parse() {
         Ok(parsed) => parsed,
-        Err(usage) => return help_or_error(&usage),
+        Err(error) if error.use_stderr() => {
+            return Presentation::of_invalid_usage().print_error(&usage::problem(&error));
+        }
+        Err(help) => {
+            // Printing fails if standard output is closed, in which case nobody is reading the help.
+            let _ = help.print();
+            return ExitCode::SUCCESS;
+        }
     };
 
-    let presentation = Presentation::new(&matches, args.links);
-    let given = BaseUrl::new(args.base_url.as_deref()).and_then(|base| {
+    let presentation = Presentation::new(&args, &given);
+    let status = BaseUrl::new(args.base_url.as_deref()).and_then(|base| {
         let base = base.with_links(presentation.links);
-        Ok(presentation.give(execute(&args, &base)?, &base))
+        Ok(presentation.print(execute(&args, &given, &base)?, &base))
     });
-    given.unwrap_or_else(|problem| presentation.refuse(&problem))
+    status.unwrap_or_else(|problem| presentation.print_error(&problem))
 }
 
-fn execute(args: &Args, base: &BaseUrl) -> Result<Answer, Problem> {
+fn parse() -> Result<(Args, Given), clap::Error> {
+    let mut root = Args::command();
+    let matches = root.try_get_matches_from_mut(presentation::join_links(env::args_os()))?;
+    Ok((Args::from_arg_matches(&matches)?, Given::new(&root, &matches)))
+}
+
+fn execute(args: &Args, given: &Given, base: &BaseUrl) -> Result<Answer, Problem> {
     match &args.command {
         Command::List(args) => Ok(list::list(args)),
         Command::Run(args) => run::run(args, base),
@@ -76,36 +85,14 @@ fn execute(args: &Args, base: &BaseUrl) -> Result<Answer, Problem> {
         Command::Batch(args) => batch::batch(args, base),
         Command::Cost(args) => cost::cost(args, base),
         Command::Export(args) => export::export(args, base),
-        Command::Check(args) => check::check(args, base),
+        Command::Check(args) => dispatch::check(args, given, base),
         Command::Shrink(args) => shrink::shrink(args, base),
         Command::Table(args) => table::table(args, base),
         Command::Spec(args) => spec::spec(args),
         Command::Lab(command) => lab::lab(command, base),
-        Command::Program(command) => program::program(command, base),
+        Command::Program(command) => program::program(command, given, base),
         Command::Saga(command) => saga::saga(command, base),
         Command::Design(command) => design::design(command, base),
         Command::Completions { shell } => Ok(completions::completions(*shell)),
     }
-}
-
-/// Prints the requested help or a usage error.
-fn help_or_error(usage: &clap::Error) -> ExitCode {
-    if !usage.use_stderr() {
-        // Printing fails if standard output is closed, in which case nobody is reading the help.
-        let _ = usage.print();
-        return ExitCode::SUCCESS;
-    }
-    if usage.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
-        let commands = Args::command();
-        let names: Vec<&str> = commands.get_subcommands().map(clap::Command::get_name).collect();
-        let missing =
-            format!("missing command; expected one of {}; see `--help`", names.join(", "));
-        return answer::refuse(&Problem::new(missing).to_string());
-    }
-    // Keep only the first paragraph, which states the error. The tips and usage that follow are also in `--help`.
-    let text = usage.render().to_string();
-    let wrong = text.strip_prefix("error: ").unwrap_or(&text);
-    let wrong = wrong.lines().take_while(|line| !line.is_empty()).map(str::trim);
-    let sentence = wrong.collect::<Vec<_>>().join(" ");
-    Presentation::of_invalid_usage().refuse(&Problem::new(format_args!("{sentence}; see `--help`")))
 }

@@ -7,12 +7,12 @@ use std::{
     process::ExitCode,
 };
 
-use clap::{ArgMatches, ValueEnum};
+use clap::ValueEnum;
 use serde_json::json;
 
 use crate::{
     answer::{self, Answer, Problem, Status, escape_directions},
-    args::Links,
+    args::{Args, Command, Given, Links, design::Design, lab::Lab, program::Program, saga::Saga},
     base_url::BaseUrl,
     verdict::{self, CheckVerdict},
 };
@@ -38,27 +38,23 @@ pub(crate) struct Presentation {
 }
 
 impl Presentation {
-    /// Reads the innermost subcommand and its flags. `links` is the value of `--links`.
-    pub(crate) fn new(matches: &ArgMatches, links: Links) -> Self {
-        let (mut name, mut flags) = ("", matches);
-        while let Some(inner) = flags.subcommand() {
-            (name, flags) = inner;
-        }
-        let has = |flag| matches!(flags.try_get_one::<bool>(flag), Ok(Some(true)));
-
-        let content = match name {
-            "export" | "fmt" | "new" | "completions" => Content::File,
-            "fix" if !has("write") => Content::File,
-            _ if has("json") || has("sarif") => Content::Json,
-            _ => Content::Text,
+    pub(crate) fn new(args: &Args, given: &Given) -> Self {
+        let content = if prints_file(&args.command) {
+            Content::File
+        } else if given.has("json") || given.has("sarif") {
+            Content::Json
+        } else {
+            Content::Text
         };
+        let is_check = is_check(&args.command);
         // The link is the result of `shrink`, and `program check --task` has a flag of its own.
-        let wants_link = links == Links::Auto && (name == "shrink" || has("link"));
+        let wants_link = matches!(args.command, Command::Shrink(_)) || given.has("link");
+
         Self {
             content,
-            has_verdict: name == "check" && !has("sarif"),
-            has_advice: name == "check" || io::stdout().is_terminal(),
-            links: if wants_link { Links::Always } else { links },
+            has_verdict: is_check && !given.has("sarif"),
+            has_advice: is_check || io::stdout().is_terminal(),
+            links: if wants_link && args.links == Links::Auto { Links::Always } else { args.links },
         }
     }
 
@@ -75,10 +71,10 @@ impl Presentation {
     }
 
     /// Prints a result and returns its exit status.
-    pub(crate) fn give(&self, answer: Answer, base: &BaseUrl) -> ExitCode {
+    pub(crate) fn print(&self, answer: Answer, base: &BaseUrl) -> ExitCode {
         let has_only_reason = answer.text.is_empty() && answer.status == Status::Inconclusive;
         let text = match self.content {
-            Content::File if !io::stdout().is_terminal() => return answer::give(&answer),
+            Content::File if !io::stdout().is_terminal() => return answer::finish(&answer),
             Content::Json if self.has_verdict && has_only_reason => {
                 verdict::json(CheckVerdict::Inconclusive, json!({ "reason": answer.note }))
             }
@@ -89,22 +85,46 @@ impl Presentation {
             Content::Text => base.present(&answer.text),
             Content::Json | Content::File => answer.text,
         };
-        answer::give(&Answer { text: escape_directions(&text), ..answer })
+        answer::finish(&Answer { text: escape_directions(&text), ..answer })
     }
 
     /// Prints an error and returns the exit status for invalid input.
-    pub(crate) fn refuse(&self, problem: &Problem) -> ExitCode {
+    pub(crate) fn print_error(&self, problem: &Problem) -> ExitCode {
         if self.has_verdict && self.content == Content::Json {
             let report = verdict::json(CheckVerdict::Error, json!({ "error": problem.text() }));
             // The error is still reported on standard error.
             let _ = answer::print(&report);
         }
-        answer::refuse(&problem.to_string())
+        answer::fail(&problem.to_string())
     }
 }
 
-/// Returns a command line with `--links WHEN` as one word. The value is optional, so the parser could not otherwise
-/// tell it from a file.
+const fn prints_file(command: &Command) -> bool {
+    match command {
+        Command::Saga(Saga::Fix(fix)) => !fix.write,
+        Command::Export(_)
+        | Command::Completions { .. }
+        | Command::Lab(Lab::Fmt(_) | Lab::New(_))
+        | Command::Program(Program::New(_))
+        | Command::Saga(Saga::New(_))
+        | Command::Design(Design::New(_)) => true,
+        _ => false,
+    }
+}
+
+const fn is_check(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::Check(_)
+            | Command::Lab(Lab::Check(_))
+            | Command::Program(Program::Check(_))
+            | Command::Saga(Saga::Check(_))
+            | Command::Design(Design::Check(_))
+    )
+}
+
+/// Returns a command line with `--links WHEN` as one word. Both `--links never` and `--links FILE` are released, and
+/// clap cannot tell an optional value from the next argument.
 pub(crate) fn join_links(given: impl IntoIterator<Item = OsString>) -> Vec<OsString> {
     let is_value =
         |word: &OsString| word.to_str().is_some_and(|word| Links::from_str(word, false).is_ok());

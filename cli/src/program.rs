@@ -1,5 +1,6 @@
 //! `coordinator program`: commands for programs in any language, which run as child processes.
 
+mod dashes;
 mod explain;
 mod new;
 mod pipe;
@@ -18,7 +19,10 @@ use serde::Serialize;
 
 use crate::{
     answer::{Answer, Problem, tell},
-    args::program::{self as args, Launch},
+    args::{
+        Given,
+        program::{self as args, Launch},
+    },
     base_url::BaseUrl,
     check::{self, Details},
     input::{self, Origin},
@@ -29,7 +33,15 @@ use crate::{
 use pipe::{Instance, Pipe};
 
 /// Runs a `program` subcommand.
-pub(crate) fn program(command: &args::Program, base: &BaseUrl) -> Result<Answer, Problem> {
+pub(crate) fn program(
+    command: &args::Program,
+    given: &Given,
+    base: &BaseUrl,
+) -> Result<Answer, Problem> {
+    if let Some(launch) = command.launch().filter(|launch| !launch.before_dashes.is_empty()) {
+        return Err(dashes::missing(given, &launch.before_dashes));
+    }
+
     match command {
         args::Program::Check(args @ args::Check { task: Some(name), .. }) => {
             task::check(name, args, base)
@@ -188,7 +200,7 @@ fn invitation(scenario: &Scenario, link: Option<&str>) -> String {
 
 fn play(connection: &Connection<'_>, args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let scenario = args.participants.for_run(&connection.scenario()?)?;
-    let scenario = recorded(input::with_lines(&scenario, &args.with)?);
+    let scenario = recorded(input::with_lines(&scenario, &args.faults.with)?);
     connection.confirm()?;
     run::judge(Link::new(scenario), &args.judging, base)
 }

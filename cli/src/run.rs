@@ -27,11 +27,11 @@ use crate::{
 pub(crate) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let mut link = input::run_or_protocol(&args.scenario)?.link;
     let mut scenario = args.participants.for_run(&args.script.apply(&link.scenario)?)?;
-    if !args.with.is_empty() {
-        scenario = input::with_lines(&scenario, &args.with)?;
+    if !args.faults.with.is_empty() {
+        scenario = input::with_lines(&scenario, &args.faults.with)?;
     }
     // A link's step and check value are valid only for the unmodified run.
-    if scenario != link.scenario || !args.with.is_empty() {
+    if scenario != link.scenario || !args.faults.with.is_empty() {
         let convention = link.view.convention;
         link = Link::new(scenario);
         link.view.convention = convention;

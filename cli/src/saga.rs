@@ -1,7 +1,7 @@
 //! `coordinator saga`: commands for saga files, Step Functions and Seata definitions, and sagas in code.
 
 mod check;
-mod files;
+pub(crate) mod files;
 mod fix;
 mod new;
 mod record;
@@ -24,6 +24,10 @@ use crate::{
     base_url::BaseUrl,
     shell::file_argument,
 };
+pub(crate) use check::{
+    one as check_file,
+    several::{check as check_all, entries},
+};
 
 /// The number of names that an error message suggests.
 const MAX_SUGGESTIONS: usize = 20;
@@ -43,7 +47,7 @@ impl From<&args::Bounds> for Settings {
         let mut settings = Self::from(Bounds {
             steps: args.step_failures,
             compensations: args.compensation_failures,
-            bytes: u64::from(args.memory) << 20,
+            bytes: u64::from(args.memory()) << 20,
         });
         (settings.outage, settings.strict) = (!args.no_outage, args.strict);
         settings

@@ -5,6 +5,11 @@ pub(crate) fn file_argument(path: &str) -> String {
     if path.starts_with('-') { word(&format!("./{path}")) } else { word(path) }
 }
 
+/// Joins arguments for a POSIX shell.
+pub(crate) fn words(arguments: &[String]) -> String {
+    arguments.iter().map(|argument| word(argument)).collect::<Vec<_>>().join(" ")
+}
+
 /// Quotes an argument for a POSIX shell, if it needs that.
 pub(crate) fn word(text: &str) -> String {
     let is_plain = |letter: char| letter.is_alphanumeric() || "_-./:".contains(letter);

@@ -5,12 +5,20 @@ use std::path::PathBuf;
 use clap::{Args as Arguments, Subcommand};
 use coordinator_core::design::SearchLimits;
 
+use super::{heading, number};
+use crate::{
+    answer::Problem,
+    help::{Topic, text},
+};
+
 /// A subcommand of `design`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Design {
     /// Checks the rules of a design.
+    #[command(topic(text!("design-check"), "designs"))]
     Check(Check),
     /// Prints a pattern, or one of its usual bugs, to start from.
+    #[command(topic(text!("design-new"), "designs"))]
     New(New),
 }
 
@@ -20,33 +28,60 @@ pub(crate) struct Check {
     /// One or more designs: files, links or scenario files with a design, or - for standard input.
     #[arg(value_name = "FILE", required = true)]
     pub(crate) files: Vec<String>,
+    #[command(flatten)]
+    pub(crate) flags: CheckFlags,
+}
+
+/// The flags of `design check`, which `check` has too.
+#[derive(Debug, Arguments)]
+pub(crate) struct CheckFlags {
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,
     /// Fails if a pass has a caveat.
     #[arg(long)]
     pub(crate) strict: bool,
-    /// The limit on the states of each search. The searches for caveats share twice this number.
-    #[arg(long, value_name = "N", default_value_t = SearchLimits::default().states, value_parser = positive)]
-    states: usize,
-    /// The memory limit for each search, in MiB.
-    #[arg(long, value_name = "MB", default_value_t = SearchLimits::default().bytes >> 20, value_parser = positive)]
-    memory: usize,
+    #[arg(long, value_name = "N", help = states_help())]
+    #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
+    states: Option<String>,
+    #[arg(long, value_name = "MB", help = memory_help(), value_parser = number)]
+    #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
+    memory: Option<u32>,
 }
 
-impl Check {
-    pub(crate) fn limits(&self) -> SearchLimits {
+fn states_help() -> String {
+    format!(
+        "The limit on the states of each search. The searches for caveats share twice this number [default: {}]",
+        SearchLimits::default().states
+    )
+}
+
+fn memory_help() -> String {
+    let default = SearchLimits::default().bytes >> 20;
+    format!("The memory limit for each search, in MiB [default: {default}]")
+}
+
+impl CheckFlags {
+    /// Returns the limits of a search. They are validated here, because `check` allows 0 for a protocol.
+    pub(crate) fn limits(&self) -> Result<SearchLimits, Problem> {
         let mut limits = SearchLimits::default();
-        limits.states = self.states;
-        limits.bytes = self.memory.saturating_mul(1 << 20);
-        limits
+        if let Some(states) = &self.states {
+            limits.states = positive("states", states.parse().ok())?;
+        }
+        if self.memory.is_some() {
+            limits.bytes = positive("memory", self.memory)?.saturating_mul(1 << 20);
+        }
+        Ok(limits)
     }
 }
 
-fn positive(text: &str) -> Result<usize, String> {
-    match text.parse::<u32>() {
-        Ok(number @ 1..) => Ok(number as usize),
-        _ => Err(format!("expected a whole number from 1 to {}", u32::MAX)),
+fn positive(flag: &str, number: Option<u32>) -> Result<usize, Problem> {
+    match number {
+        Some(number @ 1..) => Ok(number as usize),
+        _ => Err(Problem::new(format_args!(
+            "invalid value for --{flag}: expected a whole number from 1 to {}",
+            u32::MAX
+        ))),
     }
 }
 

@@ -6,30 +6,45 @@ use clap::{Args as Arguments, Subcommand, ValueEnum};
 use coordinator_core::lab::Judge;
 
 use super::{
-    Judging, Participants,
+    Faults, Judging, Participants,
     search::{Schedules, Settings},
 };
+use crate::help::{Topic, text};
 
 /// A subcommand of `lab`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Lab {
     /// Compiles a program and searches every schedule.
+    #[command(topic(text!("lab-check"), "cli#write-your-own-protocol"))]
     Check(Check),
     /// Reports which log writes a program needs.
+    #[command(topic(text!("lab-writes"), "cli#write-your-own-protocol"))]
     Writes(Writes),
     /// Runs a program and shows the source line of each step.
+    #[command(topic(text!("lab-run"), "cli#write-your-own-protocol"))]
     Run(Run),
     /// Formats a program in the standard style.
+    #[command(topic(text!("lab-fmt"), "cli#write-your-own-protocol"))]
     Fmt(Fmt),
     /// Prints a template to start from.
+    #[command(topic(text!("lab-new"), "cli#write-your-own-protocol"))]
     New(New),
 }
 
 #[derive(Debug, Arguments)]
 #[command(allow_negative_numbers = true)]
 pub(crate) struct Check {
+    /// A Lab source file, or - for standard input.
+    pub(crate) file: String,
     #[command(flatten)]
-    pub(crate) program: Program,
+    pub(crate) flags: CheckFlags,
+}
+
+/// The flags of `lab check`, which `check` has too.
+#[derive(Debug, Arguments)]
+pub(crate) struct CheckFlags {
+    #[command(flatten)]
+    pub(crate) properties: Properties,
     #[command(flatten)]
     pub(crate) settings: Settings,
     /// Also lists the handlers, branches and functions that no schedule reaches. Uses the exact search.
@@ -59,11 +74,8 @@ pub(crate) struct Run {
     pub(crate) program: Program,
     #[command(flatten)]
     pub(crate) participants: Participants,
-    /// Injects a fault, written as `trigger: fault`.
-    ///
-    /// Can be repeated.
-    #[arg(long, value_name = "EVENT")]
-    pub(crate) with: Vec<String>,
+    #[command(flatten)]
+    pub(crate) faults: Faults,
     #[command(flatten)]
     pub(crate) judging: Judging,
 }
@@ -73,7 +85,14 @@ pub(crate) struct Run {
 pub(crate) struct Program {
     /// A Lab source file, or - for standard input.
     pub(crate) file: String,
-    /// Checks this set of properties, overriding the `judge` line in FILE.
+    #[command(flatten)]
+    pub(crate) properties: Properties,
+}
+
+/// The properties by which a program is judged.
+#[derive(Debug, Arguments)]
+pub(crate) struct Properties {
+    /// Checks this set of properties, overriding the program's `judge` line.
     #[arg(long, value_enum, ignore_case = true)]
     pub(crate) judge: Option<JudgeName>,
 }

@@ -3,14 +3,18 @@
 use clap::{Arg, ArgMatches, Args, Command, Error, FromArgMatches, error::ErrorKind};
 use coordinator_core::job::Options;
 
+use super::heading;
+
 /// The values of the flags.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct OptionFlags(pub(crate) Options);
 
 impl Args for OptionFlags {
     fn augment_args(command: Command) -> Command {
-        let flags = Options::ALL.iter();
-        command.args(flags.map(|it| Arg::new(it.id).long(it.id).value_name("K").help(it.about)))
+        command.args(Options::ALL.iter().map(|option| {
+            let flag = Arg::new(option.id).long(option.id).value_name("K").help(option.about);
+            flag.help_heading(heading::SEARCH).hide_short_help(true)
+        }))
     }
 
     fn augment_args_for_update(command: Command) -> Command {

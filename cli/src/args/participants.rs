@@ -6,7 +6,7 @@ use coordinator_core::{
     scenario::{Draft, Environment, Notes, Scenario},
 };
 
-use super::number;
+use super::{heading, number};
 use crate::{answer::Problem, input::with_lines};
 
 /// The value of `--votes` that asks for every combination.
@@ -20,11 +20,12 @@ pub(crate) struct Participants {
     /// A protocol has 3 by default. The flag removes the last participants of a run, or adds participants that vote
     /// YES.
     #[arg(long = "participants", value_name = "N", value_parser = number)]
+    #[arg(help_heading = heading::SCENARIO)]
     count: Option<u32>,
     /// The vote of each participant, as in yes,no,read.
     ///
     /// A search also accepts `all`, for every combination.
-    #[arg(long, value_name = "VOTES")]
+    #[arg(long, value_name = "VOTES", help_heading = heading::SCENARIO)]
     votes: Option<String>,
 }
 

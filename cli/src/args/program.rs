@@ -2,25 +2,43 @@
 
 use std::{ffi::OsString, path::PathBuf};
 
-use clap::{Args as Arguments, Subcommand, ValueEnum, value_parser};
-use coordinator_core::{fault::BUDGET_KINDS, job::Options};
+use clap::{Args as Arguments, Command, Id, Subcommand, ValueEnum, value_parser};
 use coordinator_program::Language;
 
-use super::{Judging, Participants, search::Settings};
+use super::{Faults, Judging, Participants, heading, search::Settings};
+use crate::help::{Topic, text};
 
 /// A subcommand of `program`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Program {
     /// Searches every schedule of a program, or checks a task.
+    #[command(topic(text!("program-check"), "programs"))]
     Check(Check),
     /// Runs a program and shows the source line of each step.
+    #[command(topic(text!("program-run"), "programs"))]
     Run(Run),
     /// Writes a working example, or the starter of a task.
+    #[command(topic(text!("program-new"), "programs"))]
     New(New),
     /// Explains the outcome of a run of a program, with source lines.
+    #[command(topic(text!("program-explain"), "programs"))]
     Explain(Explain),
     /// Shows the outcome of crashing a process after each step.
+    #[command(topic(text!("program-crash-map"), "programs"))]
     CrashMap(CrashMap),
+}
+
+impl Program {
+    /// Returns the flags that start the program, if the subcommand runs one.
+    pub(crate) const fn launch(&self) -> Option<&Launch> {
+        match self {
+            Self::Check(args) => Some(&args.launch),
+            Self::Run(args) => Some(&args.launch),
+            Self::Explain(args) => Some(&args.launch),
+            Self::CrashMap(args) => Some(&args.run.launch),
+            Self::New(_) => None,
+        }
+    }
 }
 
 #[derive(Debug, Arguments)]
@@ -32,10 +50,10 @@ pub(crate) struct Check {
     #[arg(long, value_name = "NUMBER|FILE", conflicts_with_all = search_flags())]
     pub(crate) task: Option<String>,
     /// Adds the task's slower checks, which have more participants and faults.
-    #[arg(long, requires = "task")]
+    #[arg(long, requires = "task", hide_short_help = true)]
     pub(crate) thorough: bool,
     /// Prints the long link to the run of a failed task in a terminal too. Redirected output always has it.
-    #[arg(long, requires = "task")]
+    #[arg(long, requires = "task", hide_short_help = true)]
     pub(crate) link: bool,
     #[command(flatten)]
     pub(crate) settings: Settings,
@@ -50,11 +68,10 @@ pub(crate) struct Check {
 }
 
 /// Returns the ids of the flags that a task sets by itself.
-fn search_flags() -> impl Iterator<Item = &'static str> {
-    let flags = "count votes partial-cuts timeouts total-failure timing grain symmetry memory unbounded \
-                 no_reduction goal skip expect output script";
-    let options = Options::ALL.iter().map(|option| option.id);
-    flags.split_whitespace().chain(BUDGET_KINDS.iter().map(|info| info.id)).chain(options)
+fn search_flags() -> Vec<Id> {
+    let search = Settings::augment_args(Command::new("search"));
+    let ids = search.get_arguments().map(|flag| flag.get_id().clone());
+    ids.filter(|id| id != "strict").chain(["output", "script"].map(Id::from)).collect()
 }
 
 #[derive(Debug, Arguments)]
@@ -62,11 +79,8 @@ fn search_flags() -> impl Iterator<Item = &'static str> {
 pub(crate) struct Run {
     #[command(flatten)]
     pub(crate) participants: Participants,
-    /// Injects a fault, written as `trigger: fault`.
-    ///
-    /// Can be repeated.
-    #[arg(long, value_name = "EVENT")]
-    pub(crate) with: Vec<String>,
+    #[command(flatten)]
+    pub(crate) faults: Faults,
     #[command(flatten)]
     pub(crate) judging: Judging,
     #[command(flatten)]
@@ -80,11 +94,8 @@ pub(crate) struct Explain {
     pub(crate) run: Option<String>,
     #[command(flatten)]
     pub(crate) participants: Participants,
-    /// Injects a fault, written as `trigger: fault`.
-    ///
-    /// Can be repeated.
-    #[arg(long, value_name = "EVENT")]
-    pub(crate) with: Vec<String>,
+    #[command(flatten)]
+    pub(crate) faults: Faults,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,
@@ -106,20 +117,25 @@ pub(crate) struct Launch {
     /// The transactions of a program that is a store.
     ///
     /// Applies if the program's judge is `store`. For example: 'T1: r(x) w(y); T2: r(y) w(x)'.
-    #[arg(long, value_name = "SCRIPT")]
+    #[arg(long, value_name = "SCRIPT", help_heading = heading::SCENARIO)]
     pub(crate) script: Option<String>,
     /// Prints every request and reply on standard error.
-    #[arg(long)]
+    #[arg(long, help_heading = heading::PROGRAM, hide_short_help = true)]
     pub(crate) trace_wire: bool,
     /// Leaves the source out of links and saved runs. They still contain the values of variables.
-    #[arg(long)]
+    #[arg(long, help_heading = heading::PROGRAM, hide_short_help = true)]
     pub(crate) no_source: bool,
     /// The time that the program may take to start.
     #[arg(long, value_name = "SECONDS", default_value = "30", value_parser = value_parser!(u16).range(1..))]
+    #[arg(help_heading = heading::PROGRAM, hide_short_help = true)]
     pub(crate) greeting_timeout: u16,
     /// The time that the program may take for one reply.
     #[arg(long, value_name = "SECONDS", default_value = "2", value_parser = value_parser!(u16).range(1..))]
+    #[arg(help_heading = heading::PROGRAM, hide_short_help = true)]
     pub(crate) reply_timeout: u16,
+    // These are parsed so that the error can show the command line with `--`.
+    #[arg(value_name = "ARGUMENT", hide = true, conflicts_with = "command")]
+    pub(crate) before_dashes: Vec<String>,
     /// The command that starts the program, such as `python3 main.py`.
     #[arg(last = true, required = true, value_name = "COMMAND")]
     pub(crate) command: Vec<OsString>,

@@ -4,12 +4,11 @@ use std::path::PathBuf;
 
 use clap::{Args as Arguments, Subcommand, ValueHint, value_parser};
 
-use super::number;
+use super::{heading, number, search::MEMORY};
+use crate::help::{Topic, text};
 
 /// The default of both bounds on failures.
 const FAILURES: u8 = 1;
-/// The default memory limit, in MiB.
-const MEMORY: u32 = 2048;
 
 const CHECK_USAGE: &str = "\
 coordinator saga check [OPTIONS] <FILE>...
@@ -19,12 +18,16 @@ coordinator saga check [OPTIONS] <FILE>...
 #[derive(Debug, Subcommand)]
 pub(crate) enum Saga {
     /// Finds the failures that leave a saga half done.
+    #[command(topic(text!("saga-check"), "sagas#run-the-check"))]
     Check(Check),
     /// Prints or applies the edits that fix a saga.
+    #[command(topic(text!("saga-fix"), "sagas#fixes"))]
     Fix(Fix),
     /// Plays one run of a saga, with the failures that you choose.
+    #[command(topic(text!("saga-run"), "cli#play-a-run"))]
     Run(Run),
     /// Prints or writes a template to start from.
+    #[command(topic(text!("saga-new"), "sagas#choose-an-input"))]
     New(New),
 }
 
@@ -39,6 +42,7 @@ pub(crate) struct Source {
     pub(crate) selection: Selection,
     /// A template that deploys FILE, whose time limits apply as in `saga check FILE PATH`. Can be repeated.
     #[arg(long = "template", value_name = "PATH")]
+    #[arg(help_heading = heading::DEFINITION, hide_short_help = true)]
     pub(crate) templates: Vec<String>,
 }
 
@@ -46,10 +50,10 @@ pub(crate) struct Source {
 #[derive(Debug, Arguments)]
 pub(crate) struct Selection {
     /// Uses only this state machine of FILE.
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, value_name = "NAME", help_heading = heading::DEFINITION, hide_short_help = true)]
     pub(crate) machine: Option<String>,
     /// The file of assumptions about the tasks. Defaults to FILE.assumptions.yaml, if it exists.
-    #[arg(long, value_name = "PATH")]
+    #[arg(long, value_name = "PATH", help_heading = heading::DEFINITION, hide_short_help = true)]
     pub(crate) assumptions: Option<String>,
 }
 
@@ -65,10 +69,13 @@ pub(crate) struct Bounds {
     #[arg(long, value_name = "N", default_value_t = FAILURES, value_parser = count)]
     pub(crate) compensation_failures: u8,
     /// The memory limit for each search, in MiB.
-    #[arg(long, value_name = "MB", default_value_t = MEMORY, value_parser = number)]
-    pub(crate) memory: u32,
+    ///
+    /// The default is 2048.
+    #[arg(long, value_name = "MB", value_parser = number)]
+    #[arg(hide_short_help = true)]
+    memory: Option<u32>,
     /// Leaves out the runs in which a compensation fails on every attempt.
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     pub(crate) no_outage: bool,
     /// Fails if a pass has a caveat.
     ///
@@ -79,15 +86,22 @@ pub(crate) struct Bounds {
 }
 
 impl Bounds {
+    /// Returns the memory limit, in MiB.
+    pub(crate) fn memory(&self) -> u32 {
+        self.memory.unwrap_or(MEMORY)
+    }
+
     /// Returns the flags that differ from their defaults.
     pub(crate) fn flags(&self) -> impl Iterator<Item = String> + use<> {
         let Self {
             step_failures: steps,
             compensation_failures: compensations,
-            memory,
             no_outage,
             strict,
+            ..
         } = *self;
+        let memory = self.memory();
+
         let flags = [
             (steps != FAILURES).then(|| format!("--step-failures {steps}")),
             (compensations != FAILURES).then(|| format!("--compensation-failures {compensations}")),
@@ -101,7 +115,6 @@ impl Bounds {
 
 #[derive(Debug, Arguments)]
 #[command(allow_negative_numbers = true, override_usage = CHECK_USAGE)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct Check {
     /// Saga definitions, folders of them, or - for standard input.
     ///
@@ -115,25 +128,33 @@ pub(crate) struct Check {
     pub(crate) command: Vec<String>,
     /// Checks a saga in code, by running COMMAND.
     #[arg(long, conflicts_with_all = ["machine", "assumptions", "save_assumptions"])]
+    #[arg(help_heading = heading::CODE)]
     pub(crate) exec: bool,
     /// The time that COMMAND may take.
     #[arg(long, value_name = "SECONDS", default_value = "300", requires = "exec")]
     #[arg(value_parser = value_parser!(u16).range(1..))]
+    #[arg(help_heading = heading::CODE, hide_short_help = true)]
     pub(crate) exec_timeout: u16,
     #[command(flatten)]
-    pub(crate) selection: Selection,
+    pub(crate) flags: CheckFlags,
+}
+
+/// The flags of `saga check` for a definition, which `check` has too.
+#[derive(Debug, Arguments)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+pub(crate) struct CheckFlags {
     #[command(flatten)]
-    pub(crate) bounds: Bounds,
+    pub(crate) selection: Selection,
     /// Saves the assumptions and questions for editing.
     ///
     /// Writes the inferred assumptions and the open questions to the file of assumptions, which must not exist.
-    #[arg(long)]
+    #[arg(long, help_heading = heading::DEFINITION)]
     pub(crate) save_assumptions: bool,
     /// Skips the workflows in a folder that are not sagas.
     ///
     /// Skips and lists those that have no compensation and no assumptions file. If the only sign of a rollback is
     /// uncertain, asks whether the workflow is a saga.
-    #[arg(long, conflicts_with = "exec")]
+    #[arg(long, conflicts_with = "exec", help_heading = heading::DEFINITION)]
     pub(crate) only_sagas: bool,
     /// Prints JSON.
     #[arg(long)]
@@ -141,6 +162,8 @@ pub(crate) struct Check {
     /// Prints SARIF 2.1.0, for code review tools.
     #[arg(long, conflicts_with = "json")]
     pub(crate) sarif: bool,
+    #[command(flatten, next_help_heading = heading::BOUNDS)]
+    pub(crate) bounds: Bounds,
 }
 
 #[derive(Debug, Arguments)]
@@ -148,11 +171,11 @@ pub(crate) struct Check {
 pub(crate) struct Fix {
     #[command(flatten)]
     pub(crate) source: Source,
-    #[command(flatten)]
-    pub(crate) bounds: Bounds,
     /// Applies the diff to FILE instead of printing it.
     #[arg(long)]
     pub(crate) write: bool,
+    #[command(flatten, next_help_heading = heading::BOUNDS)]
+    pub(crate) bounds: Bounds,
 }
 
 #[derive(Debug, Arguments)]
@@ -161,24 +184,26 @@ pub(crate) struct Run {
     #[command(flatten)]
     pub(crate) source: Source,
     /// Makes a task fail. Can be repeated.
-    #[arg(long, value_name = "FAILURE")]
+    #[arg(long, value_name = "FAILURE", help_heading = heading::FAILURES)]
     pub(crate) fail: Vec<String>,
     /// Takes the branch that leads to a state.
     ///
     /// Repeat it for further choices or visits.
-    #[arg(long, value_name = "CHOICE=STATE")]
+    #[arg(long, value_name = "CHOICE=STATE", help_heading = heading::FAILURES)]
     pub(crate) choose: Vec<String>,
     /// Makes the user cancel while this task is in progress.
-    #[arg(long, value_name = "TASK")]
+    #[arg(long, value_name = "TASK", help_heading = heading::FAILURES, hide_short_help = true)]
     pub(crate) cancel_during: Option<String>,
     /// Makes the deadline pass while this task is in progress.
     #[arg(long, value_name = "TASK", conflicts_with = "cancel_during")]
+    #[arg(help_heading = heading::FAILURES, hide_short_help = true)]
     pub(crate) deadline_during: Option<String>,
     /// Plays a numbered finding of `saga check`.
     ///
     /// Pass the same bounds as to the check.
     #[arg(long, value_name = "N", value_parser = number)]
     #[arg(conflicts_with_all = ["fail", "choose", "cancel_during", "deadline_during"])]
+    #[arg(help_heading = heading::FAILURES)]
     pub(crate) finding: Option<u32>,
     /// Saves the run as a scenario file, which must not exist.
     ///
@@ -188,7 +213,7 @@ pub(crate) struct Run {
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,
-    #[command(flatten, next_help_heading = "Bounds of --finding")]
+    #[command(flatten, next_help_heading = heading::BOUNDS_OF_FINDING)]
     pub(crate) bounds: Bounds,
 }
 

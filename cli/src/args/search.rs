@@ -13,14 +13,15 @@ use coordinator_core::{
     scenario::Scenario,
 };
 
-use super::{Participants, StoreScript, number, options::OptionFlags};
+use super::{Participants, StoreScript, heading, number, options::OptionFlags};
 use crate::{answer::Problem, input::Origin};
 
+/// The default memory limit, in MiB.
+pub(super) const MEMORY: u32 = 2048;
+
+/// The flags of `check` for a protocol.
 #[derive(Debug, Arguments)]
-#[command(allow_negative_numbers = true)]
-pub(crate) struct Check {
-    /// A file, a protocol, a library name, a link or a bare code.
-    pub(crate) scenario: String,
+pub(crate) struct CheckFlags {
     #[command(flatten)]
     pub(crate) script: StoreScript,
     #[command(flatten)]
@@ -30,6 +31,7 @@ pub(crate) struct Check {
     /// Builds with the `stateright` feature can use stateright as a multi-core cross-check. It checks only safety, with
     /// one set of votes, ignores --memory, and cannot prove a Lab program correct.
     #[arg(long, value_enum, ignore_case = true, default_value = "ours")]
+    #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) engine: Engine,
     /// Prints JSON.
     #[arg(long)]
@@ -42,16 +44,17 @@ pub(crate) struct Settings {
     #[command(flatten)]
     pub(crate) schedules: Schedules,
     /// Checks safety with any number of crashes, recoveries, losses, duplicates, partitions and timeouts.
-    #[arg(long)]
+    #[arg(long, help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) unbounded: bool,
     /// Searches every state within the fault budget, without reductions, proofs or smaller cases.
-    #[arg(long)]
+    #[arg(long, help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) no_reduction: bool,
     /// The condition to search for.
-    #[arg(long, default_value = "violated")]
+    #[arg(long, default_value = "violated", help_heading = heading::SEARCH)]
     pub(crate) goal: String,
     /// Skips this many counterexamples. Each new one has its last fault in a different process state.
     #[arg(long, value_name = "K", default_value = "0")]
+    #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) skip: u8,
     #[command(flatten)]
     pub(crate) options: OptionFlags,
@@ -59,6 +62,7 @@ pub(crate) struct Settings {
     ///
     /// The exit status is 0 if the search has this result, and 1 if it has the opposite result.
     #[arg(long, value_enum, ignore_case = true, value_name = "RESULT")]
+    #[arg(help_heading = heading::SEARCH)]
     pub(crate) expect: Option<Expect>,
     /// Fails if a pass has a caveat.
     ///
@@ -86,19 +90,23 @@ pub(crate) struct Schedules {
     ///
     /// With sync, the default, a timer fires only if the expected message cannot arrive. With async, it can fire at any
     /// time. A violation that needs an early timeout is a caveat of a pass, unless sync is given.
-    #[arg(long, value_enum, ignore_case = true)]
+    #[arg(long, value_enum, ignore_case = true, help_heading = heading::SEARCH)]
     pub(crate) timing: Option<TimingName>,
     /// Allows a crash between any two effects (effect), or only between two inputs (step).
     #[arg(long, value_enum, ignore_case = true, default_value = "effect")]
+    #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) grain: GrainName,
     /// Merges states that differ only in the names of interchangeable participants.
     ///
     /// This replaces the automatic reductions.
-    #[arg(long)]
+    #[arg(long, help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) symmetry: bool,
     /// The memory limit for the search, in MiB.
-    #[arg(long, value_name = "MB", default_value = "2048", value_parser = number)]
-    pub(crate) memory: u32,
+    ///
+    /// The default is 2048. For a design, it is that of `design check`.
+    #[arg(long, value_name = "MB", value_parser = number)]
+    #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
+    memory: Option<u32>,
 }
 
 impl Settings {
@@ -140,7 +148,7 @@ impl Schedules {
             timing: self.timing.map_or(Timing::Synchronous, Timing::from),
             grain: self.grain.into(),
             symmetry: self.symmetry,
-            limits: limits(self.memory),
+            limits: limits(self.memory.unwrap_or(MEMORY)),
             ..Query::new(self.participants.for_search(scenario)?)
         })
     }
@@ -173,38 +181,42 @@ impl FaultBudget {
     }
 }
 
-const WORK_FAILURES: &str = "work-failures";
 const PARTIAL_CUTS: &str = "partial-cuts";
 const TIMEOUTS: &str = "timeouts";
 const TOTAL_FAILURE: &str = "total-failure";
 
 impl Arguments for FaultBudget {
-    fn augment_args(mut command: Command) -> Command {
-        let count = |id: &'static str| {
-            Arg::new(id).long(id).value_name("K").value_parser(value_parser!(u8))
-        };
-        let flag = |id: &'static str| Arg::new(id).long(id).action(ArgAction::SetTrue);
-        for info in BUDGET_KINDS {
-            command = command.arg(if info.id == WORK_FAILURES {
-                count(info.id)
-                    .help(format!("{} [default: 1 for a saga that you wrote, else 0]", info.about))
-            } else {
-                count(info.id).default_value("0").help(info.about)
-            });
-        }
+    fn augment_args(command: Command) -> Command {
+        let rare = |id| Arg::new(id).long(id).help_heading(heading::FAULTS).hide_short_help(true);
+        let count = |id| rare(id).value_name("K").value_parser(value_parser!(u8));
+        let switch = |id| rare(id).action(ArgAction::SetTrue);
+
+        let counts = BUDGET_KINDS.iter().map(|info| match info.kind {
+            FaultKind::Fail => count(info.id)
+                .help(format!("{} [default: 1 for a saga that you wrote, else 0]", info.about)),
+            kind => {
+                count(info.id).default_value("0").help(info.about).hide_short_help(!is_common(kind))
+            }
+        });
+
         command
-            .arg(
-                flag(PARTIAL_CUTS).help(
-                    "Allows the cuts from --cuts to be one-way, to separate any two groups, and to overlap",
-                ),
-            )
+            .args(counts)
+            .arg(switch(PARTIAL_CUTS).help(
+                "Allows the cuts from --cuts to be one-way, to separate any two groups, and to overlap",
+            ))
             .arg(count(TIMEOUTS).help("Maximum number of timeouts [default: unlimited]"))
-            .arg(flag(TOTAL_FAILURE).help("Allows every process to crash"))
+            .arg(switch(TOTAL_FAILURE).help("Allows every process to crash"))
     }
 
     fn augment_args_for_update(command: Command) -> Command {
         Self::augment_args(command)
     }
+}
+
+/// Returns whether `-h` lists the flag for a kind of fault.
+const fn is_common(kind: FaultKind) -> bool {
+    use FaultKind::{Crash, Cut, Drop, Duplicate, Recover};
+    matches!(kind, Crash | Recover | Drop | Duplicate | Cut)
 }
 
 impl FromArgMatches for FaultBudget {
@@ -281,6 +293,7 @@ pub(crate) struct Table {
     pub(crate) protocol: Option<String>,
     /// The memory limit for each search, in MiB.
     #[arg(long, value_name = "MB", default_value = "2048", value_parser = number)]
+    #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) memory: u32,
     /// Prints JSON.
     #[arg(long)]

@@ -1,66 +1,80 @@
 //! Explains why a flag does not apply to an input, and what takes its place.
 
-use clap::Command;
-use coordinator_core::fault::BUDGET_KINDS;
-use coordinator_input::Kind;
+use clap::{Args as _, Command};
 
-use super::{GROUPS, checker, line::find_flag};
-use crate::answer::Problem;
+use crate::{
+    answer::Problem,
+    args::{Given, check::Checker, search::FaultBudget},
+};
 
-/// The flags that choose faults, apart from the count of each kind.
-const FAULT_FLAGS: [&str; 6] =
-    ["timeouts", "total-failure", "partial-cuts", "unbounded", "timing", "grain"];
+/// Fails if a checker lacks a flag that was given, because it would be ignored. `name` says which of several inputs
+/// is meant.
+pub(super) fn require_applicable(
+    given: &Given,
+    checker: Checker,
+    name: Option<&str>,
+) -> Result<(), Problem> {
+    let Some(flag) = given.own_flags().find(|flag| !checker.has_flag(flag)) else { return Ok(()) };
 
-/// Returns the error for a flag that the `check` of `group`, which takes this kind of input, does not have.
-pub(super) fn inapplicable(root: &Command, flag: &str, kind: Kind, group: &str) -> Problem {
-    let is_fault = FAULT_FLAGS.contains(&flag) || BUDGET_KINDS.iter().any(|info| info.id == flag);
-    let advice = match (kind, flag) {
-        (Kind::Design, _) if is_fault => {
+    let input = match checker {
+        Checker::Protocol => "a protocol",
+        Checker::Lab => "a Lab program with --coverage or --judge",
+        Checker::Design => "a service design",
+        Checker::Saga => "a saga definition",
+    };
+    let advice = replacement(flag, checker).map_or_else(|| where_it_applies(flag), String::from);
+
+    Err(Problem::new(match name {
+        None => format!("--{flag} does not apply to {input}: {advice}"),
+        Some(name) => format!(
+            "--{flag} must apply to every input, but `{name}` is {input}: check it separately, or \
+             remove the flag"
+        ),
+    }))
+}
+
+/// Returns the way to ask a checker the same question without the flag.
+fn replacement(flag: &str, checker: Checker) -> Option<&'static str> {
+    Some(match (checker, flag) {
+        (Checker::Design, _) if chooses_faults(flag) => {
             "its check tries any number of faults. Remove the flag, and rule faults out in the design, with a line \
              such as `assume no crashes`"
         }
-        (Kind::SagaDefinition, _) if is_fault => {
-            "bound its failures with --step-failures and --compensation-failures of `coordinator saga check`"
+        (Checker::Saga, _) if chooses_faults(flag) => {
+            "bound its failures with --step-failures and --compensation-failures"
         }
-        (Kind::Design, "goal") => {
+        (Checker::Design, "goal") => {
             "remove the flag, and state the condition as a rule of the design"
         }
-        (Kind::SagaDefinition, "goal") => {
+        (Checker::Saga, "goal") => {
             "its check finds every way to end half done. To play a particular run, use --fail of `coordinator saga run`"
         }
-        (Kind::Design, "participants" | "votes") => {
+        (Checker::Design, "participants" | "votes") => {
             "remove the flag, and declare each `role` in the design"
         }
-        (Kind::SagaDefinition, "participants" | "votes") => {
-            "the definition lists its steps. To choose how many may fail, use --step-failures of \
-             `coordinator saga check`"
+        (Checker::Saga, "participants" | "votes") => {
+            "the definition lists its steps. To choose how many may fail, use --step-failures"
         }
-        (Kind::SagaDefinition, "states") => "limit its search with --memory",
+        (Checker::Saga, "states") => "limit its search with --memory",
         (_, "expect") => {
             "remove the flag, and test the exit status, which is 0 for a pass and 1 for a failure"
         }
-        _ => &match owner(root, flag) {
-            Some(owner) => format!("only `coordinator {owner} check` has it"),
-            None => {
-                format!("remove it; `coordinator {group} check --help` lists the flags that do")
-            }
-        },
+        _ => return None,
+    })
+}
+
+fn chooses_faults(flag: &str) -> bool {
+    let budget = FaultBudget::augment_args(Command::new("check"));
+    matches!(flag, "unbounded" | "timing" | "grain")
+        || budget.get_arguments().any(|own| own.get_long() == Some(flag))
+}
+
+fn where_it_applies(flag: &str) -> String {
+    let inputs = match Checker::of_flag(flag) {
+        Some(Checker::Lab) => "Lab programs",
+        Some(Checker::Design) => "service designs",
+        Some(Checker::Saga) => "saga definitions",
+        Some(Checker::Protocol) | None => "the search of a protocol",
     };
-    Problem::new(format_args!("--{flag} does not apply to {kind}: {advice}"))
-}
-
-/// Returns the error for a flag that `check` lacks, if the input belongs to no other checker.
-pub(super) fn of_another_command(root: &Command, flag: &str) -> Problem {
-    let owner = owner(root, flag).unwrap_or_default();
-    Problem::new(format_args!(
-        "--{flag} is a flag of `coordinator {owner} check`, not of `check`: remove it, or use that command"
-    ))
-}
-
-/// Returns the group whose `check` has a flag that `check` itself lacks.
-fn owner(root: &Command, flag: &str) -> Option<&'static str> {
-    let has_flag =
-        |command: Option<&Command>| command.and_then(|own| find_flag(own, flag)).is_some();
-    let owner = GROUPS.into_iter().find(|group| has_flag(checker(root, group)));
-    owner.filter(|_| !has_flag(root.find_subcommand("check")))
+    format!("remove it; it is for {inputs}")
 }

@@ -1,8 +1,13 @@
 //! Walks clap's tree of commands, so that a new command is tested too.
 
-use clap::Command;
+use clap::{Command, CommandFactory};
 
-use super::{MAX_WIDTH, TOPICS, command, options};
+use super::MAX_WIDTH;
+use crate::args::Args;
+
+fn command() -> Command {
+    Args::command()
+}
 
 /// Returns every command, with the words that start it.
 fn commands() -> Vec<(String, Command)> {
@@ -44,15 +49,16 @@ fn short_help_fits_a_screen() {
 
 #[test]
 fn long_help_is_wrapped_and_keeps_its_tables() {
-    for (path, _) in commands() {
-        let text = TOPICS.iter().find(|topic| topic.command == path).expect(&path).text();
+    for (path, command) in commands() {
+        let text = command.get_after_long_help().expect(&path).to_string();
+        let (text, _) = text.split_once("\n\nManual:").expect(&text);
         let is_placeholder = |line: &str| line.starts_with('{') && !line.contains(' ');
         assert!(!text.lines().any(is_placeholder), "{text}");
 
         for columns in [80, 100] {
             let help = help(&path, "--help", columns);
             assert!(fits(&help, columns), "at {columns} columns:\n{help}");
-            assert!(help.contains(&text), "at {columns} columns:\n{help}");
+            assert!(help.contains(text), "at {columns} columns:\n{help}");
         }
     }
 }
@@ -71,19 +77,6 @@ fn every_command_has_examples_that_parse() {
                 panic!("{example}: {error}");
             }
         }
-    }
-}
-
-#[test]
-fn the_tables_name_only_existing_commands_and_flags() {
-    let commands = commands();
-    assert_eq!(TOPICS.len(), commands.len());
-
-    let arguments = commands.iter().flat_map(|(_, command)| command.get_arguments());
-    let flags: Vec<&str> = arguments.filter_map(clap::Arg::get_long).collect();
-    let tables = options::GROUPS.iter().map(|(_, flags)| *flags).chain([options::RARE]);
-    for flag in tables.flat_map(str::split_whitespace) {
-        assert!(flags.contains(&flag), "no command has --{flag}");
     }
 }
 

@@ -1,11 +1,17 @@
 //! Reads files and standard input.
 
 use std::{
+    cell::RefCell,
+    collections::BTreeMap,
     fmt::Display,
     fs::File,
     io::{self, ErrorKind, Read},
-    sync::OnceLock,
+    path::Path,
 };
+
+use coordinator_core::lab::Program;
+use coordinator_design::Design;
+use coordinator_input::Kind;
 
 use super::link;
 use crate::answer::Problem;
@@ -13,27 +19,32 @@ use crate::answer::Problem;
 /// The maximum file size, which is far above that of any valid scenario.
 const MAX_BYTES: u64 = 1024 * 1024;
 
-/// The path and the contents of the input that was read to choose a command. A pipe cannot be read a second time.
-static KEPT: OnceLock<(String, Vec<u8>)> = OnceLock::new();
+thread_local! {
+    /// The contents of the pipes that were read to identify them, since a pipe cannot be read a second time.
+    static KEPT: RefCell<BTreeMap<String, Vec<u8>>> = RefCell::default();
+}
 
 /// Returns the name of a file for error messages.
 pub(super) fn name(path: &str) -> String {
     if path == "-" { "standard input".into() } else { format!("`{path}`") }
 }
 
-/// Reads as much of a file as any reader takes. The first file is kept for later calls of [`bytes`] and [`text`].
+/// Reads as much of a file as any reader takes. The contents of a pipe are kept for later calls of [`bytes`] and [`text`].
 pub(super) fn keep(path: &str) -> Result<Vec<u8>, Problem> {
     let bytes = bytes(path, MAX_BYTES.max(coordinator_saga::MAX_BYTES as u64))?;
-    KEPT.get_or_init(|| (path.into(), bytes.clone()));
+    if path == "-" || !Path::new(path).is_file() {
+        KEPT.with_borrow_mut(|kept| kept.insert(path.into(), bytes.clone()));
+    }
     Ok(bytes)
 }
 
 /// Reads a file, or standard input if it is called `-`. The result is longer than `limit` if the file is, so that the
 /// caller can reject it.
 pub(crate) fn bytes(path: &str, limit: u64) -> Result<Vec<u8>, Problem> {
-    if let Some((_, bytes)) = KEPT.get().filter(|(kept, _)| kept == path) {
-        return Ok(bytes.clone());
+    if let Some(bytes) = KEPT.with_borrow(|kept| kept.get(path).cloned()) {
+        return Ok(bytes);
     }
+
     let mut bytes = Vec::new();
     let read = open(path)?.take(limit + 1).read_to_end(&mut bytes);
     read.map_err(|why| unreadable(name(path), &why))?;
@@ -61,10 +72,14 @@ pub(super) fn text(path: &str) -> Result<String, Problem> {
     let name = &name(path);
     let bytes = bytes(path, MAX_BYTES)?;
     if bytes.len() as u64 > MAX_BYTES {
-        return Err(Problem::new(format_args!(
-            "{name} is too large: the limit is {MAX_BYTES} bytes"
-        )));
+        let limit = match Kind::of(path, &String::from_utf8_lossy(&bytes)) {
+            Kind::Design => Design::MAX_LENGTH as u64,
+            Kind::Lab => Program::MAX_LENGTH as u64,
+            _ => MAX_BYTES,
+        };
+        return Err(Problem::new(format_args!("{name} is too large: the limit is {limit} bytes")));
     }
+
     // Windows PowerShell writes UTF-16 with a byte order mark when output is redirected.
     match bytes.split_first_chunk() {
         Some(([0xff, 0xfe], rest)) => return utf16(name, rest, u16::from_le_bytes),

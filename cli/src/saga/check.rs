@@ -13,7 +13,7 @@ use coordinator_saga::{
 };
 
 use super::{
-    link,
+    files, link,
     source::{Failure, Source, errors, search},
     text::Text,
 };
@@ -44,12 +44,13 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     }
     let paths = [&args.paths[..], &args.command].concat();
     match &paths[..] {
-        [file] if file == "-" || !Path::new(file).is_dir() => one(file, args, base),
-        _ => several::check(&paths, args, base),
+        [file] if file == "-" || !Path::new(file).is_dir() => one(file, &args.flags, base),
+        _ => several::check(&files::find(&paths, files::no_definition)?, &args.flags, base),
     }
 }
 
-fn one(file: &str, args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
+/// Checks the definitions in one file.
+pub(crate) fn one(file: &str, args: &args::CheckFlags, base: &BaseUrl) -> Result<Answer, Problem> {
     let checked = match check_file(file, args, base) {
         Ok(checked) => checked,
         Err(failure) => return invalid(file, failure, args),
@@ -71,7 +72,7 @@ fn one(file: &str, args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem
 }
 
 /// Reports why a single file was not checked. SARIF also records an error that has a place in a file.
-fn invalid(file: &str, failure: Failure, args: &args::Check) -> Result<Answer, Problem> {
+fn invalid(file: &str, failure: Failure, args: &args::CheckFlags) -> Result<Answer, Problem> {
     if !args.sarif || matches!(failure, Failure::Unreadable(_)) {
         return Err(failure.into());
     }
@@ -81,7 +82,7 @@ fn invalid(file: &str, failure: Failure, args: &args::Check) -> Result<Answer, P
 
 fn check_file<'a>(
     file: &'a str,
-    args: &'a args::Check,
+    args: &'a args::CheckFlags,
     base: &BaseUrl,
 ) -> Result<Checked<'a>, Failure> {
     let source = if args.save_assumptions {
@@ -103,7 +104,11 @@ struct Pending<'a> {
 }
 
 impl<'a> Pending<'a> {
-    fn new(source: Source<'a>, omitted: Vec<String>, args: &args::Check) -> Result<Self, Failure> {
+    fn new(
+        source: Source<'a>,
+        omitted: Vec<String>,
+        args: &args::CheckFlags,
+    ) -> Result<Self, Failure> {
         let checker = source.checker(Settings::from(&args.bounds))?;
         Ok(Self { source, checker, omitted, undeclared: Vec::new() })
     }
@@ -113,7 +118,7 @@ impl<'a> Pending<'a> {
     }
 
     /// Completes the check, and prints the errors of the invalid state machines.
-    fn finish(self, args: &args::Check, base: &BaseUrl) -> Checked<'a> {
+    fn finish(self, args: &args::CheckFlags, base: &BaseUrl) -> Checked<'a> {
         let Self { source, mut checker, omitted, undeclared } = self;
         let mut review = search(&mut checker);
         for machine in &mut review.machines {
@@ -147,7 +152,7 @@ fn add_links(review: &mut Review, document: &Document, base: &BaseUrl) {
     }
 }
 
-fn text<'a>(checked: &'a Checked<'_>, args: &args::Check) -> Text<'a> {
+fn text<'a>(checked: &'a Checked<'_>, args: &args::CheckFlags) -> Text<'a> {
     Text::new(&checked.source, &args.selection, &args.bounds)
 }
 

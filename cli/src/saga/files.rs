@@ -2,30 +2,26 @@
 
 use std::{
     collections::BTreeSet,
-    ffi::OsStr,
-    fs,
     path::{Path, PathBuf},
 };
 
 use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents, decode};
-use walkdir::{DirEntry, WalkDir};
 
 use super::{problem, source::definition, text::plain};
 use crate::{
     answer::{Problem, warn},
-    input,
+    input::{
+        self,
+        folder::{self, Unreadable, has_extension, identity},
+    },
 };
 
-/// The maximum number of definitions in one check.
-const MAX_FILES: usize = 1_000;
-/// The maximum number of files and folders below one argument.
-const MAX_ENTRIES: usize = 1_000_000;
 const EXTENSIONS: [&str; 9] =
     ["json", "jsonc", "yaml", "yml", "asl", "template", "tftpl", "tpl", "tmpl"];
 
 /// A definition to check, or a path that must be reported.
-pub(super) struct Found {
-    pub(super) path: String,
+pub(crate) struct Found {
+    pub(crate) path: String,
     /// Whether an argument names the file itself, or a template that refers to it.
     pub(super) is_named: bool,
     /// The state machines of a template whose definitions are among the other files.
@@ -33,7 +29,7 @@ pub(super) struct Found {
     /// The path of each template that deploys this definition as an Express workflow, and its name there.
     pub(super) express_in: Vec<(String, String)>,
     /// The reason why the path cannot be checked, if that is already known.
-    pub(super) problem: Option<String>,
+    pub(crate) problem: Option<String>,
 }
 
 impl Found {
@@ -56,24 +52,29 @@ impl Found {
 }
 
 /// Returns each definition once, in the order of the arguments and then of the names in each folder.
-pub(super) fn find(arguments: &[String]) -> Result<Vec<Found>, Problem> {
+///
+/// `if_empty` returns the error for a folder without any definition, or `None` if that is allowed.
+pub(crate) fn find(
+    arguments: &[String],
+    if_empty: impl Fn(&Path) -> Option<String>,
+) -> Result<Vec<Found>, Problem> {
     let mut found = Vec::new();
     for argument in arguments {
         let path = Path::new(argument);
         if argument != "-" && path.is_dir() {
-            found.extend(in_folder(path)?);
+            let inside = in_folder(path)?;
+            let problem = inside.is_empty().then(|| if_empty(path)).flatten();
+            found.extend(problem.map(|problem| Found::failed(path, problem)));
+            found.extend(inside);
         } else if !is_assumptions_of(arguments, argument) {
             found.push(Found::file(path));
         }
     }
+
     let mut seen = BTreeSet::new();
     found.retain(|it| seen.insert(identity(Path::new(&it.path))));
-    if found.len() > MAX_FILES {
-        return Err(too_many_files());
-    }
-    if found.iter().all(|it| it.problem.is_some()) {
-        return Err(Problem::several(found.iter().flat_map(|it| &it.problem).map(|it| plain(it))));
-    }
+    folder::require_few(found.len())?;
+
     let named: BTreeSet<_> = arguments.iter().flat_map(|it| with_definitions(it)).collect();
     for file in &mut found {
         file.is_named = named.contains(&identity(Path::new(&file.path)));
@@ -102,83 +103,42 @@ pub(super) fn express_in(
 }
 
 /// Recognises the assumptions that a pattern such as `*.yaml` lists beside their definition.
-fn is_assumptions_of(arguments: &[String], path: &str) -> bool {
+pub(crate) fn is_assumptions_of(arguments: &[String], path: &str) -> bool {
     path.strip_suffix(Assumptions::SUFFIX)
         .is_some_and(|it| arguments.iter().any(|other| other == it))
 }
 
-/// Returns a path that is the same for every spelling. A link differs from its target, as it has its own assumptions.
-fn identity(path: &Path) -> PathBuf {
-    let resolved = || {
-        Some(fs::canonicalize(Path::new(".").join(path.parent()?)).ok()?.join(path.file_name()?))
-    };
-    resolved().filter(|_| path != "-").unwrap_or_else(|| path.into())
-}
-
-fn too_many_files() -> Problem {
-    Problem::new(format_args!("there are more than {MAX_FILES} definitions: check them in parts"))
+/// Returns the error of `saga check` for a folder without any definition.
+#[expect(clippy::unnecessary_wraps, reason = "it is an argument of `find`")]
+pub(super) fn no_definition(folder: &Path) -> Option<String> {
+    let advice = "expected a YAML or JSON file with a saga or a state machine";
+    Some(format!("found no definition in `{}`: {advice}", folder.display()))
 }
 
 fn in_folder(folder: &Path) -> Result<Vec<Found>, Problem> {
-    let walk = WalkDir::new(folder).min_depth(1).sort_by_file_name().into_iter();
     let mut found = Vec::new();
-    for (index, entry) in walk.filter_entry(|it| !is_ignored(it)).enumerate() {
-        if index == MAX_ENTRIES {
-            let folder = folder.display();
-            let advice = "name the folders that hold the sagas";
-            return Err(problem(format_args!(
-                "`{folder}` has more than {MAX_ENTRIES} files: {advice}"
-            )));
-        }
-        match entry {
-            Ok(entry) => {
-                let path = entry.path().strip_prefix(".").unwrap_or_else(|_| entry.path());
-                found.extend(is_definition(path).then(|| Found::file(path)));
-            }
-            Err(error) => {
-                let path = error.path().unwrap_or(folder);
-                let why = error.io_error().map_or_else(|| error.to_string(), ToString::to_string);
-                found.push(Found::failed(path, format!("cannot read `{}`: {why}", path.display())));
+    for file in folder::files(folder)? {
+        match file {
+            Ok(path) => found.extend(is_definition(&path).then(|| Found::file(&path))),
+            Err(Unreadable { path, why }) => {
+                found
+                    .push(Found::failed(&path, format!("cannot read `{}`: {why}", path.display())));
             }
         }
-        if found.len() > MAX_FILES {
-            return Err(too_many_files());
-        }
-    }
-    if found.is_empty() {
-        let advice = "expected a YAML or JSON file with a saga or a state machine";
-        let problem = format!("found no definition in `{}`: {advice}", folder.display());
-        found.push(Found::failed(folder, problem));
+        folder::require_few(found.len())?;
     }
     Ok(found)
 }
 
-fn is_ignored(entry: &DirEntry) -> bool {
-    let is_hidden = entry.file_name().as_encoded_bytes().starts_with(b".");
-    if entry.file_type().is_dir() {
-        is_hidden || entry.file_name() == "node_modules"
-    } else {
-        // Editors lock a file with a hidden link that leads nowhere.
-        is_hidden && entry.path_is_symlink()
-    }
-}
-
 /// Returns whether a file in a folder is to be checked. One that cannot be read is, so that the check reports it.
 fn is_definition(path: &Path) -> bool {
-    let is_among = |extension: Option<&OsStr>, list: &[&str]| {
-        extension.is_some_and(|it| list.iter().any(|known| it.eq_ignore_ascii_case(known)))
-    };
     let name = path.to_string_lossy();
-    // Reading a pipe would wait for its writer.
-    let is_special = || fs::metadata(path).is_ok_and(|it| !it.is_file());
-    if !is_among(path.extension(), &EXTENSIONS)
-        || name.ends_with(Assumptions::SUFFIX)
-        || is_special()
-    {
+    if !has_extension(path, &EXTENSIONS) || name.ends_with(Assumptions::SUFFIX) {
         return false;
     }
-    let is_declared = is_among(path.with_extension("").extension(), &["saga", "asl"])
-        || is_among(path.extension(), &["asl"])
+
+    let is_declared = has_extension(&path.with_extension(""), &["saga", "asl"])
+        || has_extension(path, &["asl"])
         || Path::new(&format!("{name}{}", Assumptions::SUFFIX)).exists();
     is_declared
         || match contents_of(&name) {

@@ -62,8 +62,11 @@ fn record(args: &args::Check, seed: &str, on_wait: impl FnMut()) -> Result<Strin
     command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command
         .env("PYTHONHASHSEED", seed)
-        .env("COORDINATOR_STEP_FAILURES", args.bounds.step_failures.to_string())
-        .env("COORDINATOR_COMPENSATION_FAILURES", args.bounds.compensation_failures.to_string());
+        .env("COORDINATOR_STEP_FAILURES", args.flags.bounds.step_failures.to_string())
+        .env(
+            "COORDINATOR_COMPENSATION_FAILURES",
+            args.flags.bounds.compensation_failures.to_string(),
+        );
     let (mut child, input, output) =
         Child::spawn(command).map_err(|why| failure(cannot_start(program, &why)))?;
     drop(input);

@@ -57,33 +57,87 @@ fn a_link_or_a_scenario_with_a_design_is_checked_as_a_design() {
 }
 
 #[test]
+fn check_takes_the_flags_of_the_checker() {
+    for (group, text, flags) in [
+        ("saga", SAGA, "--step-failures 2 --compensation-failures 0 --no-outage"),
+        ("saga", SAGA, "--sarif --strict"),
+        ("saga", SAGA, "--only-sagas --json"),
+        ("design", &*design(), "--states 5 --json"),
+    ] {
+        let expected = piped(&format!("{group} check - {flags}"), text);
+        assert_alike(&piped(&format!("check - {flags}"), text), &expected);
+    }
+
+    let lab = command("lab new 2pc").out;
+    let report = piped("check - --coverage --participants 1", &lab).exits(0).out;
+    assert!(report.contains("Never executed in any schedule"), "{report}");
+    piped("check - --judge saga", &lab).is_refused_with(&["add `role service`"]);
+}
+
+#[test]
+fn a_flag_is_validated_by_the_checker_that_reads_it() {
+    command("check 2pc --states 0").exits(3);
+    piped("check - --states 0", &design()).is_refused_with(&["--states", "from 1"]);
+    piped("check - --memory 0", &design()).is_refused_with(&["--memory", "from 1"]);
+    command("check 2pc --states many").is_refused_with(&["--states", "'many'"]);
+}
+
+#[test]
 fn a_flag_that_does_not_apply_names_its_replacement() {
     for (flags, for_design, for_saga) in [
         ("--crashes 0", "`assume no crashes`", "--step-failures"),
+        ("--total-failure", "`assume no crashes`", "--step-failures"),
         ("--goal violated", "a rule", "saga run"),
         ("--expect none", "exit status", "exit status"),
         ("--participants 2", "`role`", "--step-failures"),
-        ("--symmetry", "design check --help", "saga check --help"),
-        ("--sarif", "only `coordinator saga check`", "`coordinator saga check --sarif -`"),
+        ("--symmetry", "search of a protocol", "search of a protocol"),
+        ("--coverage", "Lab programs", "Lab programs"),
     ] {
         piped(&format!("check - {flags}"), &design()).is_refused_with(&[for_design]);
         piped(&format!("check - {flags}"), SAGA).is_refused_with(&[for_saga]);
     }
     piped("check - --states 9", SAGA).is_refused_with(&["--memory"]);
-    command("check 2pc --only-sagas").is_refused_with(&["`coordinator saga check`"]);
-    piped("check - --coverage", &command("lab new 2pc").out)
-        .is_refused_with(&["`coordinator lab check --coverage -`"]);
+    piped("check - --sarif", &design()).is_refused_with(&["saga definitions"]);
+    command("check 2pc --step-failures 1").is_refused_with(&["saga definitions"]);
+    command("check missing.yaml --step-failures 2").is_refused_with(&["cannot find"]);
 }
 
 #[test]
-fn several_files_a_folder_and_exec_get_the_whole_command() {
-    let saga = file("it's a saga.yaml", SAGA.as_bytes());
-    say(&["check", &saga, &saga, "--json"])
-        .is_refused_with(&["`coordinator saga check --json '", r"it'\''s a saga.yaml'`"]);
-    say(&["check", &saga, "2pc"]).is_refused_with(&["once for each"]);
-    command("check src").is_refused_with(&["`coordinator saga check src`"]);
-    command("check --exec -- python3 main.py")
-        .is_refused_with(&["`coordinator saga check --exec -- python3 main.py`"]);
+fn code_is_left_to_saga_check() {
+    command("check --exec --step-failures 2 --links never -- python3 main.py").is_refused_with(&[
+        "`coordinator saga check --exec --step-failures 2 --links=never -- python3 main.py`",
+    ]);
+}
+
+#[test]
+fn a_misspelt_or_misplaced_word_gets_a_tip() {
+    command("chekc 2pc").is_refused_with(&["did you mean `check`?"]);
+    command("check 2pc --crash 1").is_refused_with(&["did you mean `--crashes`?"]);
+    command("check 2pc --timing asynk").is_refused_with(&["did you mean `async`?"]);
+    command("check --task 1 main.py").is_refused_with(&["`coordinator program check`"]);
+    command("check 2pc --zzz").is_refused_with(&["see `-h`"]);
+}
+
+#[test]
+fn a_file_that_is_too_large_gets_the_limit_of_its_kind() {
+    let padding = "# padding\n".repeat(300_000);
+    for (text, limit) in [(&*design(), "16384 bytes"), (SAGA, "2 MiB")] {
+        piped("check -", &format!("{text}{padding}")).is_refused_with(&[limit]);
+    }
+}
+
+#[test]
+fn a_script_gets_the_command_that_checks_it() {
+    let path =
+        file("my script.txt", b"n = 0\r\nT1: r(n) w(n = n + 1)\r\nT2: r(n) w(n = n + 1)\r\n");
+    for words in ["check", "run", "saga check"] {
+        let refusal = say(&words.split(' ').chain([&*path]).collect::<Vec<_>>()).exits(2).err;
+        let suggestion = refusal.split('`').find(|it| it.starts_with("coordinator check"));
+
+        let words = shlex::split(suggestion.expect(&refusal)).unwrap();
+        let checked = say(&words[1..].iter().map(String::as_str).collect::<Vec<_>>());
+        assert!(checked.exits(1).out.contains("Lost update"));
+    }
 }
 
 #[test]

@@ -29,6 +29,7 @@ mod saga;
 mod samples;
 mod script;
 mod search;
+mod several;
 mod spec;
 mod strict;
 mod timing;

@@ -44,11 +44,11 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
         ));
     }
     let [first, second] = record::twice(args)?;
-    let mut checker = match Checker::of_code(&first, &second, Settings::from(&args.bounds)) {
+    let mut checker = match Checker::of_code(&first, &second, Settings::from(&args.flags.bounds)) {
         Ok(checker) => checker,
         Err(CodeError { file: Some(file), error, .. }) => {
             let failure = Failure::Invalid { text: source(&file), file: file.clone(), error };
-            return invalid(&file, failure, args);
+            return invalid(&file, failure, &args.flags);
         }
         Err(CodeError { error, .. }) => return Err(problem(error)),
     };
@@ -56,11 +56,11 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     add_links(&mut review, checker.document(), base);
     let file = review.code.as_ref().map_or("", |it| &it.file);
     let source = source(file).unwrap_or_default();
-    let verdict = verdict(&review, args.bounds.strict);
+    let verdict = verdict(&review, args.flags.bounds.strict);
 
-    let text = if args.json {
+    let text = if args.flags.json {
         json::one(&review, verdict)
-    } else if args.sarif {
+    } else if args.flags.sarif {
         let mut log = SarifLog::default();
         log.add_review(file, &source, &review);
         log.finish()

@@ -40,7 +40,7 @@ struct FileError<'a> {
 }
 
 #[derive(Default, Serialize)]
-struct Report<'a> {
+pub(super) struct Report<'a> {
     format: Option<Format>,
     #[serde(skip_serializing_if = "Option::is_none")]
     code: Option<&'a Code>,
@@ -96,7 +96,7 @@ fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {
     Entry { file: path, verdict, status: verdict.status() as u8, error, report }
 }
 
-fn report(review: &Review) -> Report<'_> {
+pub(super) fn report(review: &Review) -> Report<'_> {
     Report {
         format: Some(review.format),
         code: review.code.as_ref(),

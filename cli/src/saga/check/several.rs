@@ -4,24 +4,26 @@ use coordinator_core::workflow::{Role, Workflow};
 use coordinator_saga::{Format, Machine, Model, Question, TaskRole, without_rollback};
 use serde::Serialize;
 
-use super::{MEMORY_ADVICE, Outcome, Pending, json, sarif, text, verdict_of};
+use super::{Checked, MEMORY_ADVICE, Outcome, Pending, json, sarif, text, verdict_of};
 use crate::{
     answer::{Answer, Problem, note, print, tell},
-    args::saga as args,
+    args::{check::Checker, saga as args},
     base_url::BaseUrl,
     saga::{
-        files::{self, Found},
+        files::Found,
         problem,
         source::{Failure, SLICE, Source},
         text::{plain, summary},
     },
-    verdict::CheckVerdict,
+    several::Entry,
+    verdict::{self, CheckVerdict},
 };
 
 /// The number of states beyond which a file is checked after the others. A time would make the output vary.
 const QUICK_STATES: u32 = 50_000;
 const NOTHING_CHECKED: &str = "no saga was checked, because --only-sagas has skipped every workflow: \
     name a file, or remove that flag";
+const ONLY_TEMPLATES: &str = "found only templates that refer to each other, and no definition";
 
 /// A state machine that `--only-sagas` leaves out.
 #[derive(Serialize)]
@@ -31,17 +33,22 @@ pub(in crate::saga) struct Skipped<'a> {
     pub(in crate::saga) line: u32,
 }
 
-pub(super) fn check(
-    paths: &[String],
-    args: &args::Check,
+/// Checks every definition, even if some are invalid.
+pub(crate) fn check(
+    found: &[Found],
+    args: &args::CheckFlags,
     base: &BaseUrl,
 ) -> Result<Answer, Problem> {
     reject_flags_for_one_file(args)?;
-    let found = files::find(paths)?;
+    if found.iter().all(|file| file.problem.is_some()) {
+        let problems = found.iter().flat_map(|file| &file.problem);
+        return Err(Problem::several(problems.map(|problem| plain(problem))));
+    }
+
     let mut outcomes = Vec::new();
     let mut skipped = Vec::new();
     let mut slow = Vec::new();
-    for file in &found {
+    for file in found {
         match open(file, args, &mut skipped) {
             Ok(pending) if pending.is_empty() => {}
             Ok(mut pending) => {
@@ -75,16 +82,53 @@ pub(super) fn check(
         outcomes.push((file, Pending::new(source, omitted, args).map(finish)));
     }
     if outcomes.is_empty() && skipped.is_empty() {
-        return Err(Problem::new(
-            "found only templates that refer to each other, and no definition",
-        ));
+        return Err(Problem::new(ONLY_TEMPLATES));
     }
     let unprinted = reports(&outcomes[printed..], args).collect();
     outcomes.sort_by_cached_key(|(path, _)| found.iter().position(|it| it.path == *path));
     Ok(answer(&outcomes, unprinted, &skipped, args))
 }
 
-fn reject_flags_for_one_file(args: &args::Check) -> Result<(), Problem> {
+/// Checks the definitions among inputs of other kinds, to which none of the flags for sagas applies.
+pub(crate) fn entries(
+    found: &[Found],
+    args: &args::CheckFlags,
+    base: &BaseUrl,
+) -> Result<Vec<Entry>, Problem> {
+    let mut entries = Vec::new();
+    for file in found {
+        match open(file, args, &mut Vec::new()) {
+            Ok(pending) if pending.is_empty() => {}
+            Ok(pending) => {
+                let checked = pending.finish(args, base);
+                entries.push(Entry::new(&file.path, Checker::Saga, Ok(outcome(&checked, args))));
+            }
+            Err(failure) => {
+                entries.push(Entry::refused(&file.path, Some(Checker::Saga), &failure.problem()));
+            }
+        }
+    }
+
+    if entries.is_empty() { Err(Problem::new(ONLY_TEMPLATES)) } else { Ok(entries) }
+}
+
+fn outcome<'a>(
+    checked: &'a Checked<'_>,
+    args: &args::CheckFlags,
+) -> verdict::Outcome<json::Report<'a>> {
+    let answer = Answer {
+        text: text(checked, args).with_verdict(&checked.review, checked.verdict),
+        note: checked.reached_memory_limit.then(|| MEMORY_ADVICE.into()),
+        status: checked.verdict.status(),
+    };
+    verdict::Outcome {
+        verdict: Some(checked.verdict),
+        report: json::report(&checked.review),
+        answer,
+    }
+}
+
+fn reject_flags_for_one_file(args: &args::CheckFlags) -> Result<(), Problem> {
     let flags = [
         (args.selection.machine.is_some(), "--machine"),
         (args.selection.assumptions.is_some(), "--assumptions"),
@@ -101,7 +145,7 @@ fn reject_flags_for_one_file(args: &args::Check) -> Result<(), Problem> {
 /// Reads a file, and adds the state machines that `--only-sagas` leaves out to `skipped`.
 fn open<'a>(
     file: &'a Found,
-    args: &'a args::Check,
+    args: &'a args::CheckFlags,
     skipped: &mut Vec<Skipped<'a>>,
 ) -> Result<Pending<'a>, Failure> {
     if let Some(reason) = &file.problem {
@@ -168,7 +212,7 @@ fn ends_quickly(Pending { checker, .. }: &mut Pending<'_>) -> bool {
 }
 
 /// Returns the text of each file, starting with those that have defects.
-fn reports(outcomes: &[Outcome<'_>], args: &args::Check) -> impl Iterator<Item = String> {
+fn reports(outcomes: &[Outcome<'_>], args: &args::CheckFlags) -> impl Iterator<Item = String> {
     let mut checked: Vec<_> = outcomes.iter().filter_map(|it| it.1.as_ref().ok()).collect();
     checked.sort_by_key(|file| {
         let machines = || file.review.machines.iter();
@@ -187,7 +231,7 @@ fn answer(
     outcomes: &[Outcome<'_>],
     reports: Vec<String>,
     skipped: &[Skipped<'_>],
-    args: &args::Check,
+    args: &args::CheckFlags,
 ) -> Answer {
     let verdict = outcomes.iter().map(verdict_of).max().unwrap_or(CheckVerdict::Inconclusive);
     let text = if args.json {

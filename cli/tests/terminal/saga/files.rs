@@ -151,7 +151,7 @@ fn links_to_files_are_followed_but_links_to_folders_are_not() {
 fn the_number_of_definitions_is_limited() {
     let names: Vec<String> = (0..=1_000).map(|it| format!("{it}.asl")).collect();
     let files: Vec<(&str, &str)> = names.iter().map(|it| (&**it, "")).collect();
-    saga_in(&folder("limit", &files), "check .").is_refused_with(&["more than 1000 definitions"]);
+    saga_in(&folder("limit", &files), "check .").is_refused_with(&["more than 1000 files"]);
 }
 
 #[test]
