@@ -8,7 +8,8 @@ use crate::{
     spaces::{Syntax, replace_outside_strings},
 };
 
-/// Removes a surrounding Markdown fence, and the non-breaking and zero-width spaces outside strings and comments.
+/// Removes a single Markdown fence with the prose around it, and the non-breaking and zero-width
+/// spaces outside strings and comments.
 ///
 /// Every line keeps its number. `is_valid` tells whether the reader accepts a text as it is; such a text is returned
 /// unchanged. It is called only if there is something to clean. For source code it may always return `false`, because
@@ -17,7 +18,7 @@ pub fn clean(text: &str, kind: Kind, is_valid: impl FnOnce(&str) -> bool) -> Cow
     let syntax = match (kind, kind.language()) {
         (_, Some(Language::Python)) => Syntax::Python,
         (_, Some(Language::JavaScript)) => Syntax::JavaScript,
-        (Kind::Lab | Kind::Design, None) => Syntax::Lab,
+        (Kind::Lab | Kind::Design | Kind::Script, None) => Syntax::Lab,
         (_, None) => Syntax::Data,
     };
     let cleaned = replace_outside_strings(&without_fence(text), syntax);
@@ -40,11 +41,12 @@ mod tests {
     }
 
     #[test]
-    fn a_fence_becomes_two_empty_lines() {
+    fn a_fence_and_its_prose_become_empty_lines() {
         for (text, expected) in [
             ("```json\n{}\n```", "\n{}\n"),
             ("\r\n  ~~~~ yaml\r\na: 1\r\n  ~~~~~ \r\n\r\n", "\r\n\r\na: 1\r\n\r\n\r\n"),
             ("\u{feff}```\ra: 1\r```¦", "\ra: 1\r"),
+            ("Try `this`:\r\n\r\n```\na: 1\n```\nGood luck!", "\r\n\r\n\na: 1\n\n"),
             ("````\n```\na\n```\n````\n", "\n```\na\n```\n\n"),
         ] {
             assert_eq!(cleaned(Kind::Unknown, text), expected);
@@ -52,14 +54,17 @@ mod tests {
     }
 
     #[test]
-    fn a_fence_that_does_not_surround_the_text_stays() {
+    fn a_fence_stays_unless_the_rest_is_prose() {
         for text in [
             "```",
             "```\na: 1\n",
             "``\na: 1\n``",
             "```\na: 1\n~~~",
             "```\na: 1\n```\nOr:\n```\nb: 2\n```",
-            "Try this:\n```\na: 1\n```",
+            "```\ndesign 1\n```\nAdd this rule:\nalways \"A\": false",
+            "\"\"\"Usage:\n```\nsteps: {}\n```\nThat is all.\"\"\"",
+            "/*\n```\nsteps: {}\n```\n*/",
+            "Comment: |\n  ```\n  steps: {}\n  ```\n",
         ] {
             assert_eq!(cleaned(Kind::Unknown, text), text);
         }

@@ -2,6 +2,8 @@
 
 use core::fmt::{self, Display, Formatter};
 
+use crate::keys::after_opening_brace;
+
 /// A language whose code Coordinator can check in the browser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -26,7 +28,7 @@ impl Display for Language {
 pub(crate) fn language(name: &str, source: &str) -> Option<Language> {
     // The importers explain what to do with CDK code.
     let is_cdk = ["aws-stepfunctions", "aws_stepfunctions"].iter().any(|it| source.contains(it));
-    if source.trim_start().starts_with('{') || is_cdk && !source.contains("Saga(") {
+    if after_opening_brace(source).is_some() || is_cdk && !source.contains("Saga(") {
         return None;
     }
     let by_name = || match &*name.rsplit_once('.')?.1.to_ascii_lowercase() {
@@ -57,7 +59,9 @@ pub fn is_not_data(source: &str) -> bool {
             || line.split(' ').next().is_some_and(|word| word.contains(':'))
     };
     // Only the first line counts, so that a typo further down keeps its own error.
-    statements(source).next().is_some_and(|line| !is_data(line)) && !source.contains("\nsteps:")
+    statements(source).next().is_some_and(|line| !is_data(line))
+        && !source.contains("\nsteps:")
+        && after_opening_brace(source).is_none()
 }
 
 /// Returns whether code names a saga kit outside its comments.

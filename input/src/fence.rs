@@ -1,34 +1,174 @@
-//! Removes a Markdown fence from around a text.
+//! Finds the fenced block of a Markdown text, and removes everything around it.
 
-use alloc::{borrow::Cow, vec::Vec};
+use alloc::{borrow::Cow, string::String, vec::Vec};
+use core::{
+    fmt::{self, Display, Formatter},
+    ops::Range,
+};
 
-use crate::spaces::is_blank;
+use crate::{prose::first_other_line, spaces::is_blank};
 
-/// Empties the two lines of a code fence that surrounds the whole text.
+const LINE_BREAKS: [char; 2] = ['\n', '\r'];
+
+/// The reason why a text with a Markdown fence was not reduced to the fenced block.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FenceError {
+    block: Block,
+    obstacle: Obstacle,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Obstacle {
+    SecondBlock(Block),
+    /// The index of a line after the block that may be part of the input.
+    NotProse(usize),
+}
+
+/// The indices of the two lines of a fence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Block {
+    opening: usize,
+    closing: usize,
+}
+
+impl FenceError {
+    /// Returns the error for a text whose first fenced block is followed by more than prose.
+    ///
+    /// Call it only after a reader has rejected the [cleaned](crate::clean()) text.
+    pub fn of(text: &str) -> Option<Self> {
+        let lines = lines(text);
+        let block = first_block(&lines)?;
+        Some(Self { block, obstacle: obstacle(&lines, block)? })
+    }
+}
+
+impl Display for FenceError {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let first = self.block;
+        match self.obstacle {
+            Obstacle::SecondBlock(second) => write!(
+                f,
+                "the text has one Markdown fence on {first}, and another on {second}: \
+                 keep only the block that you mean"
+            ),
+            Obstacle::NotProse(index) => write!(
+                f,
+                "line {} may be part of the input, but is outside the Markdown fence on {first}: \
+                 move it inside, or remove it",
+                index + 1
+            ),
+        }
+    }
+}
+
+impl core::error::Error for FenceError {}
+
+impl Display for Block {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "lines {} to {}", self.opening + 1, self.closing + 1)
+    }
+}
+
+/// Returns the bytes between the two lines of a Markdown fence, if the rest of the text is blank or
+/// prose. [`clean`](crate::clean()) keeps only this part.
+pub fn inside_fence(text: &str) -> Option<Range<usize>> {
+    let lines = lines(text);
+    let block = first_block(&lines).filter(|block| obstacle(&lines, *block).is_none())?;
+    Some(block.inside(&lines))
+}
+
+/// Empties the lines of a text's only fence, and the prose around it.
 pub(crate) fn without_fence(text: &str) -> Cow<'_, str> {
-    let start = text.trim_start_matches(is_blank);
-    let Some(mark) = start.chars().next().filter(|first| matches!(first, '`' | '~')) else {
-        return Cow::Borrowed(text);
-    };
-    let info = start.trim_start_matches(mark);
-    let length = start.len() - info.len();
+    let Some(inside) = inside_fence(text) else { return Cow::Borrowed(text) };
+    let breaks = |part: &str| part.matches(LINE_BREAKS).collect::<String>();
+    Cow::Owned(breaks(&text[..inside.start]) + &text[inside.clone()] + &breaks(&text[inside.end..]))
+}
+
+/// Returns the first fenced block if only prose precedes it, and otherwise the whole text.
+pub(crate) fn first_part(text: &str) -> &str {
+    let lines = lines(text);
+    first_block(&lines).map_or(text, |block| &text[block.inside(&lines)])
+}
+
+impl Block {
+    fn inside(self, lines: &[&str]) -> Range<usize> {
+        let offset = |index: usize| lines[..index].iter().map(|line| line.len()).sum();
+        offset(self.opening + 1)..offset(self.closing)
+    }
+}
+
+/// Splits a text after each LF, CRLF or CR.
+fn lines(text: &str) -> Vec<&str> {
+    let mut lines = Vec::new();
+    let mut rest = text;
+    while !rest.is_empty() {
+        let end = rest.find(LINE_BREAKS).map_or(rest.len(), |start| {
+            start + if rest[start..].starts_with("\r\n") { 2 } else { 1 }
+        });
+        let (line, after) = rest.split_at(end);
+        lines.push(line);
+        rest = after;
+    }
+    lines
+}
+
+/// After anything but prose, a fence belongs to the input, as in a docstring or a block scalar.
+fn first_block(lines: &[&str]) -> Option<Block> {
+    next_block(lines, 0).filter(|block| first_other_line(&lines[..block.opening]).is_none())
+}
+
+fn next_block(lines: &[&str], start: usize) -> Option<Block> {
+    let (opening, marks) =
+        (start..lines.len()).find_map(|index| Some((index, opening_marks(lines[index])?)))?;
     let is_closing = |line: &str| {
         let line = line.trim_matches(is_blank);
-        line.len() >= length && line.chars().all(|character| character == mark)
+        line.starts_with(marks) && line.chars().all(|character| marks.starts_with(character))
     };
+    let closing = (opening + 1..lines.len()).find(|index| is_closing(lines[*index]))?;
+    Some(Block { opening, closing })
+}
 
-    // Text after the first closing fence may be prose or a second block, and only the user knows which part is meant.
-    let lines: Vec<&str> = text.split_inclusive(['\n', '\r']).collect();
-    let has_text = |line: &&str| !line.chars().all(is_blank);
-    let first = lines.iter().position(has_text).unwrap_or_default();
-    let closing = (first + 1..lines.len()).find(|place| is_closing(lines[*place]));
-    if length < 3 || closing != lines.iter().rposition(has_text) {
-        return Cow::Borrowed(text);
+/// Returns the three or more backticks or tildes that a line starts with.
+fn opening_marks(line: &str) -> Option<&str> {
+    let line = line.trim_start_matches(is_blank);
+    let mark = line.chars().next().filter(|first| matches!(first, '`' | '~'))?;
+    let length = line.len() - line.trim_start_matches(mark).len();
+    (length >= 3).then(|| &line[..length])
+}
+
+fn obstacle(lines: &[&str], block: Block) -> Option<Obstacle> {
+    let after = block.closing + 1;
+    let stray = || Some(Obstacle::NotProse(after + first_other_line(&lines[after..])?));
+    next_block(lines, after).map(Obstacle::SecondBlock).or_else(stray)
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::string::ToString;
+
+    use super::*;
+
+    #[test]
+    fn an_error_names_the_lines_of_the_fences() {
+        for (text, expected) in [
+            (
+                "Either:\n```\na: 1\n```\nOr:\n~~~\nb: 2\n~~~",
+                "fence on lines 2 to 4, and another on lines 6 to 8",
+            ),
+            ("```\na: 1\n```\nAlso:\nb: 2", "line 5 may be part of the input"),
+            ("```\na: 1\n```\n~~~\nB\n", "line 4 may be part of the input"),
+        ] {
+            for ending in ["\n", "\r\n", "\r"] {
+                let error = FenceError::of(&text.replace('\n', ending)).unwrap().to_string();
+                assert!(error.contains(expected), "{error}");
+            }
+        }
     }
 
-    let kept = lines.iter().enumerate().map(|(place, line)| {
-        let is_fence = place == first || Some(place) == closing;
-        if is_fence { &line[line.trim_end_matches(['\n', '\r']).len()..] } else { *line }
-    });
-    Cow::Owned(kept.collect())
+    #[test]
+    fn fences_inside_the_input_are_no_error() {
+        let text = "Comment: |\n  ```\n  a\n  ```\n  ```\n  b\n  ```\nStartAt: [";
+        assert_eq!(FenceError::of(text), None);
+        assert_eq!(FenceError::of("Try this:\n```\na: 1\n```\nGood luck!"), None);
+    }
 }

@@ -5,13 +5,14 @@ use core::fmt::{self, Display, Formatter};
 use crate::{
     Language,
     code::{self, statements},
-    fence::without_fence,
+    fence::first_part,
     keys,
+    script::is_script,
     spaces::replace_everywhere,
 };
 
-/// The top-level keys of saga files, Step Functions definitions and Seata state machines.
-const SAGA_KEYS: [&str; 4] = ["steps", "StartAt", "StartState", "States"];
+/// The top-level keys of saga files, Step Functions and Seata definitions, and `serverless.yml`.
+const SAGA_KEYS: [&str; 5] = ["steps", "StartAt", "StartState", "States", "stepFunctions"];
 /// The texts that mark a state machine inside a deployment template, or in a file of Seata's designer.
 const SAGA_MARKERS: [&str; 4] = ["::StateMachine", "stateMachines", "StartAt", "\"stateType\""];
 /// The extensions of source code that only the command line can run.
@@ -47,6 +48,8 @@ pub enum Kind {
     OtherCode,
     /// Any other text.
     Unknown,
+    /// The transactions of a key-value store, without a scenario around them.
+    Script,
 }
 
 impl Kind {
@@ -55,7 +58,7 @@ impl Kind {
     /// `name` is the name of its file, and may be empty. It counts only if the text does not decide, because the text
     /// may have been pasted over a file of another kind.
     pub fn of(name: &str, text: &str) -> Self {
-        let text = replace_everywhere(&without_fence(text)).replace('\r', "\n");
+        let text = replace_everywhere(first_part(text)).replace('\r', "\n");
         let extension = name.rsplit_once('.').map(|(_, ending)| ending.to_ascii_lowercase());
         let extension = extension.as_deref().unwrap_or_default();
         let by_extension = match extension {
@@ -68,10 +71,12 @@ impl Kind {
             |kind: &Self| by_extension.is_none() || *kind != Self::Code(Language::JavaScript);
 
         by_start(&text)
+            .or_else(|| is_script(&text).then_some(Self::Script))
             .or_else(|| by_code(name, &text).filter(is_certain))
             .or_else(|| OTHER_CODE.contains(&extension).then_some(Self::OtherCode))
             .or_else(|| by_keys(&text))
             .or(by_extension)
+            .or_else(|| by_saga_name(name))
             .unwrap_or(Self::Unknown)
     }
 
@@ -102,6 +107,7 @@ impl Display for Kind {
             Self::SagaCode(language) => write!(f, "a saga in {language}"),
             Self::Code(language) => write!(f, "{language} code"),
             Self::OtherCode => f.write_str("source code"),
+            Self::Script => f.write_str("a script of transactions"),
             Self::Unknown => f.write_str("text of an unknown kind"),
         }
     }
@@ -115,6 +121,10 @@ fn by_start(text: &str) -> Option<Kind> {
         return Some(Kind::Link);
     }
 
+    // The first line of a comment before JSON can start with any word.
+    if keys::after_opening_brace(text).is_some() {
+        return None;
+    }
     let first = statements(text).next()?.to_ascii_lowercase();
     let (word, rest) = first.split_once(char::is_whitespace).unwrap_or((&first, ""));
     // A variable of that name is followed by an operator.
@@ -141,6 +151,18 @@ fn by_code(name: &str, text: &str) -> Option<Kind> {
     } else {
         Kind::Code(language)
     })
+}
+
+/// Recognises the usual names of a saga's files, such as `order.saga.yaml` and `order.asl`.
+fn by_saga_name(name: &str) -> Option<Kind> {
+    let name = name.to_ascii_lowercase();
+    let mut endings = [".json", ".jsonc", ".yaml", ".yml"].into_iter();
+    let stem = endings.find_map(|ending| name.strip_suffix(ending));
+    match (stem.unwrap_or(&name).rsplit_once('.')?.1, stem) {
+        ("asl", _) | ("saga", Some(_)) => Some(Kind::SagaDefinition),
+        ("assumptions", Some(_)) => Some(Kind::Assumptions),
+        _ => None,
+    }
 }
 
 /// Recognises the formats that are JSON or YAML.
@@ -187,6 +209,16 @@ mod tests {
                 "---\nResources:\n  A:\n    Type: AWS::Serverless::StateMachine\n",
                 Kind::SagaDefinition,
             ),
+            ("// Transfer {\n{ \"StartState\": \"A\" }", Kind::SagaDefinition),
+            ("/*\ndesign notes\nimport it\n*/ { /* } */ \"States\": {} }", Kind::SagaDefinition),
+            ("{ // protocol: \"a\n\"Url\": a://b, \"States\": {} }", Kind::SagaDefinition),
+            ("# {\n--- { steps: {} }", Kind::SagaDefinition),
+            ("service: a\nstepFunctions: ${file(./b.yml)}", Kind::SagaDefinition),
+            ("votes: yes, no\nprotocol: 2pc", Kind::Scenario),
+            ("protocol: kv\nscript: T1: r(x); T2: w(x)", Kind::Scenario),
+            ("n = 0\nT1: r(n) w(n = n + 1)\nT2: retry T1\norder: T1 T2\n", Kind::Script),
+            ("export = $5; R(export for update); w (export)", Kind::Script),
+            ("n = 0\nprint(n)", Kind::Unknown),
             ("version: 1\nmachines:\n  A: {}\n", Kind::Assumptions),
             ("{\"saga-code\":2,\"steps\":[]}", Kind::Recording),
             ("{\"version\":1,\"solved\":[],\"answers\":{}}", Kind::Progress),
@@ -200,7 +232,9 @@ mod tests {
         ] {
             let crlf = text.replace('\n', "\r\n");
             let invisible = format!("\u{feff}\u{200b}{}", text.replace(' ', "\u{a0}"));
-            for copy in [text, &crlf, &invisible, &format!("```text\n{text}\n```\n")] {
+            let fenced = format!("```text\n{text}\n```\n");
+            let answer = format!("Here is the file:\n\n{fenced}\nIt needs no StartAt.");
+            for copy in [text, &crlf, &invisible, &fenced, &answer, &answer.repeat(2)] {
                 assert_eq!(Kind::of("", copy), expected, "{copy}");
             }
         }
@@ -222,10 +256,24 @@ mod tests {
             ("a.design", "steps:\n", Kind::SagaDefinition),
             ("a.py", "pay()", Kind::Code(Language::Python)),
             ("a.py", "version: 1\nsteps:\n", Kind::SagaDefinition),
+            ("a.saga.yaml", "version: 1\nstep:\n", Kind::SagaDefinition),
+            ("a.ASL.json", "{}", Kind::SagaDefinition),
+            ("a.asl", "", Kind::SagaDefinition),
+            ("a.saga.yaml", "let a = 1", Kind::Code(Language::JavaScript)),
+            ("a.saga.yaml.assumptions.yaml", "version: 1", Kind::Assumptions),
+            ("saga.yaml", "", Kind::Unknown),
             ("main.go", "package main\n// stateMachines\n", Kind::OtherCode),
         ] {
             assert_eq!(Kind::of(name, text), expected, "{name}");
         }
+    }
+
+    #[test]
+    fn a_fence_inside_a_file_does_not_decide_its_kind() {
+        let python = "\"\"\"Models this:\n```\ndesign 1\n```\n\"\"\"\nimport os\n";
+        assert_eq!(Kind::of("", python), Kind::Code(Language::Python));
+        let yaml = "Comment: |\n  ```\n  design 1\n  ```\nStartAt: A\n";
+        assert_eq!(Kind::of("", yaml), Kind::SagaDefinition);
     }
 
     #[test]

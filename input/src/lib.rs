@@ -17,8 +17,11 @@ mod code;
 mod fence;
 mod keys;
 mod kind;
+mod prose;
+mod script;
 mod spaces;
 
 pub use clean::clean;
 pub use code::{Language, is_not_data, is_typescript};
+pub use fence::{FenceError, inside_fence};
 pub use kind::Kind;

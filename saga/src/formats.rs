@@ -25,8 +25,9 @@ const IMPORTERS: &[&dyn Importer] = &[
     &native::SagaFile,
 ];
 
-/// The answers that lead to each reading of a state machine, and the claims that its importer has asked about.
-pub(crate) type Asked = (Vec<readings::Answers>, BTreeSet<String>);
+/// The answers that lead to each reading of a state machine, the claims that its importer has asked
+/// about, and the importer's warnings.
+pub(crate) type Asked = (Vec<readings::Answers>, BTreeSet<String>, Vec<Error>);
 
 fn detect(root: &Node) -> Option<&'static dyn Importer> {
     IMPORTERS.iter().copied().find(|it| it.detect(root))
@@ -76,7 +77,7 @@ pub(crate) fn read_with_answers(
         return Err(first.error("the file has no state machine"));
     }
     let (mut machines, answers): (Vec<_>, _) =
-        machines.into_iter().map(|it| (it.machine, (it.answers, it.claims))).unzip();
+        machines.into_iter().map(|it| (it.machine, (it.answers, it.claims, it.warnings))).unzip();
     check_names(&mut machines)?;
     saved.note_unused(&mut machines);
     Ok((Document { format, machines }, answers))

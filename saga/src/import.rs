@@ -18,11 +18,13 @@ pub(crate) struct Imported {
     pub(crate) answers: Vec<Answers>,
     /// The claims that the importer has asked about.
     pub(crate) claims: BTreeSet<String>,
+    /// The problems of the definition that do not affect its model.
+    pub(crate) warnings: Vec<Error>,
 }
 
 impl From<Machine> for Imported {
     fn from(machine: Machine) -> Self {
-        Self { machine, answers: Vec::new(), claims: BTreeSet::new() }
+        Self { machine, answers: Vec::new(), claims: BTreeSet::new(), warnings: Vec::new() }
     }
 }
 
@@ -95,5 +97,5 @@ pub(crate) fn readings(
             Model::Saga(workflow)
         };
     }
-    Imported { machine, answers, claims }
+    Imported { machine, answers, claims, warnings: Vec::new() }
 }

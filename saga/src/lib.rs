@@ -24,6 +24,7 @@ mod account;
 mod assumptions;
 mod caution;
 mod code;
+mod comments;
 mod discovery;
 mod edit;
 mod encoding;

@@ -41,7 +41,9 @@ fn machine(file: &str, review: &MachineReview) -> Vec<String> {
     add(ManualCheck::HEADING, table::manual_checks(&review.manual_checks));
     add("Defects", defects(review));
     add("Accepted defects", list(review.accepted.iter().map(accepted)));
-    add("Warnings", list(review.warnings.iter().map(|warning| format!("{}.", prose(warning)))));
+    let warnings = review.warnings.iter().map(|warning| format!("{}.", prose(warning)));
+    let located = |warning: &Error| format!("{}{}.", prose(&warning.message), line(warning.line));
+    add("Warnings", list(warnings.chain(review.source_warnings.iter().map(located))));
     let gap = |gap: &Error| format!("Not checked{}: {}.", line(gap.line), prose(&gap.message));
     add("Gaps", list(review.gaps.iter().map(gap)));
     add("Questions", list(review.questions.iter().map(question)));

@@ -106,6 +106,9 @@ pub struct MachineReview {
     /// The problems with saved answers and acceptances, each without a final full stop.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// The problems of the definition that do not affect the verdict, such as a repeated `Comment`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub source_warnings: Vec<Error>,
     /// The tasks that identify each of the report's defects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) defect_tasks: Vec<Vec<String>>,
@@ -155,9 +158,10 @@ impl MachineReview {
         };
         let machine = Machine::new(&report.name, report.line, Model::NotASaga(String::new()));
         let warnings = std::mem::take(&mut self.warnings);
+        let source_warnings = std::mem::take(&mut self.source_warnings);
 
         let blank = conclusion::unsearched(&machine, &decisions::Decisions::default());
-        *self = Self { questions: vec![question], warnings, ..blank };
+        *self = Self { questions: vec![question], warnings, source_warnings, ..blank };
         conclusion::Conclusion::MaybeASaga.write(self);
     }
 

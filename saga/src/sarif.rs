@@ -80,6 +80,7 @@ impl SarifLog {
             stopped_early,
             accepted,
             warnings,
+            source_warnings,
             ..
         } in &review.machines
         {
@@ -106,6 +107,10 @@ impl SarifLog {
             for warning in warnings {
                 let entry = Entry::new(rules::unused_assumption(), escape(warning), report.line);
                 self.add(&file, Entry { machine: &report.name, subject: warning, ..entry });
+            }
+            for Error { line, message, .. } in source_warnings {
+                let entry = Entry::new(rules::repeated_comment(), escape(message), *line);
+                self.add(&file, Entry { machine: &report.name, subject: message, ..entry });
             }
             for question in questions {
                 self.add_question(&file, &report.name, question);

@@ -20,7 +20,7 @@ use fix::{edit, fix};
 use coordinator_workflow::{Finding, Workflow};
 
 use crate::{
-    Assumptions, Error, Format, Machine, Model, TaskRole,
+    Assumptions, Error, Format, Machine, Model, TaskRole, comments,
     edit::{Case, Change},
     import::{self, Imported},
     importer::{Importer, requirement_fix},
@@ -235,7 +235,7 @@ impl Importer for Seata {
     }
 
     fn import(&self, root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
-        Ok(vec![import(root, saved)])
+        Ok(vec![Imported { warnings: comments::repetitions(root), ..import(root, saved) }])
     }
 
     fn advise(&self, workflow: &Workflow, _: &Machine, finding: &Finding) -> String {

@@ -34,7 +34,7 @@ use std::collections::BTreeSet;
 use coordinator_workflow::{Finding, Workflow};
 
 use crate::{
-    Assumptions, Error, Format, MAX_MACHINES, Machine, Model,
+    Assumptions, Error, Format, MAX_MACHINES, Machine, Model, comments,
     edit::{Case, Change, Hazard},
     import::{self, Imported},
     importer::{Importer, requirement_fix},
@@ -80,9 +80,11 @@ fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
     // The caller reports that there are too many.
     let sources = template::sources(root)?.into_iter().take(MAX_MACHINES + 1);
     let import = |source: Source<'_>| {
-        readings(root, &source, saved).unwrap_or_else(|error| {
+        let imported = readings(root, &source, saved).unwrap_or_else(|error| {
             Machine::new(&source.name, source.line, Model::Invalid(error)).into()
-        })
+        });
+        let warnings = source.definition().map(|it| comments::repetitions(&it));
+        Imported { warnings: warnings.unwrap_or_default(), ..imported }
     };
     Ok(sources.map(import).collect())
 }

@@ -41,7 +41,7 @@ pub(crate) struct Node {
 pub(crate) enum Value {
     Scalar(Scalar),
     Sequence(Vec<Node>),
-    /// The entries in the order of the file. Their keys are unique.
+    /// The entries in the order of the file. Their keys are unique, except for `Comment`.
     Mapping(Vec<Entry>),
 }
 

@@ -2,10 +2,9 @@
 
 use std::{borrow::Cow, ops::Range};
 
-use coordinator_input::{Kind, clean};
+use coordinator_input::{FenceError, Kind, clean, inside_fence};
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 
-const FENCE_MARKS: [char; 2] = ['`', '~'];
 const LINE_BREAKS: [char; 2] = ['\n', '\r'];
 
 /// A text as it was read, and as its reader sees it.
@@ -28,9 +27,9 @@ impl Pasted {
             return Self { original, cleaned: None, inside };
         };
 
-        // Cleaning keeps every line break, and removes no visible characters but those of a fence.
-        if cleaned.matches(FENCE_MARKS).count() < original.matches(FENCE_MARKS).count() {
-            inside = inside_fence(&original).unwrap_or(inside);
+        // Cleaning keeps every line break.
+        if let Some(block) = inside_fence(&original) {
+            inside = block;
             let breaks = original[..inside.end].matches(LINE_BREAKS).count();
             cleaned = cleaned.split_inclusive(LINE_BREAKS).take(breaks).collect();
         }
@@ -45,7 +44,12 @@ impl Pasted {
         self.cleaned.as_ref().unwrap_or(&self.original)
     }
 
-    /// Puts a text into the original's fence, if it has one.
+    /// Returns the error to show instead of the reader's, if the fences leave the input unclear.
+    pub(crate) fn fence_error(&self) -> Option<FenceError> {
+        FenceError::of(&self.original)
+    }
+
+    /// Puts a text into the original's fence, if it has one, and keeps the prose around it.
     pub(crate) fn in_fence(&self, text: &str) -> String {
         [&self.original[..self.inside.start], text, &self.original[self.inside.end..]].concat()
     }
@@ -83,15 +87,6 @@ impl Pasted {
         }
         places
     }
-}
-
-/// Returns the part of a fenced text between the two lines of its fence.
-fn inside_fence(text: &str) -> Option<Range<usize>> {
-    let opening = text.find(FENCE_MARKS)?;
-    let line_end = opening + text[opening..].find(LINE_BREAKS)?;
-    let start = line_end + if text[line_end..].starts_with("\r\n") { 2 } else { 1 };
-    let end = text[..text.rfind(FENCE_MARKS)?].rfind(LINE_BREAKS)? + 1;
-    Some(start..end)
 }
 
 /// Compares two texts, which `split` divides into the parts that are kept or replaced as a whole. The two kinds of

@@ -80,7 +80,7 @@ fn edited(source: &Source<'_>, fixed: &str) -> Result<String, Problem> {
         return Ok(edited);
     }
     Err(problem(format_args!(
-        "cannot edit `{}` without changing other text: remove its Markdown fence and its non-breaking and zero-width spaces",
+        "cannot edit `{}` without changing other text: remove its Markdown fence, the prose around it, and its non-breaking and zero-width spaces",
         source.file
     )))
 }

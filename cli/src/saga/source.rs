@@ -176,10 +176,11 @@ impl<'a> Source<'a> {
             let advice = input::advice(self.file, kind).filter(|_| kind != Kind::SagaDefinition)?;
             Some(Error::new(0, 0, format!("this is {kind}: {advice}")))
         };
+        let unclear = || Some(Error::new(0, 0, self.pasted.fence_error()?.to_string()));
         let invalid = |error| Failure::Invalid {
             file: self.file.into(),
             text: Some(self.text.clone()),
-            error: misplaced().unwrap_or(error),
+            error: unclear().or_else(misplaced).unwrap_or(error),
         };
         let checker = Checker::new(&self.text, &self.saved, settings).map_err(invalid)?;
         let names = || checker.document().machines.iter().map(|it| it.name.as_str());

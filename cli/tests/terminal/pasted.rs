@@ -30,6 +30,11 @@ fn pasted(text: &str) -> String {
     format!("```text\n\u{200b}{}\n```\n", text.trim_end().replace("\n  ", "\n\u{a0} "))
 }
 
+/// Puts a text into a fence on line 3, between two sentences.
+fn in_answer(text: &str) -> String {
+    format!("Here is the `file`:\n\n```text\n{text}```\n\nLet me know!\n")
+}
+
 fn folder(test: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("pasted-{test}"));
     let _ = fs::remove_dir_all(&folder);
@@ -110,4 +115,87 @@ fn formatting_keeps_the_fence() {
     let formatted = piped("lab fmt -", &pasted(&source)).exits(0).out;
     assert_eq!(formatted, format!("```text\n{source}```\n"));
     piped("lab fmt - --check", &formatted).exits(0);
+}
+
+#[test]
+fn prose_around_one_block_is_ignored_and_two_blocks_are_refused() {
+    let (lab, design) = (command("lab new 2pc").out, design());
+    for (line, text) in [
+        ("run -", "votes: yes, no\nprotocol: 2pc\n"),
+        ("explain -", &lab),
+        ("check -", &design),
+        ("saga check - --sarif", STATE_MACHINE),
+    ] {
+        let (heard, expected) =
+            (piped(line, &in_answer(text)), piped(line, &format!("\n\n\n{text}")));
+        let without_links = |heard: &Heard| -> Vec<String> {
+            heard.out.lines().filter(|line| !line.contains("#/")).map(String::from).collect()
+        };
+        assert_ne!(expected.status, 2, "{line}: {}", expected.err);
+        assert_eq!(heard.status, expected.status, "{line}: {}", heard.err);
+        assert_eq!(without_links(&heard), without_links(&expected), "{line}");
+
+        let twice = piped(line, &in_answer(text).repeat(2)).exits(2);
+        assert!(twice.err.contains("Markdown fence on lines 3 to"), "{line}: {}", twice.err);
+    }
+}
+
+#[test]
+fn a_fence_in_an_invalid_file_is_not_checked_instead_of_the_file() {
+    let example = format!("```\n{SAGA}\n```").replace('\n', "\n  ");
+    piped("check -", &format!("Comment: |\n  {example}\nStartAt: [\n")).exits(2);
+    let rule = in_answer(&design()) + "always \"Never\": false\n";
+    piped("check -", &rule).is_refused_with(&["outside the Markdown fence"]);
+}
+
+#[test]
+fn fixing_and_formatting_keep_the_prose() {
+    let folder = folder("prose");
+    for (name, text) in [("a.yaml", STATE_MACHINE), ("b.yaml", &in_answer(STATE_MACHINE))] {
+        fs::write(folder.join(name), text).unwrap();
+        run_in(&folder, &format!("saga fix {name} --write"));
+    }
+    let fixed = fs::read_to_string(folder.join("a.yaml")).unwrap();
+    assert_ne!(fixed, STATE_MACHINE);
+    assert_eq!(fs::read_to_string(folder.join("b.yaml")).unwrap(), in_answer(&fixed));
+
+    let source = command("lab new 2pc").out;
+    let untidy = in_answer(&source.replace("\n  ", "\n     "));
+    assert_eq!(piped("lab fmt -", &untidy).exits(0).out, in_answer(&source));
+}
+
+#[test]
+fn a_repeated_comment_is_a_warning_and_survives_a_fix() {
+    let folder = folder("comments");
+    let comments = r#""Comment": "one", "Comment": "two""#;
+    for template in ["step-functions", "seata"] {
+        let source = command(&format!("saga new {template}")).out;
+        // The comments are the first entries of each state, or the last of each that ends the saga.
+        let repeat = |text: &str| {
+            text.replace(r#""Type": "Task""#, &format!(r#"{comments}, "Type": "Task""#))
+                .replace(
+                    r#""Type": "ServiceTask""#,
+                    &format!(r#"{comments}, "Type": "ServiceTask""#),
+                )
+                .replace(r#""End": true"#, &format!(r#""End": true, {comments}"#))
+        };
+        let fixed = |text: &str| {
+            fs::write(folder.join("a.json"), text).unwrap();
+            let status = run_in(&folder, "saga fix a.json --write").status;
+            (status, fs::read_to_string(folder.join("a.json")).unwrap())
+        };
+
+        let repeated = repeat(&source);
+        let heard = piped("saga check -", &repeated).exits(piped("saga check -", &source).status);
+        assert!(heard.out.contains(": warning: `Comment` is already on line"), "{}", heard.out);
+
+        let (plain, commented) = (fixed(&source), fixed(&repeated));
+        let data = |text: &str| {
+            let text =
+                text.replace(&format!("{comments},"), "").replace(&format!(", {comments}"), "");
+            serde_json::from_str::<serde_json::Value>(&text).unwrap()
+        };
+        assert_eq!((commented.0, data(&commented.1)), (plain.0, data(&plain.1)));
+        assert_eq!(commented.1.matches(comments).count(), repeated.matches(comments).count());
+    }
 }

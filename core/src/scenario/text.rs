@@ -62,7 +62,7 @@ pub enum TextError {
         why: String,
     },
     /// The protocol is not specified.
-    #[error("a scenario must begin with its protocol, such as `protocol: 2pc`")]
+    #[error("a scenario must name its protocol in a line such as `protocol: 2pc`")]
     NoProtocol,
     /// The settings do not form a valid scenario.
     #[error(transparent)]
@@ -105,12 +105,12 @@ impl Scenario {
         custom: Option<ProtocolId>,
     ) -> Result<Self, TextError> {
         let (text, program) = program::taken_out(text.trim_start_matches('\u{feff}'), END);
-        let mut lines = lines(&text);
         let Some((line, _, Some(id))) =
-            lines.next().filter(|(_, key, _)| key.eq_ignore_ascii_case("protocol"))
+            lines(&text).find(|(_, key, _)| key.eq_ignore_ascii_case("protocol"))
         else {
             return Err(TextError::NoProtocol);
         };
+        let lines = lines(&text).filter(|(other, ..)| *other != line);
         let (protocol, options) = custom
             .map(|it| (it, it.info().defaults()))
             .or_else(|| protocol_named(id, language))
@@ -403,10 +403,17 @@ mod tests {
     }
 
     #[test]
+    fn the_protocol_may_follow_other_lines() {
+        let expected = Scenario::from_text("protocol: 3pc\nvotes: yes, no").unwrap();
+        assert_eq!(Scenario::from_text("votes: yes, no\nprotocol: 3pc").unwrap(), expected);
+        assert!(Scenario::from_text("votes: yes, no\nprotocol: 3pc\nprotocol: 2pc").is_err());
+    }
+
+    #[test]
     fn mistakes_are_told_with_their_line() {
         let message = |text: &str| Scenario::from_text(text).map_err(|error| error.to_string());
         for (text, expected) in [
-            ("", "a scenario must begin with its protocol, such as `protocol: 2pc`"),
+            ("", "a scenario must name its protocol in a line such as `protocol: 2pc`"),
             ("protocol: 4pc", "line 1: unknown protocol `4pc`"),
             (
                 "# why\nprotocol: 2pc\n\nat tick 5: crash q",

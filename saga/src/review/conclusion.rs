@@ -222,6 +222,7 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         subjects: Vec::new(),
         accepted: Vec::new(),
         warnings: decisions.warnings.clone(),
+        source_warnings: decisions.source_warnings.clone(),
         defect_tasks: Vec::new(),
         contradicted: decisions.contradiction.is_some(),
         readings: 0,

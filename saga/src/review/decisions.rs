@@ -26,6 +26,7 @@ pub(crate) struct Decisions {
     pub(super) answers: Vec<Answers>,
     pub(super) accepted: Vec<Acceptance>,
     pub(super) warnings: Vec<String>,
+    pub(super) source_warnings: Vec<crate::Error>,
     /// The first claim whose answer contradicts the model.
     pub(super) contradiction: Option<String>,
     /// The failures that a declaration rules out, as a clause for the summary of a pass.
@@ -37,7 +38,7 @@ impl Decisions {
         document: &Document,
         machine: &Machine,
         saved: &Assumptions,
-        (answers, claims): Asked,
+        (answers, claims, source_warnings): Asked,
     ) -> Self {
         let names = || document.machines.iter().map(|machine| &*machine.name);
         let keys: BTreeSet<_> = saved.answers.keys().chain(saved.accepted.keys()).collect();
@@ -49,8 +50,13 @@ impl Decisions {
         });
 
         let accepted = saved.acceptances(&machine.name).into();
-        let mut decisions =
-            Self { answers, accepted, warnings: warnings.collect(), ..Self::default() };
+        let mut decisions = Self {
+            answers,
+            accepted,
+            warnings: warnings.collect(),
+            source_warnings,
+            ..Self::default()
+        };
         if saved.answers.contains_key(&machine.name) && !matches!(machine.model, Model::Invalid(_))
         {
             decisions.compare(machine, saved, &claims);

@@ -264,3 +264,12 @@ pub(super) fn unused_assumption() -> Rule {
     ];
     Rule { id: "unused-assumption".into(), level: "warning", texts }
 }
+
+pub(super) fn repeated_comment() -> Rule {
+    let texts = [
+        "A comment is given twice",
+        "The check ignores comments, but other tools may reject a repeated key.",
+        "Remove one of the two.",
+    ];
+    Rule { id: "repeated-comment".into(), level: "warning", texts }
+}

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError, Span, StrInput, Tag};
 
 use super::{Entry, MAX_COPIES, MAX_DEPTH, Node, Scalar, Value, encoding, json};
-use crate::{Error, error::quoted};
+use crate::{Error, comments, error::quoted};
 
 /// The number of bytes after which a file is not parsed again with one more line indented.
 const MAX_REPARSED: usize = 4 << 20;
@@ -178,6 +178,7 @@ impl<'a> Builder<'a> {
 
     fn mapping(&mut self, depth: usize) -> Result<Value, Error> {
         let (mut entries, mut lines) = (Vec::new(), BTreeMap::new());
+        let mut repeated_comment = None;
         loop {
             let key = match self.next()? {
                 (Event::MappingEnd, _) => break,
@@ -189,7 +190,10 @@ impl<'a> Builder<'a> {
             if let Some(first) = lines.insert(text.clone(), key.line) {
                 let key_text = quoted(text);
                 let message = format!("duplicate key {key_text}: it is already on line {first}");
-                return Err(key.error(message));
+                if text != comments::KEY {
+                    return Err(key.error(message));
+                }
+                repeated_comment.get_or_insert_with(|| key.error(message));
             }
             let first = self.next()?;
             let mut value = self.node(first, depth)?;
@@ -199,6 +203,15 @@ impl<'a> Builder<'a> {
             }
             let entry = Entry { key: text.clone(), line: key.line, column: key.column, value };
             entries.push((*is_plain && text == "<<", entry));
+        }
+
+        let is_remark =
+            |entry: &Entry| entry.key != comments::KEY || entry.value.as_str().is_some();
+        if let Some(error) = repeated_comment
+            && !(comments::OWNERS.iter().any(|key| lines.contains_key(*key))
+                && entries.iter().all(|(_, entry)| is_remark(entry)))
+        {
+            return Err(error);
         }
         merge(entries, lines.into_keys().collect()).map(Value::Mapping)
     }

@@ -48,7 +48,12 @@ impl Layout {
     }
 
     pub(super) fn position(&self, key: &str) -> Option<usize> {
-        self.items.iter().position(|it| it.key.as_deref() == Some(key))
+        self.positions(key).next()
+    }
+
+    /// Returns the index of each entry with a key. Only `Comment` can have several.
+    pub(super) fn positions(&self, key: &str) -> impl Iterator<Item = usize> {
+        (0..self.items.len()).filter(move |index| self.items[*index].key.as_deref() == Some(key))
     }
 }
 

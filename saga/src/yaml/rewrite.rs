@@ -9,6 +9,7 @@ use super::{
     },
     style::{Context, Style, children, quote},
 };
+use crate::comments;
 
 /// Returns the source with the node `old` changed into `new`. `roots` are the documents of the source, and `old` is a
 /// mapping in them or the contents of a block scalar in them.
@@ -130,10 +131,17 @@ fn slots<'a>(layout: &Layout, old: &'a Node, new: &'a Node) -> Option<(Vec<Slot<
         });
     }
     removed.extend(items.map(|(index, _)| index));
+    let mut comments = 0;
     for entry in new.as_mapping().unwrap_or_default() {
-        match (entry.line, layout.position(&entry.key)) {
+        let earlier = if entry.key == comments::KEY { comments } else { 0 };
+        comments += usize::from(entry.key == comments::KEY && entry.line != 0);
+        match (entry.line, layout.positions(&entry.key).nth(earlier)) {
             (0, _) => slots.push(Slot::New(Some(&entry.key), &entry.value)),
-            (_, Some(index)) => slots.push(Slot::Kept(index, old.get(&entry.key)?, &entry.value)),
+            (_, Some(index)) => {
+                let before =
+                    old.as_mapping()?.iter().filter(|it| it.key == entry.key).nth(earlier)?;
+                slots.push(Slot::Kept(index, &before.value, &entry.value));
+            }
             // The entry comes from a merge key.
             (_, None) => old.get(&entry.key)?.is_same(&entry.value).then_some(())?,
         }

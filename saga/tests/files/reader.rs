@@ -102,6 +102,8 @@ fn syntax_errors_have_a_line() {
     for (source, line, text) in [
         ("steps:\n  A: {}\n  A: {}", 3, "duplicate key `A`: it is already on line 2"),
         ("{\"steps\": 1,\n\"st\\u0065ps\": 2}", 2, "duplicate key `steps`"),
+        ("steps:\n  Comment: a\n  Comment: b", 3, "duplicate key `Comment`"),
+        ("States:\n  Next: {}\n  Comment: {}\n  Comment: {}", 4, "duplicate key `Comment`"),
         ("{\"a\": \"b\"\n\"steps\": 2}", 2, "invalid JSON"),
         ("steps:\n  A: {}\n\tB: {}", 3, "indent with spaces"),
         ("name:\u{A0}A\nsteps: {}", 2, "non-breaking"),

@@ -1,7 +1,7 @@
 //! Reads the text that users import, and finds the page for text that belongs elsewhere.
 
 use coordinator_core::scenario::{Link, Scenario};
-use coordinator_input::{self as input, Kind, clean};
+use coordinator_input::{self as input, FenceError, Kind, clean};
 use coordinator_learn::solution::Language;
 use serde::{Deserialize, Serialize};
 
@@ -31,7 +31,7 @@ impl Destination {
     /// Returns the place that opens a kind of input, or `None` if the site has none.
     pub const fn of(kind: Kind) -> Option<Self> {
         Some(match kind {
-            Kind::Link | Kind::Scenario => Self::Play,
+            Kind::Link | Kind::Scenario | Kind::Script => Self::Play,
             Kind::Lab => Self::Lab,
             Kind::Program(input::Language::Python) => Self::Python,
             Kind::Program(input::Language::JavaScript) => Self::JavaScript,
@@ -60,12 +60,18 @@ pub(crate) fn read(name: &str, text: &str) -> Result<Reply, String> {
     if kind == Kind::Link {
         return Ok(Reply::Read(text.trim().into()));
     }
-    match (scenario(&text, kind), Destination::of(kind)) {
+    let scenario = scenario(&text, kind);
+    if let Some(error) = FenceError::of(&text).filter(|_| scenario.is_err()) {
+        return Err(error.to_string());
+    }
+    match (scenario, Destination::of(kind)) {
         (Ok(scenario), _) => Ok(Reply::Read(Link::new(scenario).code())),
         (Err(_), Some(destination)) if destination != Destination::Play => {
             Ok(Reply::Misplaced { why: format!("this is {kind}, not a run"), destination })
         }
-        (Err(why), _) if kind == Kind::Scenario || is_json(&text) => Err(why),
+        (Err(why), _) if matches!(kind, Kind::Scenario | Kind::Script) || is_json(&text) => {
+            Err(why)
+        }
         (Err(_), _) => Err("this is neither a link to a run nor a scenario file".into()),
     }
 }
@@ -77,7 +83,12 @@ pub(crate) fn clean_script(text: &str) -> Reply {
 }
 
 fn scenario(text: &str, kind: Kind) -> Result<Scenario, String> {
-    if kind == Kind::Scenario && !is_json(text) {
+    if kind == Kind::Script {
+        // A script names no store. This one shows most anomalies, and Play offers the other levels.
+        let store = Scenario::from_text("protocol: kv-read-committed\nparticipants: 1");
+        let draft = store.map_err(|error| error.to_string())?.draft().with_script(text);
+        draft.map_err(|error| error.to_string())?.build().map_err(|error| error.to_string())
+    } else if kind == Kind::Scenario && !is_json(text) {
         Scenario::from_text(text).map_err(|error| error.to_string())
     } else {
         Scenario::from_json(text).map_err(|error| error.to_string())
@@ -101,6 +112,12 @@ mod tests {
         ] {
             assert_eq!(read("", text).unwrap(), expected, "{text}");
         }
+    }
+
+    #[test]
+    fn a_script_opens_on_one_database_at_read_committed() {
+        let run = "protocol: kv-read-committed\nparticipants: 1\nscript: n = 0; T1: r(n); T2: w(n)";
+        assert_eq!(read("a.txt", "n = 0\nT1: r(n)\nT2: w(n)\n").unwrap(), read("", run).unwrap());
     }
 
     #[test]

@@ -6,7 +6,7 @@ use serde_json::json;
 use super::{Paragraph, Text, section};
 
 impl Text<'_> {
-    /// Lists the accepted defects, and the saved entries that match nothing.
+    /// Lists the accepted defects, and the warnings about the definition and its saved entries.
     pub(in crate::saga) fn accepted_and_warnings(&self, review: &MachineReview) -> [Paragraph; 2] {
         let accepted = review.accepted.iter().flat_map(|it| {
             [
@@ -19,7 +19,9 @@ impl Text<'_> {
             .warnings
             .iter()
             .map(|it| format!("{file}: warning: {it}{}", if it.ends_with('?') { "" } else { "." }));
-        [accepted.collect(), warnings.collect()]
+        let of_source = review.source_warnings.iter();
+        let of_source = of_source.map(|it| format!("{}: warning: {it}.", self.place(it.line)));
+        [accepted.collect(), of_source.chain(warnings).collect()]
     }
 
     /// Returns the entry of an assumptions file that accepts each defect, once it has a reason.

@@ -86,7 +86,7 @@ fn result(Checked { review, verdict, .. }: &Checked<'_>) -> String {
     let defects: usize = machines().map(|it| it.report.defects.len()).sum();
     let questions: usize = machines().map(|it| it.questions.len()).sum();
     let accepted: usize = machines().map(|it| it.accepted.len()).sum();
-    let warnings: usize = machines().map(|it| it.warnings.len()).sum();
+    let warnings: usize = machines().map(|it| it.warnings.len() + it.source_warnings.len()).sum();
     let has = |verdict| machines().any(|it| it.report.verdict == verdict);
     let is_unexplained = machines().any(|it| {
         it.report.verdict == Verdict::Inconclusive && (it.stopped_early || it.questions.is_empty())

@@ -3,7 +3,7 @@
 use std::hint::black_box;
 
 use coordinator_design::PATTERNS;
-use coordinator_input::{Kind, clean, is_not_data, is_typescript};
+use coordinator_input::{Kind, clean, inside_fence, is_not_data, is_typescript};
 use serde_json::Value;
 
 use crate::{Target, samples};
@@ -20,17 +20,14 @@ fn run(input: &[u8]) -> bool {
     let line_ends = |text: &str| text.matches(['\n', '\r']).collect::<String>();
     assert_eq!(line_ends(&cleaned), line_ends(text));
 
-    // Only the two lines of a fence may lose visible text.
+    // Only a fence and the prose around it may be lost.
     let visible = |line: &str| {
         let is_invisible =
             |letter: char| letter.is_whitespace() || "\u{200b}\u{2060}\u{feff}".contains(letter);
         line.replace(is_invisible, "")
     };
-    let lines = text.split(['\n', '\r']).zip(cleaned.split(['\n', '\r']));
-    let changed: Vec<_> = lines.filter(|(old, new)| visible(old) != visible(new)).collect();
-    let is_fence =
-        |(old, new): &(&str, &str)| visible(old).starts_with(['`', '~']) && new.is_empty();
-    assert!(matches!(changed.len(), 0 | 2) && changed.iter().all(is_fence), "{changed:?}");
+    let kept = inside_fence(text).map_or(text, |inside| &text[inside]);
+    assert_eq!(visible(&cleaned), visible(kept));
 
     // The strings of valid JSON are found without help from a reader.
     if kind.language().is_none() && serde_json::from_str::<Value>(text).is_ok() {

@@ -5,6 +5,7 @@ mod sorting;
 
 use std::{cell::RefCell, rc::Rc};
 
+use coordinator_input::FenceError;
 use coordinator_worker::{
     input::Destination,
     messages::{Reply, Request},
@@ -78,6 +79,8 @@ pub(super) fn Intake(props: &IntakeProps) -> Html {
                 }
                 <button type="button" onclick={move |_| set_found.set(None)}>{ "Close" }</button>
             </div>
+        } else if let Some(error) = props.invalid.as_deref().and_then(FenceError::of) {
+            { banner(&labels::sentence(&error.to_string()), Html::default()) }
         } else if let Some(onclick) = (*repair).clone() {
             { banner(
                 "The text has a Markdown fence or invisible characters, which may be the cause of the error.",

@@ -1,7 +1,7 @@
 //! Decides whether a text belongs in the open editor, and cleans it if it does.
 
 use coordinator_core::protocol::Program;
-use coordinator_input::{Kind, Language, clean};
+use coordinator_input::{Kind, Language, clean, inside_fence};
 use coordinator_worker::input::Destination;
 
 /// A text that belongs in another view.
@@ -78,9 +78,7 @@ pub(super) fn repaired(home: Option<Destination>, text: &str) -> String {
 /// Anywhere else, such a space may belong to a YAML value without quotes. Only the parser knows, and it is in a worker.
 fn may_be_valid_data(text: &str) -> bool {
     let is_unusual = |first: char| first.is_whitespace() && !first.is_ascii();
-    let start = text.trim_start_matches('\u{feff}').trim_start();
-    let is_fenced = start.starts_with("```") || start.starts_with("~~~");
-    !is_fenced && !text.lines().any(|line| line.starts_with(is_unusual))
+    inside_fence(text).is_none() && !text.lines().any(|line| line.starts_with(is_unusual))
 }
 
 /// Returns the kind whose strings and comments a text has in the editor of `home`.
@@ -122,6 +120,7 @@ mod tests {
             (Destination::JavaScript, FUNCTION, Some(Destination::Python)),
             (Destination::Saga, "from coordinator import serve\n", Some(Destination::Python)),
             (Destination::Saga, "#/play/2pc-commit", Some(Destination::Play)),
+            (Destination::Design, "T1: r(x)\nT2: w(x)\n", Some(Destination::Play)),
             (Destination::Saga, "Milk\nEggs\n", None),
         ] {
             assert_eq!(destination(home, text, Extent::Whole), expected, "{home:?}: {text}");

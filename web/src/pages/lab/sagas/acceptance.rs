@@ -107,8 +107,11 @@ pub(super) fn warnings(props: &FindingsProps, machine: &Machine) -> Html {
         props.button(&name, "", Action::Withdraw(it.clone()))
     });
     html! {
-        if !review.warnings.is_empty() {
+        if !review.warnings.is_empty() || !review.source_warnings.is_empty() {
             <div class="saga-card is-gap" role="group" aria-label="Warnings">
+                for warning in &review.source_warnings {
+                    <p><b>{ format!("Warning for line {}: ", warning.line) }</b>{ prose(&warning.message) }</p>
+                }
                 for warning in &review.warnings {
                     <p><b>{ "Warning: " }</b>{ prose(warning) }</p>
                 }
