@@ -16,7 +16,7 @@ use coordinator_core::{
     scenario::{Draft, Link, OverriddenSetting, Scenario, TextError, entry},
 };
 use coordinator_design::Design;
-use coordinator_input::{Kind, Language, clean};
+use coordinator_input::{FenceError, Kind, Language, clean};
 use coordinator_program::Task;
 use coordinator_saga::decode;
 
@@ -143,6 +143,9 @@ fn checked_source(
 ) -> Result<Pasted, Problem> {
     let kind = Kind::of(path, &text);
     let pasted = Pasted::new(text, own, &is_valid);
+    if let Some(error) = pasted.fence_error().filter(|_| !is_valid(pasted.cleaned())) {
+        return Err(Problem::new(format_args!("{}: {error}", file::name(path))));
+    }
     match misplaced(path, kind) {
         Some(problem) if kind != own && !is_valid(pasted.cleaned()) => Err(problem),
         _ => Ok(pasted),
@@ -246,6 +249,7 @@ fn scenario(text: &str) -> Result<(Scenario, Vec<OverriddenSetting>), String> {
         }
     };
     parse(&clean(text, Kind::Scenario, |raw| parse(raw).is_ok()))
+        .map_err(|why| FenceError::of(text).map_or(why, |error| error.to_string()))
 }
 
 fn program(text: &str) -> Result<Program, Vec<Diagnostic>> {
@@ -266,6 +270,7 @@ fn from_file(path: &str) -> Result<Input, Problem> {
     };
 
     let program = program(&text).map_err(|errors| match Kind::of(path, &text) {
+        _ if FenceError::of(&text).is_some() => why,
         Kind::Lab => lab::mistakes(&name, &errors),
         Kind::Scenario => why,
         other => misplaced(path, other).unwrap_or(why),
