@@ -179,7 +179,7 @@ pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
 pub(crate) fn script(path: &str) -> Result<String, Problem> {
     // No script is valid with a fence or an invisible character.
     let text = file::keep(path).and_then(|_| file::text(path))?;
-    Ok(clean(&text, Kind::Unknown, |_| false).into())
+    Ok(clean(&text, Kind::Script, |_| false).into())
 }
 
 /// Reads a task file.

@@ -136,7 +136,7 @@ fn a_script_gets_the_command_that_checks_it() {
 
         let words = shlex::split(suggestion.expect(&refusal)).unwrap();
         let checked = say(&words[1..].iter().map(String::as_str).collect::<Vec<_>>());
-        assert!(checked.exits(1).out.contains("Lost update"));
+        assert!(checked.exits(0).out.contains("The given run has a lost update"));
     }
 }
 
