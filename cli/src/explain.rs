@@ -44,8 +44,12 @@ pub(crate) fn summary(explanation: &Explanation, cursor: Option<u32>) -> Option<
 
 fn play(args: &args::Run) -> Result<Played, Problem> {
     let input = input::run_or_protocol(&args.scenario)?;
-    let scenario = args.participants.for_run(&args.script.apply(&input.link.scenario)?)?;
-    if input.origin == Origin::Lab && !args.participants.is_given() {
+    let mut scenario = args.participants.for_run(&args.script.apply(&input.link.scenario)?)?;
+    if !args.faults.with.is_empty() {
+        scenario = input::faults::apply(&scenario, &args.faults.with)?;
+    }
+    let is_sized = args.participants.is_given() || scenario.votes != input.link.scenario.votes;
+    if input.origin == Origin::Lab && !is_sized {
         let count = scenario.votes.len();
         warn(format_args!(
             "a Lab file does not set the size of a run, so this one has {count} participants: use `--participants` for another number"

@@ -2,6 +2,7 @@
 //! failure-free run with three participants.
 
 mod advice;
+pub(crate) mod faults;
 mod file;
 pub(crate) mod folder;
 mod link;

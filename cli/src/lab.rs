@@ -224,7 +224,7 @@ fn play(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let program = read(&args.program.file, &args.program.properties)?;
     warn_of_overrides(&args.program.file, &program);
     let scenario = args.participants.for_run(&scenario(&program)?)?;
-    run::judge(Link::new(input::with_lines(&scenario, &args.faults.with)?), &args.judging, base)
+    run::judge(Link::new(input::faults::apply(&scenario, &args.faults.with)?), &args.judging, base)
 }
 
 fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {

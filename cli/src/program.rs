@@ -200,7 +200,7 @@ fn invitation(scenario: &Scenario, link: Option<&str>) -> String {
 
 fn play(connection: &Connection<'_>, args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let scenario = args.participants.for_run(&connection.scenario()?)?;
-    let scenario = recorded(input::with_lines(&scenario, &args.faults.with)?);
+    let scenario = recorded(input::faults::apply(&scenario, &args.faults.with)?);
     connection.confirm()?;
     run::judge(Link::new(scenario), &args.judging, base)
 }

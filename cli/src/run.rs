@@ -28,7 +28,7 @@ pub(crate) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let mut link = input::run_or_protocol(&args.scenario)?.link;
     let mut scenario = args.participants.for_run(&args.script.apply(&link.scenario)?)?;
     if !args.faults.with.is_empty() {
-        scenario = input::with_lines(&scenario, &args.faults.with)?;
+        scenario = input::faults::apply(&scenario, &args.faults.with)?;
     }
     // A link's step and check value are valid only for the unmodified run.
     if scenario != link.scenario || !args.faults.with.is_empty() {

@@ -24,6 +24,7 @@ mod crash;
 mod crash_map;
 mod design;
 mod deviation;
+mod fault_sentences;
 mod fix;
 mod intervention;
 mod irregular;
@@ -62,6 +63,7 @@ pub use crash_map::{CrashMap, CrashMapError, CrashMapper, Moment, MovedCrash};
 use design::DesignNarrator;
 #[doc(hidden)]
 pub use design::design_story;
+pub use fault_sentences::with_faults;
 pub use fix::Fix;
 pub use one_shard::OneShard;
 pub use outcome::Ending;

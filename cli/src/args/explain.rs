@@ -2,7 +2,7 @@
 
 use clap::Args as Arguments;
 
-use super::{participants::Participants, script::StoreScript};
+use super::{faults::Faults, participants::Participants, script::StoreScript};
 
 #[derive(Debug, Arguments)]
 pub(crate) struct Run {
@@ -12,6 +12,8 @@ pub(crate) struct Run {
     pub(crate) participants: Participants,
     #[command(flatten)]
     pub(crate) script: StoreScript,
+    #[command(flatten)]
+    pub(crate) faults: Faults,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,

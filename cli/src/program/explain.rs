@@ -41,6 +41,6 @@ fn play(connection: &Connection<'_>, args: &args::Explain) -> Result<Trace, Prob
         Some(run) => connection.session.resume(&input::read(run)?.scenario)?,
         None => connection.scenario()?,
     };
-    let scenario = input::with_lines(&args.participants.for_run(&scenario)?, &args.faults.with)?;
+    let scenario = input::faults::apply(&args.participants.for_run(&scenario)?, &args.faults.with)?;
     Ok(Played::whole(Link::new(scenario))?.effective()?.trace)
 }

@@ -11,6 +11,7 @@ mod design;
 mod dispatch;
 mod explain;
 mod export;
+mod fault_sentences;
 mod heard;
 mod help;
 mod kits;

@@ -175,6 +175,21 @@ fn run_injects_faults_and_can_omit_the_source() {
 }
 
 #[test]
+fn a_sentence_is_resolved_against_the_running_program() {
+    let project = Project::example("sentences", &[]);
+    for command in [&["run"][..], &["explain"], &["crash-map", "--process", "C"]] {
+        let output = |line| {
+            project
+                .run_with(&[command, &["--participants", "1", "--with", line]].concat())
+                .exits(0)
+                .out
+        };
+        let meant = "once the 1st YES from p1 to C is in flight: crash p1";
+        assert_eq!(output("crash p1 after it votes"), output(meant));
+    }
+}
+
+#[test]
 fn prints_and_the_wire_go_to_standard_error() {
     let printing = format!("{ON_START}        print(\"starting\", self.me)\n");
     let heard =

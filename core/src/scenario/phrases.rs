@@ -214,7 +214,7 @@ fn number<N: core::str::FromStr>(text: &str) -> Result<N, String> {
     text.parse().map_err(|_| format!("`{text}` is not a whole number in the allowed range"))
 }
 
-fn process(name: &str, setup: &Setup) -> Result<ProcessId, String> {
+pub(crate) fn process(name: &str, setup: &Setup) -> Result<ProcessId, String> {
     setup.meant_by(name).ok_or_else(|| {
         let known: Vec<&str> = setup.ids().map(|id| setup.name(id)).collect();
         format!("unknown process `{name}`; the processes are {}", known.join(", "))
@@ -310,7 +310,7 @@ fn suffix(nth: u16) -> &'static str {
     }
 }
 
-fn read_ordinal(text: &str) -> Result<u16, String> {
+pub(crate) fn read_ordinal(text: &str) -> Result<u16, String> {
     let words = "first second third fourth fifth sixth seventh eighth ninth tenth".split(' ');
     if let Some((nth, _)) = (1..).zip(words).find(|(_, word)| word.eq_ignore_ascii_case(text)) {
         return Ok(nth);

@@ -151,6 +151,12 @@ impl Scenario {
         Ok(draft.build()?)
     }
 
+    /// Returns whether a line of the text format is a setting, valid or not.
+    pub(crate) fn is_setting(&self, line: &str) -> bool {
+        let name = line.split_once(':').map(|(name, _)| name.trim().to_ascii_lowercase());
+        name.is_some_and(|it| SETTINGS.contains(&it.as_str()) || self.info().option(&it).is_some())
+    }
+
     /// Formats the scenario as text, omitting default settings.
     pub fn to_text(&self) -> String {
         let info = self.info();

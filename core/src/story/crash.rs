@@ -293,6 +293,11 @@ impl Crashed<'_> {
     }
 }
 
+/// Returns the clauses for a record that was written before a crash, and for one that was not.
+pub(super) fn record_clauses(trace: &Trace, name: &str) -> [String; 2] {
+    [Moment::Logged(name).words(trace), unsaved(trace, name)]
+}
+
 /// Returns the clause for a record that a crash prevented. A saga's work comes before the record that gives it effect.
 fn unsaved(trace: &Trace, name: &str) -> String {
     use SagaRecord::{Effect, EffectAndEvent, EffectAndKey};

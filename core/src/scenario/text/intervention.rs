@@ -40,6 +40,7 @@ pub(super) fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
             let kind = match (&trigger, &setting) {
                 (Some(_), _) => "trigger",
                 (None, Some(_)) => "setting",
+                (None, None) if is_moment(text) => "trigger",
                 (None, None) => "setting or trigger",
             };
             unknown(kind, text, phrases::TRIGGERS, trigger.or(setting))
@@ -48,12 +49,13 @@ pub(super) fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
 }
 
 fn sentence(text: &str, names: Names<'_>) -> Result<Intervention, String> {
-    let mut nearest = None;
+    let (mut nearest, mut unknown_trigger) = (None, None);
     for (space, _) in text.match_indices(char::is_whitespace).take(MAX_WORDS) {
         let (first, second) = text.split_at(space);
         for (trigger, fault) in [(first, second), (second, first)] {
             match (read_trigger(trigger, names), read_fault(fault, names)) {
                 (Ok(trigger), Ok(fault)) => return Ok(Intervention { trigger, fault }),
+                (Err(None), Ok(_)) if is_moment(trigger) => unknown_trigger = Some(trigger.trim()),
                 (Ok(_), Err(why)) | (Err(why), Ok(_)) => nearest = nearest.or(why),
                 (Err(_), Err(_)) => {}
             }
@@ -61,11 +63,20 @@ fn sentence(text: &str, names: Names<'_>) -> Result<Intervention, String> {
     }
     match read_fault(text, names) {
         Ok(fault) => return Ok(Intervention { trigger: Trigger::Tick(0), fault }),
-        Err(why) => nearest = nearest.or(why),
+        // Read as a fault alone, an unknown trigger would be reported as part of a process's name.
+        Err(why) => nearest = nearest.or_else(|| trigger(unknown_trigger?, names).err()).or(why),
     }
     Err(nearest.unwrap_or_else(|| {
         format!("cannot read `{text}`; write a setting such as `seed: 2`, or a fault such as `at tick 20: crash C`")
     }))
+}
+
+/// Returns whether a text begins like a trigger.
+fn is_moment(text: &str) -> bool {
+    let first = text.split_whitespace().next().unwrap_or_default();
+    ["after", "at", "before", "just", "once", "when"]
+        .iter()
+        .any(|it| it.eq_ignore_ascii_case(first))
 }
 
 // The text is tried unchanged first, because the name of a message may contain any character.

@@ -1,0 +1,213 @@
+//! Adds faults that are written as sentences, such as `crash p1 after it votes`.
+//!
+//! A trigger counts events but cannot name a record or a vote, so a sentence is resolved against a
+//! replay. The result is an ordinary intervention, which links and files store.
+
+mod activity;
+mod event;
+mod grammar;
+mod placement;
+mod processes;
+mod template;
+
+use alloc::{
+    boxed::Box,
+    format,
+    string::{String, ToString},
+    vec::Vec,
+};
+
+use crate::{
+    analysis::narrate,
+    protocol::{ProcessId, ProcessSet},
+    scenario::{Draft, Fault, Intervention, Scenario, Trigger, phrases::Names},
+    simulate::simulate_to_end,
+    trace::Trace,
+};
+use activity::Activity;
+use grammar::{Request, When};
+use placement::{Placed, place};
+
+/// The maximum number of faults in sentences. Each costs a replay.
+const MAX_REQUESTS: usize = 64;
+/// The length above which an error already lists the phrases of a scenario file.
+const MAX_BRIEF_ERROR: usize = 500;
+
+/// Like [`Scenario::with_lines`], but a line may also name a fault and its moment in a sentence.
+///
+/// The moment refers to the run with every fault that happens earlier, whatever the order of the
+/// lines.
+///
+/// ```
+/// use coordinator_core::{scenario::entry, story::with_faults};
+///
+/// let run = entry("2pc-commit").expect("it is in the library").scenario();
+/// assert_eq!(
+///     with_faults(&run, &["the coordinator crashes after it logs commit"])?,
+///     run.with_lines(&["just after C's 1st log write: crash C"])?,
+/// );
+/// # Ok::<(), String>(())
+/// ```
+///
+/// # Errors
+/// If a line cannot be read, or names an event that is ambiguous or does not happen in the run.
+pub fn with_faults(scenario: &Scenario, lines: &[impl AsRef<str>]) -> Result<Scenario, String> {
+    if let Ok(changed) = scenario.with_lines(lines)
+        && !has_premature_fault(&changed, scenario.interventions.len())
+    {
+        return Ok(changed);
+    }
+
+    // The settings come first, because they decide which processes exist.
+    let (settings, others): (Vec<&str>, Vec<&str>) =
+        lines.iter().map(AsRef::as_ref).partition(|line| scenario.is_setting(line));
+    let mut base = scenario.with_lines(&settings)?;
+
+    let mut faults = Vec::new();
+    for line in others {
+        match read(&base, line)? {
+            Line::Faults(more) => faults.extend(more),
+            Line::Note => base = base.with_lines(&[line])?,
+        }
+    }
+    resolve(&base, faults)
+}
+
+/// Returns whether one of the interventions from index `first` on is due at tick 0, before there is
+/// a message or a crash for it to act on. That is the case if its line has no trigger.
+fn has_premature_fault(scenario: &Scenario, first: usize) -> bool {
+    let is_suspect =
+        |it: &Intervention| it.trigger == Trigger::Tick(0) && has_own_moment(&it.fault);
+    if !scenario.interventions.iter().skip(first).any(is_suspect) {
+        return false;
+    }
+
+    let refused = simulate_to_end(scenario).0.refused;
+    let mut indexes = refused.iter().map(|it| usize::from(it.intervention));
+    indexes.any(|index| index >= first && is_suspect(&scenario.interventions[index]))
+}
+
+/// Returns whether a fault implies its moment: the sending of its message, or the crash it repairs.
+const fn has_own_moment<M>(fault: &Fault<ProcessId, ProcessSet, M>) -> bool {
+    fault.message().is_some() || matches!(fault, Fault::Recover(_))
+}
+
+enum Line<'a> {
+    Faults(Vec<Added<'a>>),
+    /// A note or a comment.
+    Note,
+}
+
+enum Added<'a> {
+    Resolved(Intervention),
+    Pending { line: &'a str, request: Box<Request> },
+}
+
+fn read<'a>(base: &Scenario, line: &'a str) -> Result<Line<'a>, String> {
+    let setup = base.setup();
+    let sentence = grammar::read(line, Names { setup: &setup, info: base.info() });
+    let pending = |requests: Vec<Request>| {
+        Line::Faults(
+            requests
+                .into_iter()
+                .map(Box::new)
+                .map(|request| Added::Pending { line, request })
+                .collect(),
+        )
+    };
+
+    let changed = match (base.with_lines(&[line]), &sentence) {
+        (Ok(changed), _) => changed,
+        (Err(_), Ok(requests)) => return Ok(pending(requests.clone())),
+        (Err(_), Err(Some(why))) => return Err(format!("`{line}`: {why}")),
+        (Err(why), Err(None)) if why.len() > MAX_BRIEF_ERROR => return Err(why),
+        (Err(why), Err(None)) => {
+            let stop = if why.ends_with('?') { "" } else { "." };
+            return Err(format!("{why}{stop} {}", grammar::examples(&setup)));
+        }
+    };
+
+    let Some(added) = changed.interventions.get(base.interventions.len()) else {
+        return Ok(Line::Note);
+    };
+    let is_untimed = |it: &Vec<Request>| it.iter().all(|it| matches!(it.when, When::Unstated));
+    Ok(match sentence.ok().filter(is_untimed) {
+        Some(requests) if has_own_moment(&added.fault) => pending(requests),
+        _ => Line::Faults(Vec::from([Added::Resolved(added.clone())])),
+    })
+}
+
+/// Resolves the earliest request first, since a fault changes the events after it.
+fn resolve(base: &Scenario, mut faults: Vec<Added<'_>>) -> Result<Scenario, String> {
+    if faults.iter().filter(|it| matches!(it, Added::Pending { .. })).count() > MAX_REQUESTS {
+        return Err(format!(
+            "sentences can add at most {MAX_REQUESTS} faults; write the others as `trigger: fault`"
+        ));
+    }
+
+    let mut trace = replay(base, &faults)?;
+    let mut floor = 0;
+    while let Some((index, line, placed)) = earliest(&trace, &faults, floor)? {
+        let earlier = faults[..index].iter().filter(|it| matches!(it, Added::Resolved(_))).count();
+        faults[index] = Added::Resolved(placed.intervention.clone());
+
+        let changed = replay(base, &faults)?;
+        if placed.is_derived {
+            confirm(&trace, &changed, base.interventions.len() + earlier, &placed)
+                .map_err(|why| format!("`{line}`: {why}"))?;
+        }
+        (trace, floor) = (changed, placed.cursor);
+    }
+    Ok(trace.scenario)
+}
+
+fn replay(base: &Scenario, faults: &[Added<'_>]) -> Result<Trace, String> {
+    let mut draft: Draft = base.draft();
+    draft.interventions.extend(faults.iter().filter_map(|it| match it {
+        Added::Resolved(intervention) => Some(intervention.clone()),
+        Added::Pending { .. } => None,
+    }));
+    Ok(simulate_to_end(&draft.build().map_err(|why| why.to_string())?).0)
+}
+
+/// Places the pending request that comes first in the run. It is an error if some are pending and
+/// none can be placed.
+fn earliest<'a>(
+    trace: &Trace,
+    faults: &[Added<'a>],
+    floor: u32,
+) -> Result<Option<(usize, &'a str, Placed)>, String> {
+    let activity = Activity::of(trace);
+    let (mut placed, mut problem) = (Vec::new(), None);
+    for (index, fault) in faults.iter().enumerate() {
+        let Added::Pending { line, request } = fault else { continue };
+        match place(&activity, request, floor) {
+            Ok(it) => placed.push((index, *line, it)),
+            Err(why) => problem = problem.or_else(|| Some(format!("`{line}`: {why}"))),
+        }
+    }
+
+    match (placed.into_iter().min_by_key(|(.., it)| it.cursor), problem) {
+        (None, Some(problem)) => Err(problem),
+        (first, _) => Ok(first),
+    }
+}
+
+/// Checks that the intervention at `index` of the `changed` run happens where it was placed.
+fn confirm(before: &Trace, changed: &Trace, index: usize, placed: &Placed) -> Result<(), String> {
+    if let Some(refused) = changed.refused.iter().find(|it| usize::from(it.intervention) == index) {
+        return Err(narrate::refused(changed, refused).trim_end_matches('.').into());
+    }
+
+    let later = changed.steps.iter().skip(placed.cursor as usize);
+    let mut injected = later.map_while(|step| step.intervention);
+    let is_there = injected.any(|it| usize::from(it) == index)
+        && before.events_until(placed.cursor) == changed.events_until(placed.cursor);
+    if is_there {
+        return Ok(());
+    }
+    Err(format!(
+        "this run cannot take the fault exactly there; name a step instead, such as `after step {}`",
+        placed.cursor
+    ))
+}

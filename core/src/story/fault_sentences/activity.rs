@@ -1,0 +1,238 @@
+//! Lists what each process does in a run, and finds the acts that have a given name.
+
+use alloc::{
+    collections::BTreeSet,
+    format,
+    string::{String, ToString},
+    vec,
+    vec::Vec,
+};
+
+use super::event::{Object, Verb};
+use crate::{
+    event::{Event, MessageId},
+    protocol::{Phase, ProcessId, ProcessSet, Purpose, WorkOutcome, vocabulary::commit::Keyword},
+    story::{crash::record_clauses, statement::message, words::push_new},
+    trace::Trace,
+};
+
+/// The maximum number of acts that an error lists.
+const MAX_LISTED: usize = 16;
+
+/// The names that textbooks give to the same message or record, as [keys](key).
+const SYNONYMS: &[&[&str]] = &[
+    &["votereq", "prepare", "voterequest", "preparerequest", "cancommit", "prepared", "ready"],
+    &["precommit", "preparetocommit"],
+    &["commit", "docommit", "globalcommit"],
+    &["abort", "doabort", "globalabort"],
+    &["ack", "acknowledgement", "acknowledgment"],
+];
+
+/// An event that a sentence can name.
+#[derive(Clone, Copy)]
+pub(super) struct Act<'a> {
+    pub(super) step: u32,
+    pub(super) process: ProcessId,
+    /// The number of inputs that the process has taken. The sends of a broadcast share it.
+    pub(super) reaction: u32,
+    pub(super) verb: Verb,
+    /// The name of the message, record or decision.
+    pub(super) name: &'a str,
+    pub(super) peer: Option<ProcessId>,
+    pub(super) message: Option<MessageId>,
+    is_decision: bool,
+}
+
+/// The acts of a run, in order.
+pub(super) struct Activity<'a> {
+    pub(super) trace: &'a Trace,
+    /// The same run with the shop's names, which the site shows.
+    shop: Trace,
+    acts: Vec<Act<'a>>,
+}
+
+impl<'a> Activity<'a> {
+    pub(super) fn of(trace: &'a Trace) -> Self {
+        let mut reactions = vec![0; trace.setup.processes.len()];
+        let mut acts = Vec::new();
+        for step in 0..trace.len() {
+            for mut act in trace.events_of(step).iter().filter_map(|it| act(trace, step, it)) {
+                let is_input = matches!(
+                    act.verb,
+                    Verb::Receives | Verb::TimesOut | Verb::Restarts | Verb::EndsWork
+                );
+                reactions[act.process.index()] += u32::from(is_input);
+                act.reaction = reactions[act.process.index()];
+                acts.push(act);
+            }
+        }
+        Self { trace, shop: trace.clone().with_shop_names(), acts }
+    }
+
+    pub(super) fn all(&self) -> impl Iterator<Item = Act<'a>> + '_ {
+        self.acts.iter().copied()
+    }
+
+    pub(super) fn by(&self, process: ProcessId) -> impl Iterator<Item = Act<'a>> + '_ {
+        self.all().filter(move |act| act.process == process)
+    }
+
+    /// Keeps the acts that an object or a whole predicate names. A name that we print takes
+    /// precedence over a part of one, a synonym or a class such as `vote`.
+    pub(super) fn named(
+        &self,
+        mut acts: Vec<Act<'a>>,
+        object: &Object,
+        predicate: &str,
+    ) -> Vec<Act<'a>> {
+        let typed = [key(&object.text), key(&object.name), key(predicate)];
+        let distinct: BTreeSet<_> = acts.iter().map(|act| (act.verb, act.name)).collect();
+        let is_typed = |&(verb, name): &(Verb, &str)| {
+            self.wordings(verb, name)
+                .iter()
+                .map(|it| key(it))
+                .any(|it| !it.is_empty() && typed.contains(&it))
+        };
+        let exact: BTreeSet<_> = distinct.into_iter().filter(is_typed).collect();
+
+        let wanted = key(&object.name);
+        let singular = wanted.strip_suffix('s').unwrap_or(&wanted);
+        if !exact.is_empty() {
+            acts.retain(|act| exact.contains(&(act.verb, act.name)));
+        } else if !object.name.is_empty() {
+            acts.retain(|act| self.is_like(act, &wanted) || self.is_like(act, singular));
+        }
+        acts
+    }
+
+    /// Returns every wording in which a message, a record or a decision is shown.
+    pub(super) fn wordings(&self, verb: Verb, name: &str) -> Vec<String> {
+        let mut all = vec![name.to_string()];
+        for trace in [self.trace, &self.shop] {
+            match verb {
+                Verb::Sends | Verb::Receives => {
+                    all.extend(
+                        [trace.setup.message_label(name), message(trace, name)].map(String::from),
+                    );
+                }
+                Verb::Logs => {
+                    all.push(trace.setup.record_label(name).into());
+                    all.extend(record_clauses(trace, name));
+                }
+                _ => {}
+            }
+        }
+        all
+    }
+
+    fn is_like(&self, act: &Act<'_>, wanted: &str) -> bool {
+        let vote = act.message.and_then(|id| self.trace.messages[id.index()].vote);
+        let is_in_class = match wanted {
+            "vote" => {
+                vote.is_some()
+                    || act.message.is_some() && Keyword::of(act.name) == Some(Keyword::Vote)
+            }
+            "yes" => vote == Some(WorkOutcome::Done),
+            "no" => vote == Some(WorkOutcome::Refused),
+            "read" => vote == Some(WorkOutcome::ReadOnly),
+            "decision" | "outcome" => act.is_decision,
+            _ => false,
+        };
+
+        let synonyms = SYNONYMS.iter().find(|it| it.contains(&wanted)).copied().unwrap_or_default();
+        let mut words = act.name.split('(').next().unwrap_or_default().split(' ').map(key);
+        is_in_class || words.any(|word| word == wanted || synonyms.contains(&word.as_str()))
+    }
+
+    /// Lists what a process does, with one phrase for a broadcast or for its replies.
+    pub(super) fn summary(&self, process: ProcessId) -> String {
+        let own: Vec<_> = self.by(process).collect();
+        let alike = own.chunk_by(|a, b| (a.verb, a.name) == (b.verb, b.name));
+        listed(
+            alike.map(|acts| {
+                self.predicate(&acts[0], acts.iter().filter_map(|it| it.peer).collect())
+            }),
+        )
+    }
+
+    /// Lists acts, with one phrase for each.
+    pub(super) fn predicates(&self, acts: impl Iterator<Item = Act<'a>>) -> String {
+        listed(acts.map(|act| self.predicate(&act, act.peer.into_iter().collect())))
+    }
+
+    /// Lists the messages of some sends.
+    pub(super) fn messages(&self, sends: impl Iterator<Item = Act<'a>>) -> String {
+        let name = |id| self.trace.setup.name(id);
+        listed(sends.filter_map(|it| {
+            Some(format!("`{} from {} to {}`", it.name, name(it.process), name(it.peer?)))
+        }))
+    }
+
+    fn predicate(&self, act: &Act<'_>, peers: ProcessSet) -> String {
+        let setup = &self.trace.setup;
+        let (name, peer) = (act.name, setup.names(peers));
+        match act.verb {
+            Verb::Sends => format!("`sends {name} to {peer}`"),
+            Verb::Receives => format!("`receives {name} from {peer}`"),
+            Verb::Logs => format!("`logs {}`", setup.record_label(name)),
+            Verb::Decides => format!("`decides {name}`"),
+            Verb::TimesOut => "`times out`".into(),
+            Verb::Crashes => "`crashes`".into(),
+            Verb::Restarts => "`restarts`".into(),
+            Verb::BeginsWork => "`begins its work`".into(),
+            Verb::EndsWork => "`finishes its work`".into(),
+        }
+    }
+}
+
+/// Joins the first few distinct phrases.
+fn listed(phrases: impl Iterator<Item = String>) -> String {
+    let mut distinct = Vec::new();
+    for phrase in phrases {
+        push_new(&mut distinct, phrase);
+        if distinct.len() > MAX_LISTED {
+            distinct[MAX_LISTED] = "and more".into();
+            break;
+        }
+    }
+    distinct.join(", ")
+}
+
+fn act<'a>(trace: &'a Trace, step: u32, event: &'a Event) -> Option<Act<'a>> {
+    let process = event.process()?;
+    let plain = |verb| Act {
+        step,
+        process,
+        reaction: 0,
+        verb,
+        name: "",
+        peer: None,
+        message: None,
+        is_decision: false,
+    };
+    let of_message = |verb, id: MessageId| {
+        let view = &trace.messages[id.index()];
+        let peer = if verb == Verb::Sends { view.to } else { view.from };
+        let is_decision = view.phase == Phase::Decision;
+        Act { name: &view.name, peer: Some(peer), message: Some(id), is_decision, ..plain(verb) }
+    };
+
+    Some(match event {
+        Event::Sent { message, .. } => of_message(Verb::Sends, *message),
+        Event::Received { message, .. } => of_message(Verb::Receives, *message),
+        Event::Wrote { name, purpose, .. } => {
+            Act { name, is_decision: *purpose == Purpose::Decision, ..plain(Verb::Logs) }
+        }
+        Event::TimedOut { .. } => plain(Verb::TimesOut),
+        Event::Crashed { .. } => plain(Verb::Crashes),
+        Event::Recovered { .. } => plain(Verb::Restarts),
+        Event::WorkBegan { .. } => plain(Verb::BeginsWork),
+        Event::WorkEnded { .. } => plain(Verb::EndsWork),
+        _ => Act { name: event.new_decision()?.name(), is_decision: true, ..plain(Verb::Decides) },
+    })
+}
+
+/// Returns the letters and digits of a name in lower case, so that `precommit` is `PRE-COMMIT`.
+pub(super) fn key(name: &str) -> String {
+    name.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
+}

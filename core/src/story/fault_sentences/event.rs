@@ -1,0 +1,241 @@
+//! Reads the description of an event, such as `it received YES from p3`.
+
+use alloc::{format, string::String, vec::Vec};
+
+use super::{
+    processes,
+    template::{Words, capture, cardinal, fits, is_any, joined, stripped, trimmed},
+};
+use crate::{
+    protocol::{ProcessId, ProcessSet, Setup},
+    scenario::phrases::read_ordinal,
+};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Verb {
+    Sends,
+    Receives,
+    Logs,
+    Decides,
+    TimesOut,
+    Crashes,
+    Restarts,
+    BeginsWork,
+    EndsWork,
+}
+
+const VOTES: &str = "vote|votes|voted|voting";
+const SENDS: &str = "send|sends|sent|sending|publish|publishes|published|publishing|broadcast|\
+    broadcasts|broadcasting|announce|announces|announced|announcing";
+const RECEIVES: &str = "receive|receives|received|receiving|get|gets|got|getting|collect|collects|collected|collecting";
+const LOGS: &str = "log|logs|logged|logging|write|writes|wrote|written|writing|force|forces|forced|\
+    forcing|force-writes|force-writing|save|saves|saved|saving|records|recorded|recording";
+const DECIDES: &str = "decide|decides|decided|deciding|decision";
+
+/// The forms of each verb, the template of the words after it, and the object that they imply.
+const VERBS: &[(&str, &str, Verb, &str)] = &[
+    (VOTES, "", Verb::Sends, "vote"),
+    (VOTES, "to? yes|commit", Verb::Sends, "yes"),
+    (VOTES, "to? no|abort", Verb::Sends, "no"),
+    (VOTES, "read|read-only", Verb::Sends, "read"),
+    (SENDS, "out?", Verb::Sends, ""),
+    (SENDS, "out? *", Verb::Sends, ""),
+    ("acks|acked|acking|acknowledges|acknowledged|acknowledging", "", Verb::Sends, "ack"),
+    (RECEIVES, "", Verb::Receives, ""),
+    (RECEIVES, "*", Verb::Receives, ""),
+    (LOGS, "", Verb::Logs, ""),
+    (LOGS, "* to|in|on its|the? log|disk", Verb::Logs, ""),
+    (LOGS, "*", Verb::Logs, ""),
+    ("prepares|prepared|preparing", "", Verb::Logs, "prepare"),
+    ("pre-commits|precommits|pre-committed|pre-committing", "", Verb::Logs, "pre-commit"),
+    ("accepts|accepted|accepting", "", Verb::Logs, "accepted"),
+    (DECIDES, "", Verb::Decides, ""),
+    (DECIDES, "to|on? *", Verb::Decides, ""),
+    ("makes|made|making|reaches|reached|reaching", "a|the|its decision", Verb::Decides, ""),
+    ("commits|committed|committing", "", Verb::Decides, "commit"),
+    ("aborts|aborted|aborting", "", Verb::Decides, "abort"),
+    ("time|times|timed|timing", "out", Verb::TimesOut, ""),
+    ("crash|crashes|crashed|crashing", "", Verb::Crashes, ""),
+    ("restart|restarts|restarted|restarting|recovers|recovered|recovering", "", Verb::Restarts, ""),
+    ("begins|began|beginning|starts|started|starting", "its? local? work", Verb::BeginsWork, ""),
+    ("finishes|finished|finishing", "its? local? work", Verb::EndsWork, ""),
+];
+
+/// The words around a name that do not belong to it.
+const PADDING: &[&str] =
+    &["* log? message|messages|record|records|entry", "decision to *", "* decision|vote|votes"];
+
+/// The events that a description selects among those that match it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Quantity {
+    Unstated,
+    Nth(u16),
+    All,
+}
+
+/// A message, a record or a decision.
+#[derive(Clone, Debug)]
+pub(super) struct Object {
+    /// The words as they were typed, which may all be part of a name.
+    pub(super) text: String,
+    /// The text without its article, its number and nouns such as `message`. Empty matches any.
+    pub(super) name: String,
+    pub(super) quantity: Quantity,
+    pub(super) is_plural: bool,
+}
+
+/// The description of an event at one process.
+#[derive(Clone, Debug)]
+pub(super) struct Description {
+    pub(super) process: ProcessId,
+    /// The other processes at which the event must happen too.
+    pub(super) others: ProcessSet,
+    /// `None` if the predicate is not in [`VERBS`]. It may still describe a record of a saga.
+    pub(super) verb: Option<Verb>,
+    /// The words after the subject.
+    pub(super) predicate: String,
+    pub(super) object: Object,
+    /// The receivers or senders. Empty matches any.
+    pub(super) peers: ProcessSet,
+    /// Whether no other peer may come earlier.
+    pub(super) is_exclusive: bool,
+}
+
+/// Reads an event. Its subject is `it`, unless it names another.
+pub(super) fn read(
+    words: Words<'_>,
+    setup: &Setup,
+    it: Option<ProcessId>,
+) -> Result<Description, String> {
+    let subject = |words: Words<'_>| match (words, it) {
+        ([] | ["the"], Some(it)) => Ok(it),
+        ([], None) => Err("the event needs a subject, as in `after p1 votes`".into()),
+        _ => processes::one(words, setup, it.into_iter().collect()),
+    };
+
+    // The passive voice: `after all votes are received`.
+    if let [object @ .., auxiliary, participle] = words
+        && is_any(auxiliary, "is|are|was|were")
+        && let Some(process) = it
+        && let Some(found) = predicate(&[&[*participle], object].concat(), setup, process)
+    {
+        return Ok(found);
+    }
+
+    let mut problem = None;
+    for start in 0..words.len() {
+        let (mut who, rest) = words.split_at(start);
+        if let [before @ .., last] = who
+            && is_any(last, "has|have|had|having|is|can|lazily")
+        {
+            who = before;
+        }
+        let Some(found) = predicate(rest, setup, ProcessId(0)) else { continue };
+        let group = processes::read(who, setup, ProcessSet::EMPTY).unwrap_or_default();
+        match group.into_iter().next().map_or_else(|| subject(who), Ok) {
+            Ok(process) => {
+                let others = group.without(ProcessSet::one(process));
+                return Ok(Description { process, others, ..found });
+            }
+            Err(why) if who.len() <= 1 => problem = problem.or(Some(why)),
+            Err(_) => {}
+        }
+    }
+
+    let named = words.split_at_checked(1).and_then(|(who, rest)| Some((subject(who).ok()?, rest)));
+    match (problem, named.or_else(|| Some((it?, words)))) {
+        (None, Some((process, rest))) => Ok(description(process, None, rest, object(rest))),
+        (Some(why), _) => Err(why),
+        (None, None) => {
+            Err(format!("unknown event `{}`; write one such as `after p1 votes`", joined(words)))
+        }
+    }
+}
+
+fn description(
+    process: ProcessId,
+    verb: Option<Verb>,
+    words: Words<'_>,
+    object: Object,
+) -> Description {
+    let (predicate, peers) = (joined(words), ProcessSet::EMPTY);
+    Description {
+        process,
+        others: ProcessSet::EMPTY,
+        verb,
+        predicate,
+        object,
+        peers,
+        is_exclusive: false,
+    }
+}
+
+fn predicate(words: Words<'_>, setup: &Setup, process: ProcessId) -> Option<Description> {
+    let (first, rest) = words.split_first()?;
+    let mut rows = VERBS.iter().filter(|(forms, ..)| is_any(first, forms));
+    let (verb, implied, holes) = rows.find_map(|(_, template, verb, implied)| {
+        Some((*verb, *implied, capture(template, rest)?))
+    })?;
+    let Some(&rest) = holes.first() else {
+        let implied: &[&str] = if implied.is_empty() { &[] } else { &[implied] };
+        return Some(description(process, Some(verb), words, object(implied)));
+    };
+
+    let mut found = description(process, Some(verb), words, object(rest));
+    let preposition = match verb {
+        Verb::Sends => "to",
+        Verb::Receives => "from",
+        _ => return Some(found),
+    };
+    let is_only = |word: &&str| is_any(word, "only|just");
+    let plain: Vec<&str> = rest.iter().copied().filter(|it| !is_only(it)).collect();
+    let Some(at) = plain.iter().rposition(|word| is_any(word, preposition)) else {
+        return Some(found);
+    };
+
+    let (name, peers) = (&plain[..at], &plain[at + 1..]);
+    let quantity = if fits("everyone|everybody|all", peers) {
+        Some(Quantity::All)
+    } else if fits("a|an|some *", peers) || fits("some", peers) {
+        Some(Quantity::Nth(1))
+    } else if let Some(count) = peers.first().and_then(|word| cardinal(word)) {
+        Some(Quantity::Nth(count))
+    } else if fits("the? anyone|anybody|others|rest", peers) || fits("the? any|other *", peers) {
+        None
+    } else if let Ok(peers) = processes::read(peers, setup, ProcessSet::EMPTY) {
+        (found.peers, found.is_exclusive) = (peers, rest.iter().any(is_only));
+        None
+    } else {
+        return Some(found);
+    };
+    found.object = object(name);
+    found.object.quantity = quantity.unwrap_or(found.object.quantity);
+    Some(found)
+}
+
+/// Reads a noun phrase such as `its 2nd vote` or `all the ACK messages`.
+pub(super) fn object(words: Words<'_>) -> Object {
+    let (mut rest, mut quantity) = (trimmed(words), Quantity::Unstated);
+    while let [first, others @ ..] = rest {
+        if let Some(nth) = cardinal(first).or_else(|| read_ordinal(first).ok().filter(|it| *it > 0))
+        {
+            quantity = Quantity::Nth(nth);
+        } else if is_any(first, "all|every|both|last") {
+            quantity = Quantity::All;
+        } else if is_any(first, "any|some") || fits("a|an vote|ack", rest) {
+            quantity = Quantity::Nth(1);
+        } else if !is_any(first, "the|its|their|a|an|of|it|anything|only|just") {
+            break;
+        }
+        rest = others;
+    }
+
+    // `all three votes` is not the third of many.
+    if words.first().is_some_and(|first| is_any(first, "all")) {
+        quantity = Quantity::All;
+    }
+    let is_plural = rest.last().is_some_and(|last| last.ends_with('s'));
+    let is_any_name = fits("log? message|messages|record|records", rest);
+    let name = if is_any_name { String::new() } else { joined(stripped(PADDING, rest)) };
+    Object { text: joined(words), name, quantity, is_plural }
+}

@@ -1,0 +1,360 @@
+//! Reads a sentence as faults and their moments, without looking at a run.
+
+use alloc::{format, string::String, vec, vec::Vec};
+
+use super::{
+    event::{self, Description, Object, Quantity},
+    has_own_moment, processes,
+    template::{Words, capture, cardinal, fits, is_any, joined, spaced, stripped, trimmed},
+};
+use crate::{
+    protocol::{ProcessId, ProcessSet, Setup},
+    scenario::{
+        Fault, MessageRef, Trigger,
+        phrases::{self, Names},
+    },
+};
+
+/// The maximum number of words in a sentence. It bounds the ways to match a template.
+const MAX_WORDS: usize = 60;
+
+/// One fault of a sentence.
+#[derive(Clone, Debug)]
+pub(super) struct Request {
+    pub(super) fault: Fault<ProcessId, ProcessSet, Message>,
+    pub(super) when: When,
+    /// Whether the crash is caused by an error in the nearest forced write.
+    pub(super) is_disk_error: bool,
+}
+
+/// The message that a fault acts on.
+#[derive(Clone, Debug)]
+pub(super) enum Message {
+    Exact(MessageRef),
+    Described { object: Object, from: Option<ProcessId>, to: Option<ProcessId>, is_copy: bool },
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum When {
+    Unstated,
+    Trigger(Trigger),
+    /// This many ticks after the crash that a restart repairs.
+    TicksLater(u32),
+    /// A few timeouts after the crash that a restart repairs.
+    Later,
+    /// Just after the first event, which must precede the second.
+    After(Description, Option<Description>),
+    Before(Description),
+}
+
+#[derive(Clone, Copy)]
+enum Kind {
+    Crash,
+    Restart,
+    Drop,
+    Duplicate,
+    Delay,
+    Cut { both_ways: bool },
+    Heal,
+}
+
+const RESTARTS: &str = "restart|restarts|restarted|recover|recovers|recovered";
+
+/// The wordings of faults besides those of a scenario file.
+const FAULTS: &[(&str, Kind)] = &[
+    ("crash|kill|stop|fail *", Kind::Crash),
+    ("* crash|crashes|crashed|fail|fails|failed|die|dies|died again?", Kind::Crash),
+    ("* goes|go|went down", Kind::Crash),
+    ("restart|restarts|restarted|recover|recovers|recovered", Kind::Restart),
+    ("restart|recover *", Kind::Restart),
+    ("* is? restart|restarts|restarted|recover|recovers|recovered", Kind::Restart),
+    ("* restarts|restarted from its log", Kind::Restart),
+    ("* comes|came back up?", Kind::Restart),
+    ("the? network? drop|drops|dropped|lose|loses|lost *", Kind::Drop),
+    ("* is|was|gets? lost|dropped", Kind::Drop),
+    ("the? network? duplicate|duplicates|duplicated *", Kind::Duplicate),
+    ("* is|was|gets? duplicated", Kind::Duplicate),
+    ("the? network? delay|delays|delayed * by * ticks", Kind::Delay),
+    ("* is|was|gets? delayed by * ticks", Kind::Delay),
+    ("the? network? delay|delays|delayed *", Kind::Delay),
+    ("* is|was|gets? delayed", Kind::Delay),
+    ("* is|are? cut off from *", Kind::Cut { both_ways: true }),
+    ("* is|are? cut off", Kind::Cut { both_ways: true }),
+    ("a partition separates|separated * from *", Kind::Cut { both_ways: true }),
+    ("isolate|partition * from *", Kind::Cut { both_ways: true }),
+    ("isolate|partition *", Kind::Cut { both_ways: true }),
+    ("a partition blocks|blocked messages from * to *", Kind::Cut { both_ways: false }),
+    ("the? link from * to * is? cut", Kind::Cut { both_ways: false }),
+    ("the? network|partition heals|healed", Kind::Heal),
+];
+
+/// The consequences that an explanation adds to a fault.
+const ASIDES: &[&str] = &[
+    "* , and lost the unforced record *",
+    "* , and lost * unforced records",
+    "* , and lost the records that *",
+    "* , taking * down with it",
+    "* , which missed *",
+    "* , so * missed *",
+    "* and never recovers|restarts",
+    "* and stays down",
+];
+
+const MOMENT_WORDS: &str =
+    "after|before|once|when|while|during|until|at|just|right|immediately|later";
+
+/// Returns a sentence with examples that use the processes of a run.
+pub(super) fn examples(setup: &Setup) -> String {
+    let name = |set: ProcessSet| setup.name(set.into_iter().next().unwrap_or(ProcessId(0)));
+    let (leader, worker) = (name(setup.leaders()), name(setup.workers()));
+    format!(
+        "These phrases work: `crash {worker} after it votes`, `crash {leader} before it logs RECORD`, \
+        `crash {leader} after it sends MESSAGE to {worker}`, `crash {worker} after step 5`, \
+        `restart {worker}` and `drop MESSAGE to {worker}`"
+    )
+}
+
+/// Reads a sentence. The error is `None` if it does not look like one.
+pub(super) fn read(line: &str, names: Names<'_>) -> Result<Vec<Request>, Option<String>> {
+    let text = spaced(line);
+    let words: Vec<&str> = text.split_whitespace().collect();
+    if words.len() > MAX_WORDS {
+        return Err(None);
+    }
+
+    let mut rest = stripped(ASIDES, stripped(&["what happens? if *"], &words));
+    let (mut requests, mut it) = (Vec::new(), ProcessSet::EMPTY);
+    while !rest.is_empty() {
+        let (first, others) = split_clause(rest);
+        let more = clause(first, names, it)?;
+        let lacks_moment =
+            |it: &Request| matches!(it.when, When::Unstated) && !has_own_moment(&it.fault);
+        if !requests.is_empty() && more.iter().any(lacks_moment) {
+            return Err(Some(format!(
+                "`{}` needs a moment. {}",
+                joined(first),
+                examples(names.setup)
+            )));
+        }
+
+        it = more.iter().filter_map(|request| request.fault.process().copied()).collect();
+        requests.extend(more);
+        rest = others;
+    }
+    if requests.is_empty() { Err(None) } else { Ok(requests) }
+}
+
+/// Splits a sentence at `then`, or before its next crash or restart.
+fn split_clause(words: Words<'_>) -> (Words<'_>, Words<'_>) {
+    for at in 1..words.len() {
+        let (first, rest) = words.split_at(at);
+        let next = stripped(&[",? and? then? *"], rest);
+        let starts_with = |verbs| next.iter().take(2).any(|word| is_any(word, verbs));
+
+        // Before a fault has its moment, `and` and commas join the processes of a group.
+        let is_timed =
+            first.iter().position(|word| is_any(word, MOMENT_WORDS)).is_some_and(|at| at > 0);
+        let is_next = fits(",? and? then *", rest)
+            || is_timed
+                && next.len() < rest.len()
+                && (starts_with(RESTARTS) || starts_with("crash|crashes"))
+            || is_any(rest[0], "and")
+                && stripped(&["it *"], next).first().is_some_and(|verb| is_any(verb, RESTARTS));
+        if is_next {
+            return (trimmed(first), next);
+        }
+    }
+    (words, &[])
+}
+
+/// Reads a fault and its moment, in either order.
+fn clause(
+    words: Words<'_>,
+    names: Names<'_>,
+    it: ProcessSet,
+) -> Result<Vec<Request>, Option<String>> {
+    let cause = capture("* , because its disk reported an error", words);
+    let (words, is_disk_error) = cause.map_or((words, false), |holes| (holes[0], true));
+
+    let begins_moment = |at: &usize| {
+        is_any(words[*at], MOMENT_WORDS)
+            || fits("* ticks later", &words[*at..]) && words.len() - at == 3
+    };
+    let (faults, moment) = match (0..words.len()).find(begins_moment) {
+        Some(0) => {
+            // Punctuation is the best sign of where the moment ends.
+            let marked = |mark| (1..words.len()).rev().filter(move |at| words[*at] == mark);
+            let mut ends = marked(":").chain(marked(",")).chain((1..words.len()).rev());
+            let split = |at| Some((faults(trimmed(&words[at..]), names, it).ok()?, &words[..at]));
+            ends.find_map(split).ok_or(None)?
+        }
+        start => {
+            let (fault, moment) = words.split_at(start.unwrap_or(words.len()));
+            (faults(trimmed(fault), names, it)?, moment)
+        }
+    };
+
+    let request = |fault: Fault<ProcessId, ProcessSet, Message>| {
+        let when = when(trimmed(moment), names, fault.process().copied())?;
+        Ok(Request { fault, when, is_disk_error })
+    };
+    faults.into_iter().map(request).collect()
+}
+
+type Faults = Vec<Fault<ProcessId, ProcessSet, Message>>;
+
+fn faults(words: Words<'_>, names: Names<'_>, it: ProcessSet) -> Result<Faults, Option<String>> {
+    let exact = phrases::read_fault(&joined(words), names);
+    if let Ok(fault) = exact {
+        return Ok(vec![fault.try_map_message(|it| Ok::<_, Option<String>>(Message::Exact(*it)))?]);
+    }
+
+    let mut problem = None;
+    for (template, kind) in FAULTS {
+        let Some(holes) = capture(template, words) else { continue };
+        match of_kind(*kind, &holes, names.setup, it) {
+            Ok(faults) => return Ok(faults),
+            Err(why) => problem = problem.or(Some(why)),
+        }
+    }
+    Err(problem.map(|why| format!("{why}. {}", examples(names.setup))))
+}
+
+fn of_kind(
+    kind: Kind,
+    holes: &[Words<'_>],
+    setup: &Setup,
+    it: ProcessSet,
+) -> Result<Faults, String> {
+    let first = holes.first().copied().unwrap_or(&["it"]);
+    let machines = || {
+        let all = processes::read(first, setup, it)?;
+        let is_first = move |id: &ProcessId| {
+            setup.on_host_of(*id).intersection(all).into_iter().next() == Some(*id)
+        };
+        Ok::<_, String>(all.into_iter().filter(is_first))
+    };
+
+    Ok(match kind {
+        Kind::Crash => machines()?.map(Fault::Crash).collect(),
+        Kind::Restart => machines()?.map(Fault::Recover).collect(),
+        Kind::Drop => messages(first, setup)?.into_iter().map(Fault::Drop).collect(),
+        Kind::Duplicate => messages(first, setup)?.into_iter().map(Fault::Duplicate).collect(),
+        Kind::Delay => {
+            let ticks = holes.get(1).and_then(|it| joined(it).parse().ok());
+            let ticks = ticks.ok_or("a delay needs a length, such as `by 100 ticks`")?;
+            let delay = |message| Fault::Delay { message, ticks };
+            messages(first, setup)?.into_iter().map(delay).collect()
+        }
+        Kind::Cut { both_ways } => {
+            let named = processes::read(first, setup, it)?;
+            let (from, to) = if let Some(others) = holes.get(1) {
+                (named, processes::read(others, setup, it)?)
+            } else {
+                let from: ProcessSet =
+                    named.into_iter().flat_map(|id| setup.on_host_of(id)).collect();
+                (from, setup.ids().collect::<ProcessSet>().without(from))
+            };
+            vec![Fault::Cut { from, to, both_ways }]
+        }
+        Kind::Heal => vec![Fault::Heal],
+    })
+}
+
+/// Reads `[copy of] NAME [no. N] [from P] [to GROUP]` or `P's NAME`, as one message per receiver.
+fn messages(words: Words<'_>, setup: &Setup) -> Result<Vec<Message>, String> {
+    let mut name = stripped(&["the|a? copy of *"], words);
+    let is_copy = name.len() < words.len();
+
+    let (mut from, mut receivers) = (None, vec![None]);
+    if let Some(at) = name.iter().rposition(|word| is_any(word, "to")) {
+        let group = processes::read(&name[at + 1..], setup, ProcessSet::EMPTY)?;
+        (name, receivers) = (&name[..at], group.into_iter().map(Some).collect());
+    }
+    if let Some(at) = name.iter().rposition(|word| is_any(word, "from|of"))
+        && let Ok(sender) = processes::one(&name[at + 1..], setup, ProcessSet::EMPTY)
+    {
+        (name, from) = (&name[..at], Some(sender));
+    } else if let Some(at) = name.iter().position(|word| word.ends_with("'s")) {
+        from = Some(processes::one(&name[..=at], setup, ProcessSet::EMPTY)?);
+        name = &name[at + 1..];
+    }
+
+    let object = if let [name @ .., "no.", number] = name
+        && let Some(nth) = cardinal(number)
+    {
+        Object { quantity: Quantity::Nth(nth), ..event::object(name) }
+    } else {
+        event::object(name)
+    };
+    let message = |to| Message::Described { object: object.clone(), from, to, is_copy };
+    Ok(receivers.into_iter().map(message).collect())
+}
+
+/// Reads a moment. `it` is the process that the fault acts on.
+fn when(words: Words<'_>, names: Names<'_>, it: Option<ProcessId>) -> Result<When, Option<String>> {
+    if words.is_empty() || fits("immediately", words) || fits("at|right once|away", words) {
+        return Ok(When::Unstated);
+    }
+    if fits("later", words) {
+        return Ok(When::Later);
+    }
+    if let Ok(ticks) = joined(stripped(&["after * ticks", "* ticks later"], words)).parse() {
+        return Ok(When::TicksLater(ticks));
+    }
+
+    let words = stripped(&["just|right|immediately *"], words);
+    let mismatch = match trigger(words, names, it) {
+        Ok(trigger) => return Ok(When::Trigger(trigger)),
+        Err(why) => why,
+    };
+
+    let event = |words| event::read(words, names.setup, it);
+    let holes = |template| capture(template, words);
+    let when = if let Some(holes) = holes("after|once|when * but|and? before *") {
+        let first = event(holes[0])?;
+        let second = event::read(holes[1], names.setup, Some(first.process))?;
+        When::After(first, Some(second))
+    } else if let Some(holes) = holes("after|once|when * but not to? *")
+        && !fits("all *", holes[1])
+    {
+        let first = event(holes[0])?;
+        let peers = processes::read(holes[1], names.setup, ProcessSet::EMPTY)?;
+        let predicate = format!("the message to {}", joined(holes[1]));
+        When::After(
+            first.clone(),
+            Some(Description { peers, predicate, is_exclusive: false, ..first }),
+        )
+    } else if let Some(holes) = holes("after|once|when *") {
+        When::After(event(holes[0])?, None)
+    } else if let Some(holes) = holes("before *") {
+        When::Before(event(holes[0])?)
+    } else if fits("at *", words) {
+        // The reader of scenario files suggests a spelling.
+        return Err(None);
+    } else {
+        return Err(Some(format!("unknown moment `{}`. {}", joined(words), examples(names.setup))));
+    };
+
+    match (&when, mismatch) {
+        (When::After(it, _) | When::Before(it), Some(why)) if it.verb.is_none() => Err(Some(why)),
+        _ => Ok(when),
+    }
+}
+
+/// Reads a trigger of a scenario file, in which `its` may stand for a process.
+fn trigger(
+    words: Words<'_>,
+    names: Names<'_>,
+    it: Option<ProcessId>,
+) -> Result<Trigger, Option<String>> {
+    let text = match (words, it) {
+        ([first, pronoun, rest @ ..], Some(it)) if is_any(pronoun, "its") => {
+            format!("{first} {}'s {}", names.setup.name(it), joined(rest))
+        }
+        _ => joined(words),
+    };
+    phrases::read_trigger(&text, names).or_else(|why| {
+        phrases::read_trigger(&format!("just {text}"), names).map_err(|other| why.or(other))
+    })
+}

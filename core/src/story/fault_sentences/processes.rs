@@ -1,0 +1,100 @@
+//! Reads the name of a process or a group, such as `the coordinator` or `all three participants`.
+
+use alloc::string::String;
+
+use super::template::{Words, capture, cardinal, fits, is_any, joined, stripped};
+use crate::{
+    protocol::{ProcessId, ProcessSet, Setup},
+    scenario::phrases,
+};
+
+/// Reads a list of processes and groups. A pronoun stands for `it`.
+pub(super) fn read(words: Words<'_>, setup: &Setup, it: ProcessSet) -> Result<ProcessSet, String> {
+    if fits("it|its|they|their|them", words) && !it.is_empty() {
+        return Ok(it);
+    }
+
+    let mut all = ProcessSet::EMPTY;
+    for item in words.split(|word| is_any(word, ",|and")).filter(|item| !item.is_empty()) {
+        // The second number of `Acceptors 2 and 3` has the role of the first.
+        let continued = || match (item, all.into_iter().next()) {
+            ([number], Some(first)) => {
+                nth(setup.with_role(setup.processes[first.index()].role), number)
+            }
+            _ => None,
+        };
+        let named = match group(item, setup).or_else(continued) {
+            Some(named) => named,
+            None => ProcessSet::one(phrases::process(&joined(item), setup)?),
+        };
+        all = all.union(named);
+    }
+
+    if all.is_empty() {
+        phrases::process(&joined(words), setup).map(ProcessSet::one)
+    } else {
+        Ok(all)
+    }
+}
+
+/// Reads the name of exactly one process.
+pub(super) fn one(words: Words<'_>, setup: &Setup, it: ProcessSet) -> Result<ProcessId, String> {
+    let set = read(words, setup, it)?;
+    let only = set.into_iter().next().filter(|_| set.len() == 1);
+    only.map_or_else(|| phrases::process(&joined(words), setup), Ok)
+}
+
+fn group(words: Words<'_>, setup: &Setup) -> Option<ProcessSet> {
+    let words = stripped(&["* machine"], words);
+    let name = joined(words);
+    if let Some(id) = setup.meant_by(name.strip_suffix("'s").unwrap_or(&name)) {
+        return Some(ProcessSet::one(id));
+    }
+
+    // The other leaders of Paxos Commit are standbys.
+    let has_chief = setup.leaders().len() == 1 || !setup.acceptors().is_empty();
+    if has_chief && fits("the? coordinator|leader", words) {
+        return nth(setup.leaders(), "1");
+    }
+
+    if fits("everyone|everybody", words) {
+        return Some(setup.workers());
+    }
+
+    let (noun, before) = words.split_last()?;
+    if let Some(members) = role(noun, setup) {
+        let is_plural = noun.ends_with(['s', 'S']);
+        let is_counted = |holes: &[Words<'_>]| matches!(holes, [[count]] if cardinal(count).map(u32::from) == Some(members.len()));
+        let is_whole = fits("every|each", before)
+            || is_plural && fits("all? of? the?", before)
+            || members.len() == 2 && fits("both", before)
+            || capture("all *", before).is_some_and(|holes| is_counted(&holes));
+        if is_whole {
+            return Some(members);
+        }
+
+        // Members of a role are alike, so `two acceptors` are the first two.
+        let [count] = before else { return None };
+        let count = if is_any(count, "a|an") { 1 } else { cardinal(count)? };
+        return (u32::from(count) <= members.len())
+            .then(|| members.into_iter().take(count.into()).collect());
+    }
+
+    let [noun_of_number] = stripped(&["the *"], before) else { return None };
+    nth(role(noun_of_number, setup)?, noun)
+}
+
+/// Returns the processes of the role that a singular or plural noun names.
+fn role(noun: &str, setup: &Setup) -> Option<ProcessSet> {
+    let noun = noun.trim_end_matches(['s', 'S']);
+    let members: ProcessSet = if is_any(noun, "participant|database|cohort") {
+        setup.workers()
+    } else {
+        setup.ids().filter(|id| setup.role_name(*id).eq_ignore_ascii_case(noun)).collect()
+    };
+    (!members.is_empty()).then_some(members)
+}
+
+fn nth(members: ProcessSet, number: &str) -> Option<ProcessSet> {
+    members.into_iter().nth(usize::from(cardinal(number)?) - 1).map(ProcessSet::one)
+}
