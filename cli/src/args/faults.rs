@@ -7,9 +7,7 @@ use super::heading;
 /// The faults to add to a run.
 #[derive(Debug, Arguments)]
 pub(crate) struct Faults {
-    /// Injects a fault, such as "crash p1 after it votes".
-    ///
-    /// Can be repeated.
+    /// Adds a fault, such as "crash p1 after it votes". Can be repeated.
     #[arg(long, value_name = "EVENT", help_heading = heading::FAULTS)]
     pub(crate) with: Vec<String>,
 }

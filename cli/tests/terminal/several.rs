@@ -16,17 +16,17 @@ struct Project(TempDir);
 
 impl Project {
     fn new(files: &[(&str, &str)]) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = tempfile::tempdir().expect("the folder is created");
         for (name, text) in files {
             let path = folder.path().join(name);
-            fs::create_dir_all(path.parent().unwrap()).unwrap();
-            fs::write(path, text).unwrap();
+            fs::create_dir_all(path.parent().expect("it is in the folder")).expect(name);
+            fs::write(path, text).expect(name);
         }
         Self(folder)
     }
 
     fn run(&self, line: &str) -> Heard {
-        program().current_dir(&self.0).args(line.split(' ')).output().unwrap().into()
+        program().current_dir(&self.0).args(line.split(' ')).output().expect(line).into()
     }
 }
 
