@@ -12,6 +12,7 @@ mod numbers;
 mod options;
 mod participants;
 pub(crate) mod program;
+pub(crate) mod released;
 pub(crate) mod saga;
 mod script;
 pub(crate) mod search;

@@ -178,8 +178,12 @@ pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
 
 /// Reads the script of a store from a file.
 pub(crate) fn script(path: &str) -> Result<String, Problem> {
-    // No script is valid with a fence or an invisible character.
     let text = file::keep(path).and_then(|_| file::text(path))?;
+    if let Some(error) = FenceError::of(&text) {
+        return Err(Problem::new(format_args!("{}: {error}", file::name(path))));
+    }
+
+    // No script is valid with a fence or an invisible character.
     Ok(clean(&text, Kind::Script, |_| false).into())
 }
 
@@ -231,6 +235,11 @@ pub(crate) fn is_meant_as_scenario(path: &str) -> bool {
     let is_other_json =
         |text: String| text.trim_start().starts_with('{') && !text.contains("\"coordinator\"");
     !file::text(path).is_ok_and(is_other_json)
+}
+
+/// Returns whether a file has a Markdown fence, but too much else for its input to be clear.
+pub(crate) fn has_unclear_fence(path: &str) -> bool {
+    file::text(path).is_ok_and(|text| FenceError::of(&text).is_some())
 }
 
 /// Parses a scenario file, and also returns the settings that it gives twice.

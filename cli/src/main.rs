@@ -71,7 +71,7 @@ fn main() -> ExitCode {
 
 fn parse() -> Result<(Args, Given), clap::Error> {
     let mut root = Args::command();
-    let matches = root.try_get_matches_from_mut(presentation::join_links(env::args_os()))?;
+    let matches = root.try_get_matches_from_mut(args::released::normalised(env::args_os()))?;
     Ok((Args::from_arg_matches(&matches)?, Given::new(&root, &matches)))
 }
 

@@ -2,12 +2,10 @@
 
 use std::{
     env,
-    ffi::OsString,
     io::{self, IsTerminal},
     process::ExitCode,
 };
 
-use clap::ValueEnum;
 use serde_json::json;
 
 use crate::{
@@ -121,24 +119,4 @@ const fn is_check(command: &Command) -> bool {
             | Command::Saga(Saga::Check(_))
             | Command::Design(Design::Check(_))
     )
-}
-
-/// Returns a command line with `--links WHEN` as one word. Both `--links never` and `--links FILE` are released, and
-/// clap cannot tell an optional value from the next argument.
-pub(crate) fn join_links(given: impl IntoIterator<Item = OsString>) -> Vec<OsString> {
-    let is_value =
-        |word: &OsString| word.to_str().is_some_and(|word| Links::from_str(word, false).is_ok());
-    let mut given = given.into_iter().peekable();
-    let mut words = Vec::new();
-    while let Some(mut word) = given.next_if(|word| word != "--") {
-        if word == "--links"
-            && let Some(value) = given.next_if(is_value)
-        {
-            word.push("=");
-            word.push(value);
-        }
-        words.push(word);
-    }
-    words.extend(given);
-    words
 }

@@ -20,7 +20,7 @@ pub struct FenceError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Obstacle {
     SecondBlock(Block),
-    /// The index of a line after the block that may be part of the input.
+    /// The index of a line outside the block that may be part of the input.
     NotProse(usize),
 }
 
@@ -32,13 +32,18 @@ struct Block {
 }
 
 impl FenceError {
-    /// Returns the error for a text whose first fenced block is followed by more than prose.
+    /// Returns the error for a text that has more than prose around its first fenced block.
     ///
     /// Call it only after a reader has rejected the [cleaned](crate::clean()) text.
     pub fn of(text: &str) -> Option<Self> {
         let lines = lines(text);
-        let block = first_block(&lines)?;
-        Some(Self { block, obstacle: obstacle(&lines, block)? })
+        let block = next_block(&lines, 0)?;
+        let obstacle = match first_other_line(&lines[..block.opening]) {
+            Some(_) if may_be_in_string(&lines, block) => return None,
+            Some(index) => Obstacle::NotProse(index),
+            None => obstacle(&lines, block)?,
+        };
+        Some(Self { block, obstacle })
     }
 }
 
@@ -117,6 +122,12 @@ fn first_block(lines: &[&str]) -> Option<Block> {
     next_block(lines, 0).filter(|block| first_other_line(&lines[..block.opening]).is_none())
 }
 
+/// Returns whether a fence may be inside a block scalar, a docstring or a comment.
+fn may_be_in_string(lines: &[&str], block: Block) -> bool {
+    let opens_string = |line: &&str| ["\"\"\"", "'''", "/*"].iter().any(|mark| line.contains(mark));
+    lines[block.opening].starts_with([' ', '\t']) || lines[..block.opening].iter().any(opens_string)
+}
+
 fn next_block(lines: &[&str], start: usize) -> Option<Block> {
     let (opening, marks) =
         (start..lines.len()).find_map(|index| Some((index, opening_marks(lines[index])?)))?;
@@ -156,6 +167,7 @@ mod tests {
                 "fence on lines 2 to 4, and another on lines 6 to 8",
             ),
             ("```\na: 1\n```\nAlso:\nb: 2", "line 5 may be part of the input"),
+            ("Here it is (v=2):\n```\na: 1\n```", "line 1 may be part of the input"),
             ("```\na: 1\n```\n~~~\nB\n", "line 4 may be part of the input"),
         ] {
             for ending in ["\n", "\r\n", "\r"] {

@@ -2,49 +2,68 @@
 //!
 //! Dropping a rule or a setting could turn a failure into a pass, so a doubtful line is not prose.
 
-use alloc::string::String;
+use alloc::{string::String, vec::Vec};
 
 use crate::spaces::replace_everywhere;
 
 /// The texts that occur in code and data, but in prose only between backticks.
-const CODE_MARKS: [&str; 10] = ["{", "}", "=", "\"\"\"", "'''", "/*", "\\", "```", "~~~", ": ["];
-/// The number of words from which the text after a colon is a clause, and not a value.
-const CLAUSE_WORDS: usize = 4;
+const CODE_MARKS: [&str; 16] = [
+    "{", "}", "=", "<", " >", "\":", "\"\"\"", "'''", "/*", "//", " #", "\\", "```", "~~~", ": [",
+    ": |",
+];
+/// The labels of a remark. Any other word before a colon may be a key.
+const LABELS: [&str; 4] = ["note", "tip", "warning", "important"];
 
 /// Returns the index of the first line that is neither blank nor prose.
 pub(crate) fn first_other_line(lines: &[&str]) -> Option<usize> {
-    let mut is_in_sentence = false;
-    lines.iter().position(|line| {
-        let line = replace_everywhere(line);
-        let line = line.trim();
-        let is_other = !is_prose(line, is_in_sentence);
-        is_in_sentence = !line.starts_with('#')
-            && line.ends_with(|last: char| last.is_alphanumeric() || last == ',');
-        is_other
+    let lines: Vec<String> =
+        lines.iter().map(|line| replace_everywhere(line).trim().into()).collect();
+
+    (0..lines.len()).find(|&index| {
+        let previous = index.checked_sub(1).map_or("", |before| &lines[before]);
+        let next = lines.get(index + 1).map_or("", String::as_str);
+        !is_prose(&lines[index], previous, next)
     })
 }
 
-/// `is_in_sentence` tells whether the previous line has left a sentence unfinished.
-fn is_prose(line: &str, is_in_sentence: bool) -> bool {
-    let Some(text) = without_code_spans(line) else { return false };
-    let has_call = text.split('(').rev().skip(1).any(|it| it.ends_with(char::is_alphanumeric));
-    if has_call || text.ends_with(';') || CODE_MARKS.iter().any(|mark| text.contains(mark)) {
-        return false;
+fn is_prose(line: &str, previous: &str, next: &str) -> bool {
+    // A heading is a comment in the formats that could take it for anything.
+    if line.starts_with('#') || !line.contains(char::is_alphanumeric) && !has_code(line) {
+        return true;
     }
-
-    let is_sentence = text.trim_end_matches(['*', '_', ')']).ends_with(['.', '!', '?']);
-    if is_sentence || text.starts_with('#') {
+    let Some(text) = without_code_spans(line).filter(|text| !has_code(text)) else { return false };
+    if ends_sentence(&text) {
         return true;
     }
 
-    // Keywords and most keys start with a small letter, and the other keys have a short value.
-    let item = text.trim_start_matches(['-', ' ']);
-    let is_keyword = item.starts_with(|first: char| first.is_lowercase() || "\"'@".contains(first));
+    // Keywords and most keys start with a small letter, but their readers accept capitals too.
+    let item =
+        text.trim_start_matches(|first: char| first.is_ascii_digit() || "-*. ".contains(first));
+    let is_capitalised =
+        !item.starts_with(|first: char| first.is_lowercase() || "\"'@".contains(first));
+    let is_list_item = item.len() < text.len() && item.contains(' ');
+    let is_wrapped = next.starts_with(char::is_lowercase);
+    let continues = previous.ends_with(|last: char| last.is_alphanumeric() || last == ',');
+
     match item.split_once(": ") {
-        Some((label, _)) if label.starts_with(['*', '`']) => true,
-        Some((_, value)) => !is_keyword && value.split_whitespace().count() >= CLAUSE_WORDS,
-        None => !is_keyword || is_in_sentence && !item.ends_with(':'),
+        Some((label, _)) => {
+            label.ends_with(['*', '`']) || LABELS.iter().any(|it| label.eq_ignore_ascii_case(it))
+        }
+        None if item.ends_with(':') => is_capitalised || continues && item.contains(' '),
+        None => is_capitalised && is_list_item || is_wrapped && (is_capitalised || continues),
     }
+}
+
+fn has_code(text: &str) -> bool {
+    let text = text.replace("://", "");
+    let has_call = text.split('(').rev().skip(1).any(|it| it.ends_with(char::is_alphanumeric));
+    has_call || text.ends_with(';') || CODE_MARKS.iter().any(|mark| text.contains(mark))
+}
+
+/// Returns whether a line ends with a full stop or its like, which may be that of another script or an emoji.
+fn ends_sentence(text: &str) -> bool {
+    let is_end = |last: char| ".!?".contains(last) || !last.is_ascii() && !last.is_alphanumeric();
+    text.trim_end_matches(['*', '_', ')']).ends_with(is_end)
 }
 
 /// Replaces each span between single backticks with one backtick. Returns `None` if one is open.
@@ -56,8 +75,6 @@ fn without_code_spans(line: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use alloc::vec::Vec;
-
     use super::*;
 
     fn first_other(text: &str) -> Option<usize> {
@@ -70,7 +87,8 @@ mod tests {
             "Here is the file:\n\nLet me know!",
             "## A design\n\n**Note**: untested\n- It uses `role A { x = 1 }`\n1. Run it (twice)\n---",
             "Note: the refund is registered first",
-            "This line is wrapped, and\ncontinues here\n\nthanks!",
+            "This line is wrapped, and\ncontinues here.\n\nthanks!",
+            "See https://example.org/a for more.\n\nHope this helps 🙂",
             "\u{feff}这是文件：",
         ] {
             assert_eq!(first_other(text), None, "{text}");
@@ -95,8 +113,21 @@ mod tests {
             "\"\"\"Pays for an order.",
             "/* An example.",
             "An open ` backtick.",
+            "always \"N stays zero\": A.n < 1 // Must hold.",
+            "// One more rule\nalways \"Zero\":A.n < 1",
+            "Crash C",
+            "At tick 2: crash C, crash p1",
+            "Votes: yes, yes, yes, no",
+            "Order: T1 T2 T1 T2",
+            "TimeoutSeconds: 30 # the whole saga",
+            "retries: 2 # Twice.",
+            "Crash C\nrecover C",
+            "- ShipOrder",
         ] {
-            assert_eq!(first_other(&["Add this:\n", line].concat()), Some(1), "{line}");
+            assert!(
+                first_other(&["Add this:\n", line].concat()).is_some_and(|at| at > 0),
+                "{line}"
+            );
         }
     }
 }

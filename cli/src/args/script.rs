@@ -21,8 +21,11 @@ impl StoreScript {
     pub(crate) fn apply(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
         let Some(argument) = &self.script else { return Ok(scenario.clone()) };
 
+        // A script has a bracket, so one word without any can only be the name of a file.
+        let is_file =
+            || input::is_path(argument) || !argument.contains(['(', ' ']) && argument.contains('.');
         match with_script(scenario, argument) {
-            Err(_) if input::is_path(argument) => with_script(scenario, &input::script(argument)?),
+            Err(_) if is_file() => with_script(scenario, &input::script(argument)?),
             result => result,
         }
     }

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, path::Path};
 use coordinator_input::Kind;
 
 use crate::{
-    answer::Problem,
+    answer::{Problem, warn},
     args::{Given, check::Checker},
     input::{self, folder},
     saga::files::{self, Found},
@@ -51,23 +51,27 @@ impl Inputs {
         let mut saga_paths = Vec::new();
         let mut folders_with_others = Vec::new();
         for argument in arguments {
+            let found;
             if is_folder(argument) {
-                let found = in_folder(Path::new(argument), given)?;
+                found = in_folder(Path::new(argument))?;
                 if !found.is_empty() {
                     folders_with_others.push(Path::new(argument));
                 }
-                others.extend(found);
                 saga_paths.push(argument.clone());
-                continue;
+            } else {
+                found = vec![(argument.clone(), input::identify(argument))];
             }
 
-            match input::identify(argument) {
-                // A pattern such as `*.yaml` lists a saga's assumptions beside it.
-                _ if files::is_assumptions_of(arguments, argument) => {}
-                Kind::SagaDefinition => saga_paths.push(argument.clone()),
-                kind => others.push(Input::of_kind(argument, kind, given)),
+            for (name, kind) in found {
+                match kind {
+                    Kind::SagaDefinition => saga_paths.push(name),
+                    kind => others.push(Input::of_kind(&name, kind, given)),
+                }
             }
         }
+
+        // A pattern such as `*.yaml` lists a saga's assumptions beside it.
+        others.retain(|input| !files::is_assumptions_of(&saga_paths, &input.argument));
 
         let mut seen = BTreeSet::new();
         others.retain(|input| seen.insert(folder::identity(Path::new(&input.argument))));
@@ -93,9 +97,9 @@ pub(super) fn is_folder(argument: &str) -> bool {
     argument != "-" && input::is_path(argument) && Path::new(argument).is_dir()
 }
 
-/// Returns the designs, Lab programs and scenario files in a folder. The search for sagas reports the paths that
-/// cannot be read.
-fn in_folder(folder: &Path, given: &Given) -> Result<Vec<Input>, Problem> {
+/// Returns the inputs in a folder that the search for sagas does not find, each with its kind. That search also reports
+/// the paths that cannot be read.
+fn in_folder(folder: &Path) -> Result<Vec<(String, Kind)>, Problem> {
     let mut found = Vec::new();
     for path in folder::files(folder)?.into_iter().flatten() {
         if !folder::has_extension(&path, &["design", "lab", "txt", "json"]) {
@@ -103,16 +107,20 @@ fn in_folder(folder: &Path, given: &Given) -> Result<Vec<Input>, Problem> {
         }
 
         let name = path.display().to_string();
-        let is_declared = folder::has_extension(&path, &["design", "lab"]);
         let kind = input::identify(&name);
         let is_checked = match kind {
+            _ if folder::has_extension(&path, &["design", "lab"]) => true,
             Kind::Design | Kind::Lab => true,
             Kind::Scenario => input::is_meant_as_scenario(&name),
-            _ => is_declared,
+            Kind::SagaDefinition => folder::has_extension(&path, &["txt"]),
+            _ => false,
         };
+
         if is_checked {
-            found.push(Input::of_kind(&name, kind, given));
+            found.push((name, kind));
             folder::require_few(found.len())?;
+        } else if matches!(kind, Kind::Scenario | Kind::Script) || input::has_unclear_fence(&name) {
+            warn(format_args!("skipped `{name}`, which may be an input: name it to find out"));
         }
     }
     Ok(found)

@@ -39,6 +39,7 @@ fn check_answers_as_the_checker_of_the_input() {
         for flags in ["", "--json --strict", "--memory=64 --base-url https://example.org/"] {
             let expected = piped(&format!("{group} check - {flags}"), text);
             assert_alike(&piped(&format!("check {flags} -"), text), &expected);
+            assert_alike(&piped(&format!("{flags} check -"), text), &expected);
         }
         let path = file(&format!("dispatch {group}"), text.as_bytes());
         assert_alike(&say(&["check", &path]), &say(&[group, "check", &path]));
@@ -138,6 +139,7 @@ fn a_script_gets_the_command_that_checks_it() {
         let checked = say(&words[1..].iter().map(String::as_str).collect::<Vec<_>>());
         assert!(checked.exits(0).out.contains("The given run has a lost update"));
     }
+    command("check kv --script missing.txt").is_refused_with(&["cannot find the file"]);
 }
 
 #[test]

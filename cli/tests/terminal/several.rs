@@ -116,6 +116,23 @@ fn an_invalid_input_fails_the_check_without_stopping_it() {
 }
 
 #[test]
+fn a_folder_hides_no_file_that_fails_when_it_is_named() {
+    let unclear = format!("For Order(s):\n```\n{}```\n", design());
+    let project = Project::new(&[
+        ("chat.txt", &unclear),
+        ("saga.txt", SAGA),
+        ("typo.json", "{ \"coordinatr\": 1, \"protocol\": \"2pc\" }"),
+    ]);
+
+    let heard = project.run("check .").exits(1);
+    assert!(heard.out.contains("saga.txt"), "{}", heard.out);
+    for skipped in ["skipped `chat.txt`", "skipped `typo.json`"] {
+        assert!(heard.err.contains(skipped), "{}", heard.err);
+    }
+    project.run("check chat.txt").is_refused_with(&["line 1 may be part of the input"]);
+}
+
+#[test]
 fn a_flag_must_apply_to_every_input() {
     let project = Project::new(&[("a.yaml", SAGA), ("b.design", &design())]);
 
