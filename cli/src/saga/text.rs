@@ -1,6 +1,7 @@
 //! The text format of `saga check`.
 
 mod accepted;
+mod brief;
 mod code;
 mod failures;
 pub(super) mod summary;
@@ -66,6 +67,7 @@ pub(super) struct Text<'a> {
     arguments: String,
     /// The text of the file, if the saga is written as code.
     code: Option<&'a str>,
+    is_verbose: bool,
 }
 
 impl<'a> Text<'a> {
@@ -83,7 +85,13 @@ impl<'a> Text<'a> {
             assumptions: source.saved_in.as_deref(),
             arguments: arguments.join(" "),
             code: None,
+            is_verbose: false,
         }
+    }
+
+    /// Sets whether every finding, diff, assumption and bound is printed in full.
+    pub(super) fn verbose(self, is_verbose: bool) -> Self {
+        Self { is_verbose, ..self }
     }
 
     /// Formats a review below its verdict.
@@ -109,7 +117,9 @@ impl<'a> Text<'a> {
     }
 
     fn machine(&self, review: &MachineReview) -> Vec<Paragraph> {
-        if self.code.is_some() {
+        if !self.is_verbose {
+            return self.brief(review);
+        } else if self.code.is_some() {
             return self.function(review);
         }
         let report = &review.report;
@@ -125,10 +135,7 @@ impl<'a> Text<'a> {
         }
         let (of_requirements, of_defects): (Vec<&Fix>, Vec<&Fix>) =
             review.fixes.iter().partition(|it| it.defects.is_empty());
-        let how_to_apply = || {
-            let command = format!("coordinator saga fix {} --write", self.arguments);
-            vec![format!("To apply the fixes: {command}")]
-        };
+        let how_to_apply = || vec![self.how_to_apply()];
         paragraphs.extend((!of_defects.is_empty()).then(how_to_apply));
         paragraphs.extend(self.questions(review));
         paragraphs.extend(self.accepted_and_warnings(review));
@@ -142,6 +149,10 @@ impl<'a> Text<'a> {
         paragraphs.push(bounds(report));
         paragraphs.push(links("Defect", (1..).zip(&report.defects)));
         paragraphs
+    }
+
+    fn how_to_apply(&self) -> String {
+        format!("To apply the fixes: coordinator saga fix {} --write", self.arguments)
     }
 
     /// Returns `file:line`, or only the file if the line is unknown.

@@ -2,6 +2,7 @@
 #![cfg(test)] // Lets Clippy accept `unwrap` in helpers.
 
 mod bad_input;
+mod brief;
 #[cfg(unix)]
 mod code;
 mod files;
@@ -151,7 +152,7 @@ fn a_template_does_not_overwrite_a_file() {
 
 #[test]
 fn a_defect_has_its_line_failures_fix_and_run() {
-    let heard = saga("check", "--base-url http://127.0.0.1:8080/", ORDER).exits(1);
+    let heard = saga("check", "--verbose --base-url http://127.0.0.1:8080/", ORDER).exits(1);
     let expected = [
         "-:10: defect 1: ChargeCard",
         "the timeout of ShipOrder is not caught.\n  When: ShipOrder times out",

@@ -1,23 +1,26 @@
 //! The parts of the text format that are particular to a saga that is written as code.
 
-use coordinator_saga::{FindingReport, MachineReview, workflow::FindingKind};
+use coordinator_saga::{Error, FindingReport, MachineReview, workflow::FindingKind};
 
 use super::{Paragraph, Text, bounds, conditions, failures, links, section, shortened};
 
 impl<'a> Text<'a> {
     /// Refers to a file of code. `source` is its text, or empty if it cannot be read.
     pub(in crate::saga) fn of_code(file: &'a str, source: &'a str) -> Self {
-        Self { file, assumptions: None, arguments: String::new(), code: Some(source) }
+        Self {
+            file,
+            assumptions: None,
+            arguments: String::new(),
+            code: Some(source),
+            is_verbose: false,
+        }
     }
 
     pub(super) fn function(&self, review: &MachineReview) -> Vec<Paragraph> {
         let report = &review.report;
         let mut paragraphs = vec![[self.answer(review), conditions(review)].concat()];
         paragraphs.extend((1..).zip(&report.defects).map(|(n, it)| self.defect(n, it, true)));
-        for gap in &review.gaps {
-            let first = format!("{}: not checked: {}.", self.place(gap.line), gap.message);
-            paragraphs.push([first].into_iter().chain(self.quotation(gap.line)).collect());
-        }
+        paragraphs.extend(self.gaps(review));
         paragraphs.extend(review.table.as_ref().map(failures::table));
         paragraphs.push(self.manual_checks(review));
         paragraphs.extend(self.accepted_and_warnings(review));
@@ -32,6 +35,14 @@ impl<'a> Text<'a> {
         let of_defects = links("Defect", (1..).zip(&report.defects));
         paragraphs.push([of_defects, links("Requirement", crashes)].concat());
         paragraphs
+    }
+
+    pub(super) fn gaps(&self, review: &MachineReview) -> Vec<Paragraph> {
+        let paragraph = |gap: &Error| {
+            let first = format!("{}: not checked: {}.", self.place(gap.line), gap.message);
+            [first].into_iter().chain(self.quotation(gap.line)).collect()
+        };
+        review.gaps.iter().map(paragraph).collect()
     }
 
     fn requirement(&self, number: usize, requirement: &FindingReport) -> Paragraph {

@@ -18,18 +18,29 @@ pub(super) fn table(table: &FailureTable) -> Paragraph {
     let mut lines: Vec<String> = shown.iter().flat_map(|own| row(table, own)).collect();
 
     if !folded.is_empty() {
-        let harms =
-            [Harm::Harmful, Harm::Uncertain, Harm::LeftToPerson, Harm::Accepted, Harm::Clean];
-        let tally = harms.into_iter().filter_map(|harm| {
-            let rows = folded.iter().filter(|row| row.harm == harm).count();
-            (rows > 0).then(|| format!("{rows} {}", harm.label()))
-        });
         let more = count(folded.len(), "more case", "more cases");
-        lines.push(format!("  {more} (--json has all): {}.", tally.collect::<Vec<_>>().join(", ")));
+        lines.push(format!("  {more} (--json has all): {}.", tally(folded)));
     }
     lines.extend(table.notes().iter().map(|note| format!("  {note}.")));
 
     section(&format!("After each failure ({} tried):", table.tried), lines)
+}
+
+/// Counts the rows of each kind, instead of listing them.
+pub(super) fn totals(table: &FailureTable) -> Paragraph {
+    let cases = count(table.rows.len(), "case", "cases");
+    let first = format!("The failure table has {cases}: {}.", tally(&table.rows));
+    let notes = table.notes().into_iter().map(|note| format!("  {note}."));
+    (!table.rows.is_empty()).then_some(first).into_iter().chain(notes).collect()
+}
+
+fn tally(rows: &[Row]) -> String {
+    let harms = [Harm::Harmful, Harm::Uncertain, Harm::LeftToPerson, Harm::Accepted, Harm::Clean];
+    let parts = harms.into_iter().filter_map(|harm| {
+        let number = rows.iter().filter(|row| row.harm == harm).count();
+        (number > 0).then(|| format!("{number} {}", harm.label()))
+    });
+    parts.collect::<Vec<_>>().join(", ")
 }
 
 fn row(table: &FailureTable, row: &Row) -> Paragraph {
@@ -50,17 +61,29 @@ impl Text<'_> {
     pub(super) fn manual_checks(&self, review: &MachineReview) -> Paragraph {
         let mut lines = Vec::new();
         let mut requirements = 0;
-        for ManualCheck { fact, harm, line, requirement, .. } in &review.manual_checks {
-            requirements += usize::from(requirement.is_some());
-            if requirement.is_none() || requirements <= MAX_CHECKS {
-                let harm = if harm.is_empty() { String::new() } else { format!(" {harm}.") };
-                let label = if requirement.is_none() { "caution: " } else { "" };
-                lines.push(format!("  {}: {label}{fact}.{harm}", self.place(*line)));
+        for check in &review.manual_checks {
+            requirements += usize::from(check.requirement.is_some());
+            if check.requirement.is_none() || requirements <= MAX_CHECKS {
+                lines.push(self.manual_check(check));
             }
         }
 
         let more = requirements.saturating_sub(MAX_CHECKS);
         lines.extend((more > 0).then(|| format!("  The requirements below have {more} more.")));
         section(&format!("{}:", ManualCheck::HEADING), lines)
+    }
+
+    /// Lists every caution, without the requirements.
+    pub(super) fn cautions(&self, review: &MachineReview) -> Paragraph {
+        let cautions = review.manual_checks.iter().filter(|check| check.requirement.is_none());
+        let lines = cautions.map(|check| self.manual_check(check));
+        section(&format!("{}:", ManualCheck::HEADING), lines)
+    }
+
+    fn manual_check(&self, check: &ManualCheck) -> String {
+        let ManualCheck { fact, harm, line, requirement, .. } = check;
+        let harm = if harm.is_empty() { String::new() } else { format!(" {harm}.") };
+        let label = if requirement.is_none() { "caution: " } else { "" };
+        format!("  {}: {label}{fact}.{harm}", self.place(*line))
     }
 }

@@ -79,6 +79,8 @@ fn a_defect_has_its_line_of_code_and_a_link() {
 #[test]
 fn the_failure_table_is_in_the_text_and_in_json() {
     let out = check("table", "", &recording(&[failed()])).exits(1).out;
+    assert_has(&out, &["The failure table has ", "1 harmful", "the failure table, and"]);
+    let out = check("table", "--verbose", &recording(&[failed()])).exits(1).out;
     let row = "  charge works, but reports an error (line 3): harmful, see defect 1\n      \
         left behind: charge\n      the caller gets a failure (line 6)\n";
     assert_has(&out, &["After each failure (2 tried):", row]);
@@ -96,7 +98,8 @@ fn a_pass_shows_the_crash_and_what_was_not_checked() {
     let out = check("pass", "", &sound).exits(0).out;
     assert_has(out.lines().next().unwrap(), &["shop.py:1: checkout: ", "crash"]);
     let [message, link] = ["message", "link"].map(|key| crash[key].as_str().unwrap());
-    assert_has(&out, &[message, link, "not declared", "inside of a step"]);
+    assert_has(&out, &[message, "not declared", "inside of a step"]);
+    assert_has(&check("pass", "--verbose", &sound).exits(0).out, &[link]);
 }
 
 #[test]
@@ -186,7 +189,12 @@ fn the_plain_templates_pass_with_the_command_that_is_printed() {
         let folder = folder(&format!("code-new-{id}"), &[]);
         let out = saga_in(&folder, &format!("new {id} --output 'my shop'")).exits(0).out;
         let command = out.lines().find_map(|it| it.strip_prefix("  coordinator saga ")).unwrap();
-        assert_has(&saga_in(&folder, command).exits(0).out, &["my shop/main.", "  Code: "]);
+        assert_has(
+            &saga_in(&folder, command).exits(0).out,
+            &["my shop/main.", ": requirement 1: "],
+        );
+        let verbose = command.replacen("check", "check --verbose", 1);
+        assert_has(&saga_in(&folder, &verbose).exits(0).out, &["  Code: "]);
     }
 }
 

@@ -132,7 +132,7 @@ fn an_express_definition_is_checked_with_the_time_limits_of_its_template() {
 
 #[test]
 fn a_printed_entry_accepts_its_defect_and_warns_once_that_is_fixed() {
-    let out = saga("check", "", ORDER).out;
+    let out = saga("check", "--verbose", ORDER).out;
     let entry = out.lines().skip_while(|it| !it.starts_with("To accept")).skip(1).take(4);
     let blank = entry.collect::<Vec<_>>().join("\n");
     let saved = blank.replace(r#""""#, "Reconciled nightly");
