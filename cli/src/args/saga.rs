@@ -156,6 +156,9 @@ pub(crate) struct CheckFlags {
     /// uncertain, asks whether the workflow is a saga.
     #[arg(long, conflicts_with = "exec", help_heading = heading::DEFINITION)]
     pub(crate) only_sagas: bool,
+    /// Prints every finding, diff, assumption and bound in full.
+    #[arg(long)]
+    pub(crate) verbose: bool,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,

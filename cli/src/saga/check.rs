@@ -153,7 +153,7 @@ fn add_links(review: &mut Review, document: &Document, base: &BaseUrl) {
 }
 
 fn text<'a>(checked: &'a Checked<'_>, args: &args::CheckFlags) -> Text<'a> {
-    Text::new(&checked.source, &args.selection, &args.bounds)
+    Text::new(&checked.source, &args.selection, &args.bounds).verbose(args.verbose)
 }
 
 fn sarif(outcomes: &[Outcome<'_>]) -> String {

@@ -65,7 +65,7 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
         log.add_review(file, &source, &review);
         log.finish()
     } else {
-        Text::of_code(file, &source).with_verdict(&review, verdict)
+        Text::of_code(file, &source).verbose(args.flags.verbose).with_verdict(&review, verdict)
     };
 
     let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
