@@ -24,7 +24,6 @@ mod account;
 mod assumptions;
 mod caution;
 mod code;
-mod comments;
 mod discovery;
 mod edit;
 mod encoding;

@@ -20,13 +20,13 @@ use fix::{edit, fix};
 use coordinator_workflow::{Finding, Workflow};
 
 use crate::{
-    Assumptions, Error, Format, Machine, Model, TaskRole, comments,
+    Assumptions, Error, Format, Machine, Model, TaskRole,
     edit::{Case, Change},
     import::{self, Imported},
     importer::{Importer, requirement_fix},
     privacy,
     readings::Reading,
-    yaml::Node,
+    yaml::{Node, comments},
 };
 
 /// A state machine in which states refer to each other by their indices.

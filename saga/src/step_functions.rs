@@ -34,12 +34,12 @@ use std::collections::BTreeSet;
 use coordinator_workflow::{Finding, Workflow};
 
 use crate::{
-    Assumptions, Error, Format, MAX_MACHINES, Machine, Model, comments,
+    Assumptions, Error, Format, MAX_MACHINES, Machine, Model,
     edit::{Case, Change, Hazard},
     import::{self, Imported},
     importer::{Importer, requirement_fix},
     privacy,
-    yaml::Node,
+    yaml::{Node, comments},
 };
 
 /// Returns whether a document is a definition, or a template that may contain some.

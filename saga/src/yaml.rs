@@ -3,6 +3,7 @@
 //! Aliases and merge keys are expanded. Scalars stay text until a reader asks for a type, so a step may be named `no`.
 
 mod builder;
+pub(crate) mod comments;
 mod encoding;
 mod json;
 mod layout;

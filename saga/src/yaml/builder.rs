@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError, Span, StrInput, Tag};
 
-use super::{Entry, MAX_COPIES, MAX_DEPTH, Node, Scalar, Value, encoding, json};
-use crate::{Error, comments, error::quoted};
+use super::{Entry, MAX_COPIES, MAX_DEPTH, Node, Scalar, Value, comments, encoding, json};
+use crate::{Error, error::quoted};
 
 /// The number of bytes after which a file is not parsed again with one more line indented.
 const MAX_REPARSED: usize = 4 << 20;

@@ -3,13 +3,12 @@
 use std::{collections::BTreeSet, ops::Range};
 
 use super::{
-    Node, Value,
+    Node, Value, comments,
     layout::{
         self, Form, Item, Layout, indentation, line_end, line_start, next_token, starts_line,
     },
     style::{Context, Style, children, quote},
 };
-use crate::comments;
 
 /// Returns the source with the node `old` changed into `new`. `roots` are the documents of the source, and `old` is a
 /// mapping in them or the contents of a block scalar in them.

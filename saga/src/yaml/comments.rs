@@ -1,6 +1,7 @@
 //! Warns about a `Comment` that a state machine gives twice, which does not affect its behaviour.
 
-use crate::{Error, yaml::Node};
+use super::Node;
+use crate::Error;
 
 /// The key that Step Functions and Seata ignore.
 pub(crate) const KEY: &str = "Comment";
