@@ -170,6 +170,19 @@ pub static PATTERNS: &[Pattern] = &[
         "An empty `else` ignores a missing reply. Without an `else`, the job fails at the `call` and runs again.",
         "Remove the `else` block, which leaves `call EVICT(latest) to Cache`."
     }),
+    pattern!("optimistic-locking", "Optimistic locking", {
+        "optimistic-locking-tests-first",
+        "A deposit was lost despite a version check",
+        "Both deposits can pass the test, unless the database tests the version in the step that writes the row.",
+        "The `transaction` stands for one UPDATE, and an `if` inside it for its WHERE. This `if` is outside it.",
+        "Move `if version != seen { return }` to the start of the transaction “update”."
+    }, {
+        "optimistic-locking-ignores-conflict",
+        "A deposit was confirmed but never saved",
+        "An update that matches no row has saved nothing, so the deposit must start again.",
+        "The job runs again for an id that is not in `confirmed`, so `return` if the version has changed.",
+        "Start the transaction “update” with `if version != seen { return }`."
+    }),
 ];
 
 /// Returns the pattern that an id belongs to, and the bug if the id names one.

@@ -3,7 +3,7 @@
 use coordinator_design::{Design, Note, PATTERNS, Report, Ruling, find_pattern, pattern_source};
 
 /// The only rule that each bug breaks, and whether it does so without any fault.
-const BUGS: [(&str, &str, bool); 16] = [
+const BUGS: [(&str, &str, bool); 18] = [
     ("outbox-dual-write", "Every order ships", false),
     ("outbox-marks-first", "Every order ships", false),
     ("inbox-check-then-insert", "No deposit counts twice", false),
@@ -20,11 +20,13 @@ const BUGS: [(&str, &str, bool); 16] = [
     ("lease-never-expires", "The invoice is issued", false),
     ("cache-stale-fill", "The cache has the current price", true),
     ("cache-lost-eviction", "The cache has the current price", false),
+    ("optimistic-locking-tests-first", "No deposit is lost", true),
+    ("optimistic-locking-ignores-conflict", "No deposit is lost", true),
 ];
 
 /// The edits that the last hint of each bug asks for: the last occurrence of a text, and its replacement. `$1` is the
 /// hint's first piece of code, and so on.
-const EDITS: [&[(&str, &str)]; 16] = [
+const EDITS: [&[(&str, &str)]; 18] = [
     &[
         ("may once", "$1\nmay once"),
         ("placed += id\n    publish PLACED(id) to Shipping\n  }", "$2 }\n$3"),
@@ -54,6 +56,8 @@ const EDITS: [&[(&str, &str)]; 16] = [
     &[("on FINISH", "$1\non FINISH")],
     &[("cached = 0", "$3"), ("cached = found", "$2"), (r#"every "fill""#, "$1\nevery \"fill\"")],
     &[("call EVICT(latest) to Cache else { }", "$2")],
+    &[("if version != seen { return }", ""), ("balance = old + 1", "$1\nbalance = old + 1")],
+    &[("if version == seen", "$1\nif version == seen")],
 ];
 
 /// Returns the broken rules and the report of a search, which must be small and conclusive.
