@@ -126,7 +126,7 @@ pub enum Failure {
     WaitDie,
     /// Another transaction committed a write of the key after this one's snapshot.
     ConcurrentUpdate,
-    /// The client timed out while it was part of a cycle of waits.
+    /// The client timed out while it was part of a cycle of waits, and was the first in that cycle to do so.
     Deadlock,
     /// The client timed out for any other reason.
     Timeout,

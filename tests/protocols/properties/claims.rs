@@ -79,6 +79,17 @@ fn an_abort_is_not_said_to_end_a_deadlock() {
 }
 
 #[test]
+fn a_deadlock_is_told_once_if_both_clients_time_out() {
+    let run = text(
+        "protocol: kv-read-committed / participants: 2 / script: a = 10; b = 10; \
+         T1: r(a for update) r(b for update); T2: r(b for update) r(a for update)",
+    );
+    assert_told(&run, "T1 timed out in a deadlock, and aborted.", "T2 timed out in a deadlock");
+    assert_told(&run, "T2 timed out waiting for a, and aborted.", "and then read");
+    assert_told(&run, "T2's last request stops waiting and reads a", "T2 stops waiting");
+}
+
+#[test]
 fn a_restart_is_told_once() {
     let other = text(
         "protocol: 2pc-pa / just after p3's 1st log write: crash p3 / at tick 170: recover p3",

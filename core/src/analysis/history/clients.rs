@@ -1,6 +1,6 @@
 //! Follows the clients: which statement each has sent, which reply it accepted, and why it aborted.
 
-use super::{Failure, Replay, State, Verb};
+use super::{Failure, Replay, State, Verb, Wait};
 use crate::{
     event::{Event, MessageId, Planned},
     protocol::{Decision, ProcessId, vocabulary::store::StoreMessage},
@@ -34,8 +34,8 @@ impl Replay<'_> {
                 }
             }
             Event::TimedOut { .. } => {
-                let is_deadlocked = self.history.cycle_through(client).is_some();
-                let cause = if is_deadlocked { Failure::Deadlock } else { Failure::Timeout };
+                let cause =
+                    if self.is_deadlocked(client) { Failure::Deadlock } else { Failure::Timeout };
                 let progress = &mut self.progress[client.index()];
                 (progress.input, progress.cause) = (None, Some(cause));
             }
@@ -46,6 +46,16 @@ impl Replay<'_> {
             }
             _ => {}
         }
+    }
+
+    /// Returns whether a client is in a cycle of waits that has no victim yet. The shards still show the cycle until
+    /// the victim's ABORT arrives, but its other clients would then get their locks by waiting.
+    fn is_deadlocked(&self, client: ProcessId) -> bool {
+        let is_victim = |wait: &Wait| {
+            let failure = self.history.transactions[wait.waiter.index()].failure();
+            failure.is_some_and(|(_, failure)| failure == Failure::Deadlock)
+        };
+        self.history.cycle_through(client).is_some_and(|cycle| !cycle.iter().any(is_victim))
     }
 
     fn begins_statement(&self, name: &str) -> bool {

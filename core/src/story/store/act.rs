@@ -107,14 +107,16 @@ impl Act {
 
     /// Returns the caption without its full stop.
     pub(in crate::story) fn heading(self, store: &Store<'_>) -> String {
-        // A shard executes a request even if its client has crashed since.
+        // A shard executes a request even if its client has crashed or given up since.
         let client = self.place.0;
+        let statement = store.statement(self.place);
+        let has_given_up = matches!(statement.state, State::Failed(_))
+            && statement.ended_in.is_some_and(|step| step < self.step);
         let is_orphan = self.kind == Kind::Runs
-            && !store.trace.snapshot(self.step + 1).processes[client.index()].up;
+            && (has_given_up || !store.trace.snapshot(self.step + 1).processes[client.index()].up);
         let who =
             format!("{}{}", store.name(client), if is_orphan { "'s last request" } else { "" });
         let key = store.key_of(self.place);
-        let statement = store.statement(self.place);
         let value = store.value_of(self.place);
 
         // Only the first statement that uses a snapshot mentions it.

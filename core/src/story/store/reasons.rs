@@ -9,7 +9,10 @@ use super::{
     harm::Shape,
 };
 use crate::{
-    analysis::{history::Statement, verdict::Conflict},
+    analysis::{
+        history::{State, Statement},
+        verdict::Conflict,
+    },
     protocol::{Level, ProcessId, ProcessSet},
     story::{
         cause::{Chain, Link},
@@ -273,8 +276,9 @@ fn waited(store: &Store<'_>, place: Place, kind: Kind) -> String {
         if let Kind::Waits { blockers, .. } = kind { blockers } else { ProcessSet::EMPTY };
     let wait = act::wait(store, place, blockers, Tense::Past);
 
+    // A shard may still execute the request of a client that has given up.
     let statement = store.statement(place);
-    match statement.value_read() {
+    match statement.value_read().filter(|_| !matches!(statement.state, State::Failed(_))) {
         Some(_) => format!("{wait}, and then read {}", store.value_read(place)),
         None => wait,
     }
