@@ -7,6 +7,7 @@
 
 mod allowed_anomalies;
 mod check;
+mod deadlock;
 mod directed;
 mod early_timeouts;
 mod exploration;
@@ -41,6 +42,7 @@ pub mod writes;
 pub(crate) use allowed_anomalies::AllowedAnomalies;
 pub use check::Check;
 pub(crate) use check::{Finding, PropertyRow};
+pub(crate) use deadlock::{Deadlock, DeadlockSearch, Remedy};
 pub(crate) use directed::Directed;
 pub(crate) use early_timeouts::EarlyTimeouts;
 pub use exploration::{Exploration, QueryLimit, QueryResult, explore, explore_with};

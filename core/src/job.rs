@@ -21,6 +21,8 @@
 //! Every type in this module is opaque or non-exhaustive, so later releases can add settings and results.
 
 mod caveats;
+mod client_copy;
+mod deadlock;
 mod grader;
 mod grades;
 mod script;
@@ -130,7 +132,8 @@ impl JobBuilder {
 /// that is found at an isolation level that allows it is only a note.
 ///
 /// A store's script is searched again without its writes with `if` after a pass, which gives the
-/// [caveats](JobReport::caveats), and on one shard after an anomaly on several.
+/// [caveats](JobReport::caveats), and on one shard after an anomaly on several. Whatever the result, a deadlock of
+/// its transactions is a note.
 pub struct Job {
     check: Check,
     progress: Progress,
@@ -139,6 +142,9 @@ pub struct Job {
     early_timeouts: Option<EarlyTimeouts>,
     anomalies: AllowedAnomalies,
     script: ScriptSearches,
+    /// Whether the search for a deadlock has run. It takes one simulation at most, so it is not divided.
+    has_sought_deadlock: bool,
+    deadlock: Option<NoteReport>,
 }
 
 /// The results of a [`Job`]. Its JSON form has the fields of [`CheckReport`] at the top level.
@@ -149,7 +155,8 @@ pub struct JobReport {
     /// The overall result, a row for each property, and the bounds within which they hold.
     #[serde(flatten)]
     pub check: CheckReport,
-    /// Remarks on the timing that the result depends on, and on the anomalies that a level allows. A pass without a note may still fail under asynchronous timing.
+    /// Remarks on the timing that the result depends on, on the anomalies that a level allows, and on a store's script.
+    /// A pass without a note may still fail under asynchronous timing.
     pub notes: Vec<NoteReport>,
     /// The reasons to doubt a pass, starting with those of a store's script. A strict check passes only if there is none.
     #[serde(default)]
@@ -171,6 +178,8 @@ impl From<Check> for Job {
             early_timeouts: None,
             anomalies,
             script: ScriptSearches::default(),
+            has_sought_deadlock: false,
+            deadlock: None,
         }
     }
 }
@@ -184,6 +193,11 @@ impl Job {
 
     /// Searches about `states` more states, and returns whether the job has finished.
     pub fn advance(&mut self, states: u32) -> bool {
+        if self.has_notes && !self.has_sought_deadlock {
+            self.deadlock = deadlock::note(&self.check.query.scenario);
+            self.has_sought_deadlock = true;
+        }
+
         if !self.script.is_finished() {
             // The final statistics are those of the main search.
             let progress = self.script.advance(states).unwrap_or(self.progress);
@@ -234,6 +248,8 @@ impl Job {
             warnings: Vec::new(),
         };
         self.script.add_to(&mut report, &self.check);
+        report.notes.extend(self.client_copy_note());
+        report.notes.extend(self.deadlock.clone());
         report.caveats.extend(self.caveats_beyond_bounds());
         report
     }

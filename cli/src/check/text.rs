@@ -120,6 +120,7 @@ impl Report {
             match note.kind {
                 NoteKind::EarlyTimeout => add("The early timeout", note.link.as_ref()),
                 NoteKind::AllowedAnomaly => add("The allowed anomaly", note.link.as_ref()),
+                NoteKind::Deadlock => add("The deadlock", note.link.as_ref()),
                 _ => {}
             }
         }
@@ -140,16 +141,8 @@ impl Report {
             lines.extend((place > 0).then(|| caveat.sentence.clone()));
             lines.extend(caveat.why.iter().map(|why| format!("  {why}")));
         }
-        for note in self.job.notes.iter().filter(|note| is_about_script(note)) {
-            if note.kind == NoteKind::OneShard {
-                lines.push(format!(
-                    "{} To check one database, use `--participants 1`.",
-                    note.sentence
-                ));
-            } else {
-                lines.push(note.sentence.clone());
-            }
-        }
+        let notes = self.job.notes.iter().filter(|note| is_about_script(note));
+        lines.extend(notes.flat_map(script_note));
         lines.extend(
             self.job.warnings.iter().map(|warning| format!("Warning: {}", warning.sentence)),
         );
@@ -237,7 +230,27 @@ impl Report {
 }
 
 const fn is_about_script(note: &NoteReport) -> bool {
-    matches!(note.kind, NoteKind::AsWritten | NoteKind::OneShard)
+    matches!(
+        note.kind,
+        NoteKind::AsWritten | NoteKind::OneShard | NoteKind::Deadlock | NoteKind::ClientCopy
+    )
+}
+
+/// Returns the lines of a note about a store's script.
+fn script_note(note: &NoteReport) -> Vec<String> {
+    let NoteReport { kind, sentence, why, .. } = note;
+    match kind {
+        NoteKind::AsWritten => vec![sentence.clone()],
+        NoteKind::OneShard => {
+            vec![format!("{sentence} To check one database, use `--participants 1`.")]
+        }
+        _ => {
+            let design =
+                note.pattern().map(|id| format!("To see one, run `coordinator design new {id}`."));
+            let details = why.iter().chain(&design).map(|line| format!("  {line}"));
+            once(format!("Note: {sentence}")).chain(details).collect()
+        }
+    }
 }
 
 /// Formats the result of a smaller case as one line, which cannot be mistaken for the result of the whole check.

@@ -241,3 +241,108 @@ fn unsettled_conditions_share_one_warning() {
     let report = check("kv-read-committed", &script, SER, &["--json"]).exits(0).json();
     assert_eq!(kinds(&report), ["conditional-writes", "unsettled-condition"]);
 }
+
+const OPPOSITE: &str = "a = 10; b = 10; T1: r(a for update) r(b for update) w(a = a - 1); \
+    T2: r(b for update) r(a for update) w(a = a - 1)";
+const VERSION_CHECK: &str =
+    "ver = 0; T1: r(ver) w(ver = 1 if ver = 0); T2: r(ver) w(ver = 1 if ver = 0)";
+
+fn note(report: &Heard, kind: &str) -> Option<Value> {
+    let report: Value = serde_json::from_str(&report.out).expect("it is JSON");
+    report["notes"].as_array()?.iter().find(|note| note["kind"] == kind).cloned()
+}
+
+#[test]
+fn a_deadlock_is_a_note_beside_a_strict_pass() {
+    let out = check("kv-read-committed", OPPOSITE, "safety", &["--strict"]).exits(0).out;
+    let lines: Vec<_> = out.lines().collect();
+    assert!(lines[0].starts_with("Pass. "), "{out}");
+    assert!(lines[1].starts_with("Note: These transactions can deadlock without a fault"), "{out}");
+    assert!(lines[1].ends_with("use one lock order in every transaction: a, then b."), "{out}");
+    assert_eq!(lines[2], "  T1 waits for T2's lock on b, and T2 waits for T1's lock on a.");
+
+    let link = out.split_once("The deadlock:\n  Run: ").and_then(|(_, rest)| rest.lines().next());
+    let story = say(&["explain", link.expect("it has a link")]).out;
+    assert!(story.contains("T2 waits for T1's lock on a: a deadlock."), "{story}");
+
+    let fixed =
+        OPPOSITE.replace("r(b for update) r(a for update)", "r(a for update) r(b for update)");
+    let out = check("kv-read-committed", &fixed, "safety", &[]).exits(0).out;
+    assert!(!out.contains("deadlock"), "{out}");
+}
+
+#[test]
+fn a_deadlock_is_also_noted_beside_a_failure_and_a_limit() {
+    let script = "T1: r(x) w(y) w(x); T2: r(x) w(x) w(y)";
+    let failed = check("kv-read-committed", script, LOST_UPDATE, &["--json"]).exits(1);
+    let limited = check("kv-read-committed", script, "safety", &["--json", "--states", "10"]);
+    for report in [failed, limited.exits(3)] {
+        assert!(note(&report, "deadlock").is_some(), "{}", report.out);
+    }
+}
+
+#[test]
+fn a_deadlock_names_its_waits_and_the_reads_to_lock() {
+    for (script, advice, why) in [
+        (
+            "n = 0; T1: r(n) w(n); T2: r(n) w(n)",
+            "To prevent that, change r(n) to r(n for update) in T1 and T2.",
+            "T1 waits for T2's lock on n, and T2 waits for T1's lock on n.",
+        ),
+        (
+            "T1: r(a) w(a) w(b); T2: w(b) w(a)",
+            "change r(a) to r(a for update) in T1, and use one lock order in every transaction: a, then b.",
+            "T1 waits for T2's lock on b, and T2 waits for T1's lock on a.",
+        ),
+        (
+            "T1: r(a) w(b); T2: w(b) r(a); T3: w(a)",
+            "To prevent that, use one lock order in every transaction: a, then b.",
+            "T1 waits for T2's lock on b, T2 waits behind T3 for the lock on a, and T3 waits for T1's lock on a.",
+        ),
+    ] {
+        let report = check("kv-timeout", script, "safety", &["--json", "--states", "10"]);
+        let note = note(&report, "deadlock").expect(script);
+        assert!(text(&note["sentence"]).ends_with(advice), "{note}");
+        assert_eq!(note["why"], why);
+    }
+}
+
+#[test]
+fn a_deadlock_at_a_write_with_a_false_condition_says_so() {
+    let script = "a = 0; b = 0; T1: w(a = 1 if a > 0) w(b); T2: w(b) w(a)";
+    let report = check("kv-read-committed", script, "safety", &["--json"]);
+    let note = note(&report, "deadlock").expect("the write locks its row");
+    assert!(text(&note["why"]).contains("T1's write of a has a false condition"), "{note}");
+}
+
+#[test]
+fn a_version_check_that_fails_leads_to_a_design_that_passes() {
+    for (level, goal, status) in [
+        ("kv-read-committed", LOST_UPDATE, 1),
+        ("kv-read-committed", "violated", 0),
+        ("kv-no-locks", "violated", 1),
+    ] {
+        let out = check(level, VERSION_CHECK, goal, &[]).exits(status).out;
+        assert!(out.contains("“if” sees the client's copy of ver, unlike SQL's WHERE"), "{out}");
+
+        let id =
+            out.split_once("`coordinator design new ").and_then(|(_, it)| it.split('`').next());
+        let design = say(&["design", "new", id.expect("it names a pattern")]).exits(0).out;
+        assert!(design.starts_with("design 1 \"Optimistic locking\""), "{design}");
+    }
+}
+
+#[test]
+fn the_clients_copy_is_noted_only_if_it_can_be_out_of_date_and_an_anomaly_was_found() {
+    let locked = "ver = 0; T1: r(ver for update) w(ver = 1 if ver = 0); T2: r(ver) w(ver = 2)";
+    let atomic = "ver = 0; T1: w(ver = 1 if ver = 0); T2: r(ver) w(ver = 2)";
+    for (level, script, goal, status) in [
+        ("kv-read-committed", locked, LOST_UPDATE, 1),
+        ("kv-read-committed", atomic, LOST_UPDATE, 1),
+        ("kv-read-committed", VERSION_CHECK, "commit", 0),
+        ("kv-snapshot", VERSION_CHECK, LOST_UPDATE, 0),
+    ] {
+        let report = check(level, script, goal, &["--json"]).exits(status);
+        assert_eq!(note(&report, "client-copy"), None, "{level}: {script}");
+    }
+}

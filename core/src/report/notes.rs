@@ -49,15 +49,27 @@ pub enum NoteKind {
     AsWritten,
     /// The result of the same search on one shard, after an anomaly on several.
     OneShard,
-    /// The job was stopped before it had searched the variations of its script.
+    /// The job was stopped before it had searched the variations of its script, or could not confirm a deadlock.
     Unfinished,
     /// A caveat, in [`JobReport::script_notes`](crate::job::JobReport::script_notes) only.
     Caveat,
     /// A warning, in [`JobReport::script_notes`](crate::job::JobReport::script_notes) only.
     Warning,
+    /// The transactions of a script can deadlock without a fault. The link opens a run where the cycle of waits stands.
+    Deadlock,
+    /// A script with an anomaly tests a value that it has read, and so tests the client's copy instead of the row.
+    ClientCopy,
 }
 
 impl NoteReport {
+    /// Returns the id of the design pattern that the note leads to, if any.
+    pub const fn pattern(&self) -> Option<&'static str> {
+        match self.kind {
+            NoteKind::ClientCopy => Some("optimistic-locking"),
+            _ => None,
+        }
+    }
+
     /// Returns the notes on a run that was found for `query`. Call it again if the run is minimised.
     pub fn of_counterexample(query: &Query, run: &Scenario) -> Vec<Self> {
         if !query.target().is_ok_and(|it| it.is_about_properties() || it.is_about_blocking()) {

@@ -24,6 +24,22 @@ impl Workload {
         self.transactions[write.transaction][write.place].formula()?.condition()
     }
 
+    /// Returns a key that a condition tests after its transaction has read it without a lock. A write's own key is
+    /// preferred, because that is how a version is checked.
+    pub(crate) fn key_tested_after_read(&self) -> Option<u8> {
+        let mut tested = Vec::new();
+        for write in self.conditional_writes() {
+            let statements = &self.transactions[write.transaction];
+            let is_copy = |key: &u8| {
+                let mut uses = statements[..write.place].iter().filter(|it| it.key() == *key);
+                uses.clone().next().is_some() && uses.all(|it| matches!(it, Statement::Read(_)))
+            };
+            let keys = self.condition(write)?.keys().filter(is_copy);
+            tested.extend(keys.map(|key| (key, key == statements[write.place].key())));
+        }
+        tested.into_iter().min_by_key(|(_, is_own)| !is_own).map(|(key, _)| key)
+    }
+
     /// Names a write, as in `write of child`, or `write of child (operation 3)` if its transaction has several.
     pub(crate) fn write_name(&self, write: ConditionalWrite) -> String {
         let statements = &self.transactions[write.transaction];

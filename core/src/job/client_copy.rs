@@ -1,0 +1,34 @@
+//! Explains an anomaly of a script whose `if` may have been meant as SQL's `WHERE`.
+
+use alloc::format;
+
+use super::Job;
+use crate::{
+    analysis::verdict::Anomaly,
+    protocol::Level,
+    report::{NoteKind, NoteReport},
+};
+
+impl Job {
+    /// Returns the note for a script that tests a value which it has read without a lock, if the check has failed on an
+    /// anomaly, or has found a lost update that the level allows.
+    pub(super) fn client_copy_note(&self) -> Option<NoteReport> {
+        let is_anomaly = |id| matches!(id, "SER" | "DIRTY") || Anomaly::named(id).is_some();
+        let has_failed = self.witness().and_then(|run| run.property).is_some_and(is_anomaly);
+        let loses_update = self.anomalies.found.iter().any(|found| found.0 == Anomaly::LostUpdate);
+        if !self.has_notes || !(has_failed || loses_update) {
+            return None;
+        }
+
+        // At serialisable, every read locks its row, so the copy is current.
+        let setup = self.query().scenario.setup();
+        Level::of(&setup).filter(|level| *level != Level::Serialisable)?;
+
+        let key = setup.key_name(setup.workload()?.key_tested_after_read()?);
+        let sentence = format!(
+            "After r({key}), “if” sees the client's copy of {key}, unlike SQL's WHERE, which tests the row in the \
+             database. A script cannot express optimistic locking, but a design can."
+        );
+        Some(NoteReport { kind: NoteKind::ClientCopy, sentence, why: None, link: None })
+    }
+}
