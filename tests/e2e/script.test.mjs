@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
 import { eventually } from './harness/patience.mjs';
-import { addressAfter, button, endsAs, fragment, outcome, problem, showPanel, stage } from './harness/play.mjs';
+import { addressAfter, button, endsAs, fragment, outcome, problem, showPanel, stage, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const SCRIPT = 'seats = 3\nT1: r(seats for update) w(seats = seats - 1)\nT2: r(seats)\norder: T2 T1';
@@ -12,6 +12,10 @@ const SCRIPT = 'seats = 3\nT1: r(seats for update) w(seats = seats - 1)\nT2: r(s
 const ORPHAN = '1h3txpgYAEWt2LXJlYWQtY29tbWl0dGVkAQECAAIRTW2MSwqAMAxErzLLZpe4bPEWXkD8YEEkFMHrmxaaVXfDvHmjazmeFzMkYbvyvVvkhEUiStAGyVJDhC_0jSCfUJfJlCka94qHGlfNP-gHCzYOnvDG8go';
 /** At read committed on two shards, both transactions lock a parent row and then increment `n`. */
 const LOCKED_PARENT = '1slh_hAUAEWt2LXJlYWQtY29tbWl0dGVkAQIRQY3KsQkAIRBE0VYmdLnkvPDELmxAUMN1WRTbV7EBo4H5T6JmbvB4HfhMsD_UyAmlKrqk2DKtkwnDbMZ4YGnZ79ZOC00OtdPPiw4';
+/** At read committed on one shard, both transactions read `ver`, and then write it if it is 0. */
+const VERSION_CHECK = '18b46dgUAEWt2LXJlYWQtY29tbWl0dGVkAQERMn2KsQ0AIAgEV_lSOrDUuIUrYGJLgeuLsae6y-VcDQPcMaXBiqsRzkNUwV74yhRHzY8LCy0OxfaH8Q0';
+/** At read committed on one shard, two transactions lock `a` and `b` in opposite orders. */
+const OPPOSITE_ORDERS = '1hmUVIQUAEWt2LXJlYWQtY29tbWl0dGVkAQERRGWMOwqAMBBEr_JKUwiuZSS38AIb1FYJitfPFinyqYbHzBslIMtGLLmLJ03KdSe-59D3dMax4d_6gDIjzozVD4v-oTYyCxUOlqbrwgk';
 
 const result = (page) => page.getByRole('region', { name: 'Result' });
 
@@ -122,4 +126,36 @@ suite('the verdict of a script', (test) => {
     await stage(page).waitFor();
     await eventually(async () => assert.equal(await page.getByLabel('Participants').inputValue(), '1'));
   }, { reducedMotion: 'reduce' });
+
+  test('a deadlock is a note on Check, whose run opens at the cycle', async ({ page, open }) => {
+    await open(`#/check/${OPPOSITE_ORDERS}?crashes=0`);
+    await startSearch(page);
+    const note = result(page).getByRole('note').filter({ hasText: 'can deadlock without a fault' });
+    await note.getByText(/one lock order in every transaction: a, then b\. In one run, T1 waits for T2's lock on b/).waitFor();
+
+    await note.getByRole('link', { name: 'Play the run with the deadlock' }).click();
+    await page.getByText(/lock on a: a deadlock/).filter({ visible: true }).first().waitFor();
+  }, { reducedMotion: 'reduce' });
+
+  test('"Is it safe?" notes a deadlock once, and opens its run at the cycle', async ({ page, open }) => {
+    await open(`#/play/${OPPOSITE_ORDERS}`);
+    await tab(page, 'Is it safe?').click();
+    await page.getByRole('heading', { name: 'Can it block? Yes', exact: true }).waitFor();
+    const note = page.getByRole('note').filter({ hasText: 'can deadlock without a fault' });
+    await eventually(async () => assert.equal(await note.count(), 1));
+    await assertAccessible(page);
+
+    await note.getByRole('link', { name: 'Play the run with the deadlock' }).click();
+    await button(page, 'Back to your run').waitFor();
+    await page.getByText(/lock on a: a deadlock/).filter({ visible: true }).first().waitFor();
+  }, { reducedMotion: 'reduce' });
+
+  test('a version check that fails leads to the design of optimistic locking', async ({ page, open }) => {
+    await open(`#/check/${VERSION_CHECK}?crashes=0&goal=violated(LOST-UPDATE)`);
+    await startSearch(page);
+    const note = result(page).getByRole('note').filter({ hasText: "the client's copy of ver" });
+    await note.getByRole('link', { name: 'Open the design' }).click();
+    await page.waitForURL(/lab\.html#\/design\/optimistic-locking$/);
+    await page.getByText('Both rules hold').first().waitFor();
+  });
 });

@@ -19,6 +19,7 @@ use crate::{
         store::Dispatch,
     },
     widgets::{
+        check_notes::check_notes,
         controls::icon::Icon,
         verdict_table::{PASSED, UNSETTLED, verdict_table},
     },
@@ -103,6 +104,7 @@ fn answered(found: &Answer, question: Question, is_current: bool, dispatch: &Dis
             for remark in &found.remarks {
                 <p>{ remark }</p>
             }
+            { check_notes(&found.script_advice(), &runs) }
             if let Some(link) = &found.link {
                 { example(link, dispatch) }
             }

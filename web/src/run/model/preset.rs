@@ -13,7 +13,7 @@ use coordinator_core::{
     explore::{Budget, Goal, SearchSettings, Timing},
     job::Options,
     protocol::ProtocolFamily,
-    report::{NoteKind, SearchResult},
+    report::{NoteKind, NoteReport, SearchResult},
     scenario::{Link, Scenario},
     simulate::simulate,
     trace::Trace,
@@ -65,6 +65,13 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
+    /// Returns the notes on a deadlock and on the client's copy, one of each. They do not qualify the answer.
+    pub(crate) fn script_advice(&self) -> Vec<NoteReport> {
+        let notes = || self.evidence.iter().flat_map(|checked| &checked.notes);
+        let first = |kind| notes().find(|note| note.kind == kind).cloned();
+        [NoteKind::ClientCopy, NoteKind::Deadlock].into_iter().filter_map(first).collect()
+    }
+
     /// Returns the short answer followed by the statement.
     pub(crate) fn headline(&self) -> String {
         let Self { short, statement, .. } = self;

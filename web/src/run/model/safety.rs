@@ -8,7 +8,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::Scenario;
+use coordinator_core::{report::NoteReport, scenario::Scenario};
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
@@ -82,6 +82,18 @@ pub(crate) enum Progress {
     Searching(Box<Search>),
     Halted(Halt),
     Done,
+}
+
+impl Report {
+    /// Returns the notes on a store's script for each row. Both questions find the same deadlock, but only one shows it.
+    pub(crate) fn script_advice(&self) -> [Vec<NoteReport>; 2] {
+        let [first, mut second] = self.rows.each_ref().map(|row| {
+            let answer = row.answer.as_ref().filter(|_| row.progress == Progress::Done);
+            answer.map(Answer::script_advice).unwrap_or_default()
+        });
+        second.retain(|note| first.iter().all(|earlier| earlier.kind != note.kind));
+        [first, second]
+    }
 }
 
 impl Session {

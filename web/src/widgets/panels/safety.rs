@@ -24,6 +24,7 @@ use crate::{
         store::{Action, Dispatch, State},
     },
     widgets::{
+        check_notes::check_notes,
         controls::top_bar::link_to_screen,
         design_link::DesignLink,
         verdict_table::{Counterexamples, verdict_table},
@@ -94,7 +95,13 @@ fn Answers(AnswersProps { run, cursor, dispatch }: &AnswersProps) -> Html {
     let safety = use_safety(run);
     let left = safety.session.origin_of(run);
     let origin = left.cloned().unwrap_or_else(|| Origin { run: run.clone(), cursor: *cursor });
-    let watch = watcher(origin, safety.session.dispatcher(), dispatch.clone());
+    let opener =
+        |start| watcher(origin.clone(), start, safety.session.dispatcher(), dispatch.clone());
+    let watch = opener(Start::Beginning);
+
+    let runs = Counterexamples { url: use_address::of_link, play: opener(Start::Cursor) };
+    let notes = safety.report.script_advice().map(|notes| check_notes(&notes, &runs));
+    let rows = safety.report.rows.iter().zip(notes);
 
     // The button that leads back disappears when it is pressed.
     let home = use_node_ref();
@@ -117,25 +124,37 @@ fn Answers(AnswersProps { run, cursor, dispatch }: &AnswersProps) -> Html {
                         <button type="button" class="plain" {onclick}>{ "Back to your run" }</button>
                     </p>
                 }
-                { for safety.report.rows.iter().map(|row| question::view(row, &safety, &watch)) }
+                { for rows.map(|(row, notes)| question::view(row, notes, &safety, &watch)) }
             </div>
             { evidence(&safety.report, watch) }
         </>
     }
 }
 
-/// Returns a callback that opens the link of a counterexample on the stage, and plays it from its start. Like the
-/// Play button, it also plays with reduced motion, because the example may be the run that is already shown.
+/// The place at which an example opens.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Start {
+    /// It plays from its beginning. Like the Play button, it also plays with reduced motion, because the example may be
+    /// the run that is already shown.
+    Beginning,
+    /// It is paused at the cursor of its link.
+    Cursor,
+}
+
+/// Returns a callback that opens the link of an example on the stage.
 fn watcher(
     origin: Origin,
+    start: Start,
     updates: UseReducerDispatcher<Session>,
     dispatch: Dispatch,
 ) -> Callback<String> {
     Callback::from(move |link: String| {
         let mut action = opening::action(&link, false);
         if let Action::Open { link, play } = &mut action {
-            link.cursor = None;
-            *play = true;
+            if start == Start::Beginning {
+                link.cursor = None;
+                *play = true;
+            }
             updates.dispatch(Update::Watched(origin.clone(), link.scenario.clone().into()));
         }
 

@@ -53,7 +53,9 @@ impl Checking {
         minimise(&mut report, query);
         // The notes on a counterexample name its steps, which minimising has changed.
         if let Some(Ok(link)) = report.search.link.as_deref().map(Link::parse) {
-            notes.retain(|note| note.kind == NoteKind::OneShard);
+            notes.retain(|note| {
+                matches!(note.kind, NoteKind::OneShard | NoteKind::Deadlock | NoteKind::ClientCopy)
+            });
             notes.extend(NoteReport::of_counterexample(query, &link.scenario));
         }
         let is_exhaustive = report.search.result == SearchResult::None;

@@ -14,8 +14,8 @@ use crate::{
     },
 };
 
-/// Renders a question. `watch` plays the run with the given link.
-pub(super) fn view(row: &Row, safety: &Safety, watch: &Callback<String>) -> Html {
+/// Renders a question, with `notes` below its answer. `watch` plays the run with the given link.
+pub(super) fn view(row: &Row, notes: Html, safety: &Safety, watch: &Callback<String>) -> Html {
     let title = row.question.title();
     let (class, word) = tag(row);
     let is_final = row.progress == Progress::Done;
@@ -26,6 +26,7 @@ pub(super) fn view(row: &Row, safety: &Safety, watch: &Callback<String>) -> Html
             if let Some(found) = &row.answer {
                 { answer(found, is_final, watch) }
             }
+            { notes }
             { progress(&row.progress, safety) }
         </div>
     }

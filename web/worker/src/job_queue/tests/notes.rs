@@ -1,4 +1,4 @@
-//! Tests of the notes on timing.
+//! Tests of the notes on timing and on scripts.
 
 use coordinator_core::{event::Event, report::NoteKind};
 
@@ -23,4 +23,18 @@ fn a_note_names_a_step_of_the_minimised_run() {
     let mut words = notes[0].sentence.split([' ', ',']);
     let step: u32 = words.find_map(|word| word.parse().ok()).expect("it names a step");
     assert!(matches!(simulate(&run).events_of(step - 1), [Event::TimedOut { .. }, ..]));
+}
+
+#[test]
+fn a_counterexample_keeps_the_notes_on_its_script() {
+    let store = entry("kv-lost-update").expect("it is in the library").scenario().draft();
+    let script = "T1: r(x) w(y) w(x = 1 if x > 0); T2: r(x) w(x) w(y)";
+    let run = store.with_script(script).expect("it is valid").build().expect("it is valid");
+    let settings = SearchSettings::parse("crashes=0&goal=violated(LOST-UPDATE)");
+
+    let Checked { report, notes, .. } =
+        checked(Link::new(run).code(), settings.expect("they are valid"));
+    let kinds: Vec<_> = notes.iter().map(|note| note.kind).collect();
+    assert_eq!(report.result, SearchResult::Found);
+    assert!(kinds.starts_with(&[NoteKind::ClientCopy, NoteKind::Deadlock]), "{kinds:?}");
 }
