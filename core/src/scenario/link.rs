@@ -50,7 +50,7 @@ pub enum LinkError {
     #[error("this link contains no run: check that you copied the whole URL")]
     Empty,
     /// The text is not the name of a library run, but resembles one.
-    #[error("no run in the library is called `{name}`; the nearest name is `{nearest}`")]
+    #[error("no run in the library is called `{}`; the nearest name is `{nearest}`", visible(name))]
     UnknownName {
         /// The given name.
         name: String,
@@ -58,7 +58,7 @@ pub enum LinkError {
         nearest: &'static str,
     },
     /// The text looks like a name, but resembles no library run.
-    #[error("no run in the library is called `{0}` or anything similar")]
+    #[error("no run in the library is called `{}` or anything similar", visible(.0))]
     NoName(String),
     /// The text names a protocol instead of a run.
     #[error("`{name}` is a protocol, not a run; try the library run `{run}`")]
@@ -69,7 +69,7 @@ pub enum LinkError {
         run: &'static str,
     },
     /// The text after `@` is not a step number.
-    #[error("`{0}` after the `@` is not a step number")]
+    #[error("`{}` after the `@` is not a step number", visible(.0))]
     Step(String),
     /// The format version is unknown.
     #[error(
@@ -82,11 +82,8 @@ pub enum LinkError {
         /// The length of the code.
         length: usize,
     },
-    /// The code contains an invalid character.
-    #[error(
-        "this link has an invalid character `{found}` at position {place} of its {length} characters of data: \
-         copy the whole link again"
-    )]
+    /// The code contains an invalid character. An ellipsis means that the link was cut short.
+    #[error("{}", invalid_character(*found, *place, *length))]
     Character {
         /// The first invalid character.
         found: char,
@@ -144,6 +141,37 @@ impl LinkError {
     }
 }
 
+fn invalid_character(found: char, place: usize, length: usize) -> String {
+    if found == ELLIPSIS {
+        return format!(
+            "this link was cut short after {} characters of data: copy the link's address instead of its \
+             text, or ask for the link again",
+            place.saturating_sub(1)
+        );
+    }
+
+    let found = if found.is_ascii_graphic() { format!("`{found}`") } else { code_point(found) };
+    format!(
+        "this link has an invalid character {found} at position {place} of its {length} characters of data: \
+         copy the whole link again"
+    )
+}
+
+/// Replaces each character of a name that may be invisible, or resemble another, with its code point.
+fn visible(name: &str) -> String {
+    let shown = |character: char| match character {
+        ' '..='~' => character.into(),
+        _ => format!("<{}>", code_point(character)),
+    };
+    name.chars().map(shown).collect()
+}
+
+fn code_point(character: char) -> String {
+    format!("U+{:04X}", u32::from(character))
+}
+
+/// The character with which other programs end a link that they have shortened.
+const ELLIPSIS: char = '…';
 /// The version that is written.
 const VERSION: char = '1';
 /// The prefix of the code in a URL.
@@ -193,6 +221,18 @@ impl Link {
             }
             None => text,
         };
+
+        Self::of_name_or_code(code, language).map_err(|error| {
+            let kept = code.split_once(ELLIPSIS).or_else(|| code.split_once("..."));
+            kept.map_or(error, |(kept, _)| LinkError::Character {
+                found: ELLIPSIS,
+                place: kept.chars().count() + 1,
+                length: code.chars().count(),
+            })
+        })
+    }
+
+    fn of_name_or_code(code: &str, language: Option<&Language>) -> Result<Self, LinkError> {
         let Some(version) = code.chars().next() else {
             return Err(LinkError::Empty);
         };

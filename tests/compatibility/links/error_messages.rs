@@ -15,6 +15,10 @@ fn an_invalid_link_is_explained() {
         ("1AAAA/../index.php?id=7", "invalid character `/` at position 6"),
         (&CODE.replacen('1', "2", 1), "format version `2`, but only version `1` is supported"),
         ("", "contains no run"),
+        ("1AAAA\u{200b}AAAA", "invalid character U+200B at position 6"),
+        ("2pc\u{2011}commit", "called `2pc<U+2011>commit`"),
+        ("1-Cuja…", "cut short after 6 characters"),
+        ("2pc-com...", "cut short after 7 characters"),
         ("2pc-commit@soon", "`soon` after the `@` is not a step number"),
     ] {
         let message = parse(code).expect_err(code).to_string();
