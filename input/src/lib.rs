@@ -1,4 +1,4 @@
-//! Detects the kind of an input, and cleans pasted text before a reader sees it.
+//! Detects the kind of an input, and cleans pasted text and links before a reader sees it.
 //!
 //! ```
 //! use coordinator_input::{Kind, clean};
@@ -17,6 +17,7 @@ mod code;
 mod fence;
 mod keys;
 mod kind;
+mod link;
 mod prose;
 mod script;
 mod spaces;
@@ -25,3 +26,4 @@ pub use clean::clean;
 pub use code::{Language, is_not_data, is_typescript};
 pub use fence::{FenceError, inside_fence};
 pub use kind::Kind;
+pub use link::{is_link, repair_link};

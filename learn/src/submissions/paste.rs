@@ -1,5 +1,7 @@
 //! Finds the names and links in text that was pasted from a spreadsheet or an e-mail.
 
+use coordinator_input::repair_link;
+
 /// The maximum number of submissions that are read from one paste.
 pub const MAX_SUBMISSIONS: usize = 500;
 /// The maximum length of a name, in characters. Longer ones are truncated.
@@ -131,16 +133,14 @@ fn link_start(text: &str) -> Option<usize> {
 }
 
 fn target(link: &str) -> Target {
-    // A mail filter may wrap the link in one of its own, as a percent-encoded parameter.
-    let escapes =
-        [("%23", "#"), ("%2F", "/"), ("%2f", "/"), ("%7E", "~"), ("%7e", "~"), ("%40", "@")];
-    let link = escapes.iter().fold(link.to_owned(), |link, (from, to)| link.replace(from, to));
+    let link = repair_link(link);
     let Some((page, fragment)) = link.split_once('#') else { return Target::Other };
-    let fragment = fragment.split(['&', '?']).next().unwrap_or_default();
-    let fragment = fragment.trim_end_matches(['.', '!', ':']);
+    let fragment = fragment.split('?').next().unwrap_or_default();
     if let Some(run) = fragment.strip_prefix("/play/") {
         return Target::Run(run.into());
     }
+    // The query of the page may have tracking parameters, but that of a mail filter has the link itself.
+    let page = page.rsplit("://").next().unwrap_or_default().split('?').next().unwrap_or_default();
     let is_task_page = page.trim_end_matches(".html").ends_with("/task");
     let Some(codes) = fragment.strip_prefix("/task/").or_else(|| is_task_page.then_some(fragment))
     else {

@@ -1,10 +1,13 @@
-//! Links. An input that starts with `#` is parsed as it is, without that character.
+//! Links. An input that starts with `#` is repaired and parsed, without that character.
 //!
 //! Any other input is the payload of a code, and gets a correct checksum. Text between two separators is compressed,
 //! as a program is, so that mutations reach the program's parser.
 
+use std::hint::black_box;
+
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use coordinator_core::scenario::{FIRST, Link};
+use coordinator_input::{is_link, repair_link};
 use miniz_oxide::deflate::compress_to_vec;
 
 use super::{SEPARATOR, split_once};
@@ -14,7 +17,13 @@ pub(crate) const TARGET: Target = Target {
     name: "links",
     run,
     seeds,
-    sources: &["core/src/scenario/link.rs", "core/src/protocol/wire", "core/src/protocols.rs"],
+    sources: &[
+        "core/src/scenario/link.rs",
+        "core/src/protocol/wire",
+        "core/src/protocols.rs",
+        "input/src/link.rs",
+        "input/src/link",
+    ],
 };
 
 /// The compression level that links use.
@@ -25,7 +34,19 @@ fn run(input: &[u8]) -> bool {
         [b'#', text @ ..] => String::from_utf8_lossy(text).into_owned(),
         payload => code(payload),
     };
-    let Some(link) = checks::accepted(Link::parse(&text)) else { return false };
+    black_box(is_link(&text));
+    let repaired = repair_link(&text);
+    assert!(repaired.len() <= text.len(), "{repaired}");
+
+    let Some(link) = checks::accepted(Link::parse(&repaired)) else { return false };
+    if let Ok(unrepaired) = Link::parse(&text)
+        && text.matches('#').count() <= 1
+        && !text.contains('%')
+    {
+        assert_eq!(unrepaired.scenario, link.scenario, "{repaired}");
+    }
+    let mail = format!("> _<{}>_.", link.code().replace('_', "\\_").replace('A', "\n> A"));
+    assert_eq!(repair_link(&mail), link.code());
     assert_eq!(Link::parse(&link.code()).as_ref(), Ok(&link));
     checks::save_and_play(&link.scenario);
     true
@@ -61,6 +82,10 @@ fn seeds() -> Vec<Vec<u8>> {
     let frozen = frozen.split_whitespace().filter_map(|code| Link::parse(code).ok());
     let links = samples::scenarios().into_iter().map(Link::new).chain(frozen);
     let first = Link::new(FIRST.scenario());
-    let texts = [format!("#https://example.org/{first}@3/1"), format!("#{}", first.code())];
+    let texts = [
+        format!("#https://example.org/{first}@3/1"),
+        format!("#{}", first.code()),
+        format!("#> [a](a.html%23%2Fplay%2F\n> {}_?utm_id=1&amp;gclid=2).", first.code()),
+    ];
     links.map(|link| input(&link)).chain(texts.map(Vec::from)).collect()
 }
