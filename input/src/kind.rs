@@ -117,7 +117,8 @@ impl Display for Kind {
 fn by_start(text: &str) -> Option<Kind> {
     let trimmed = text.trim();
     let is_address = ["#/", "http://", "https://"].iter().any(|start| trimmed.starts_with(start));
-    if is_address && trimmed.contains("#/") && !trimmed.contains(char::is_whitespace) {
+    let is_plain = is_address && trimmed.contains("#/") && !trimmed.contains(char::is_whitespace);
+    if is_plain || crate::is_link(text) {
         return Some(Kind::Link);
     }
 
