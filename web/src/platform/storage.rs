@@ -1,6 +1,10 @@
 //! Local and session storage. If storage is unavailable, every key reads as missing.
 
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::Storage;
+
+/// The key that is present once persistent storage has been requested.
+const PERSISTENCE_KEY: &str = "coordinator-persistence-requested";
 
 fn storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
@@ -37,6 +41,21 @@ pub(crate) fn keys(prefix: &str) -> Vec<String> {
     let Some(storage) = storage() else { return vec![] };
     let keys = (0..storage.length().unwrap_or(0)).filter_map(|nth| storage.key(nth).ok().flatten());
     keys.filter(|key| key.starts_with(prefix)).collect()
+}
+
+/// Asks the browser not to evict the site's storage. It asks only once, because a browser may prompt the user.
+pub(crate) fn request_persistence() {
+    if read(PERSISTENCE_KEY).is_some() {
+        return;
+    }
+
+    // The API is missing in older browsers, and on pages that are not served securely.
+    let request = web_sys::window().and_then(|window| window.navigator().storage().persist().ok());
+    if let Some(request) = request {
+        keep(PERSISTENCE_KEY, "yes");
+        // After a refusal, storage works as before.
+        spawn_local(async { drop(JsFuture::from(request).await) });
+    }
 }
 
 /// Returns the session storage, which survives a reload but not closing the tab.

@@ -3,7 +3,10 @@
 use coordinator_learn::course::Lesson;
 use yew::prelude::*;
 
-use crate::{platform::progress, routes};
+use crate::{
+    platform::{progress, storage},
+    routes,
+};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct CompletionProps {
@@ -14,7 +17,11 @@ pub(super) struct CompletionProps {
 #[component]
 pub(super) fn Completion(props: &CompletionProps) -> Html {
     let lesson = props.lesson;
-    use_effect_with(lesson, |lesson| progress::set_last_task(*lesson));
+    use_effect_with(lesson, |lesson| {
+        progress::set_last_task(*lesson);
+        storage::request_persistence();
+    });
+
     html! {
         <div class="task-complete">
             <p><strong>{ format!("Task {} complete.", lesson.number) }</strong>{ " It counts towards the course." }</p>

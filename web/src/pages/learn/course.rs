@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::{
     hooks::use_progress::use_progress,
-    platform::{focus, page, progress, solutions},
+    platform::{focus, page, progress, solutions, storage},
 };
 
 /// Returns the saved progress with its programs, and renders again when it changes.
@@ -176,6 +176,12 @@ pub(super) fn Finish() -> Html {
     let ((exercises, tally), has_code) = (exercises(&record), is_implemented(&record));
     let (is_solved, total) = (tally.done == tally.total, tally.total);
     let is_task = task().is_some();
+    use_effect_with(is_task && (has_code || is_solved), |is_complete| {
+        if *is_complete {
+            storage::request_persistence();
+        }
+    });
+
     let lacks_code = is_task && !has_code;
     let title = if is_task { "✓ Task complete. " } else { "✓ Lesson complete. " };
     let words = match (has_code, is_solved) {
