@@ -4,7 +4,7 @@ use coordinator_core::{
     protocols::ProtocolId,
     scenario::{Draft, Link, Scenario, entry},
 };
-use coordinator_input::{Kind, clean};
+use coordinator_input::{Kind, clean, repair_link};
 use wasm_bindgen::prelude::*;
 
 use crate::text;
@@ -29,7 +29,9 @@ pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
     }
     let given = scenario.as_string().map(|text| cleaned(&text));
     match &given {
-        Some(link) if !link.trim_start().starts_with('{') => return Ok(Link::parse(link)?),
+        Some(link) if !link.trim_start().starts_with('{') => {
+            return Ok(Link::parse(&repair_link(link))?);
+        }
         _ => {}
     }
     let file = given.or_else(|| scenario.is_object().then(|| text(scenario)).flatten());

@@ -21,6 +21,7 @@ use coordinator_core::{
     explore::SearchSettings,
     scenario::{FIRST, Link, LinkError},
 };
+use coordinator_input::{is_link, repair_link};
 
 /// The playground.
 pub(crate) const PLAY_PAGE: &str = "index.html";
@@ -47,6 +48,8 @@ pub const PROGRAM_ROUTE: &str = "#/program/";
 pub const SAGA_ROUTE: &str = "#/saga";
 /// The fragment of the Lab's design view. A slash and the id of a pattern may follow.
 const DESIGN_ROUTE: &str = "#/design";
+/// The fragment prefix of a custom task, which redirects to the task's own page.
+const TASK_ROUTE: &str = "#/task/";
 
 /// The embed page, relative to the site root.
 pub const EMBED_PAGE: &str = "embed.html";
@@ -101,18 +104,21 @@ pub(crate) fn table_cell(fragment: &str) -> Option<&str> {
     Some(fragment.split_once("cell=")?.1)
 }
 
-/// Returns whether pasted text looks like a link to this application.
-pub(crate) fn is_link(text: &str) -> bool {
-    text.contains("#/") && !text.contains(char::is_whitespace)
+/// Returns the repaired fragment of a pasted text, or `None` if the text is not a link to this application.
+pub(crate) fn pasted_fragment(text: &str) -> Option<String> {
+    let link = repair_link(text);
+    if let Some(code) = learn::task_in(&link) {
+        return Some(format!("{TASK_ROUTE}{code}"));
+    }
+
+    let is_link = is_link(text) || !text.trim().contains(char::is_whitespace);
+    link.find("#/").filter(|_| is_link).map(|start| link[start..].into())
 }
 
 /// Returns the fragment of a link, or the fragment that plays a bare code.
 #[cfg(feature = "course")]
 pub(crate) fn fragment_of(link: &str) -> String {
-    match link.find('#') {
-        Some(start) => link[start..].into(),
-        None => format!("{}{link}", Screen::Play.route()),
-    }
+    pasted_fragment(link).unwrap_or_else(|| format!("{}{link}", Screen::Play.route()))
 }
 
 /// Returns whether a fragment selects nothing.
@@ -269,7 +275,7 @@ pub fn other_page(address: &str) -> Option<String> {
         (LAB_PAGE, SAGA_ROUTE),
         (LAB_PAGE, DESIGN_ROUTE),
     ];
-    behind("#/task/")
+    behind(TASK_ROUTE)
         .map(learn::task)
         .or_else(|| {
             let mut pages = pages.into_iter();
@@ -377,6 +383,19 @@ mod tests {
         let code = Link::new(run).code();
         let lab = Some(format!("lab.html#/lab/{code}"));
         assert_eq!(other_page(&format!("#/play/{code}")), lab);
+    }
+
+    #[test]
+    fn a_pasted_link_gives_its_repaired_fragment() {
+        for (text, expected) in [
+            ("<https://example.org/#/play/2pc-\ncommit>.", Some("#/play/2pc-commit")),
+            ("example.org/#/check/3pc?async.", Some("#/check/3pc?async")),
+            ("(https://example.org/learn/task.html?fbclid=1#1a~1b)", Some("#/task/1a~1b")),
+            ("# See https://example.org/#/play/m1\nprotocol: 2pc", None),
+            ("https://example.org/learn/index.html#recap", None),
+        ] {
+            assert_eq!(pasted_fragment(text).as_deref(), expected, "{text}");
+        }
     }
 
     #[test]

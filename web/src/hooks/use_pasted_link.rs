@@ -28,16 +28,15 @@ pub(crate) fn use_pasted_link(open: impl Fn(&str) + 'static) {
 
 fn pasted_fragment(event: &Event) -> Option<String> {
     let text = event.dyn_ref::<ClipboardEvent>()?.clipboard_data()?.get_data("text/plain").ok()?;
-    let link = Some(text.trim()).filter(|text| routes::is_link(text))?;
-    let fragment = &link[link.find('#')?..];
+    let fragment = routes::pasted_fragment(&text)?;
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let fields = "input:not([type=range]), textarea, [contenteditable]";
     let field = target.and_then(|it| it.closest(fields).ok().flatten());
     field
         .is_none_or(|it| {
-            it.has_attribute("data-opens-links") && routes::lab::url_of(fragment).is_some()
+            it.has_attribute("data-opens-links") && routes::lab::url_of(&fragment).is_some()
         })
-        .then(|| fragment.into())
+        .then_some(fragment)
 }
 
 /// Navigates to the page of this site that opens a fragment. The host of the pasted link is never used.

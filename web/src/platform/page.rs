@@ -1,5 +1,6 @@
 //! Reads and changes the page's URL, and reads its root attributes.
 
+use coordinator_input::repair_link;
 use gloo_events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsValue;
 
@@ -32,9 +33,11 @@ fn root_attribute(attribute: &str) -> Option<String> {
     document?.document_element()?.get_attribute(attribute)
 }
 
-/// Returns the URL fragment including the `#`, or an empty string if there is none.
+/// Returns the URL fragment including the `#`, or an empty string if there is none. Every page reads its URL here, so
+/// this also removes the additions of chat and mail programs.
 pub fn fragment() -> String {
-    web_sys::window().and_then(|window| window.location().hash().ok()).unwrap_or_default()
+    let hash = web_sys::window().and_then(|window| window.location().hash().ok());
+    repair_link(&hash.unwrap_or_default()).into_owned()
 }
 
 /// Returns the percent-decoded URL fragment.

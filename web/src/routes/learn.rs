@@ -38,6 +38,13 @@ pub(crate) fn task(code: &str) -> String {
     format!("learn/task.html#{code}")
 }
 
+/// Returns the text after the `#` of a custom task's URL, or `None` for any other text.
+pub(super) fn task_in(url: &str) -> Option<&str> {
+    let (page, code) = url.split_once('#').filter(|_| !url.contains(char::is_whitespace))?;
+    let path = page.split('?').next().unwrap_or_default();
+    stem(path).ends_with("learn/task").then_some(code)
+}
+
 /// Returns the URL of the page that grades the answers to a custom task.
 pub(crate) fn grading(code: &str) -> String {
     format!("learn/grade.html#{code}")

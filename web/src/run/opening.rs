@@ -3,7 +3,7 @@
 //! This module refers to every protocol and library run, so it is loaded as a separate chunk.
 
 use coordinator_core::{
-    explore::SearchSettings,
+    explore::{SearchSettings, WrongSetting},
     job::Options,
     protocols::ProtocolId,
     scenario::{Draft, Link, LinkError, Scenario, entry, query::overridden_setting},
@@ -24,6 +24,8 @@ pub enum Opening {
 
 /// The number of participants in a check that names only a protocol.
 const PARTICIPANTS: u8 = 3;
+/// The length at which a setting is truncated in a warning.
+const MAX_QUOTED: usize = 40;
 
 /// Parses a URL. On Check, the name of a protocol or variant stands for its default run with all votes searched.
 pub fn route(received: &str) -> Route {
@@ -71,7 +73,7 @@ pub fn open(address: &str, received: &str) -> Opening {
         && state.screen.plays()
         && state.problem.is_none()
         && state.cursor < state.run.end();
-    if let Some(warning) = overridden_setting(&route.query) {
+    if let Some(warning) = warning(&route) {
         state.notice = Some(Notice::that_stays(warning));
     }
     Opening::Playground(state.into())
@@ -88,7 +90,7 @@ pub fn actions(received: &str) -> Vec<Action> {
     let options = Action::SetOptions(Options::of_query(&route.query));
     let asked = route.settings().map(|settings| [Action::Ask(settings), options]);
     let opened = [Action::Go(route.screen), opened];
-    let warning = overridden_setting(&route.query).map(|it| Action::Complain(it.into()));
+    let warning = warning(&route).map(|it| Action::Complain(it.into()));
     let remarks = warning.into_iter().chain(problem.map(Action::CannotOpen));
     asked.into_iter().flatten().chain(opened).chain(remarks).collect()
 }
@@ -99,6 +101,25 @@ pub fn action(received: &str, play: bool) -> Action {
         Ok(link) => Action::Open { play: play && link.cursor.is_none(), link: Box::new(link) },
         Err(error) => Action::CannotOpen(unread(received, &error)),
     }
+}
+
+/// Returns a warning about a setting in a URL that has no effect.
+fn warning(route: &Route) -> Option<String> {
+    let is_unreadable = |word: &&str| {
+        let is_option = Options::of_query(word) != Options::default();
+        // A number that is out of range is clamped.
+        let is_wrong = SearchSettings::parse(word)
+            .is_err_and(|error| !matches!(error.why, WrongSetting::OutOfBounds(..)));
+        is_wrong && !is_option && route.screen == Screen::Check
+    };
+    let Some(word) = route.query.split('&').find(is_unreadable) else {
+        return overridden_setting(&route.query);
+    };
+
+    let word: String = word.chars().take(MAX_QUOTED).collect();
+    Some(format!(
+        "The setting “{word}” in this link is not valid, so it is ignored. Check that you copied the whole link."
+    ))
 }
 
 /// Returns the error for a URL that does not contain a valid run.
@@ -142,6 +163,18 @@ mod tests {
             assert_eq!(state.problem, None);
         }
         assert!(!opened("#/play/2pc-commit").playing);
+    }
+
+    #[test]
+    fn a_check_reports_a_setting_that_it_ignores() {
+        let warned = |query: &str| warning(&route(&format!("#/check/2pc-commit?{query}")));
+        for word in ["cras", "crashes=", "crashes=2thanks", "votes=a…"] {
+            let warning = warned(&format!("async&{word}")).expect(word);
+            assert!(warning.contains(&format!("“{word}”")), "{warning}");
+        }
+        for query in ["", "crashes=99&votes=all&goal=up(C)&refusals=1"] {
+            assert_eq!(warned(query), None);
+        }
     }
 
     #[test]

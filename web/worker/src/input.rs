@@ -1,7 +1,7 @@
 //! Reads the text that users import, and finds the page for text that belongs elsewhere.
 
 use coordinator_core::scenario::{Link, Scenario};
-use coordinator_input::{self as input, FenceError, Kind, clean};
+use coordinator_input::{self as input, FenceError, Kind, clean, repair_link};
 use coordinator_learn::solution::Language;
 use serde::{Deserialize, Serialize};
 
@@ -58,7 +58,7 @@ pub(crate) fn read(name: &str, text: &str) -> Result<Reply, String> {
     let kind = Kind::of(name, text);
     let text = clean(text, kind, |text| scenario(text, kind).is_ok());
     if kind == Kind::Link {
-        return Ok(Reply::Read(text.trim().into()));
+        return Ok(Reply::Read(repair_link(&text).into()));
     }
     let scenario = scenario(&text, kind);
     if let Some(error) = FenceError::of(&text).filter(|_| scenario.is_err()) {

@@ -236,7 +236,7 @@ impl Receiver {
         }
         if is_for_editor {
             self.takes_for_editor(&text, is_drop)
-        } else if is_for_a_field(event) || !is_drop && routes::is_link(text.trim()) {
+        } else if is_for_a_field(event) || !is_drop && routes::pasted_fragment(&text).is_some() {
             false
         } else {
             self.admit("", &text, Extent::Whole).is_none() || is_drop
@@ -246,7 +246,7 @@ impl Receiver {
     fn takes_for_editor(&self, text: &str, is_drop: bool) -> bool {
         // `use_pasted_link` opens these at once.
         let is_lab_link =
-            routes::is_link(text.trim()) && routes::lab::url_of(text.trim()).is_some();
+            routes::pasted_fragment(text).is_some_and(|it| routes::lab::url_of(&it).is_some());
         if is_lab_link && !is_drop && self.home != Some(Destination::Saga) {
             return false;
         }

@@ -73,6 +73,7 @@ pub(super) fn SavedProgress() -> Html {
                     <p class="about">{ format!("You have solved {}.", count(record.solved(), "exercise", "exercises")) }</p>
                 }
                 <p class="about">{ "Your progress, answers and programs are saved only in this browser. The file includes your Python and JavaScript programs, whereas the link only records which of them passed." }</p>
+                <p class="about">{ "A browser may delete this data by itself: Safari can do so after seven days without a visit. Save a file to keep a copy." }</p>
                 { buttons }
             </details>
             <p ref={line} role="status" tabindex="-1" class={classes!("said", said.is_bad.then_some("said-badly"))}>
@@ -165,7 +166,7 @@ fn link() -> Option<String> {
 /// Takes the progress record from the URL, removing it so that a reload does not import it again.
 fn of_address() -> Option<String> {
     let window = web_sys::window()?;
-    let fragment = window.location().hash().ok()?;
+    let fragment = page::fragment();
     let text = fragment.strip_prefix(PROGRESS)?;
     let path = window.location().pathname().ok()?;
     // If this fails, the record stays in the URL. Importing it again changes nothing.

@@ -88,8 +88,8 @@ fn open_transfer(transfer: &DataTransfer, how: &str, dispatch: &Dispatch, worker
     }
     let text = transfer.get_data("text/plain").unwrap_or_default();
     let text = text.trim();
-    if routes::is_link(text) {
-        open_link(text, dispatch);
+    if let Some(fragment) = routes::pasted_fragment(text) {
+        open_link(&fragment, dispatch);
     } else if text.starts_with('{') || text.contains('\n') {
         open_text(String::new(), text.to_owned(), format!("In the {how} text"), dispatch, worker);
     } else {

@@ -98,12 +98,13 @@ fn open_transfer(event: &Event, transfer: &DataTransfer, dispatch: &Callback<Act
         return true;
     }
     let text = transfer.get_data("text/plain").unwrap_or_default();
-    let is_whole = is_definition(&text) || routes::is_link(text.trim());
+    let link = routes::pasted_fragment(&text);
+    let is_whole = is_definition(&text) || link.is_some();
     if text.trim().is_empty() || is_for_a_field(event) && !(is_whole && is_for_empty_box(event)) {
         return false;
     }
-    match text.find('#').filter(|_| routes::is_link(text.trim())) {
-        Some(start) => follow(text[start..].trim()),
+    match link {
+        Some(fragment) => follow(&fragment),
         None if is_definition(&text) => _ = open_text(&text, dispatch),
         None => {
             say(dispatch, "Ignored a single line of text. To insert it, paste it in the editor.");

@@ -1,0 +1,45 @@
+// Links that chat or mail has changed, in the address bar and on paste.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { eventually } from './harness/patience.mjs';
+import { problem, step } from './harness/play.mjs';
+import { paste } from './harness/saga.mjs';
+import { suite } from './harness/suite.mjs';
+
+/** @type {{ links: Record<string, string> }} */
+const { links } = JSON.parse(readFileSync(new URL('../compatibility/d49b9469/site.json', import.meta.url), 'utf8'));
+
+/** Returns a link as a quoted mail has it. */
+const quoted = (/** @type {string} */ link) => `<https://example.org/${link}>.`.replace(/.{1,72}/g, '> $&\r\n');
+
+suite('a link from chat or mail', (test) => {
+  test('opens from the address bar, unless it was cut short', async ({ page, open }) => {
+    await open('#%2Fplay%2F2pc-abort@6\u200b?utm_source=chat).');
+    await page.getByRole('button', { name: /One participant votes NO/ }).waitFor();
+    await eventually(async () => assert.equal(await step(page), 6));
+
+    await page.evaluate(() => { location.hash = '#/play/m1…'; });
+    await problem(page).getByText(/was cut short/).waitFor();
+  });
+
+  test('keeps the last setting of a check, and reports one that is incomplete', async ({ page, open }) => {
+    await open('#/check/2pc-commit?async&amp;crashes=2.');
+    await page.waitForURL(/\?crashes=2&async$/);
+
+    await page.evaluate(() => { location.hash = '#/check/2pc-commit?async&cras'; });
+    await page.getByText('The setting “cras” in this link is not valid').first().waitFor();
+  });
+
+  test('opens a pasted saga with its attachment', async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await page.getByRole('button', { name: 'Share' }).waitFor();
+    await paste(page, quoted(links.cautions));
+    await page.getByText(/must find its request without/).first().waitFor();
+    assert.ok(page.url().endsWith(links.cautions));
+  });
+
+  test('opens the answer to a task', async ({ page, url }) => {
+    await page.goto(`${url}${links.answer}_.`);
+    await page.getByText('This link includes a submitted answer').waitFor();
+  });
+});
