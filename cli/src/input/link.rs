@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Link};
+use coordinator_input::repair_link;
 
 use super::{ROUTE, advice::SAGA_PAGE};
 use crate::{answer::Problem, shell::word};
@@ -12,7 +13,8 @@ const MAX_QUOTED: usize = 80;
 
 /// Returns whether an argument has the form of a URL or of its fragment.
 pub(super) fn is_address(text: &str) -> bool {
-    text.starts_with('#') || text.contains("#/") || text.contains("://")
+    let link = repair_link(text);
+    link.starts_with('#') || link.contains("#/") || link.contains("://")
 }
 
 /// Returns whether an argument is an address, and not the name of a file.
@@ -26,8 +28,9 @@ fn fragment(text: &str) -> &str {
 }
 
 /// Fails if a link may have settings of a search, because a check without them could pass wrongly.
+/// Tracking parameters do not count.
 pub(crate) fn refuse_settings(text: &str) -> Result<(), Problem> {
-    match fragment(text).split_once('?') {
+    match fragment(&repair_link(text)).split_once('?') {
         // The query of a frame holds only the settings of the view.
         Some((route, _)) if is_link(text) && !route.starts_with("embed/") => Err(Problem::new(
             "`check` does not read the settings after the `?` of a link: remove them, and give them as flags, \
@@ -39,6 +42,7 @@ pub(crate) fn refuse_settings(text: &str) -> Result<(), Problem> {
 
 /// Reads a bare code, a library name, or the link of any page that shows one run.
 pub(super) fn read(text: &str) -> Result<Link, Problem> {
+    let text = &*repair_link(text);
     if !is_address(text) {
         return Link::parse(text).map_err(Problem::new);
     }

@@ -84,8 +84,9 @@ fn links() {
     say(&["run", "2PC-PARTITIONX"]).is_refused_with(&["the nearest name is `2pc-partition`"]);
     say(&["run", "1pc-commit"]).is_refused_with(&["the nearest name is `2pc-commit`"]);
     // What came from outside cannot break out of its sentence.
-    let heard = say(&["run", "a\nb\u{1b}[31m"]);
-    heard.is_refused_with(&["`a\\nb\\u{1b}[31m`"]);
+    say(&["run", "a\u{1b}[31m"]).is_refused_with(&["`a<U+001B>[31m`"]);
+    let heard = say(&["run", "a\nb\u{1b}[31m.json"]);
+    heard.is_refused_with(&["`a\\nb\\u{1b}[31m.json`"]);
     assert_eq!(heard.err.lines().count(), 1, "{}", heard.err);
     say(&["run", ""]).is_refused_with(&["this link contains no run"]);
 }
@@ -100,6 +101,26 @@ fn damaged_links() {
     let (head, tail) = link.split_at(link.len() - 5);
     say(&["run", &format!("{head}+{tail}")])
         .is_refused_with(&["invalid character `+` at position"]);
+}
+
+#[test]
+fn a_link_from_chat_or_mail_is_repaired() {
+    let code = Link::new(entry("m12").expect("it is in the library").scenario()).code();
+    let (start, end) = code.split_at(9);
+    let expected = say(&["run", &code]);
+    for text in [
+        format!("#/play/{code}."),
+        format!("`{code}`"),
+        format!("https://example.org/%23%2Fplay%2F{code}"),
+        format!("> [run](https://example.org/?fbclid=1#/play/{start}\n> {end}\u{200b}/)"),
+    ] {
+        let heard = say(&["run", &text]);
+        assert_eq!((heard.status, &heard.out), (expected.status, &expected.out), "{text}");
+    }
+
+    // `m1` is another run.
+    say(&["run", "<#/play/m1…>"]).is_refused_with(&["was cut short"]);
+    say(&["run", "#/play/m1 2"]).is_refused_with(&["no run in the library is called `m1 2`"]);
 }
 
 #[test]

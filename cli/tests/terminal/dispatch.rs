@@ -183,11 +183,17 @@ fn every_command_names_the_place_of_another_file() {
 
 #[test]
 fn a_check_does_not_ignore_the_settings_of_a_link() {
-    for link in ["#/play/2pc-commit?crashes=2", "lab.html#/lab/2pc-commit?votes=all"] {
+    for link in [
+        "#/play/2pc-commit?crashes=2",
+        "lab.html#/lab/2pc-commit?votes=all",
+        "#/play/2pc-commit?utm_source=mail&amp;crashes=2",
+        "%23%2Fplay%2F2pc-commit%3Fcrashes%3D2",
+    ] {
         say(&["check", link, "--participants=1"]).is_refused_with(&["give them as flags"]);
         say(&["run", link]).exits(0);
     }
     command("check #/embed/2pc-commit?from=3 --participants 1 --votes all").exits(0);
+    command("check #/play/2pc-commit?utm_source=mail --participants 1 --votes all").exits(0);
 }
 
 #[test]
