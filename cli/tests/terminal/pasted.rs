@@ -188,6 +188,8 @@ fn a_repeated_comment_is_a_warning_and_survives_a_fix() {
         let repeated = repeat(&source);
         let heard = piped("saga check -", &repeated).exits(piped("saga check -", &source).status);
         assert!(heard.out.contains(": warning: `Comment` is already on line"), "{}", heard.out);
+        let report = piped("check - --json", &repeated).json();
+        assert!(report["machines"][0]["source_warnings"][0]["line"].is_u64(), "{report}");
 
         let (plain, commented) = (fixed(&source), fixed(&repeated));
         let data = |text: &str| {

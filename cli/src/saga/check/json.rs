@@ -60,6 +60,8 @@ struct Machine<'a> {
     gaps: &'a [Error],
     accepted: &'a [AcceptedFinding],
     warnings: &'a [String],
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    source_warnings: &'a [Error],
     cautions: &'a [Caution],
     manual_checks: &'a [ManualCheck],
     table: Option<&'a FailureTable>,
@@ -116,6 +118,7 @@ fn machine(review: &MachineReview) -> Machine<'_> {
         gaps: &review.gaps,
         accepted: &review.accepted,
         warnings: &review.warnings,
+        source_warnings: &review.source_warnings,
         cautions: &review.cautions,
         manual_checks: &review.manual_checks,
         table: review.table.as_ref(),
