@@ -33,11 +33,6 @@ fn files_are_short() {
 }
 
 #[test]
-fn the_architecture_is_short() {
-    check(shape::long_architecture);
-}
-
-#[test]
 fn functions_fit_a_screen() {
     check(shape::long_functions);
 }

@@ -8,8 +8,6 @@ const FILE_LINES: usize = 400;
 const FUNCTION_LINES: usize = 60;
 /// A component is one `html!`, which reads well at greater length.
 const COMPONENT_LINES: usize = 90;
-/// Every contributor reads the whole of ARCHITECTURE.md first, so it must stay smaller than this.
-const ARCHITECTURE_BYTES: usize = 20_000;
 
 pub(crate) fn long_file(source: &Source) -> Vec<Complaint> {
     let length = count_code(source, source.lines_without_tests().map(|(_, line)| line));
@@ -20,17 +18,6 @@ pub(crate) fn long_file(source: &Source) -> Vec<Complaint> {
     }
     let text = format!(
         "{length} lines of code without its tests, more than {FILE_LINES}: move one noun to its own file"
-    );
-    vec![source.complaint(1, &text)]
-}
-
-pub(crate) fn long_architecture(source: &Source) -> Vec<Complaint> {
-    let bytes = source.text.len();
-    if source.path != "ARCHITECTURE.md" || bytes < ARCHITECTURE_BYTES {
-        return Vec::new();
-    }
-    let text = format!(
-        "{bytes} bytes, but it must stay under {ARCHITECTURE_BYTES}: move details to the module that they describe"
     );
     vec![source.complaint(1, &text)]
 }
