@@ -159,8 +159,10 @@ fn invalid_character(found: char, place: usize, length: usize) -> String {
 
 /// Replaces each character of a name that may be invisible, or resemble another, with its code point.
 fn visible(name: &str) -> String {
+    let is_latin = name.contains(|character: char| character.is_ascii_alphabetic());
     let shown = |character: char| match character {
         ' '..='~' => character.into(),
+        _ if character.is_alphabetic() && !is_latin => character.into(),
         _ => format!("<{}>", code_point(character)),
     };
     name.chars().map(shown).collect()

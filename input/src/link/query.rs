@@ -78,7 +78,8 @@ impl<'a> Setting<'a> {
             _ => (name, value),
         };
         let is_empty = name.is_empty() && value.is_none();
-        (!is_empty && !is_tracking(name)).then(|| Self { name: name.into(), value })
+        let is_addition = is_tracking(name) && !value.is_some_and(hides_more);
+        (!is_empty && !is_addition).then(|| Self { name: name.into(), value })
     }
 
     fn repaired(&self, is_last: bool) -> String {
@@ -110,6 +111,13 @@ fn untracked(value: &str) -> &str {
     let Some((own, rest)) = value.split_once('?') else { return value };
     let is_tracked = rest.split_once('=').is_some_and(|(name, _)| is_tracking(&word(name)));
     if is_tracked { own } else { value }
+}
+
+/// Returns whether the value of a tracking parameter was cut short, or runs on into a setting.
+fn hides_more(value: &str) -> bool {
+    let value = fully_decoded(value);
+    let has_setting = value.split_once(['?', '&']).is_some_and(|(_, rest)| !rest.is_empty());
+    has_setting || value.contains('…') || value.contains("...")
 }
 
 fn is_tracking(name: &str) -> bool {

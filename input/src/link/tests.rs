@@ -82,6 +82,7 @@ fn signs_of_lost_data_are_left_for_the_reader() {
         "#/play/m1...",
         "#/play/m1 2",
         "#/check/m1?crashes=1...",
+        "#/play/m1?utm_source=ma…",
         "#/lab/x?review",
         "#/lab/x?review=",
         "task.html#1abc~",
@@ -89,6 +90,17 @@ fn signs_of_lost_data_are_left_for_the_reader() {
         assert_eq!(repair_link(text), text);
     }
     assert_eq!(repair_link("#/play/m1\n\n2"), "#/play/m1 2");
+}
+
+#[test]
+fn a_repair_drops_no_setting_and_no_second_link() {
+    for (text, kept) in [
+        ("#/check/m1?utm_source=x?crashes=1", "crashes=1"),
+        ("#/check/m1?utm_source=x%26crashes%3D1", "crashes=1"),
+        ("[a](#/play/m1) [b](#/play/m2)", "m1) [b](#/play/m2"),
+    ] {
+        assert!(repair_link(text).contains(kept), "{text}: {}", repair_link(text));
+    }
 }
 
 #[test]

@@ -79,7 +79,9 @@ fn inside(text: &str) -> Option<&str> {
     let text = text.trim_start_matches(is_noise);
     let sentence = text.trim_end_matches(|last| is_punctuation(last) || is_noise(last));
     if let Some(label) = sentence.strip_prefix('[').and_then(|rest| rest.strip_suffix(')')) {
-        return label.rsplit_once("](").map(|(_, target)| target);
+        // Only the user knows which of two links is meant.
+        let target = label.split_once("](").map(|(_, target)| target);
+        return target.filter(|target| !target.contains("]("));
     }
 
     let (open, close) = PAIRS.into_iter().find(|(open, _)| text.starts_with(*open))?;

@@ -17,6 +17,7 @@ fn an_invalid_link_is_explained() {
         ("", "contains no run"),
         ("1AAAA\u{200b}AAAA", "invalid character U+200B at position 6"),
         ("2pc\u{2011}commit", "called `2pc<U+2011>commit`"),
+        ("Кириллица", "called `Кириллица`"),
         ("1-Cuja…", "cut short after 6 characters"),
         ("2pc-com...", "cut short after 7 characters"),
         ("2pc-commit@soon", "`soon` after the `@` is not a step number"),
