@@ -54,11 +54,12 @@ impl MachineReview {
     /// the defects and then the requirements.
     ///
     /// The findings of a group have the same kind. Its defects also depend on the same choices, and
-    /// either all have an edit or none has.
+    /// either all have an edit or all have the same advice.
     pub fn cause_groups(&self) -> Vec<Vec<usize>> {
         let defects = self.report.defects.iter().enumerate().map(|(index, defect)| {
             let has_edit = self.fixes.iter().any(|fix| fix.defects.contains(&index));
-            (defect.kind, Some((&defect.depends_on, has_edit)))
+            let advice = (!has_edit).then_some(&defect.fix);
+            (defect.kind, Some((&defect.depends_on, advice)))
         });
         let requirements = self.report.requirements.iter().map(|finding| (finding.kind, None));
 

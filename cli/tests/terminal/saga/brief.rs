@@ -50,6 +50,12 @@ fn each_cause_is_stated_once_and_each_finding_keeps_its_number_and_line() {
 }
 
 #[test]
+fn defects_that_need_different_advice_are_stated_apart() {
+    let out = saga("check", "", include_str!("../sources/two-lost-inputs.asl.yaml")).exits(1).out;
+    assert_has(&out, &["Make `RefundCard` keep its input", "A catcher of `BookHotel`"]);
+}
+
+#[test]
 fn a_pass_shows_everything_that_it_rests_on() {
     let out = saga("check", "", &fixed()).exits(0).out;
     let report = saga("check", "--json", &fixed()).json();
