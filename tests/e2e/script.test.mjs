@@ -131,7 +131,7 @@ suite('the verdict of a script', (test) => {
     await open(`#/check/${OPPOSITE_ORDERS}?crashes=0`);
     await startSearch(page);
     const note = result(page).getByRole('note').filter({ hasText: 'can deadlock without a fault' });
-    await note.getByText(/one lock order in every transaction: a, then b\. In one run, T1 waits for T2's lock on b/).waitFor();
+    await note.getByText(/one lock order in every transaction: a, then b\..* In one run, T1 waits for T2's lock on b/).waitFor();
 
     await note.getByRole('link', { name: 'Play the run with the deadlock' }).click();
     await page.getByText(/lock on a: a deadlock/).filter({ visible: true }).first().waitFor();

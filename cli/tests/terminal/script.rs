@@ -258,7 +258,7 @@ fn a_deadlock_is_a_note_beside_a_strict_pass() {
     let lines: Vec<_> = out.lines().collect();
     assert!(lines[0].starts_with("Pass. "), "{out}");
     assert!(lines[1].starts_with("Note: These transactions can deadlock without a fault"), "{out}");
-    assert!(lines[1].ends_with("use one lock order in every transaction: a, then b."), "{out}");
+    assert!(lines[1].contains("use one lock order in every transaction: a, then b."), "{out}");
     assert_eq!(lines[2], "  T1 waits for T2's lock on b, and T2 waits for T1's lock on a.");
 
     let link = out.split_once("The deadlock:\n  Run: ").and_then(|(_, rest)| rest.lines().next());
@@ -295,6 +295,11 @@ fn a_deadlock_names_its_waits_and_the_reads_to_lock() {
             "T1 waits for T2's lock on b, and T2 waits for T1's lock on a.",
         ),
         (
+            "a = 1; b = 1; T1: r(a) w(b = a); T2: r(b) w(a = b)",
+            "a, then b. If a statement cannot move, take its lock earlier, as with r(a for update).",
+            "T1 waits for T2's lock on b, and T2 waits for T1's lock on a.",
+        ),
+        (
             "T1: r(a) w(b); T2: w(b) r(a); T3: w(a)",
             "To prevent that, use one lock order in every transaction: a, then b.",
             "T1 waits for T2's lock on b, T2 waits behind T3 for the lock on a, and T3 waits for T1's lock on a.",
@@ -302,7 +307,7 @@ fn a_deadlock_names_its_waits_and_the_reads_to_lock() {
     ] {
         let report = check("kv-timeout", script, "safety", &["--json", "--states", "10"]);
         let note = note(&report, "deadlock").expect(script);
-        assert!(text(&note["sentence"]).ends_with(advice), "{note}");
+        assert!(text(&note["sentence"]).contains(advice), "{note}");
         assert_eq!(note["why"], why);
     }
 }
@@ -330,6 +335,13 @@ fn a_version_check_that_fails_leads_to_a_design_that_passes() {
         let design = say(&["design", "new", id.expect("it names a pattern")]).exits(0).out;
         assert!(design.starts_with("design 1 \"Optimistic locking\""), "{design}");
     }
+}
+
+#[test]
+fn a_version_check_is_not_offered_as_the_cure_of_write_skew() {
+    let script = "a = 1; b = 1; T1: r(a) r(b) w(a = 0 if b > 0); T2: r(a) r(b) w(b = 0 if a > 0)";
+    let out = check("kv-snapshot", script, "violated(WRITE-SKEW)", &[]).exits(1).out;
+    assert!(out.contains("prevents write skew only if both transactions update"), "{out}");
 }
 
 #[test]

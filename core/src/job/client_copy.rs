@@ -14,7 +14,8 @@ impl Job {
     /// anomaly, or has found a lost update that the level allows.
     pub(super) fn client_copy_note(&self) -> Option<NoteReport> {
         let is_anomaly = |id| matches!(id, "SER" | "DIRTY") || Anomaly::named(id).is_some();
-        let has_failed = self.witness().and_then(|run| run.property).is_some_and(is_anomaly);
+        let property = self.witness().and_then(|run| run.property);
+        let has_failed = property.is_some_and(is_anomaly);
         let loses_update = self.anomalies.found.iter().any(|found| found.0 == Anomaly::LostUpdate);
         if !self.has_notes || !(has_failed || loses_update) {
             return None;
@@ -25,10 +26,13 @@ impl Job {
         Level::of(&setup).filter(|level| *level != Level::Serialisable)?;
 
         let key = setup.key_name(setup.workload()?.key_tested_after_read()?);
-        let sentence = format!(
+        let mut sentence = format!(
             "After r({key}), “if” sees the client's copy of {key}, unlike SQL's WHERE, which tests the row in the \
              database. A script cannot express optimistic locking, but a design can."
         );
+        if property.and_then(Anomaly::named) == Some(Anomaly::WriteSkew) {
+            sentence += " A version check prevents write skew only if both transactions update that version.";
+        }
         Some(NoteReport { kind: NoteKind::ClientCopy, sentence, why: None, link: None })
     }
 }

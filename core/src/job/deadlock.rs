@@ -68,9 +68,15 @@ fn advice(setup: &Setup, Remedy { lock_order, for_update }: &Remedy) -> String {
     };
     let mut changes: Vec<_> = for_update.iter().map(read).collect();
 
-    if !lock_order.is_empty() {
+    let mut alternative = String::new();
+    if let Some(first) = lock_order.first() {
         let keys: Vec<_> = lock_order.iter().map(|key| setup.key_name(*key)).collect();
         changes.push(format!("use one lock order in every transaction: {}", keys.join(", then ")));
+        // A write cannot move before the read that it uses.
+        alternative = format!(
+            " If a statement cannot move, take its lock earlier, as with r({} for update).",
+            setup.key_name(*first)
+        );
     }
-    format!(" To prevent that, {}.", changes.join(", and "))
+    format!(" To prevent that, {}.{alternative}", changes.join(", and "))
 }
