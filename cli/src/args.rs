@@ -137,7 +137,8 @@ pub(crate) struct List {
 #[derive(Debug, Arguments)]
 #[command(allow_negative_numbers = true)]
 pub(crate) struct Run {
-    /// A link, a bare code, a library name, a file or a protocol.
+    /// A link, a bare code, a library name, a file or a protocol: 2pc, 2pc-pa, 2pc-pc, 3pc,
+    /// paxos-commit, saga-orchestrated, saga-choreographed.
     pub(crate) scenario: String,
     #[command(flatten)]
     pub(crate) participants: Participants,

@@ -7,6 +7,7 @@ mod file;
 pub(crate) mod folder;
 mod link;
 mod pasted;
+mod protocols;
 
 use std::path::{Path, is_separator};
 
@@ -74,7 +75,13 @@ pub(crate) fn run_or_protocol(text: &str) -> Result<Input, Problem> {
     if is_protocol(text) {
         return Ok(Input::new(Link::new(protocol(text)?), Origin::Protocol));
     }
-    read_with_origin(text)
+    read_with_origin(text).map_err(|problem| {
+        // A folder called `saga` is no scenario either.
+        let is_namesake = Path::new(text).is_dir() && !protocols::matching(text).is_empty();
+        let is_name =
+            (is_namesake || !is_on_disk(text)) && !is_like_a_path(text) && !link::is_address(text);
+        is_name.then(|| protocols::unknown_name(text)).flatten().unwrap_or(problem)
+    })
 }
 
 /// Returns the failure-free run of a protocol or variant.
@@ -104,15 +111,17 @@ fn is_on_disk(text: &str) -> bool {
     text == "-" || !text.contains(ROUTE) && entry(name).is_none() && Path::new(text).exists()
 }
 
+fn is_like_a_path(text: &str) -> bool {
+    let extension = Path::new(text).extension().unwrap_or_default();
+    text.contains(is_separator) || EXTENSIONS.iter().any(|it| extension.eq_ignore_ascii_case(it))
+}
+
 fn read_with_origin(text: &str) -> Result<Input, Problem> {
     if is_on_disk(text) {
         return from_file(text);
     }
     let name = text.split_once('@').map_or(text, |(name, _)| name);
-    let extension = Path::new(text).extension().unwrap_or_default();
-    let is_like_a_path = text.contains(is_separator)
-        || EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known));
-    if is_like_a_path && !link::is_address(text) && entry(name).is_none() {
+    if is_like_a_path(text) && !link::is_address(text) && entry(name).is_none() {
         return Err(file::missing(text));
     }
     link::read(text).map(|link| Input::new(link, Origin::Run))

@@ -1,13 +1,42 @@
 //! Applies the values of `--with`.
 
-use coordinator_core::{scenario::Scenario, story::with_faults};
+use coordinator_core::{
+    protocol::Role,
+    scenario::{Fault, Scenario, Trigger},
+    story::with_faults,
+};
 
-use crate::answer::{Problem, warn};
+use crate::answer::{Problem, note, warn};
 
 /// Returns the scenario with the settings and faults of `--with`.
 pub(crate) fn apply(scenario: &Scenario, lines: &[String]) -> Result<Scenario, Problem> {
     let changed = with_faults(scenario, lines).map_err(Problem::new)?;
     // The lines may replace the scenario's settings, but not each other's.
     changed.overridden_settings(&lines.join("\n")).iter().for_each(warn);
+    explain_crashes(&changed, scenario.interventions.len());
     Ok(changed)
+}
+
+/// Prints a note for each crash, from intervention `first` on, that may not be what the user meant.
+fn explain_crashes(scenario: &Scenario, first: usize) {
+    let setup = scenario.setup();
+    let mut explained = Vec::new();
+    for intervention in scenario.interventions.iter().skip(first) {
+        let Fault::Crash(id) = intervention.fault else { continue };
+        let (name, machine) = (setup.name(id), setup.on_host_of(id));
+        if explained.contains(&machine) {
+            continue;
+        }
+        explained.push(machine);
+
+        let is_service = setup.with_role(Role::Service).contains(id) && scenario.design().is_none();
+        if machine.len() > 1 {
+            let names = setup.names(machine);
+            note(format_args!("note: {names} share a machine, so they crash together"));
+        } else if is_service && intervention.trigger == Trigger::Tick(0) {
+            note(format_args!(
+                "note: {name} crashes at tick 0; to make its step fail instead, write `{name} refuses its step`"
+            ));
+        }
+    }
 }

@@ -5,10 +5,13 @@
 
 mod activity;
 mod event;
+mod examples;
 mod grammar;
 mod placement;
 mod processes;
+mod saga;
 mod template;
+mod votes;
 
 use alloc::{
     boxed::Box,
@@ -33,7 +36,8 @@ const MAX_REQUESTS: usize = 64;
 /// The length above which an error already lists the phrases of a scenario file.
 const MAX_BRIEF_ERROR: usize = 500;
 
-/// Like [`Scenario::with_lines`], but a line may also name a fault and its moment in a sentence.
+/// Like [`Scenario::with_lines`], but a line may also be a sentence that names a fault and its
+/// moment, or a vote.
 ///
 /// The moment refers to the run with every fault that happens earlier, whatever the order of the
 /// lines.
@@ -63,8 +67,13 @@ pub fn with_faults(scenario: &Scenario, lines: &[impl AsRef<str>]) -> Result<Sce
         lines.iter().map(AsRef::as_ref).partition(|line| scenario.is_setting(line));
     let mut base = scenario.with_lines(&settings)?;
 
-    let mut faults = Vec::new();
+    let mut sentences = Vec::new();
     for line in others {
+        sentences.extend(votes::apply(&mut base, line)?);
+    }
+
+    let mut faults = Vec::new();
+    for line in &sentences {
         match read(&base, line)? {
             Line::Faults(more) => faults.extend(more),
             Line::Note => base = base.with_lines(&[line])?,
@@ -119,12 +128,11 @@ fn read<'a>(base: &Scenario, line: &'a str) -> Result<Line<'a>, String> {
     let changed = match (base.with_lines(&[line]), &sentence) {
         (Ok(changed), _) => changed,
         (Err(_), Ok(requests)) => return Ok(pending(requests.clone())),
-        (Err(_), Err(Some(why))) => return Err(format!("`{line}`: {why}")),
-        (Err(why), Err(None)) if why.len() > MAX_BRIEF_ERROR => return Err(why),
-        (Err(why), Err(None)) => {
-            let stop = if why.ends_with('?') { "" } else { "." };
-            return Err(format!("{why}{stop} {}", grammar::examples(&setup)));
+        (Err(_), Err(Some(why))) => {
+            return Err(examples::append(&format!("`{line}`: {why}"), base));
         }
+        (Err(why), Err(None)) if why.len() > MAX_BRIEF_ERROR => return Err(why),
+        (Err(why), Err(None)) => return Err(examples::append(&why, base)),
     };
 
     let Some(added) = changed.interventions.get(base.interventions.len()) else {

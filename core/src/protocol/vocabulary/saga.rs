@@ -133,7 +133,7 @@ impl Answer {
 }
 
 impl Setup {
-    fn is_built_in_saga(&self) -> bool {
+    pub(crate) fn is_built_in_saga(&self) -> bool {
         self.is_built_in() && !self.with_role(Role::Service).is_empty()
     }
 

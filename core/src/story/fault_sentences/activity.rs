@@ -11,7 +11,13 @@ use alloc::{
 use super::event::{Object, Verb};
 use crate::{
     event::{Event, MessageId},
-    protocol::{Phase, ProcessId, ProcessSet, Purpose, WorkOutcome, vocabulary::commit::Keyword},
+    protocol::{
+        Phase, ProcessId, ProcessSet, Purpose, WorkOutcome,
+        vocabulary::{
+            commit::Keyword,
+            saga::{Call, SagaMessage},
+        },
+    },
     story::{crash::record_clauses, statement::message, words::push_new},
     trace::Trace,
 };
@@ -127,7 +133,10 @@ impl<'a> Activity<'a> {
 
     fn is_like(&self, act: &Act<'_>, wanted: &str) -> bool {
         let vote = act.message.and_then(|id| self.trace.messages[id.index()].vote);
+        let of_saga = self.trace.setup.saga_message(act.name);
         let is_in_class = match wanted {
+            "reply" => matches!(of_saga, Some(SagaMessage::Reply(..))),
+            "compensation" => matches!(of_saga, Some(SagaMessage::Command(Call::Compensation(_)))),
             "vote" => {
                 vote.is_some()
                     || act.message.is_some() && Keyword::of(act.name) == Some(Keyword::Vote)

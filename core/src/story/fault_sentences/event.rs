@@ -4,6 +4,7 @@ use alloc::{format, string::String, vec::Vec};
 
 use super::{
     processes,
+    saga::{self, Milestone},
     template::{Words, capture, cardinal, fits, is_any, joined, stripped, trimmed},
 };
 use crate::{
@@ -30,6 +31,7 @@ const SENDS: &str = "send|sends|sent|sending|publish|publishes|published|publish
 const RECEIVES: &str = "receive|receives|received|receiving|get|gets|got|getting|collect|collects|collected|collecting";
 const LOGS: &str = "log|logs|logged|logging|write|writes|wrote|written|writing|force|forces|forced|\
     forcing|force-writes|force-writing|save|saves|saved|saving|records|recorded|recording";
+const ACCEPTS: &str = "accept|accepts|accepted|accepting";
 const DECIDES: &str = "decide|decides|decided|deciding|decision";
 
 /// The forms of each verb, the template of the words after it, and the object that they imply.
@@ -41,6 +43,7 @@ const VERBS: &[(&str, &str, Verb, &str)] = &[
     (SENDS, "out?", Verb::Sends, ""),
     (SENDS, "out? *", Verb::Sends, ""),
     ("acks|acked|acking|acknowledges|acknowledged|acknowledging", "", Verb::Sends, "ack"),
+    ("replies|replied|replying|responds|responded|responding", "", Verb::Sends, "reply"),
     (RECEIVES, "", Verb::Receives, ""),
     (RECEIVES, "*", Verb::Receives, ""),
     (LOGS, "", Verb::Logs, ""),
@@ -48,7 +51,8 @@ const VERBS: &[(&str, &str, Verb, &str)] = &[
     (LOGS, "*", Verb::Logs, ""),
     ("prepares|prepared|preparing", "", Verb::Logs, "prepare"),
     ("pre-commits|precommits|pre-committed|pre-committing", "", Verb::Logs, "pre-commit"),
-    ("accepts|accepted|accepting", "", Verb::Logs, "accepted"),
+    (ACCEPTS, "", Verb::Logs, "accepted"),
+    (ACCEPTS, "a|an|the|its|all? the? first? vote|votes|value|proposal", Verb::Logs, "accepted"),
     (DECIDES, "", Verb::Decides, ""),
     (DECIDES, "to|on? *", Verb::Decides, ""),
     ("makes|made|making|reaches|reached|reaching", "a|the|its decision", Verb::Decides, ""),
@@ -99,6 +103,8 @@ pub(super) struct Description {
     pub(super) peers: ProcessSet,
     /// Whether no other peer may come earlier.
     pub(super) is_exclusive: bool,
+    /// The meaning of the words in a saga, which applies if no act has their name.
+    pub(super) milestone: Option<Milestone>,
 }
 
 /// Reads an event. Its subject is `it`, unless it names another.
@@ -107,6 +113,15 @@ pub(super) fn read(
     setup: &Setup,
     it: Option<ProcessId>,
 ) -> Result<Description, String> {
+    let milestone = saga::read(words, setup, it);
+    let found = match by_verb(words, setup, it) {
+        Err(_) if milestone.is_some() => description(ProcessId(0), None, words, object(words)),
+        found => found?,
+    };
+    Ok(Description { milestone, ..found })
+}
+
+fn by_verb(words: Words<'_>, setup: &Setup, it: Option<ProcessId>) -> Result<Description, String> {
     let subject = |words: Words<'_>| match (words, it) {
         ([] | ["the"], Some(it)) => Ok(it),
         ([], None) => Err("the event needs a subject, as in `after p1 votes`".into()),
@@ -167,6 +182,7 @@ fn description(
         object,
         peers,
         is_exclusive: false,
+        milestone: None,
     }
 }
 

@@ -5,6 +5,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 use super::{
     event::{self, Description, Object, Quantity},
     has_own_moment, processes,
+    saga::Milestone,
     template::{Words, capture, cardinal, fits, is_any, joined, spaced, stripped, trimmed},
 };
 use crate::{
@@ -103,17 +104,6 @@ const ASIDES: &[&str] = &[
 const MOMENT_WORDS: &str =
     "after|before|once|when|while|during|until|at|just|right|immediately|later";
 
-/// Returns a sentence with examples that use the processes of a run.
-pub(super) fn examples(setup: &Setup) -> String {
-    let name = |set: ProcessSet| setup.name(set.into_iter().next().unwrap_or(ProcessId(0)));
-    let (leader, worker) = (name(setup.leaders()), name(setup.workers()));
-    format!(
-        "These phrases work: `crash {worker} after it votes`, `crash {leader} before it logs RECORD`, \
-        `crash {leader} after it sends MESSAGE to {worker}`, `crash {worker} after step 5`, \
-        `restart {worker}` and `drop MESSAGE to {worker}`"
-    )
-}
-
 /// Reads a sentence. The error is `None` if it does not look like one.
 pub(super) fn read(line: &str, names: Names<'_>) -> Result<Vec<Request>, Option<String>> {
     let text = spaced(line);
@@ -130,11 +120,7 @@ pub(super) fn read(line: &str, names: Names<'_>) -> Result<Vec<Request>, Option<
         let lacks_moment =
             |it: &Request| matches!(it.when, When::Unstated) && !has_own_moment(&it.fault);
         if !requests.is_empty() && more.iter().any(lacks_moment) {
-            return Err(Some(format!(
-                "`{}` needs a moment. {}",
-                joined(first),
-                examples(names.setup)
-            )));
+            return Err(Some(format!("`{}` needs a moment", joined(first))));
         }
 
         it = more.iter().filter_map(|request| request.fault.process().copied()).collect();
@@ -217,7 +203,7 @@ fn faults(words: Words<'_>, names: Names<'_>, it: ProcessSet) -> Result<Faults, 
             Err(why) => problem = problem.or(Some(why)),
         }
     }
-    Err(problem.map(|why| format!("{why}. {}", examples(names.setup))))
+    Err(problem)
 }
 
 fn of_kind(
@@ -323,21 +309,30 @@ fn when(words: Words<'_>, names: Names<'_>, it: Option<ProcessId>) -> Result<Whe
         let predicate = format!("the message to {}", joined(holes[1]));
         When::After(
             first.clone(),
-            Some(Description { peers, predicate, is_exclusive: false, ..first }),
+            Some(Description { peers, predicate, is_exclusive: false, milestone: None, ..first }),
         )
     } else if let Some(holes) = holes("after|once|when *") {
         When::After(event(holes[0])?, None)
     } else if let Some(holes) = holes("before *") {
         When::Before(event(holes[0])?)
+    } else if let Some(holes) = holes("during|while *")
+        && let Ok(work) = event(holes[0])
+        && let Some(begun) = work.milestone.and_then(Milestone::under_way)
+    {
+        When::After(Description { milestone: Some(begun), ..work }, None)
     } else if fits("at *", words) {
         // The reader of scenario files suggests a spelling.
         return Err(None);
     } else {
-        return Err(Some(format!("unknown moment `{}`. {}", joined(words), examples(names.setup))));
+        return Err(Some(format!("unknown moment `{}`", joined(words))));
     };
 
     match (&when, mismatch) {
-        (When::After(it, _) | When::Before(it), Some(why)) if it.verb.is_none() => Err(Some(why)),
+        (When::After(it, _) | When::Before(it), Some(why))
+            if it.verb.is_none() && it.milestone.is_none() =>
+        {
+            Err(Some(why))
+        }
         _ => Ok(when),
     }
 }

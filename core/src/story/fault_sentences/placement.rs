@@ -7,6 +7,7 @@ use super::{
     activity::{Act, Activity, key},
     event::{Description, Object, Quantity, Verb},
     grammar::{Message, Request, When},
+    saga,
 };
 use crate::{
     event::Event,
@@ -137,7 +138,8 @@ fn after(
         second.object = Object { quantity: Quantity::Unstated, ..first.object.clone() };
     }
     // Without a receiver, `before sending` refers to the sends that are left.
-    let is_open = second.peers.is_empty()
+    let is_open = second.milestone.is_none()
+        && second.peers.is_empty()
         && (second.object.name.is_empty()
             || second.verb == first.verb && second.object.name == first.object.name);
     let is_ahead = if is_open {
@@ -224,7 +226,10 @@ fn find<'a>(
     event: &Description,
     is_after: bool,
 ) -> Result<Act<'a>, String> {
-    let mut last = find_own(activity, event, is_after)?;
+    let mut last = match (find_own(activity, event, is_after), event.milestone) {
+        (Err(_), Some(milestone)) => return saga::find(activity, milestone, is_after),
+        (found, _) => found?,
+    };
     for process in event.others {
         let act = find_own(activity, &Description { process, ..event.clone() }, is_after)?;
         last = max_by_key(last, act, |it| it.step);

@@ -61,6 +61,14 @@ fn group(words: Words<'_>, setup: &Setup) -> Option<ProcessSet> {
         return Some(setup.workers());
     }
 
+    // A crash takes down a whole machine, and whoever names an acceptor does not mean the leader.
+    if fits("an|one acceptor", words) {
+        let beside_leader = setup.leaders().into_iter().take(1).flat_map(|id| setup.on_host_of(id));
+        if let Some(apart) = nth(setup.acceptors().without(beside_leader.collect()), "1") {
+            return Some(apart);
+        }
+    }
+
     let (noun, before) = words.split_last()?;
     if let Some(members) = role(noun, setup) {
         let is_plural = noun.ends_with(['s', 'S']);

@@ -1,0 +1,63 @@
+//! Suggests protocols for an argument that names no run.
+
+use coordinator_core::{
+    lab::nearest,
+    protocols::ProtocolId,
+    scenario::{Link, LinkError},
+};
+
+use crate::answer::Problem;
+
+/// The maximum number of protocols and variants that an error suggests.
+const MAX_SUGGESTED: usize = 6;
+const MAIN: &str = "the main protocols are `2pc`, `2pc-pa`, `2pc-pc`, `3pc`, `paxos-commit`, \
+    `saga-orchestrated` and `saga-choreographed`, and `coordinator list` shows all";
+
+/// Returns an error that suggests protocols, if the argument looks like a name but is no run's.
+pub(super) fn unknown_name(text: &str) -> Option<Problem> {
+    let why = Link::parse(text).err()?;
+    let similar = matching(text).join(", ");
+    let has_nearest_run = match why {
+        LinkError::NoName(_) => false,
+        LinkError::UnknownName { .. } => true,
+        // A name in mixed case looks like the code of a link.
+        LinkError::Version { .. } | LinkError::Character { .. } if !similar.is_empty() => false,
+        _ => return None,
+    };
+
+    Some(match (similar.is_empty(), has_nearest_run) {
+        (true, true) => Problem::new(why),
+        (true, false) => Problem::new(format_args!("{why}; {MAIN}")),
+        (false, true) => Problem::new(format_args!("{why}. Matching protocols: {similar}")),
+        (false, false) => Problem::new(format_args!(
+            "`{text}` is not the name of a run or a protocol; use one of these protocols: {similar}"
+        )),
+    })
+}
+
+/// Lists the variants whose id or names have every word of the text, in its nearest spelling.
+pub(super) fn matching(text: &str) -> Vec<String> {
+    let mut known = Vec::new();
+    for info in ProtocolId::all().filter(|it| !it.takes_program()).map(ProtocolId::info) {
+        for (place, variant) in info.variants.iter().enumerate() {
+            let words = words(&format!("{} {} {}", variant.id, variant.name, info.name));
+            known.push((place, variant, words));
+        }
+    }
+    // The plain form of each protocol comes before all variants.
+    known.sort_by_key(|(place, ..)| *place > 0);
+
+    let vocabulary = || known.iter().flat_map(|(.., words)| words).map(String::as_str);
+    let typed: Option<Vec<&str>> =
+        words(text).iter().map(|word| nearest(word, vocabulary())).collect();
+    let Some(typed) = typed.filter(|it| !it.is_empty()) else { return Vec::new() };
+
+    let has_all = |words: &[String]| typed.iter().all(|word| words.iter().any(|it| it == word));
+    let found = known.iter().filter(|(.., words)| has_all(words)).take(MAX_SUGGESTED);
+    found.map(|(_, variant, _)| format!("`{}` ({})", variant.id, variant.name)).collect()
+}
+
+fn words(text: &str) -> Vec<String> {
+    let words = text.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty());
+    words.map(str::to_lowercase).collect()
+}

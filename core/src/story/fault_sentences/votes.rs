@@ -1,0 +1,84 @@
+//! Reads a sentence that sets a vote or the result of a saga's step, such as `p2 votes no`.
+
+use alloc::{format, string::String, vec::Vec};
+
+use super::{
+    processes, saga,
+    template::{Words, capture, is_any, joined, spaced, stripped},
+};
+use crate::{
+    protocol::{ProcessSet, Role, Setup, WorkOutcome},
+    scenario::Scenario,
+};
+
+/// The maximum number of words in a sentence with votes.
+const MAX_WORDS: usize = 60;
+
+/// The wordings whose subject is a step.
+const OF_STEP: &[(&str, WorkOutcome)] = &[
+    ("* always|keeps fails|failing", WorkOutcome::Failed),
+    ("make? * fail|fails|failed|refuses|aborts", WorkOutcome::Refused),
+    ("* is|was|gets refused|rejected|declined", WorkOutcome::Refused),
+    ("fail|refuse|reject *", WorkOutcome::Refused),
+];
+
+/// The wordings whose subject is a process. `s3 fails` is a crash.
+const OF_PROCESS: &[(&str, WorkOutcome)] = &[
+    ("make? * vote|votes|voted to? no|abort", WorkOutcome::Refused),
+    ("make? * vote|votes|voted to? yes|commit", WorkOutcome::Done),
+    ("make? * vote|votes|voted|is read|read-only", WorkOutcome::ReadOnly),
+    ("make? * refuse|refuses|refused|rejects|declines its|the? step?", WorkOutcome::Refused),
+    ("make? * fail|fails|failed its|the step", WorkOutcome::Refused),
+];
+
+/// Applies the votes that begin a line, and returns the rest of the line, if there is any.
+pub(super) fn apply(base: &mut Scenario, line: &str) -> Result<Option<String>, String> {
+    let (setup, text) = (base.setup(), spaced(line));
+    let words: Vec<&str> = text.split_whitespace().collect();
+    if words.len() > MAX_WORDS || base.with_lines(&[line]).is_ok() {
+        return Ok(Some(line.into()));
+    }
+
+    let whole = stripped(&["what happens? if *"], &words);
+    let (mut rest, mut votes) = (whole, base.votes.clone());
+    while let Some((end, (voters, outcome))) = first_clause(rest, &setup) {
+        let voters = voters.map_err(|why| format!("`{line}`: {why}"))?;
+        for (vote, id) in votes.iter_mut().zip(setup.workers()) {
+            if voters.contains(id) {
+                *vote = outcome;
+            }
+        }
+        rest = stripped(&[",? and? then? *"], &rest[end..]);
+    }
+    if rest.len() == whole.len() {
+        return Ok(Some(line.into()));
+    }
+
+    let ids: Vec<&str> = votes.iter().map(|vote| vote.id()).collect();
+    let changed = base.with_lines(&[format!("votes: {}", ids.join(", "))]);
+    *base = changed.map_err(|why| format!("`{line}`: {why}"))?;
+    Ok((!rest.is_empty()).then(|| joined(rest)))
+}
+
+type Vote = (Result<ProcessSet, String>, WorkOutcome);
+
+/// Returns the length and the meaning of the vote that the words begin with.
+fn first_clause(words: Words<'_>, setup: &Setup) -> Option<(usize, Vote)> {
+    let is_end = |at: &usize| words.get(*at).is_none_or(|word| is_any(word, ",|and|then"));
+    (1..=words.len()).filter(is_end).find_map(|end| Some((end, vote(&words[..end], setup)?)))
+}
+
+fn vote(words: Words<'_>, setup: &Setup) -> Option<Vote> {
+    let (workers, services) = (setup.workers(), setup.with_role(Role::Service));
+    let of_step = |&(template, outcome): &(&str, WorkOutcome)| {
+        let step = saga::step(capture(template, words)?[0], setup)?;
+        let service = services.into_iter().nth(step.into()).map(ProcessSet::one);
+        Some((service.ok_or_else(|| format!("this saga has {} steps", services.len())), outcome))
+    };
+    let of_process = |&(template, outcome): &(&str, WorkOutcome)| {
+        let named = processes::read(capture(template, words)?[0], setup, ProcessSet::EMPTY).ok()?;
+        let voters = Some(named).filter(|it| it.without(workers).is_empty());
+        Some((voters.ok_or_else(|| format!("only {} can vote", setup.names(workers))), outcome))
+    };
+    OF_STEP.iter().find_map(of_step).or_else(|| OF_PROCESS.iter().find_map(of_process))
+}
