@@ -14,6 +14,7 @@ pub(crate) fn apply(scenario: &Scenario, lines: &[String]) -> Result<Scenario, P
     // The lines may replace the scenario's settings, but not each other's.
     changed.overridden_settings(&lines.join("\n")).iter().for_each(warn);
     explain_crashes(&changed, scenario.interventions.len());
+    explain_moments(&changed, scenario.interventions.len());
     Ok(changed)
 }
 
@@ -38,5 +39,30 @@ fn explain_crashes(scenario: &Scenario, first: usize) {
                 "note: {name} crashes at tick 0; to make its step fail instead, write `{name} refuses its step`"
             ));
         }
+    }
+}
+
+/// Prints a note for each kind of moment, from intervention `first` on, that is easy to misread.
+fn explain_moments(scenario: &Scenario, first: usize) {
+    let added = scenario.interventions.get(first..).unwrap_or_default();
+    let services = scenario.setup().with_role(Role::Service).len();
+    let is_saga_step = |step: &u32| (1..=services).contains(step) && scenario.design().is_none();
+
+    let mut steps = added.iter().filter_map(|intervention| match intervention.trigger {
+        Trigger::Step(step) => Some(step),
+        _ => None,
+    });
+    if let Some(step) = steps.find(is_saga_step) {
+        note(format_args!(
+            "note: `after step {step}` counts the lines of the run; for the saga's step, write `after step {step} completes`"
+        ));
+    }
+
+    let crashes: Vec<_> = added.iter().filter(|it| matches!(it.fault, Fault::Crash(_))).collect();
+    let is_shared = |trigger| crashes.iter().filter(|crash| crash.trigger == trigger).count() > 1;
+    if crashes.iter().any(|crash| is_shared(crash.trigger.clone())) {
+        note(
+            "note: several crashes happen at one moment; to separate them, give each its own --with",
+        );
     }
 }

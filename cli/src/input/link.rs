@@ -41,8 +41,8 @@ pub(crate) fn refuse_settings(text: &str) -> Result<(), Problem> {
 }
 
 /// Reads a bare code, a library name, or the link of any page that shows one run.
-pub(super) fn read(text: &str) -> Result<Link, Problem> {
-    let text = &*repair_link(text);
+pub(super) fn read(given: &str) -> Result<Link, Problem> {
+    let text = &*repair_link(given);
     if !is_address(text) {
         return Link::parse(text).map_err(Problem::new);
     }
@@ -78,7 +78,7 @@ pub(super) fn read(text: &str) -> Result<Link, Problem> {
         _ => format!("does not point to a run: it must contain `{ROUTE}`"),
     };
     let name =
-        if text.len() > MAX_QUOTED { "this link".into() } else { format!("the link `{text}`") };
+        if given.len() > MAX_QUOTED { "this link".into() } else { format!("the link `{given}`") };
     Err(Problem::new(format_args!("{name} {advice}")))
 }
 

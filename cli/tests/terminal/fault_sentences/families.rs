@@ -104,6 +104,9 @@ fn a_note_explains_a_crash_that_may_surprise() {
     let note = |name, line| say(&["run", name, "--with", line]).err;
     assert!(note("paxos-commit", "crash L at tick 20").contains("L and a1 share a machine"));
     assert!(note("saga-orchestrated", "s3 fails").contains("`s3 refuses its step`"));
+    assert!(note("saga-orchestrated", "crash O after step 2").contains("`after step 2 completes`"));
+    assert!(note("2pc", "crash C and p1 after p1 receives commit").contains("its own --with"));
+    assert_eq!(note("saga-orchestrated", "crash O after step 2 completes"), "");
     assert_eq!(note("2pc", "crash C at tick 20"), "");
 }
 
