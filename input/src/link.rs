@@ -46,7 +46,7 @@ pub fn is_link(text: &str) -> bool {
     let Some((page, route)) = link.split_once("#/") else { return false };
 
     // A reference in JSON or YAML has a `#/` too.
-    let is_url = page.is_empty() || page.contains("://") || page.ends_with(".html");
+    let is_url = page.is_empty() || page.contains("://") || page.contains(".html");
     let is_one = !page.contains(['{', '"', '\'']) && !route.contains("#/");
     is_url && is_one && !link.contains(char::is_whitespace)
 }

@@ -25,15 +25,17 @@ const SITE: &str = "https://example.org/my_site/";
 static LINKS: LazyLock<Vec<String>> = LazyLock::new(|| {
     let releases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compatibility");
     let mut links: Vec<String> = OTHERS.map(String::from).into();
-    for release in fs::read_dir(&releases).unwrap() {
-        let Ok(site) = fs::read(release.unwrap().path().join("site.json")) else { continue };
-        let site: serde_json::Value = serde_json::from_slice(&site).unwrap();
-        let recorded = site["links"].as_object().unwrap().values();
-        links.extend(recorded.map(|link| link.as_str().unwrap().to_owned()));
+    for release in fs::read_dir(&releases).expect("the folder exists") {
+        let Ok(site) = fs::read(release.expect("it is listed").path().join("site.json")) else {
+            continue;
+        };
+        let site: serde_json::Value = serde_json::from_slice(&site).expect("it is JSON");
+        let recorded = site["links"].as_object().expect("it has links").values();
+        links.extend(recorded.map(|link| link.as_str().expect("it is a string").to_owned()));
     }
     assert!(links.iter().any(|link| link.contains("?review=")));
 
-    let codes = fs::read_to_string(releases.join("links/v1.txt")).unwrap();
+    let codes = fs::read_to_string(releases.join("links/v1.txt")).expect("the file exists");
     let codes = codes.lines().filter_map(|line| line.split_once(' '));
     links.extend(codes.take(8).map(|(code, _)| format!("#/play/{code}")));
     links.sort();
@@ -142,7 +144,7 @@ fn config() -> ProptestConfig {
 #[test]
 fn a_released_link_is_not_changed() {
     for link in &*LINKS {
-        let fragment = &link[link.find('#').unwrap()..];
+        let fragment = &link[link.find('#').expect("it has a fragment")..];
         assert_eq!(repair_link(link), *link);
         assert_eq!(repair_link(fragment), fragment);
     }
@@ -167,7 +169,7 @@ proptest! {
         link in select(LINKS.clone()),
         end in select(&[".", ").", "%3E", "%22,", "%60", "%E2%80%9D", "%E2%80%8B", "**", "%20"][..]),
     ) {
-        let fragment = &link[link.find('#').unwrap()..];
+        let fragment = &link[link.find('#').expect("it has a fragment")..];
         prop_assume!(!ends_with_title(&link));
 
         let text = format!("{fragment}{end}");
