@@ -2,6 +2,8 @@
 //!
 //! `content` lists what there is to draw, `spacing` gives each event the room that its label needs, `labels` places
 //! the text between the lanes, and `markup` writes SVG. The diagram is one long strip, which a figure cuts into rows.
+//!
+//! Lesson figures, picture exports and the live view all use it. The live view adds only overlays.
 
 mod content;
 mod labels;

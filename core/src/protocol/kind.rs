@@ -1,4 +1,7 @@
 //! The kinds of run, which differ in whose code the processes execute.
+//!
+//! The simulator, the narrator and the search match the kind exhaustively, so that the compiler
+//! finds every place that a new kind needs.
 
 use super::{Plan, Program, Scheduled, Setup, wire::External};
 

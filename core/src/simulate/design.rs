@@ -2,6 +2,8 @@
 //!
 //! The world holds the values, logs, messages and cuts, and interventions apply to it as in any run. One step is one
 //! arrival, one timeout, or one effect of a handler, so no fault separates a job's guard from its first step.
+//!
+//! A finite run breaks an `eventually` rule only if a search from its last state finds it stuck.
 
 mod faults;
 mod rules;

@@ -1,4 +1,6 @@
 //! Derives the failure table and the manual checks of a review.
+//!
+//! The table replays runs, and never decides a verdict.
 
 mod advice;
 pub(crate) mod build;

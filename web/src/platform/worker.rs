@@ -1,4 +1,7 @@
 //! A handle to a web worker. The worker starts on the first request and stops when the last handle is dropped.
+//!
+//! A search has a worker of its own. That of a design has no slices, so it is stopped by ending the
+//! worker. The fault matrix and batches use a pool.
 
 mod download;
 mod indicator;

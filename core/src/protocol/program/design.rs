@@ -1,4 +1,8 @@
 //! The methods of a [`Program`] that is a service design.
+//!
+//! The scenario carries the source and a preferred order of turns. Its interventions are therefore
+//! only faults, which can be moved. A design reaches its search and its narrator through function
+//! pointers that only the parser sets, so that a page can load them later.
 
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 

@@ -1,4 +1,6 @@
 //! The methods of a [`Program`] that is a script with values.
+//!
+//! The simulator follows the script's order of statements, and the search ignores it.
 
 use alloc::{
     boxed::Box,
