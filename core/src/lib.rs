@@ -69,6 +69,7 @@ mod words;
 pub mod fault;
 pub mod protocol;
 pub mod protocols;
+mod vocabulary;
 
 pub mod event;
 pub mod snapshot;

@@ -23,7 +23,6 @@ mod shop;
 mod status;
 mod story;
 mod timer;
-pub(crate) mod vocabulary;
 pub mod wire;
 pub mod workload;
 

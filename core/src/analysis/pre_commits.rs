@@ -15,8 +15,9 @@ use alloc::{vec, vec::Vec};
 
 use crate::{
     event::Event,
-    protocol::{OutcomeStatus, ProcessId, vocabulary::commit::three_phase},
+    protocol::{OutcomeStatus, ProcessId},
     trace::Trace,
+    vocabulary::commit::three_phase,
 };
 
 /// How far a process has come in the phase between the vote and the decision.

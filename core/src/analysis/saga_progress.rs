@@ -19,9 +19,10 @@ pub use stock::Stock;
 use super::workflow_progress::called;
 use crate::{
     event::Event,
-    protocol::{Decision, Note, Phase, ProcessId, ProtocolFamily, Work, vocabulary::saga::ids},
+    protocol::{Decision, Note, Phase, ProcessId, ProtocolFamily, Work},
     scenario::Scenario,
     trace::Trace,
+    vocabulary::saga::ids,
 };
 
 /// The progress of a saga at one point in a run.

@@ -21,9 +21,9 @@ use crate::{
     protocol::{
         Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, Purpose, Role, Setup, Status,
         WorkOutcome,
-        vocabulary::paxos::{PaxosMessage, facts, leading},
     },
     trace::Trace,
+    vocabulary::paxos::{PaxosMessage, facts, leading},
 };
 
 /// The state of the consensus on each participant's vote, at one cursor.

@@ -75,7 +75,7 @@ pub struct Configured {
     pub(super) custom: Option<&'static ProtocolInfo>,
     /// The script with values, if the scenario has one.
     pub(super) workload: Option<super::Program>,
-    pub(super) record_label: fn(&Self, &str) -> Option<String>,
+    pub(crate) record_label: fn(&Self, &str) -> Option<String>,
 }
 
 impl Configured {

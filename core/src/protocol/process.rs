@@ -4,7 +4,7 @@ use alloc::{borrow::Cow, string::String, vec::Vec};
 
 use crate::{num::bounded, words};
 
-use super::{Code, Configured, Options, Program, Script};
+use super::{Code, Configured, Level, Options, Program, Script};
 
 /// The index of a process in [`Setup::processes`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -111,6 +111,11 @@ impl Setup {
     /// Returns the acceptors of a consensus protocol. A store's timestamp service only borrows their role.
     pub fn acceptors(&self) -> ProcessSet {
         self.with_role(Role::Acceptor).without(self.timestamp_service().into_iter().collect())
+    }
+
+    /// Returns the process that issues timestamps, if the run is one of a built-in store that has one.
+    pub fn timestamp_service(&self) -> Option<ProcessId> {
+        Level::of(self).and_then(|_| self.with_role(Role::Acceptor).into_iter().next())
     }
 
     /// Returns the name of a process's role, such as `participant` or `timestamp service`.

@@ -60,8 +60,9 @@ use crate::{
     protocol::{
         Decision, Level, MessageInfo, Operation, Outbox, Phase, Process, ProcessId, ProcessSet,
         Protocol, ProtocolInfo, Purpose, RecordInfo, Role, Setup, TimerInfo, TimerKind,
-        WorkOutcome, vocabulary::store::StoreMessage,
+        WorkOutcome,
     },
+    vocabulary::store::StoreMessage,
 };
 
 /// The transactional key-value store.

@@ -56,9 +56,11 @@ use alloc::{borrow::Cow, format, vec::Vec};
 pub use options::Config;
 pub use site::Site;
 
-use crate::protocol::{
-    Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
-    ProtocolInfo, Purpose, RecordInfo, Role, WorkOutcome, roles, timers,
+use crate::{
+    protocol::{
+        Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
+        ProtocolInfo, Purpose, RecordInfo, Role, WorkOutcome, roles, timers,
+    },
     vocabulary::commit::three_phase,
 };
 

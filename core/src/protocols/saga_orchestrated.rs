@@ -41,9 +41,12 @@ pub use options::{Business, Config};
 use orchestrator::Orchestrator;
 use service::Service;
 
-use crate::protocol::{
-    Context, MessageInfo, Outbox, Phase, Process, ProcessId, Protocol, ProtocolInfo, Purpose,
-    RecordInfo, Role, StoryRole, reword, roles, timers, vocabulary::saga::CHECKOUT_NAMES,
+use crate::{
+    protocol::{
+        Context, MessageInfo, Outbox, Phase, Process, ProcessId, Protocol, ProtocolInfo, Purpose,
+        RecordInfo, Role, StoryRole, reword, roles, timers,
+    },
+    vocabulary::saga::CHECKOUT_NAMES,
 };
 
 #[doc(hidden)]

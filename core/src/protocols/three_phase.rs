@@ -49,9 +49,11 @@ use coordinator::Coordinator;
 pub use options::Config;
 use participant::Participant;
 
-use crate::protocol::{
-    Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
-    ProtocolInfo, Purpose, RecordInfo, Role, Timer, WorkOutcome, roles, timers,
+use crate::{
+    protocol::{
+        Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
+        ProtocolInfo, Purpose, RecordInfo, Role, Timer, WorkOutcome, roles, timers,
+    },
     vocabulary::commit::three_phase,
 };
 

@@ -24,10 +24,11 @@ use crate::{
         verdict::Verdict,
     },
     fault::Nature,
-    protocol::{Level, ProcessSet, Workload, vocabulary::commit::Keyword},
+    protocol::{Level, ProcessSet, Workload},
     scenario::{Draft, Notes, Scenario},
     simulate::{at_level, in_order, simulate_to_end},
     trace::{MessageView, Trace},
+    vocabulary::commit::Keyword,
 };
 
 /// The results of one order of statements under other rules of isolation.

@@ -21,8 +21,9 @@ use crate::{
     analysis::narrate,
     event::{Event, Loss},
     fault::{Fault, FaultKind},
-    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Work, vocabulary::saga::SagaMessage},
+    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Work},
     trace::{MessageView, Trace},
+    vocabulary::saga::SagaMessage,
 };
 use action::{Action, Detail, Extent, Meaning, action, settling_step};
 use clause::{Clause, clauses};

@@ -16,11 +16,9 @@ use super::{
 use crate::{
     analysis::stored_votes::{Custody, StoredVotes, Vote},
     event::Event,
-    protocol::{
-        Decision, Phase, ProcessId, ProcessSet, WorkOutcome,
-        vocabulary::paxos::{PaxosMessage, Votes},
-    },
+    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
     trace::{Fate, MessageView, Trace},
+    vocabulary::paxos::{PaxosMessage, Votes},
 };
 
 /// Returns the account of a run of the built-in Paxos Commit in which the acceptors or a leader reached a decision.

@@ -13,13 +13,13 @@ use super::{
 use crate::{
     event::{Event, Planned},
     fault::Fault,
-    protocol::{
-        ProcessId, ProcessSet,
-        vocabulary::paxos::PaxosMessage,
-        vocabulary::saga::{Call, SagaMessage, SagaRecord},
-    },
+    protocol::{ProcessId, ProcessSet},
     simulate::SourceLines,
     trace::Trace,
+    vocabulary::{
+        paxos::PaxosMessage,
+        saga::{Call, SagaMessage, SagaRecord},
+    },
 };
 
 /// A crash of one process.

@@ -15,10 +15,9 @@ use super::{
 };
 use crate::{
     event::{Event, Planned},
-    protocol::{
-        Decision, OutcomeStatus, Phase, ProcessSet, Purpose, Role, vocabulary::commit::Keyword,
-    },
+    protocol::{Decision, OutcomeStatus, Phase, ProcessSet, Purpose, Role},
     trace::{MessageView, Trace},
+    vocabulary::commit::Keyword,
 };
 
 /// A reaction that the right rules handle differently.

@@ -19,11 +19,9 @@ use crate::{
         Blocking, Bound, Promise, Property, Ruling, Termination, Verdict, has_part,
     },
     event::Event,
-    protocol::{
-        Decision, Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome,
-        vocabulary::paxos::PaxosMessage,
-    },
+    protocol::{Decision, Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     trace::{End, MessageView, Trace},
+    vocabulary::paxos::PaxosMessage,
 };
 
 /// The sentence about a run that can be [continued](crate::simulate::continued).

@@ -9,8 +9,9 @@ use super::{
 use crate::{
     event::Event,
     fault::Fault,
-    protocol::{Decision, Phase, ProcessId, vocabulary::paxos::PaxosMessage},
+    protocol::{Decision, Phase, ProcessId},
     trace::{Fate, MessageView, Trace},
+    vocabulary::paxos::PaxosMessage,
 };
 
 /// The way in which a process that had missed the decision learned it.

@@ -20,11 +20,9 @@ use super::{
 use crate::{
     analysis::verdict::{Reason, SagaReason},
     event::Event,
-    protocol::{
-        Decision, Note, ProcessId, Role, Work, WorkOutcome,
-        vocabulary::saga::{Answer, Call, SagaMessage},
-    },
+    protocol::{Decision, Note, ProcessId, Role, Work, WorkOutcome},
     trace::Trace,
+    vocabulary::saga::{Answer, Call, SagaMessage},
 };
 
 /// The maximum number of steps that one sentence lists.

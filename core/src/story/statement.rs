@@ -21,8 +21,9 @@ use super::{
 use crate::{
     analysis::narrate,
     fault::Fault,
-    protocol::{ProcessId, ProcessSet, vocabulary::saga::SagaMessage},
+    protocol::{ProcessId, ProcessSet},
     trace::Trace,
+    vocabulary::saga::SagaMessage,
 };
 
 /// One fact about a run.

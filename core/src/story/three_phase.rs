@@ -12,11 +12,9 @@ use super::{
 };
 use crate::{
     event::Event,
-    protocol::{
-        Decision, Phase, ProcessId, ProcessSet, WorkOutcome,
-        vocabulary::commit::{Keyword, three_phase::QUORUM_PRE_COMMITTED},
-    },
+    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
     trace::{Fate, MessageView, Trace},
+    vocabulary::commit::{Keyword, three_phase::QUORUM_PRE_COMMITTED},
 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -3,7 +3,8 @@
 use super::{Failure, Replay, State, Verb, Wait};
 use crate::{
     event::{Event, MessageId, Planned},
-    protocol::{Decision, ProcessId, vocabulary::store::StoreMessage},
+    protocol::{Decision, ProcessId},
+    vocabulary::store::StoreMessage,
 };
 
 impl Replay<'_> {

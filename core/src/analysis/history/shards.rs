@@ -5,10 +5,8 @@ use alloc::vec::Vec;
 use super::{Replay, Row, Snapshot, State, Statement, Verb, Version, VersionState};
 use crate::{
     event::{Event, MessageId},
-    protocol::{
-        Decision, Level, Note, ProcessId, ProcessSet, Status,
-        vocabulary::store::{Point, StoreFact, StoreMessage, StoreRecord},
-    },
+    protocol::{Decision, Level, Note, ProcessId, ProcessSet, Status},
+    vocabulary::store::{Point, StoreFact, StoreMessage, StoreRecord},
 };
 
 impl Replay<'_> {

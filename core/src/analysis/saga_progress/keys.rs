@@ -6,12 +6,10 @@ use super::makes;
 use crate::{
     event::{Event, Planned},
     fault::Fault,
-    protocol::{
-        Note, ProcessId,
-        vocabulary::saga::{Call, SagaRecord, ids},
-    },
+    protocol::{Note, ProcessId},
     snapshot::Snapshot,
     trace::Trace,
+    vocabulary::saga::{Call, SagaRecord, ids},
 };
 
 /// The key of a request at a service.

@@ -6,11 +6,9 @@ use super::{Backward, Forward, Row, SagaProgress};
 use crate::{
     analysis::workflow_progress::called,
     event::{Event, MessageId},
-    protocol::{
-        Phase,
-        vocabulary::saga::{Answer, COMPENSATING, Call, EXECUTING, SagaMessage},
-    },
+    protocol::Phase,
     trace::Trace,
+    vocabulary::saga::{Answer, COMPENSATING, Call, EXECUTING, SagaMessage},
 };
 
 /// The requests for a step and for its compensation.

@@ -5,11 +5,9 @@ use alloc::vec::Vec;
 use super::{SagaProgress, SagaState, option};
 use crate::{
     event::Event,
-    protocol::{
-        Decision, FactValue, Note, ProcessId, Status, WorkOutcome,
-        vocabulary::saga::{STOCK_FACT, ids},
-    },
+    protocol::{Decision, FactValue, Note, ProcessId, Status, WorkOutcome},
     trace::Trace,
+    vocabulary::saga::{STOCK_FACT, ids},
 };
 
 /// The stock of a checkout at one point in a run.

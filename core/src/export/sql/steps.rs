@@ -14,10 +14,10 @@ use crate::{
     event::Event,
     protocol::{
         Decision, Level, Note, ProcessId, ProcessSet, Role,
-        vocabulary::store::StoreMessage,
         workload::{Formula, Operand, Sum},
     },
     trace::Trace,
+    vocabulary::store::StoreMessage,
 };
 
 const CONFLICT: &str = "ERROR:  could not serialize access due to concurrent update";

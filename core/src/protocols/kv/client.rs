@@ -8,9 +8,12 @@ use super::{
     shard_of,
     wire::{Entry, Packet, Timestamp},
 };
-use crate::protocol::{
-    Decision, Fact, FactValue, Input, Operation, OutcomeStatus, ProcessId, ProcessSet, Status,
-    Timer, vocabulary::store::Point,
+use crate::{
+    protocol::{
+        Decision, Fact, FactValue, Input, Operation, OutcomeStatus, ProcessId, ProcessSet, Status,
+        Timer,
+    },
+    vocabulary::store::Point,
 };
 
 /// The volatile state of a client.

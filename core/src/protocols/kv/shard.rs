@@ -15,9 +15,12 @@ use super::{
     store::{Store, written_by},
     wire::{Entry, Packet, Timestamp},
 };
-use crate::protocol::{
-    Decision, Fact, FactValue, Input, Level, Note, OutcomeStatus, ProcessId, ProcessSet, Status,
-    Timer, Work, WorkOutcome, vocabulary::store::StoreFact,
+use crate::{
+    protocol::{
+        Decision, Fact, FactValue, Input, Level, Note, OutcomeStatus, ProcessId, ProcessSet,
+        Status, Timer, Work, WorkOutcome,
+    },
+    vocabulary::store::StoreFact,
 };
 
 /// The volatile state of a shard.

@@ -6,8 +6,8 @@
 use alloc::{borrow::Cow, format};
 
 use super::{Message, Record, keys::released_name};
-use crate::protocol::{
-    MessageInfo, Phase, ProcessId, Purpose, RecordInfo, Setup, WorkOutcome,
+use crate::{
+    protocol::{MessageInfo, Phase, ProcessId, Purpose, RecordInfo, Setup, WorkOutcome},
     vocabulary::store::{Point, StoreMessage},
 };
 

@@ -5,8 +5,8 @@ use alloc::vec;
 use super::{
     Accepted, Cx, LEADER, Message, Out, PaxosCommit, Record, Values, Wait, options::Mistake, owner,
 };
-use crate::protocol::{
-    Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, RoleMachine, Status,
+use crate::{
+    protocol::{Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, RoleMachine, Status},
     vocabulary::paxos::facts,
 };
 

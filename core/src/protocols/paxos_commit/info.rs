@@ -5,8 +5,8 @@ use super::{
     costs::costs,
     options::{Config, Learners, Mistake},
 };
-use crate::protocol::{
-    Configuration, ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states,
+use crate::{
+    protocol::{Configuration, ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states},
     vocabulary::paxos::leading,
 };
 

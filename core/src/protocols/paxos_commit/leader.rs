@@ -9,9 +9,11 @@ use super::{
     owner,
     values::{chosen, found},
 };
-use crate::protocol::{
-    Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet, Role,
-    RoleMachine, Status,
+use crate::{
+    protocol::{
+        Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet, Role,
+        RoleMachine, Status,
+    },
     vocabulary::paxos::{facts, leading},
 };
 

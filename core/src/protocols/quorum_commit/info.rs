@@ -5,8 +5,9 @@ use super::{
     costs::costs,
     options::{Config, Rules},
 };
-use crate::protocol::{
-    ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states, vocabulary::commit::three_phase,
+use crate::{
+    protocol::{ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states},
+    vocabulary::commit::three_phase,
 };
 
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {

@@ -7,9 +7,12 @@ use super::{
     last_election, next_election, options::ELECTIONS, others, owner, poll::Lead, recording,
     telling,
 };
-use crate::protocol::{
-    Decision, Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, Role, RoleMachine,
-    Status, Timer, Work, WorkOutcome, vocabulary::commit::three_phase,
+use crate::{
+    protocol::{
+        Decision, Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, Role, RoleMachine,
+        Status, Timer, Work, WorkOutcome,
+    },
+    vocabulary::commit::three_phase,
 };
 
 /// The volatile state of a site.

@@ -1,6 +1,9 @@
 //! The options of choreographed sagas, and their known implementation mistakes.
 
-use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options, vocabulary::saga::ids};
+use crate::{
+    protocol::{OptionInfo, OptionKind, choices, mistakes, options},
+    vocabulary::saga::ids,
+};
 
 options! {
     /// The options of choreographed sagas.

@@ -1,6 +1,9 @@
 //! The options of orchestrated sagas, and their known implementation mistakes.
 
-use crate::protocol::{OptionInfo, OptionKind, choices, mistakes, options, vocabulary::saga::ids};
+use crate::{
+    protocol::{OptionInfo, OptionKind, choices, mistakes, options},
+    vocabulary::saga::ids,
+};
 
 /// The number of steps in a checkout.
 const CHECKOUT_STEPS: u8 = 3;

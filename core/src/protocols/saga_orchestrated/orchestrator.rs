@@ -6,8 +6,11 @@ use super::{
     Body, Call, Cx, Direction, Message, Out, Record, SagaOrchestrated, Wait, options::Mistake,
     service_of,
 };
-use crate::protocol::{
-    Decision, Fact, FactValue, Input, Note, OutcomeStatus, ProcessSet, RoleMachine, Status, Timer,
+use crate::{
+    protocol::{
+        Decision, Fact, FactValue, Input, Note, OutcomeStatus, ProcessSet, RoleMachine, Status,
+        Timer,
+    },
     vocabulary::saga::{COMPENSATING, EXECUTING},
 };
 

@@ -9,7 +9,10 @@
 use alloc::{vec, vec::Vec};
 
 use super::{Call, Cx, Direction, options::Business};
-use crate::protocol::{Fact, FactValue, vocabulary::saga::STOCK_FACT};
+use crate::{
+    protocol::{Fact, FactValue},
+    vocabulary::saga::STOCK_FACT,
+};
 
 /// The price of an item.
 const PRICE: u8 = 30;

@@ -7,9 +7,12 @@ use super::{
     options::{Mistake, Rule},
     recording, telling,
 };
-use crate::protocol::{
-    Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet, Role,
-    RoleMachine, Status, vocabulary::commit::three_phase,
+use crate::{
+    protocol::{
+        Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet, Role,
+        RoleMachine, Status,
+    },
+    vocabulary::commit::three_phase,
 };
 
 /// The volatile state of the coordinator.

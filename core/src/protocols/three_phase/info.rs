@@ -5,8 +5,8 @@ use super::{
     costs::costs,
     options::{Config, Mistake, Outdated, Recovered, Rule},
 };
-use crate::protocol::{
-    Configuration, ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states,
+use crate::{
+    protocol::{Configuration, ProtocolFamily, ProtocolInfo, Variant, WorkOutcomeInfo, states},
     vocabulary::commit::three_phase,
 };
 

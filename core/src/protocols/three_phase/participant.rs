@@ -9,9 +9,12 @@ use super::{
     options::Rule,
     others, recording, telling,
 };
-use crate::protocol::{
-    Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet, RoleMachine,
-    Status, Timer, Work, WorkOutcome, vocabulary::commit::three_phase,
+use crate::{
+    protocol::{
+        Decision, Fact, FactValue, Initiator, Input, OutcomeStatus, ProcessId, ProcessSet,
+        RoleMachine, Status, Timer, Work, WorkOutcome,
+    },
+    vocabulary::commit::three_phase,
 };
 
 /// The volatile state of a participant.

@@ -6,14 +6,14 @@ use crate::{
     event::Event,
     protocol::{
         Decision, Note, Phase, ProcessId, ProcessSet, Purpose, Role, Setup, Work, WorkOutcome,
-        vocabulary::{
-            commit::Keyword,
-            paxos::{PaxosMessage, Votes},
-            saga::{Answer, Call, SagaMessage, SagaRecord},
-        },
     },
     story::outcome::order::shop_action,
     trace::{Fate, MessageView, Trace},
+    vocabulary::{
+        commit::Keyword,
+        paxos::{PaxosMessage, Votes},
+        saga::{Answer, Call, SagaMessage, SagaRecord},
+    },
 };
 
 /// The amount of detail in a caption, the most first.

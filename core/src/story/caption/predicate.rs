@@ -12,14 +12,7 @@ use super::action::{Action, Basis, Change, Meaning};
 use crate::{
     analysis::verdict::key,
     event::Event,
-    protocol::{
-        Decision, Level, ProcessId, ProcessSet, Role, Setup, Work, WorkOutcome,
-        vocabulary::{
-            commit::Keyword,
-            paxos::{PaxosMessage, Votes},
-            saga::{Answer, Call, SagaMessage},
-        },
-    },
+    protocol::{Decision, Level, ProcessId, ProcessSet, Role, Setup, Work, WorkOutcome},
     scenario::phrases::awaited,
     story::{
         outcome::order::shop_action,
@@ -27,6 +20,11 @@ use crate::{
         words::{agree, group, number},
     },
     trace::Trace,
+    vocabulary::{
+        commit::Keyword,
+        paxos::{PaxosMessage, Votes},
+        saga::{Answer, Call, SagaMessage},
+    },
 };
 
 /// The group of processes that a sentence is about, in some steps.

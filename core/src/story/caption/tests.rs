@@ -8,10 +8,11 @@ use super::{
 };
 use crate::{
     batch::{Batch, FaultRates},
-    protocol::{Convention, Decision, Phase, Role, vocabulary::paxos::PaxosMessage},
+    protocol::{Convention, Decision, Phase, Role},
     scenario::{LIBRARY, Link, Scenario, entry},
     simulate::simulate,
     story::{Beat, BeatKind, Explanation},
+    vocabulary::paxos::PaxosMessage,
 };
 
 /// Checks every beat of each library run, as it is and with random losses, a crash and perhaps a restart.

@@ -5,16 +5,14 @@ use alloc::{format, string::String};
 use super::action::{Action, Basis, Change, Meaning};
 use crate::{
     fault::FaultKind,
-    protocol::{
-        Decision, Phase, Work, WorkOutcome,
-        vocabulary::{
-            commit::Keyword,
-            paxos::{PaxosMessage, Votes},
-            saga::{Answer, Call, SagaMessage},
-        },
-    },
+    protocol::{Decision, Phase, Work, WorkOutcome},
     story::outcome::order::shop_action,
     trace::Trace,
+    vocabulary::{
+        commit::Keyword,
+        paxos::{PaxosMessage, Votes},
+        saga::{Answer, Call, SagaMessage},
+    },
 };
 
 /// The main thing that happens in a beat. The most important comes first.

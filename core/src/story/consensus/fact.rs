@@ -3,12 +3,10 @@
 use alloc::{format, string::String};
 
 use crate::{
-    protocol::{
-        Decision, ProcessId, ProcessSet,
-        vocabulary::paxos::{PaxosMessage, Votes},
-    },
+    protocol::{Decision, ProcessId, ProcessSet},
     story::words::{agree, group, subject},
     trace::Trace,
+    vocabulary::paxos::{PaxosMessage, Votes},
 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -11,15 +11,13 @@ use alloc::{
 use super::event::{Object, Verb};
 use crate::{
     event::{Event, MessageId},
-    protocol::{
-        Phase, ProcessId, ProcessSet, Purpose, WorkOutcome,
-        vocabulary::{
-            commit::Keyword,
-            saga::{Call, SagaMessage},
-        },
-    },
+    protocol::{Phase, ProcessId, ProcessSet, Purpose, WorkOutcome},
     story::{crash::record_clauses, statement::message, words::push_new},
     trace::Trace,
+    vocabulary::{
+        commit::Keyword,
+        saga::{Call, SagaMessage},
+    },
 };
 
 /// The maximum number of acts that an error lists.

@@ -10,11 +10,9 @@ use super::{
 };
 use crate::{
     event::Event,
-    protocol::{
-        ProcessId, ProcessSet, Role, Setup, Work,
-        vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
-    },
+    protocol::{ProcessId, ProcessSet, Role, Setup, Work},
     scenario::phrases::read_ordinal,
+    vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -11,10 +11,7 @@ use super::{
 use crate::{
     analysis::verdict::{Place, Reason, Ruling, SagaReason},
     event::Loss,
-    protocol::{
-        Decision, Phase, ProcessId, Role, WorkOutcome,
-        vocabulary::saga::{Answer, Call, SagaMessage},
-    },
+    protocol::{Decision, Phase, ProcessId, Role, WorkOutcome},
     story::{
         beats::violating_step,
         cause::{Chain, Link},
@@ -24,6 +21,7 @@ use crate::{
         suspects::Run,
     },
     trace::{Fate, MessageView, Trace},
+    vocabulary::saga::{Answer, Call, SagaMessage},
 };
 
 /// The worst rank of a fact that is essential.

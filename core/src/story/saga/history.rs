@@ -10,12 +10,10 @@ use super::{
 };
 use crate::{
     event::Event,
-    protocol::{
-        FactValue, Note, Phase, ProcessId, ProcessSet, WorkOutcome,
-        vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
-    },
+    protocol::{FactValue, Note, Phase, ProcessId, ProcessSet, WorkOutcome},
     story::{reaction::Reaction, suspects::Run},
     trace::Trace,
+    vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
 };
 
 /// The maximum number of different facts to keep, since only a few can be told.

@@ -7,7 +7,6 @@ use crate::{
     event::Event,
     protocol::{
         Decision, Level, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome,
-        vocabulary::commit::Keyword,
     },
     story::{
         intervention::is_cut_off,
@@ -16,6 +15,7 @@ use crate::{
         words::push_new,
     },
     trace::{Fate, MessageView, Trace},
+    vocabulary::commit::Keyword,
 };
 
 /// The maximum number of actions in one sentence, besides its input.

@@ -5,10 +5,8 @@ use alloc::{vec, vec::Vec};
 use super::{Entry, Out, Packet, Wait};
 use crate::{
     num::bounded,
-    protocol::{
-        Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, Status,
-        vocabulary::store::Point,
-    },
+    protocol::{Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, Status},
+    vocabulary::store::Point,
 };
 
 /// The requests that have been answered, in order. A timestamp is the position of its request.

@@ -2,9 +2,7 @@
 
 use alloc::{format, string::String};
 
-use crate::protocol::{
-    Decision, Fact, FactValue, Level, Operation, ProcessId, ProcessSet, Role, Setup,
-};
+use crate::protocol::{Decision, Fact, FactValue, Level, Operation, ProcessId, ProcessSet, Setup};
 
 const FOR_UPDATE: &str = " FOR UPDATE";
 const LOCKED_BY: &str = " locked by";
@@ -181,11 +179,6 @@ impl Operation {
 }
 
 impl Setup {
-    /// Returns the process that issues timestamps, if the run is one of a built-in store that has one.
-    pub fn timestamp_service(&self) -> Option<ProcessId> {
-        Level::of(self).and_then(|_| self.with_role(Role::Acceptor).into_iter().next())
-    }
-
     /// Decodes the name of a message. Returns `None` unless the run is one of a built-in store.
     pub(crate) fn store_message(&self, name: &str) -> Option<StoreMessage> {
         Level::of(self)?;

@@ -1,7 +1,9 @@
 //! The meanings and display words of the built-in protocols' messages and records, with one module for each family.
 //!
-//! A trace stores only names, and they cannot change because digests and links include them. These modules are the one
-//! place that decodes a name. Users' programs are never translated, since their names can mean anything.
+//! A trace stores only names, and they cannot change because digests and links include them. These modules decode
+//! a name for the core. The web crate also matches names, to link them to the glossary
+//! (`web/src/widgets/panels/event_terms.rs`). Users' programs are never translated, since their
+//! names can mean anything.
 
 pub(crate) mod commit;
 pub(crate) mod paxos;
@@ -10,7 +12,7 @@ pub(crate) mod store;
 
 use alloc::{borrow::Cow, format};
 
-use super::Setup;
+use crate::protocol::Setup;
 
 impl Setup {
     /// Returns the label to show for the message with this name.
