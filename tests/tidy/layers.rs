@@ -4,9 +4,10 @@ use crate::paths::paths;
 use crate::sources::{Source, code_of};
 
 /// Each layer, and the paths outside itself that it may use. Every page counts as a layer of its own.
-const LAYERS: [(&str, &[&str]); 7] = [
-    ("app", &["pages", "widgets", "hooks", "run", "platform", "routes"]),
-    ("pages", &["widgets", "hooks", "run", "platform", "routes"]),
+const LAYERS: [(&str, &[&str]); 8] = [
+    ("app", &["pages", "editor", "widgets", "hooks", "run", "platform", "routes"]),
+    ("pages", &["editor", "widgets", "hooks", "run", "platform", "routes"]),
+    ("editor", &["widgets", "hooks", "run", "platform", "routes"]),
     ("widgets", &["hooks", "run", "platform", "routes"]),
     ("hooks", &["run", "platform", "routes"]),
     // `run` must not touch the browser; `Answer` is plain data.
@@ -14,6 +15,8 @@ const LAYERS: [(&str, &[&str]); 7] = [
     ("platform", &["routes"]),
     ("routes", &[]),
 ];
+/// The one module that may re-export compatibility aliases, and the path of those aliases.
+const RELEASED: (&str, &str) = ("web/src/pages/lab.rs", "compat::lab_page");
 /// Folders that use the web crate from outside.
 const CLIENTS: [&str; 3] = ["web/src/bin/", "web/prerender/", "tests/browser/"];
 /// Text that indicates that a URL is being built or parsed.
@@ -33,7 +36,9 @@ pub(crate) fn forbidden_imports(source: &Source) -> Vec<Complaint> {
         ["pages", page, ..] => format!("pages::{page}"),
         _ => module[0].to_owned(),
     };
-    paths_outside(source, &module, &[&[own.as_str()], *lower].concat())
+    let mut allowed = [&[own.as_str()], *lower].concat();
+    allowed.extend((source.path == RELEASED.0).then_some(RELEASED.1));
+    paths_outside(source, &module, &allowed)
 }
 
 /// Reports URL formats outside `routes`.
@@ -96,6 +101,9 @@ mod tests {
             ("pages/lab", "use crate::pages::{self as all};"),
             ("pages/lab", "use crate::pages::labels;"),
             ("pages/lab/state", "use super::{editor, super::learn};"),
+            ("pages/sagas", "use crate::compat::lab_page::Lab;"),
+            ("editor/frame", "use crate::pages::sagas::Sagas;"),
+            ("widgets/menu", "use crate::editor::frame;"),
             ("widgets/menu", "html! { <crate::pages::play::Play /> }"),
             ("widgets/menu", "let x = super::super::app::f();"),
             ("widgets/menu", "use crate::views::stage;"),

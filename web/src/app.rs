@@ -1,5 +1,7 @@
 //! The root component, which owns the state and selects the screen.
 
+#[cfg(feature = "course")]
+mod lab;
 pub mod later;
 pub mod unseen;
 
@@ -23,6 +25,8 @@ use crate::{
     run::store::{Action, Dispatch, State},
     widgets::lazy::{LOADING, Renderer, placeholder},
 };
+#[cfg(feature = "course")]
+pub use lab::Lab;
 
 /// The properties of the [`App`].
 #[derive(Clone, PartialEq, Properties)]

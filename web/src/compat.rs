@@ -72,6 +72,11 @@ pub mod lab {
     }
 }
 
+/// The items that `pages::lab` re-exports from their new places.
+pub(crate) mod lab_page {
+    pub use crate::{app::Lab, editor::versions};
+}
+
 pub mod views {
     pub use crate::{
         app::unseen,

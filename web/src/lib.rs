@@ -2,13 +2,15 @@
 //!
 //! Data flows one way: a [`run::store::Action`] produces a new [`run::store::State`], from which the page is rendered.
 //!
-//! The layers, from the top, are [`app`], [`pages`], [`widgets`], [`hooks`], [`run`], [`platform`] and [`routes`].
-//! No layer imports a higher one, which `tests/tidy` checks.
+//! The layers, from the top, are [`app`], [`pages`], `editor`, [`widgets`], [`hooks`], [`run`],
+//! [`platform`] and [`routes`]. No layer imports a higher one, which `tests/tidy` checks.
 #![cfg_attr(
     not(feature = "course"),
     allow(dead_code, reason = "only the Lab and Learn use some shared items")
 )]
 pub mod app;
+#[cfg(feature = "course")]
+mod editor;
 pub mod hooks;
 pub mod pages;
 pub mod platform;

@@ -1,7 +1,10 @@
-//! One module per page. Pages never import each other; shared views belong in [`crate::widgets`].
+//! One module per page. Pages never import each other; shared views belong in [`crate::widgets`],
+//! or in `editor` if only the pages with a code editor use them.
 
 pub mod check;
 pub mod compare;
+#[cfg(feature = "course")]
+pub(crate) mod designs;
 pub mod embed;
 #[cfg(feature = "course")]
 pub mod lab;
@@ -9,3 +12,7 @@ pub mod lab;
 pub mod learn;
 pub mod play;
 pub mod present;
+#[cfg(feature = "course")]
+pub(crate) mod programs;
+#[cfg(feature = "course")]
+pub(crate) mod sagas;

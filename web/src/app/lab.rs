@@ -1,4 +1,4 @@
-//! Selects the Lab's view from the URL.
+//! Selects the Lab, or the page for sagas, programs or designs, from the URL. They share one chunk.
 
 use std::rc::Rc;
 
@@ -6,17 +6,18 @@ use coordinator_core::scenario::Link;
 use coordinator_learn::solution::Slot;
 use yew::prelude::*;
 
-use super::{
-    LabLanguage,
-    choice::Choice,
-    designs::Designs,
-    languages,
-    programs::{Content, Programs},
-    sagas::Sagas,
-    saved::{Browser, Location},
-};
 use crate::{
+    editor::{
+        languages,
+        saved::{Browser, Location},
+    },
     hooks::use_hash_change::use_hash_change,
+    pages::{
+        designs::Designs,
+        lab::{LabLanguage, choice::Choice},
+        programs::{Content, Programs},
+        sagas::Sagas,
+    },
     platform::{focus, page},
     routes::{self, lab::Opened},
 };

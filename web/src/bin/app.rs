@@ -73,9 +73,9 @@ mod parts {
     use std::{future::Future, pin::Pin};
 
     use super::{Compare, Later, Opening, homework::Builder, use_address};
-    #[cfg(feature = "course")]
-    use coordinator_web::pages::{lab::Lab, learn};
     use coordinator_web::routes::link::enable_designs;
+    #[cfg(feature = "course")]
+    use coordinator_web::{app::Lab, pages::learn};
     use wasm_split_helpers::SplitLoaderError;
 
     macro_rules! parts {

@@ -9,16 +9,10 @@ use coordinator_core::{
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
-use super::{
-    Store, dispatching,
-    requests::Requests,
-    state::{Action, Part, State},
-    verdict::verdict,
-};
 use crate::{
     hooks::use_job::JobHandle,
-    run::model::{job::Progress, labels, search_state::supported},
-    widgets::{controls::field::SelectField, smaller_cases::largest_case},
+    run::model::{labels, search_state::supported},
+    widgets::controls::field::SelectField,
 };
 
 /// The kinds of fault that are shown by default: those that every protocol must tolerate.
@@ -30,32 +24,16 @@ const MAX_FAULTS: u8 = 3;
 const TIMINGS: [(Timing, &str); 2] =
     [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
 
-/// Renders the check form and its result.
-pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle) -> Html {
-    let request = requests.check.as_ref();
-    let fields = Form {
-        settings: &state.settings,
-        info: state.run.run.scenario().info(),
-        on_change: dispatching(state, Action::Ask),
-    };
-    html! {
-        <>
-            { form(&fields, on_submit(request, job), start_button(request, job)) }
-            { verdict(state, requests, job) }
-        </>
-    }
-}
-
 /// The settings of a model check, as a form edits them.
-pub(super) struct Form<'a> {
-    pub(super) settings: &'a SearchSettings,
+pub(crate) struct Form<'a> {
+    pub(crate) settings: &'a SearchSettings,
     /// The protocol, which determines the goals on offer.
-    pub(super) info: &'a ProtocolInfo,
-    pub(super) on_change: Callback<SearchSettings>,
+    pub(crate) info: &'a ProtocolInfo,
+    pub(crate) on_change: Callback<SearchSettings>,
 }
 
 /// Renders the settings around a submit button.
-pub(super) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: Html) -> Html {
+pub(crate) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: Html) -> Html {
     let is_unbounded = fields.settings.budget.unbounded;
     // An unbounded check always includes some kinds, so they need no field.
     let included = Budget { unbounded: is_unbounded, ..Budget::NONE }.with_counts();
@@ -88,7 +66,7 @@ pub(super) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: H
 }
 
 /// Returns a submit handler that starts or stops the job.
-pub(super) fn on_submit(request: Option<&Request>, job: &JobHandle) -> Callback<SubmitEvent> {
+pub(crate) fn on_submit(request: Option<&Request>, job: &JobHandle) -> Callback<SubmitEvent> {
     let (request, job) = (request.cloned(), job.clone());
     Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
@@ -101,7 +79,7 @@ pub(super) fn on_submit(request: Option<&Request>, job: &JobHandle) -> Callback<
 }
 
 /// Renders the button that starts or stops the job.
-pub(super) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
+pub(crate) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
     let is_running = job.job.is_running();
     html! {
         <button type="submit" class={(!is_running).then_some("primary")} disabled={!is_running && request.is_none()}>
@@ -219,46 +197,5 @@ fn ask<T: 'static>(
         let mut settings = settings.clone();
         change(&mut settings, value);
         on_change.emit(supported(settings));
-    })
-}
-
-/// Renders the status of a check that has no result for the current source.
-pub(super) fn unanswered(
-    state: &State,
-    request: Option<&Request>,
-    job: &JobHandle,
-) -> Option<Html> {
-    Some(match &job.job.progress {
-        _ if state.document.program.is_none() => {
-            html! { <p class="about">{ "Fix the errors before checking the program." }</p> }
-        }
-        Progress::Running(figures) => {
-            let states = labels::grouped(figures.states.into());
-            html! {
-                <>
-                    <p>{ format!("Searching every order of events: {states} states…") }</p>
-                    if let Some(case) = largest_case(&job.job.cases) {
-                        <p class="visually-hidden">{ case }</p>
-                    }
-                </>
-            }
-        }
-        Progress::Failed(why) => html! { <p class="error">{ labels::sentence(why) }</p> },
-        Progress::Done(_) if job.job.answer(request).is_none() => html! {
-            <p class="about">{ "The program or settings have changed. Run the check again." }</p>
-        },
-        Progress::Done(_) | Progress::Idle => return None,
-    })
-}
-
-/// Renders a button that shows the run found again.
-pub(super) fn show(state: &Store, link: Option<&String>) -> Option<Html> {
-    link.cloned().map(|link| {
-        let dispatch = state.dispatcher();
-        let onclick = Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::ShowFound(link.clone()));
-            dispatch.dispatch(Action::Front(Part::Run));
-        });
-        html! { <button type="button" class="plain" {onclick}>{ "Show this run" }</button> }
     })
 }

@@ -25,7 +25,7 @@ thread_local! {
 /// A language that the editor supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Language {
+pub(crate) enum Language {
     Lab,
     Design,
     Python,
@@ -38,61 +38,61 @@ pub(super) enum Language {
 
 /// The sources from which the editor works out which code a task supplies. `Task` in `web/editor/supplied.js`.
 #[derive(Debug, PartialEq, Eq, Serialize)]
-pub(super) struct TaskSources {
-    pub(super) starter: String,
-    pub(super) answer: String,
+pub(crate) struct TaskSources {
+    pub(crate) starter: String,
+    pub(crate) answer: String,
 }
 
 /// The properties of a [`CodeEditor`]. Lines count from 1.
 #[derive(Clone, PartialEq, Properties)]
-pub(super) struct CodeEditorProps {
-    pub(super) language: Language,
+pub(crate) struct CodeEditorProps {
+    pub(crate) language: Language,
     /// The source. A text that is not the user's last edit replaces the content and clears the undo history.
-    pub(super) text: Rc<str>,
+    pub(crate) text: Rc<str>,
     #[prop_or_default]
-    pub(super) read_only: bool,
+    pub(crate) read_only: bool,
     /// The accessible name.
-    pub(super) label: AttrValue,
+    pub(crate) label: AttrValue,
     /// The task that the text solves. A new text opens at the part to write, with the supplied code folded.
     #[prop_or_default]
-    pub(super) task: Option<Rc<TaskSources>>,
+    pub(crate) task: Option<Rc<TaskSources>>,
     /// The line that the run executed last.
     #[prop_or_default]
-    pub(super) acting: Option<u32>,
+    pub(crate) acting: Option<u32>,
     /// The digest of that run.
     #[prop_or_default]
-    pub(super) run: u32,
+    pub(crate) run: u32,
     /// The annotations that explain the run.
     #[prop_or_default]
-    pub(super) marks: Vec<SourceMark>,
+    pub(crate) marks: Vec<SourceMark>,
     /// The line of the run's cause, to which the editor scrolls.
     #[prop_or_default]
-    pub(super) cause: Option<u32>,
+    pub(crate) cause: Option<u32>,
     /// The line that the learner is asked to edit.
     #[prop_or_default]
-    pub(super) to_edit: Option<u32>,
+    pub(crate) to_edit: Option<u32>,
     /// The lines that a search annotated.
     #[prop_or_default]
-    pub(super) remarks: Vec<u32>,
+    pub(crate) remarks: Vec<u32>,
     /// More annotations: a line, its class in the editor's theme, and the text that the class displays.
     #[prop_or_default]
-    pub(super) lines: Vec<(u32, &'static str, Option<String>)>,
+    pub(crate) lines: Vec<(u32, &'static str, Option<String>)>,
     /// Whether a new `text` is a step that the user can undo, instead of clearing the undo history.
     #[prop_or_default]
-    pub(super) keeps_history: bool,
+    pub(crate) keeps_history: bool,
     /// The errors and warnings of a Lab source.
     #[prop_or_default]
-    pub(super) problems: Rc<[Diagnostic]>,
+    pub(crate) problems: Rc<[Diagnostic]>,
     /// The line and message of an error that has no column.
     #[prop_or_default]
-    pub(super) error: Option<(u32, AttrValue)>,
+    pub(crate) error: Option<(u32, AttrValue)>,
     /// Called with the source after every edit.
-    pub(super) on_change: Callback<String>,
+    pub(crate) on_change: Callback<String>,
 }
 
 /// Renders the code editor.
 #[component]
-pub(super) fn CodeEditor(props: &CodeEditorProps) -> Html {
+pub(crate) fn CodeEditor(props: &CodeEditorProps) -> Html {
     let parent = use_node_ref();
     let has_failed = use_editor(&parent, &props.on_change);
     use_effect_with(Source::new(props), |source| {
@@ -170,33 +170,33 @@ fn with_editor<T>(action: impl FnOnce(&Handle) -> T) -> Option<T> {
 }
 
 /// Replaces a byte range of `text`, the editor's content, as one step that the user can undo.
-pub(super) fn replace(text: &str, range: Range<usize>, with: &str) {
+pub(crate) fn replace(text: &str, range: Range<usize>, with: &str) {
     let offsets = Offsets::new(text);
     with_editor(|editor| editor.replace(offsets.at(range.start), offsets.at(range.end), with));
 }
 
 /// Replaces the selection, as one step that the user can undo.
-pub(super) fn replace_selection(with: &str) {
+pub(crate) fn replace_selection(with: &str) {
     with_editor(|editor| editor.replace_selection(with));
 }
 
 /// Returns whether a paste would replace the whole text.
-pub(super) fn is_all_selected() -> bool {
+pub(crate) fn is_all_selected() -> bool {
     with_editor(Handle::is_all_selected) == Some(true)
 }
 
 /// Focuses the editor, selects a byte range of its content `text`, and scrolls to it.
-pub(super) fn select(text: &str, range: Range<usize>) {
+pub(crate) fn select(text: &str, range: Range<usize>) {
     let offsets = Offsets::new(text);
     with_editor(|editor| editor.select(offsets.at(range.start), offsets.at(range.end)));
 }
 
 /// Focuses the editor, selects a line and scrolls to it.
-pub(super) fn show_line(line: u32) {
+pub(crate) fn show_line(line: u32) {
     with_editor(|editor| editor.select_line(line));
 }
 
 /// Centres a line and puts the caret at its end, without taking the focus. Returns `false` if the editor is hidden.
-pub(super) fn reveal(line: u32) -> bool {
+pub(crate) fn reveal(line: u32) -> bool {
     with_editor(|editor| editor.reveal(line)) == Some(true)
 }

@@ -9,13 +9,13 @@ use crate::{
 };
 
 #[derive(PartialEq, Properties)]
-pub(super) struct CompletionProps {
-    pub(super) lesson: Lesson,
+pub(crate) struct CompletionProps {
+    pub(crate) lesson: Lesson,
 }
 
 /// Reports that the task is complete, and leads to its recap and the next task.
 #[component]
-pub(super) fn Completion(props: &CompletionProps) -> Html {
+pub(crate) fn Completion(props: &CompletionProps) -> Html {
     let lesson = props.lesson;
     use_effect_with(lesson, |lesson| {
         progress::set_last_task(*lesson);
@@ -31,13 +31,13 @@ pub(super) fn Completion(props: &CompletionProps) -> Html {
 }
 
 /// Links to the section of a task's lesson that sets the task.
-pub(super) fn lesson_link(lesson: Lesson) -> Html {
+pub(crate) fn lesson_link(lesson: Lesson) -> Html {
     let href = routes::program::implement_it(&progress::lesson_url(lesson));
     html! { <a {href}>{ "Lesson" }</a> }
 }
 
 /// Links to a task's recap and to the next task on the learner's path.
-pub(super) fn onward(lesson: Lesson) -> Html {
+pub(crate) fn onward(lesson: Lesson) -> Html {
     html! {
         <p class="task-onward">
             <a href={routes::program::recap(&progress::lesson_url(lesson))}>{ "Read the recap" }</a>

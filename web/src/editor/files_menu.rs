@@ -19,16 +19,16 @@ use crate::{
 const ID: &str = "texts";
 
 /// Renders the button that opens the menu.
-pub(super) fn button() -> Html {
+pub(crate) fn button() -> Html {
     html! { <button type="button" popovertarget={ID}>{ "Files" }{ icon(Icon::Down) }</button> }
 }
 
-pub(super) fn menu(content: Html) -> Html {
+pub(crate) fn menu(content: Html) -> Html {
     html! { <div id={ID} class="popover" popover="auto">{ content }</div> }
 }
 
 /// Renders an entry that closes the menu.
-pub(super) fn item(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn item(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Html {
     // Closing restores the focus, so it must happen before the action can move the focus to the editor.
     let onclick = Callback::from(move |event| {
         dialog::close_popover(ID);
@@ -40,7 +40,7 @@ pub(super) fn item(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Ht
 }
 
 /// Renders the backups. `name` describes a backup's text, and `on_open` receives it.
-pub(super) fn versions(
+pub(crate) fn versions(
     all: &Versions,
     name: fn(&str) -> String,
     on_open: &Callback<Rc<str>>,
@@ -65,7 +65,7 @@ pub(super) fn versions(
 }
 
 /// Returns the handler of a file input, which closes the menu and calls `open` with the chosen files.
-pub(super) fn on_files(open: impl Fn(Vec<File>) + 'static) -> Callback<Event> {
+pub(crate) fn on_files(open: impl Fn(Vec<File>) + 'static) -> Callback<Event> {
     Callback::from(move |event: Event| {
         let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
         dialog::close_popover(ID);
@@ -75,12 +75,12 @@ pub(super) fn on_files(open: impl Fn(Vec<File>) + 'static) -> Callback<Event> {
     })
 }
 
-pub(super) fn files_of(list: &web_sys::FileList) -> Vec<File> {
+pub(crate) fn files_of(list: &web_sys::FileList) -> Vec<File> {
     (0..list.length()).filter_map(|index| list.get(index)).collect()
 }
 
 /// Downloads text, and returns the command that reports the result.
-pub(super) fn download(name: &str, text: &str) -> Command {
+pub(crate) fn download(name: &str, text: &str) -> Command {
     // With a text type, a browser may append `.txt` to the name.
     let is_saved = files::download(name, "application/octet-stream", text);
     let words = if is_saved { "Saved" } else { "The browser could not save" };
@@ -88,7 +88,7 @@ pub(super) fn download(name: &str, text: &str) -> Command {
 }
 
 /// Explains why a document is not saved. Returns `None` if it is.
-pub(super) const fn failure(saved: &SavedDocument) -> Option<&'static str> {
+pub(crate) const fn failure(saved: &SavedDocument) -> Option<&'static str> {
     match saved.status {
         Status::Saved => None,
         Status::Refused => Some("Autosave failed. Use Files to save a copy."),
@@ -98,14 +98,14 @@ pub(super) const fn failure(saved: &SavedDocument) -> Option<&'static str> {
 }
 
 /// Renders the status of the document in the editor, which is `None` if the editor is read-only.
-pub(super) fn status(saved: Option<&SavedDocument>) -> Html {
+pub(crate) fn status(saved: Option<&SavedDocument>) -> Html {
     let failure = saved.and_then(failure);
     let words = saved.map_or("Read-only", |_| failure.unwrap_or("Saved locally"));
     html! { <span class={classes!("kept", failure.map(|_| "error"))}>{ words }</span> }
 }
 
 /// Renders the banner for unreadable saved data, if there is any.
-pub(super) fn unreadable(saved: &SavedDocument, send: &Callback<Command>) -> Html {
+pub(crate) fn unreadable(saved: &SavedDocument, send: &Callback<Command>) -> Html {
     let Status::Unreadable(data) = saved.status.clone() else { return html! {} };
     let saved = saved.clone();
     let on_download = send.reform(move |_| download("unreadable-data.txt", &data));

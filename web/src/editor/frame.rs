@@ -27,11 +27,18 @@ use crate::{
 };
 
 /// The styles, bundled with this code to keep them out of the first load.
-const STYLE: &str = include_str!("lab.css");
+const STYLE: &str = include_str!("frame.css");
+
+/// The class of the choice of what to write.
+pub(crate) const CHOICE_VIEW: &str = "choice-view";
+/// The class of the design view.
+pub(crate) const DESIGN_VIEW: &str = "design-view";
+/// The class of the saga view.
+pub(crate) const SAGA_VIEW: &str = "saga-view";
 
 /// An action that every view supports.
 #[derive(Clone, Debug)]
-pub(super) enum Command {
+pub(crate) enum Command {
     Run(RunAction),
     /// Shows the pane that corresponds to Play or Check.
     Show(Screen),
@@ -45,7 +52,7 @@ pub(super) enum Command {
 
 /// Returns the callback that sends commands to a view, and the player of its run.
 #[hook]
-pub(super) fn use_frame<S>(
+pub(crate) fn use_frame<S>(
     state: &UseReducerHandle<S>,
     run: Option<&Rc<RunState>>,
 ) -> (Callback<Command>, Option<Player>)
@@ -63,37 +70,37 @@ where
 }
 
 #[derive(PartialEq, Properties)]
-pub(super) struct FrameProps {
+pub(crate) struct FrameProps {
     /// The class of the view.
     #[prop_or_default]
-    pub(super) view: &'static str,
+    pub(crate) view: &'static str,
     /// The view's own styles.
-    pub(super) style: &'static str,
-    pub(super) title: String,
+    pub(crate) style: &'static str,
+    pub(crate) title: String,
     /// The classes that lay out the panes.
-    pub(super) layout: Classes,
+    pub(crate) layout: Classes,
     /// The name of the pane that narrow screens show.
-    pub(super) front: &'static str,
-    pub(super) player: Option<Player>,
+    pub(crate) front: &'static str,
+    pub(crate) player: Option<Player>,
     /// The run to export, if it is not the player's.
     #[prop_or_default]
-    pub(super) exported: Option<Rc<Run>>,
+    pub(crate) exported: Option<Rc<Run>>,
     /// Whether the run belongs to an earlier text, and so must not be exported.
     #[prop_or_default]
-    pub(super) is_stale: bool,
+    pub(crate) is_stale: bool,
     /// The Help dialog's guide to the picture, if the view does not show a protocol.
     #[prop_or_default]
-    pub(super) guide: Option<Html>,
+    pub(crate) guide: Option<Html>,
     /// Returns the URL to share and a sentence about its content, or the reason that there is none.
-    pub(super) link: Callback<(), Result<(String, &'static str), &'static str>>,
-    pub(super) send: Callback<Command>,
+    pub(crate) link: Callback<(), Result<(String, &'static str), &'static str>>,
+    pub(crate) send: Callback<Command>,
     /// The panes.
-    pub(super) children: Html,
+    pub(crate) children: Html,
 }
 
 /// Renders a view's panes between the header and the playback bar.
 #[component]
-pub(super) fn Frame(props: &FrameProps) -> Html {
+pub(crate) fn Frame(props: &FrameProps) -> Html {
     let (theme, on_theme) = use_theme();
     let worker = use_worker();
     use_effect_with(props.title.clone(), |title| {
@@ -123,10 +130,10 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
 
 /// The run on screen.
 #[derive(Clone, PartialEq, Properties)]
-pub(super) struct Player {
-    pub(super) state: Rc<RunState>,
-    pub(super) at: Rc<AtCursor>,
-    pub(super) dispatch: Dispatch,
+pub(crate) struct Player {
+    pub(crate) state: Rc<RunState>,
+    pub(crate) at: Rc<AtCursor>,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Plays the run, and renders the playback bar and the fault menu.
@@ -149,21 +156,21 @@ fn Playback(player: &Player) -> Html {
 }
 
 /// Renders the run pane with its `content`, or with a placeholder if there is no run.
-pub(super) fn run_pane(class: Classes, content: Option<Html>, placeholder: &str) -> Html {
+pub(crate) fn run_pane(class: Classes, content: Option<Html>, placeholder: &str) -> Html {
     let content = content.unwrap_or_else(|| html! { <p class="placeholder">{ placeholder }</p> });
     html! { <div {class}>{ content }</div> }
 }
 
 /// A button of [`tabs`]: its name, whether it is selected, and its action.
-pub(super) type Tab<'a> = (&'a str, bool, Callback<MouseEvent>);
+pub(crate) type Tab<'a> = (&'a str, bool, Callback<MouseEvent>);
 
 /// Renders the tabs that select the visible pane on narrow screens.
-pub(super) fn pane_tabs(all: &[Tab<'_>]) -> Html {
+pub(crate) fn pane_tabs(all: &[Tab<'_>]) -> Html {
     group("lab-front", "Lab panels", all)
 }
 
 /// Renders tabs that select the content of a pane.
-pub(super) fn tabs(label: &'static str, all: &[Tab<'_>]) -> Html {
+pub(crate) fn tabs(label: &'static str, all: &[Tab<'_>]) -> Html {
     group("lab-drawings", label, all)
 }
 
@@ -178,7 +185,7 @@ fn group(class: &'static str, label: &'static str, all: &[Tab<'_>]) -> Html {
 }
 
 /// Renders the notice about the last action, with the button of its remedy if it has one.
-pub(super) fn notice(words: Option<&str>, remedy: Option<Html>, send: &Callback<Command>) -> Html {
+pub(crate) fn notice(words: Option<&str>, remedy: Option<Html>, send: &Callback<Command>) -> Html {
     let Some(words) = words else { return html! {} };
     html! {
         <div class="told lab-notice" role="alert">
@@ -190,6 +197,6 @@ pub(super) fn notice(words: Option<&str>, remedy: Option<Html>, send: &Callback<
 }
 
 /// Renders a message above the editor, with its actions.
-pub(super) fn banner(words: &str, actions: Html) -> Html {
+pub(crate) fn banner(words: &str, actions: Html) -> Html {
     html! { <div class="told"><p>{ words }</p><div class="actions">{ actions }</div></div> }
 }

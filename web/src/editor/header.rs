@@ -5,11 +5,7 @@ use std::rc::Rc;
 use coordinator_core::scenario::Link;
 use yew::prelude::*;
 
-use super::{
-    choice, designs,
-    frame::{Command, FrameProps},
-    sagas,
-};
+use super::frame::{CHOICE_VIEW, Command, DESIGN_VIEW, FrameProps, SAGA_VIEW};
 use crate::{
     hooks::use_address,
     platform::{dialog, worker::WorkerHandle},
@@ -40,7 +36,7 @@ pub(super) fn top_bar(
     let run = run.filter(|_| !view.is_stale);
     let play = match run.clone().filter(|run| lab::is_workflow(run.scenario()) || run.is_design()) {
         Some(run) => html! { <RunLink {run} /> },
-        None if [choice::VIEW, designs::VIEW, sagas::VIEW].contains(&view.view) => {
+        None if [CHOICE_VIEW, DESIGN_VIEW, SAGA_VIEW].contains(&view.view) => {
             html! { <a href={entry_url(Screen::Play)}>{ "Play" }</a> }
         }
         None => play_link(),
@@ -48,7 +44,7 @@ pub(super) fn top_bar(
     let tools = html! {
         <Share {run} link={view.link.clone()} worker={worker.clone()} send={view.send.clone()} />
     };
-    let here = if view.view == sagas::VIEW { SAGA } else { "Lab" };
+    let here = if view.view == SAGA_VIEW { SAGA } else { "Lab" };
     html! {
         <>
             { header(entries(here, play), tools, theme, on_theme) }

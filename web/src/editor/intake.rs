@@ -37,20 +37,20 @@ thread_local! {
 }
 
 #[derive(Clone, PartialEq, Properties)]
-pub(super) struct IntakeProps {
+pub(crate) struct IntakeProps {
     /// The view, or `None` if it has no editor.
-    pub(super) home: Option<Destination>,
+    pub(crate) home: Option<Destination>,
     /// The editor's text, while it can be edited and has an error.
     #[prop_or_default]
-    pub(super) invalid: Option<Rc<str>>,
+    pub(crate) invalid: Option<Rc<str>>,
     /// Opens a file name, which may be empty, and a clean text. Only the first render's callback is used.
-    pub(super) on_open: Callback<(String, String)>,
-    pub(super) send: Callback<Command>,
+    pub(crate) on_open: Callback<(String, String)>,
+    pub(crate) send: Callback<Command>,
 }
 
 /// Listens for pasted and dropped text, opens what another page has handed over, and renders the notices about both.
 #[component]
-pub(super) fn Intake(props: &IntakeProps) -> Html {
+pub(crate) fn Intake(props: &IntakeProps) -> Html {
     let (found, worker) = (use_state(|| None), use_worker());
     let receiver = Receiver {
         home: props.home,
@@ -113,7 +113,7 @@ fn button(found: &Misplaced, worker: &WorkerHandle, send: &Callback<Command>) ->
 }
 
 /// Opens a link or a scenario file on the page that plays it.
-pub(super) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Callback<Command>) {
+pub(crate) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Callback<Command>) {
     let subject = if name.is_empty() { "The run" } else { name }.to_owned();
     let send = send.clone();
     let answered = move |answer: Answer| match answer {
@@ -128,12 +128,12 @@ pub(super) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Cal
 }
 
 /// Returns a whole text in its clean form. If it belongs in another view, shows the notice and returns `None`.
-pub(super) fn admit(name: &str, text: &str) -> Option<String> {
+pub(crate) fn admit(name: &str, text: &str) -> Option<String> {
     MOUNTED.with_borrow(Clone::clone)?.admit(name, text, Extent::Whole)
 }
 
 /// Reads a file, and opens it if it belongs in the view.
-pub(super) fn open_file(file: File) {
+pub(crate) fn open_file(file: File) {
     let Some(receiver) = MOUNTED.with_borrow(Clone::clone) else { return };
     let name = file.name();
     let done = move |read: Result<String, String>| match read {
@@ -263,14 +263,14 @@ impl Receiver {
     }
 }
 
-pub(super) fn transfer_of(event: &Event) -> Option<DataTransfer> {
+pub(crate) fn transfer_of(event: &Event) -> Option<DataTransfer> {
     match event.dyn_ref::<DragEvent>() {
         Some(event) => event.data_transfer(),
         None => event.dyn_ref::<ClipboardEvent>()?.clipboard_data(),
     }
 }
 
-pub(super) fn is_for_a_field(event: &Event) -> bool {
+pub(crate) fn is_for_a_field(event: &Event) -> bool {
     is_inside(event, "input:not([type=range], [type=file]), textarea, [contenteditable]")
 }
 

@@ -9,11 +9,11 @@ use yew::prelude::*;
 use crate::{platform::page, routes, widgets::controls::field::SelectField};
 
 /// The id of the selector.
-pub(super) const ID: &str = "lab-language";
+pub(crate) const ID: &str = "lab-language";
 
 /// An entry of the selector.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Entry {
+pub(crate) enum Entry {
     Lab,
     Saga,
     Program(Slot),
@@ -23,7 +23,7 @@ pub(super) enum Entry {
 
 impl Entry {
     /// Returns the languages in which a task can be solved.
-    pub(super) fn of_task(lesson: Lesson) -> Vec<Self> {
+    pub(crate) fn of_task(lesson: Lesson) -> Vec<Self> {
         let stage = lesson.stages.first().map(|_| Self::Stage(lesson));
         Self::programs(Some(lesson.number)).into_iter().chain(stage).collect()
     }
@@ -33,7 +33,7 @@ impl Entry {
     }
 
     /// Returns the name as it is written within a sentence.
-    pub(super) fn phrase(self) -> &'static str {
+    pub(crate) fn phrase(self) -> &'static str {
         if matches!(self, Self::Stage(_)) { "the Lab language" } else { self.name() }
     }
 
@@ -45,7 +45,7 @@ impl Entry {
         }
     }
 
-    pub(super) fn url(self) -> String {
+    pub(crate) fn url(self) -> String {
         match self {
             Self::Lab => routes::lab::home(),
             Self::Saga => routes::saga::home(),
@@ -58,7 +58,7 @@ impl Entry {
 }
 
 /// Renders the selector. A task offers only the languages in which it can be solved.
-pub(super) fn selector(open: Entry) -> Html {
+pub(crate) fn selector(open: Entry) -> Html {
     let lesson = match open {
         Entry::Program(slot) => slot.task.and_then(Lesson::numbered),
         Entry::Stage(lesson) => Some(lesson),

@@ -6,7 +6,7 @@ use coordinator_core::protocol::Setup;
 use coordinator_worker::messages::Checked;
 
 /// Replaces each word of `text` that is the short name of a process with its display name.
-pub(super) fn in_text(text: &str, setup: &Setup) -> String {
+pub(crate) fn in_text(text: &str, setup: &Setup) -> String {
     let ends_word = |it: char| !it.is_alphanumeric() && it != '-' && it != '_';
     let mut renamed = String::new();
     for piece in text.split_inclusive(ends_word) {
@@ -18,7 +18,7 @@ pub(super) fn in_text(text: &str, setup: &Setup) -> String {
 }
 
 /// Like [`in_text`], but keeps code in backticks and quotations, such as a program's error message.
-pub(super) fn in_prose(text: &str, setup: &Setup) -> String {
+pub(crate) fn in_prose(text: &str, setup: &Setup) -> String {
     let mut renamed = String::new();
     let mut rest = text;
     while let Some((prose, opening)) = rest.find(['`', '“']).map(|at| rest.split_at(at)) {
@@ -35,7 +35,7 @@ pub(super) fn in_prose(text: &str, setup: &Setup) -> String {
 }
 
 /// Returns the result of a check with display names in its explanations and notes.
-pub(super) fn in_result(checked: &Checked, setup: &Setup) -> Checked {
+pub(crate) fn in_result(checked: &Checked, setup: &Setup) -> Checked {
     let mut checked = checked.clone();
     let reasons = checked.properties.iter_mut().filter_map(|it| it.why.as_mut());
     let notes = checked.notes.iter_mut().map(|it| &mut it.sentence);

@@ -8,7 +8,7 @@ use crate::platform::{focus, runner};
 
 /// The state of the download.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Python {
+pub(crate) enum Python {
     /// Python is not needed, or the cache has not been read yet.
     Unknown,
     /// The cache could not be read, for this reason.
@@ -23,7 +23,7 @@ pub(super) enum Python {
 /// Checks whether Python is needed and cached, and starts the engine in the background. After the download, the element
 /// that matches `next` gets the focus.
 #[hook]
-pub(super) fn use_engine(
+pub(crate) fn use_engine(
     language: Option<Language>,
     python: &Python,
     set: Callback<Python>,
@@ -53,7 +53,7 @@ pub(super) fn use_engine(
 }
 
 /// Renders the download button or its progress. It is empty once Python is ready.
-pub(super) fn download(python: &Python, set: Callback<Python>) -> Html {
+pub(crate) fn download(python: &Python, set: Callback<Python>) -> Html {
     match python {
         Python::Unknown | Python::Ready => html! {},
         Python::Failed(error) => html! {

@@ -4,19 +4,18 @@ use coordinator_core::story::SourceMark;
 use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
-use super::{
-    beside,
-    frame::{Player, tabs},
-};
+use super::frame::{Player, tabs};
 use crate::{
     hooks::use_crash_map::MapSource,
     platform::storage,
-    run::store::{Action, State},
+    run::store::{Action, Dispatch, State},
     widgets::{
+        causal_past::{self, PastOf},
         conclusion::{Conclusion, Offer},
         counters::Counters,
         crash_map::CrashMapBar,
         scene::{Place, caption, overlays, scene},
+        space_time::{Sheet, SpaceTime},
     },
 };
 
@@ -26,7 +25,7 @@ const DIAGRAM: &str = "diagram";
 
 /// The way to compute a run's crash maps.
 #[derive(Clone, Default, PartialEq)]
-pub(super) enum Maps {
+pub(crate) enum Maps {
     /// The run cannot be replayed with other faults, or the page has no room for a map.
     #[default]
     None,
@@ -35,33 +34,33 @@ pub(super) enum Maps {
 }
 
 #[derive(PartialEq, Properties)]
-pub(super) struct RunViewProps {
-    pub(super) player: Player,
+pub(crate) struct RunViewProps {
+    pub(crate) player: Player,
     #[prop_or_default]
-    pub(super) maps: Maps,
+    pub(crate) maps: Maps,
     /// Shows a line in the editor, if the run is of the source there.
     #[prop_or_default]
-    pub(super) on_line: Option<Callback<u32>>,
+    pub(crate) on_line: Option<Callback<u32>>,
     /// More tabs: the name of each, whether it is selected, and its action.
     #[prop_or_default]
-    pub(super) more: Vec<(String, bool, Callback<MouseEvent>)>,
+    pub(crate) more: Vec<(String, bool, Callback<MouseEvent>)>,
     /// The drawing of the selected one of those tabs.
     #[prop_or_default]
-    pub(super) other: Option<Html>,
+    pub(crate) other: Option<Html>,
     /// Called when the user returns to the story or the sequence diagram.
     #[prop_or_default]
-    pub(super) on_return: Callback<()>,
+    pub(crate) on_return: Callback<()>,
     /// Whether the page already tells the outcome, so that the run needs no conclusion.
     #[prop_or_default]
-    pub(super) is_explained: bool,
+    pub(crate) is_explained: bool,
     /// Content at the end of the row of tabs.
     #[prop_or_default]
-    pub(super) children: Html,
+    pub(crate) children: Html,
 }
 
 /// Renders a run.
 #[component]
-pub(super) fn RunView(props: &RunViewProps) -> Html {
+pub(crate) fn RunView(props: &RunViewProps) -> Html {
     let Player { state, at, dispatch } = &props.player;
     let is_chosen = use_state_eq(|| storage::read(CHOICE).is_some_and(|it| it == DIAGRAM));
     let is_diagram = *is_chosen || state.past_of.is_some();
@@ -103,7 +102,7 @@ pub(super) fn RunView(props: &RunViewProps) -> Html {
                     if let Some(other) = props.other.clone() {
                         { other }
                     } else if is_diagram {
-                        { beside::diagram(state, None, dispatch) }
+                        { diagram(state, None, dispatch) }
                     } else {
                         { scene(state, at, dispatch, Place::Page) }
                     }
@@ -121,7 +120,7 @@ pub(super) fn RunView(props: &RunViewProps) -> Html {
 }
 
 /// Returns the annotations for the editor and the line to open, once a run has gone wrong.
-pub(super) fn source_marks(state: &State) -> (Vec<SourceMark>, Option<u32>) {
+pub(crate) fn source_marks(state: &State) -> (Vec<SourceMark>, Option<u32>) {
     if !(state.shows_outcome() && state.run.goes_wrong()) {
         return (Vec::new(), None);
     }
@@ -131,6 +130,26 @@ pub(super) fn source_marks(state: &State) -> (Vec<SourceMark>, Option<u32>) {
 
 /// Returns whether to highlight the line that ran last. At the end of a run that went wrong, that line is rarely the
 /// cause, and would draw the eye away from it.
-pub(super) fn follows_lines(state: &State) -> bool {
+pub(crate) fn follows_lines(state: &State) -> bool {
     !(state.shows_outcome() && state.run.goes_wrong() && state.cursor >= state.run.conclusion())
+}
+
+/// Renders a sequence diagram with its header and overlay.
+pub(crate) fn diagram(
+    state: &State,
+    extra: Option<(Html, Callback<Sheet, Html>)>,
+    dispatch: &Dispatch,
+) -> Html {
+    let past = PastOf::shown(state);
+    let (head, over) = extra.unzip();
+    html! {
+        <section class="diagram-zone" aria-label="Sequence diagram">
+            { head }
+            if let Some(past) = &past {
+                { causal_past::words(past, dispatch) }
+            }
+            <SpaceTime run={state.run.clone()} cursor={state.cursor} selection={state.selection}
+                over={past.as_ref().map(causal_past::over).or(over)} dispatch={dispatch.clone()} />
+        </section>
+    }
 }

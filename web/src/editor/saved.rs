@@ -19,13 +19,13 @@ use std::{cell::RefCell, rc::Rc};
 
 use super::versions::Versions;
 use deletions::Deletions;
-pub(super) use draft::{Draft, MAX_FAILURES};
-pub(super) use examples::{EXERCISES, examples};
-pub(super) use location::Location;
+pub(crate) use draft::{Draft, MAX_FAILURES};
+pub(crate) use examples::{EXERCISES, examples};
+pub(crate) use location::Location;
 use location::{Backups, Metadata, Record};
 #[cfg(test)]
-pub(super) use storage::Memory;
-pub(super) use storage::{Browser, Storage};
+pub(crate) use storage::Memory;
+pub(crate) use storage::{Browser, Storage};
 
 const CONFLICT: &str = "This document was also changed in another tab. \
                         That version is under Files, in “Earlier versions”.";
@@ -39,18 +39,18 @@ thread_local! {
 
 /// A text and its backups. Every change is saved at once, because the page may close before an effect runs.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct SavedDocument {
+pub(crate) struct SavedDocument {
     /// `None` for a document that exists only in memory.
     storage: Option<&'static dyn Storage>,
-    pub(super) location: Location,
+    pub(crate) location: Location,
     /// The text of a new document. It can always be restored, so it is never backed up.
-    pub(super) starter: Rc<str>,
+    pub(crate) starter: Rc<str>,
     text: Option<Rc<str>>,
     /// The text that this tab last read or wrote. Any other stored text comes from another tab.
     base: Option<Rc<str>>,
-    pub(super) metadata: Metadata,
+    pub(crate) metadata: Metadata,
     /// The backups, including those that are not in storage.
-    pub(super) versions: Rc<Versions>,
+    pub(crate) versions: Rc<Versions>,
     /// The backups that this tab last read, so that an edit does not parse them again.
     cache: Backups,
     /// The backups that must be stored with the next write.
@@ -60,14 +60,14 @@ pub(super) struct SavedDocument {
     /// Whether this tab has moved to another document, which has taken over the unsaved work as backups.
     is_left: bool,
     deletions: Deletions,
-    pub(super) status: Status,
+    pub(crate) status: Status,
     /// A side effect of saving, which the view takes and shows.
-    pub(super) notice: Option<&'static str>,
+    pub(crate) notice: Option<&'static str>,
 }
 
 /// The result of the last attempt to save.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Status {
+pub(crate) enum Status {
     Saved,
     /// Storage is full or unavailable.
     Refused,
@@ -78,19 +78,19 @@ pub(super) enum Status {
 
 impl SavedDocument {
     /// Creates a document in the Lab's language that is never stored.
-    pub(super) fn in_memory(text: Option<&str>, versions: Versions) -> Self {
+    pub(crate) fn in_memory(text: Option<&str>, versions: Versions) -> Self {
         let mut document = Self::load(None, Location::Lab);
         document.show(text.map(Rc::from));
         Self { versions: versions.into(), status: Status::Refused, ..document }
     }
 
     /// Opens a document. If this tab has failed to save it, it tries again.
-    pub(super) fn open(storage: &'static dyn Storage, location: Location) -> Self {
+    pub(crate) fn open(storage: &'static dyn Storage, location: Location) -> Self {
         Self::load(Some(storage), location)
     }
 
     /// Opens the program or stage in the Lab's language that was open last.
-    pub(super) fn open_last(storage: &'static dyn Storage) -> Self {
+    pub(crate) fn open_last(storage: &'static dyn Storage) -> Self {
         let unsaved = UNSAVED.with_borrow(|all| {
             let last = all
                 .iter()
@@ -129,27 +129,27 @@ impl SavedDocument {
     }
 
     /// Returns the user's text, or else the starter.
-    pub(super) fn text(&self) -> &Rc<str> {
+    pub(crate) fn text(&self) -> &Rc<str> {
         self.text.as_ref().unwrap_or(&self.starter)
     }
 
     /// Returns `false` for a new document that has not been changed.
-    pub(super) const fn has_text(&self) -> bool {
+    pub(crate) const fn has_text(&self) -> bool {
         self.text.is_some()
     }
 
     /// Returns whether the text is too large to be saved or backed up.
-    pub(super) fn is_too_large(&self) -> bool {
+    pub(crate) fn is_too_large(&self) -> bool {
         !self.location.fits(self.text())
     }
 
     /// Returns the current time, in milliseconds since the Unix epoch.
-    pub(super) fn now(&self) -> f64 {
+    pub(crate) fn now(&self) -> f64 {
         self.storage.map_or(0.0, Storage::now)
     }
 
     /// Saves an edit of the source. A large deletion is backed up, since undo does not survive a reload.
-    pub(super) fn edit(&mut self, source: &str, now: f64) {
+    pub(crate) fn edit(&mut self, source: &str, now: f64) {
         let (text, source) = (self.text().clone(), source.into());
         if let Some(lost) = self.deletions.edit(&self.location.source(&text), &source) {
             self.back_up(&self.location.with_source(&text, lost), now);
@@ -158,13 +158,13 @@ impl SavedDocument {
     }
 
     /// Saves a change that deletes nothing worth a backup.
-    pub(super) fn set(&mut self, text: Rc<str>) {
+    pub(crate) fn set(&mut self, text: Rc<str>) {
         self.text = Some(text);
         self.save();
     }
 
     /// Backs up the text and replaces it. Returns whether there was anything to back up.
-    pub(super) fn replace(&mut self, text: &str, now: f64) -> bool {
+    pub(crate) fn replace(&mut self, text: &str, now: f64) -> bool {
         let previous = self.text().clone();
         let has_backup = *previous != *text && self.back_up(&previous, now);
         self.show(Some(text.into()));
@@ -174,7 +174,7 @@ impl SavedDocument {
 
     /// Opens `location`, which must share this document's backups. If it has no saved text other than `starter`, it
     /// starts with the current text if `is_carried` is set, and with `starter` otherwise.
-    pub(super) fn move_to(
+    pub(crate) fn move_to(
         &mut self,
         location: Location,
         starter: &str,
@@ -204,7 +204,7 @@ impl SavedDocument {
     }
 
     /// Adds a backup to the next write. Returns `false` if the text holds no work of the user's.
-    pub(super) fn back_up(&mut self, text: &str, now: f64) -> bool {
+    pub(crate) fn back_up(&mut self, text: &str, now: f64) -> bool {
         // An oversized text cannot be stored, so the last one that was stored takes its place.
         let base = self.base.clone().unwrap_or_default();
         let text = if self.location.fits(text) { text } else { &base };
@@ -217,7 +217,7 @@ impl SavedDocument {
     }
 
     /// Adopts what other tabs have saved. It does not retry a refused write, which would wake them in turn.
-    pub(super) fn refresh(&mut self) {
+    pub(crate) fn refresh(&mut self) {
         let Some(storage) = self.storage else { return };
         match self.read(storage).unreadable {
             Some(data) => self.status = Status::Unreadable(data),
@@ -228,7 +228,7 @@ impl SavedDocument {
     }
 
     /// Deletes the stored data if it is unreadable. The next [`Self::refresh`] saves the document.
-    pub(super) fn delete_unreadable(&self) {
+    pub(crate) fn delete_unreadable(&self) {
         if let Some(storage) =
             self.storage.filter(|it| self.location.read(*it, &self.cache).unreadable.is_some())
         {
@@ -237,7 +237,7 @@ impl SavedDocument {
     }
 
     /// Saves the document. Without an edit of its own, it first adopts the stored text.
-    pub(super) fn save(&mut self) {
+    pub(crate) fn save(&mut self) {
         let Some(storage) = self.storage else {
             self.status = Status::Refused;
             return;
@@ -248,7 +248,7 @@ impl SavedDocument {
     }
 
     /// Returns whether a text holds anything that the user has written.
-    pub(super) fn is_work(&self, text: &str) -> bool {
+    pub(crate) fn is_work(&self, text: &str) -> bool {
         *text != *self.starter && !self.location.is_disposable(text)
     }
 

@@ -8,7 +8,7 @@ use crate::run::model::{markers::MarkerKind, run::Run};
 ///
 /// The outcome of a commit protocol names the processes on each side of a disagreement. Their cards must show it too,
 /// so the cursor then follows the last decision.
-pub(in super::super) fn shown_at(run: &Run) -> u32 {
+pub(crate) fn shown_at(run: &Run) -> u32 {
     let disagrees = |it: &Property| {
         matches!(it.reason, Reason::AtomicCommit(AtomicCommitReason::Diverged { .. }))
     };

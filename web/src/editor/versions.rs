@@ -43,7 +43,7 @@ impl Versions {
     }
 
     /// Returns the first distinct versions, up to the limit.
-    pub(super) fn of(all: impl IntoIterator<Item = Version>) -> Self {
+    pub(crate) fn of(all: impl IntoIterator<Item = Version>) -> Self {
         let mut distinct: Vec<Version> = Vec::new();
         for version in all {
             if distinct.len() < MAX_VERSIONS && distinct.iter().all(|it| it.text != version.text) {
@@ -54,12 +54,12 @@ impl Versions {
     }
 
     /// Concatenates lists, of which the first has the newest versions.
-    pub(super) fn join(lists: &[&Self]) -> Self {
+    pub(crate) fn join(lists: &[&Self]) -> Self {
         Self::of(lists.iter().flat_map(|list| list.0.iter().cloned()))
     }
 
     /// Removes the oldest version.
-    pub(super) fn pop(&mut self) {
+    pub(crate) fn pop(&mut self) {
         self.0.pop();
     }
 
@@ -78,7 +78,7 @@ impl Versions {
 }
 
 /// Returns the name that follows `keyword`, even if the source has errors.
-pub(super) fn name_of<'a>(text: &'a str, keyword: &str) -> Option<&'a str> {
+pub(crate) fn name_of<'a>(text: &'a str, keyword: &str) -> Option<&'a str> {
     let mut lines = text.lines();
     let name = lines.find_map(|line| line.trim().strip_prefix(keyword)?.split('"').nth(1));
     name.map(str::trim).filter(|name| !name.is_empty())
@@ -90,7 +90,7 @@ pub fn file_name(text: &str) -> String {
 }
 
 /// Returns the name that follows `keyword`, as a file name without an extension.
-pub(super) fn file_stem(text: &str, keyword: &str) -> String {
+pub(crate) fn file_stem(text: &str, keyword: &str) -> String {
     let letters = name_of(text, keyword).unwrap_or(keyword).chars();
     let plain = letters.map(|it| if it.is_alphanumeric() { it.to_ascii_lowercase() } else { '-' });
     let words: String = plain.collect();
@@ -104,7 +104,7 @@ pub fn summary(text: &str) -> String {
 }
 
 /// Like [`summary`], for the name that follows `keyword`.
-pub(super) fn summary_of(text: &str, keyword: &str) -> String {
+pub(crate) fn summary_of(text: &str, keyword: &str) -> String {
     let name = name_of(text, keyword).unwrap_or("Untitled");
     match text.lines().count() {
         1 => format!("{name}, 1 line"),

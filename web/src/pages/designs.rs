@@ -15,17 +15,18 @@ use coordinator_worker::{input::Destination, messages::Request};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use super::{
-    code_editor::{self, CodeEditor, Language},
-    dispatching, files_menu,
-    frame::{self, Command, Frame, Player, use_frame},
-    intake::Intake,
-    on, parts, problems,
-    run_view::{self, Maps, RunView},
-    saved::Browser,
-    state::Part,
-};
 use crate::{
+    editor::{
+        code_editor::{self, CodeEditor, Language},
+        dispatching, files_menu,
+        frame::{self, Command, Frame, Player, use_frame},
+        intake::Intake,
+        on,
+        part::{Part, parts},
+        problems,
+        run_view::{self, Maps, RunView},
+        saved::Browser,
+    },
     hooks::{
         use_job::LongJob,
         use_pasted_link::{follow, use_pasted_link},
@@ -37,8 +38,6 @@ use crate::{
 use check::Check;
 use state::{Action, State};
 
-/// The class of the view.
-pub(super) const VIEW: &str = "design-view";
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("designs/designs.css");
 /// The idle time after typing before the source is searched.
@@ -50,13 +49,13 @@ const LONG_MS: u32 = 500;
 type Store = UseReducerHandle<State>;
 
 #[derive(PartialEq, Properties)]
-pub(super) struct DesignsProps {
-    pub(super) content: Content,
+pub(crate) struct DesignsProps {
+    pub(crate) content: Content,
 }
 
 /// Renders the view. Other content needs a new instance.
 #[component]
-pub(super) fn Designs(props: &DesignsProps) -> Html {
+pub(crate) fn Designs(props: &DesignsProps) -> Html {
     let state: Store = use_reducer(|| State::open(&Browser, &props.content, !reduced_motion()));
     let (send, player) = use_frame(&state, state.run.as_ref());
     use_pasted_link(follow);
@@ -71,7 +70,7 @@ pub(super) fn Designs(props: &DesignsProps) -> Html {
     let class = classes!("lab-run", is_stale.then_some("is-stale"));
     let guide = html! { <DesignGuide run={state.run.as_ref().map(|it| it.run.clone())} /> };
     html! {
-        <Frame view={VIEW} style={STYLE} title={state.title()} layout="lab-parts" front={state.front.name()}
+        <Frame view={frame::DESIGN_VIEW} style={STYLE} title={state.title()} layout="lab-parts" front={state.front.name()}
             player={player.clone()} link={move |()| shared.share()} send={send.clone()} {is_stale} guide={Some(guide)}>
             { frame::notice(state.notice.as_deref(), None, &send) }
             <div class="design-head">

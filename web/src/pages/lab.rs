@@ -1,36 +1,20 @@
-//! The Lab, where users write, run and model-check their own protocols. Only this page loads its chunk.
+//! The Lab, where users write, run and model-check their own protocols.
 #![allow(clippy::similar_names, reason = "`stage` and `state` are both the usual terms")]
 
 mod beside;
 mod check;
-mod choice;
-mod code_editor;
-mod completion;
+pub(crate) mod choice;
 mod controls;
-mod designs;
 pub mod document;
-mod files_menu;
-mod frame;
 mod guidance;
-mod header;
 mod hooks;
-mod intake;
-mod languages;
 pub mod model_run;
-mod names;
 mod problems;
-mod programs;
-mod python;
 pub mod requests;
-mod run_view;
-mod sagas;
-mod saved;
 mod stage_panel;
 pub mod state;
 pub mod state_diagram;
 mod verdict;
-pub mod versions;
-mod view;
 mod writes;
 
 use std::rc::Rc;
@@ -40,32 +24,45 @@ use coordinator_worker::input::Destination;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::{hooks::use_job::use_job, platform::page, routes, widgets::parting};
+use crate::{
+    editor::{
+        code_editor::{self, CodeEditor, Language},
+        dispatching, files_menu,
+        frame::{self, Frame, Player, use_frame},
+        intake::Intake,
+        on,
+        part::parts,
+        run_view::{self, Maps, RunView},
+        saved::Browser,
+    },
+    hooks::use_job::use_job,
+    platform::page,
+    routes,
+    widgets::parting,
+};
 use check::check;
-use code_editor::{CodeEditor, Language};
 use controls::{from_link, text_bar};
-use frame::{Frame, Player, use_frame};
 use hooks::{
     use_address, use_filtered_document, use_found, use_line_to_edit, use_replay, use_stage,
 };
-use intake::Intake;
 use problems::problems;
 use requests::Requests;
-use run_view::{Maps, RunView};
 use stage_panel::StagePanel;
 use state::{Action, Drawing, Part, State};
-pub use view::Lab;
 use writes::writes;
+
+#[doc(hidden)]
+pub use crate::compat::lab_page::*;
 
 /// The handle of the view's state.
 type Store = UseReducerHandle<State>;
 
 /// Renders the view for programs in the Lab's language.
 #[component]
-fn LabLanguage() -> Html {
+pub(crate) fn LabLanguage() -> Html {
     let state: Store = use_reducer(|| {
         let opened = Action::Open(routes::lab::parse(&page::fragment()));
-        Rc::unwrap_or_clone(Rc::new(State::load(&saved::Browser)).reduce(opened))
+        Rc::unwrap_or_clone(Rc::new(State::load(&Browser)).reduce(opened))
     });
     let (send, player) = use_frame(&state, Some(&state.run));
     let (checking, judging, weighing) = (use_job(), use_job(), use_job());
@@ -137,23 +134,6 @@ fn intake(state: &Store, send: &Callback<frame::Command>) -> Html {
     html! {
         <Intake home={Some(Destination::Lab)} invalid={is_invalid.then(|| document.text.clone())} {on_open} {send} />
     }
-}
-
-/// Returns a callback that dispatches the action made from its argument.
-fn dispatching<T: 'static, R: Reducible + 'static>(
-    state: &UseReducerHandle<R>,
-    action: impl Fn(T) -> R::Action + 'static,
-) -> Callback<T> {
-    let dispatch = state.dispatcher();
-    Callback::from(move |value| dispatch.dispatch(action(value)))
-}
-
-/// Returns a callback that dispatches a fixed action.
-fn on<E: 'static, R: Reducible<Action: Clone> + 'static>(
-    state: &UseReducerHandle<R>,
-    action: R::Action,
-) -> Callback<E> {
-    dispatching(state, move |_| action.clone())
 }
 
 /// Renders the run, with the drawings that only the Lab's language has.
@@ -228,9 +208,4 @@ fn earlier(state: &State) -> String {
     let program = state.run.run.scenario().program.as_ref();
     let name = program.map_or("", |program| program.checked().name());
     format!("The source has errors. This run uses the last valid version of “{name}”.")
-}
-
-/// Renders the tabs of the editor, the run and the check.
-fn parts(front: Part, on_choose: &Callback<Part>) -> Html {
-    frame::pane_tabs(&Part::ALL.map(|it| (it.name(), it == front, on_choose.reform(move |_| it))))
 }

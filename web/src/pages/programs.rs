@@ -22,15 +22,17 @@ use coordinator_learn::solution::{Language, Slot};
 use coordinator_worker::input::Destination;
 use yew::prelude::*;
 
-use super::{
-    code_editor::{self, CodeEditor, TaskSources},
-    dispatching,
-    frame::{self, Command, Frame, use_frame},
-    intake::Intake,
-    on, parts, python, run_view,
-    saved::Browser,
-};
 use crate::{
+    editor::{
+        code_editor::{self, CodeEditor, TaskSources},
+        dispatching,
+        frame::{self, Command, Frame, use_frame},
+        intake::Intake,
+        on,
+        part::parts,
+        python, run_view,
+        saved::Browser,
+    },
     hooks::{
         use_pasted_link::{follow, use_pasted_link},
         use_worker::use_worker,
@@ -47,7 +49,7 @@ const STYLE: &str = include_str!("programs/programs.css");
 
 /// The program or recording to open.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Content {
+pub(crate) enum Content {
     /// A saved program.
     Saved(Slot),
     /// A recorded run, whose code never runs.
@@ -58,11 +60,11 @@ pub(super) enum Content {
 
 /// The properties of [`Programs`].
 #[derive(Clone, PartialEq, Properties)]
-pub(super) struct ProgramsProps {
+pub(crate) struct ProgramsProps {
     /// Read only when the view is mounted.
-    pub(super) content: Content,
+    pub(crate) content: Content,
     /// Opens an editable copy of a recording.
-    pub(super) on_copy: Callback<(Language, Rc<Link>)>,
+    pub(crate) on_copy: Callback<(Language, Rc<Link>)>,
 }
 
 /// The handle of the view's state.
@@ -70,7 +72,7 @@ type Store = UseReducerHandle<State>;
 
 /// Renders the view.
 #[component]
-pub(super) fn Programs(props: &ProgramsProps) -> Html {
+pub(crate) fn Programs(props: &ProgramsProps) -> Html {
     let state: Store = use_reducer(|| State::new(&Browser, &props.content));
     let (send, player) = use_frame(&state, state.played.as_ref().map(|it| &it.state));
     let worker = use_worker();

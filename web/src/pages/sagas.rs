@@ -31,15 +31,15 @@ use coordinator_saga::Format;
 use coordinator_worker::input::Destination;
 use yew::prelude::*;
 
-use super::{
-    code_editor::{CodeEditor, Language},
-    dispatching, files_menu,
-    frame::{self, Command, Frame, use_frame},
-    intake::Intake,
-    on,
-    saved::Browser,
-};
 use crate::{
+    editor::{
+        code_editor::{CodeEditor, Language},
+        dispatching, files_menu,
+        frame::{self, Command, Frame, use_frame},
+        intake::Intake,
+        on,
+        saved::Browser,
+    },
     platform::page,
     routes::{self, lab::Opened},
 };
@@ -51,8 +51,6 @@ use played::Played;
 use start::Start;
 use state::{Action, Pane, State};
 
-/// The class of the view.
-pub(super) const VIEW: &str = "saga-view";
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("sagas/sagas.css");
 
@@ -61,7 +59,7 @@ type Store = UseReducerHandle<State>;
 
 /// Renders the view.
 #[component]
-pub(super) fn Sagas() -> Html {
+pub(crate) fn Sagas() -> Html {
     let state: Store = use_reducer(|| {
         let mut state = State::load(&Browser);
         if start::was_left_typing() {
@@ -96,7 +94,7 @@ pub(super) fn Sagas() -> Html {
     let exported = state.played.as_ref().filter(|_| !is_starting).map(Played::exported);
     let shared = state.clone();
     html! {
-        <Frame view={VIEW} style={STYLE} {title} {layout} front={state.front.name()}
+        <Frame view={frame::SAGA_VIEW} style={STYLE} {title} {layout} front={state.front.name()}
             player={player.clone()} {exported} link={move |()| shared.share()} send={send.clone()}>
             <div class="saga-bar">
                 { toolbar::view(&state, &dispatch) }

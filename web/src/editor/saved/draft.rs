@@ -11,19 +11,19 @@ use serde::{Deserialize, Serialize};
 use super::{EXERCISES, examples};
 
 /// The largest number of failures that a bound can be set to.
-pub(in crate::pages::lab) const MAX_FAILURES: u8 = 3;
+pub(crate) const MAX_FAILURES: u8 = 3;
 
 /// A definition and its assumptions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::pages::lab) struct Draft {
+pub(crate) struct Draft {
     /// The file name.
-    pub(in crate::pages::lab) name: Rc<str>,
+    pub(crate) name: Rc<str>,
     /// The definition or the code, with Unix line endings.
-    pub(in crate::pages::lab) source: Rc<str>,
+    pub(crate) source: Rc<str>,
     /// The text of the assumptions file. Empty if every assumption is inferred.
-    pub(in crate::pages::lab) assumptions: Rc<str>,
+    pub(crate) assumptions: Rc<str>,
     /// The roles and acceptances of code without a declaration, as JSON. Empty until the user chooses one.
-    pub(in crate::pages::lab) roles: Rc<str>,
+    pub(crate) roles: Rc<str>,
 }
 
 /// The stored form of a [`Draft`].
@@ -45,27 +45,27 @@ struct Stored {
 }
 
 impl Draft {
-    pub(in crate::pages::lab) fn new(name: &str, source: &str) -> Self {
+    pub(crate) fn new(name: &str, source: &str) -> Self {
         let source = source.replace("\r\n", "\n").replace('\r', "\n").into();
         Self { name: name.into(), source, assumptions: "".into(), roles: "".into() }
     }
 
     /// Creates a draft from text that has no file name.
-    pub(in crate::pages::lab) fn unnamed(source: &str) -> Self {
+    pub(crate) fn unnamed(source: &str) -> Self {
         Self::new(default_name(source), source)
     }
 
-    pub(in crate::pages::lab) fn of_template(template: &Template) -> Self {
+    pub(crate) fn of_template(template: &Template) -> Self {
         Self::new(template.file_name, template.source)
     }
 
     /// Reads the output of [`Self::to_text`].
-    pub(in crate::pages::lab) fn from_text(text: &str) -> Self {
+    pub(crate) fn from_text(text: &str) -> Self {
         Self::decode(text).0
     }
 
     /// Returns the stored form without settings, which is also that of a backup.
-    pub(in crate::pages::lab) fn to_text(&self) -> Rc<str> {
+    pub(crate) fn to_text(&self) -> Rc<str> {
         self.encode(None).into()
     }
 
@@ -103,17 +103,17 @@ impl Draft {
     }
 
     /// Returns whether there is no definition yet.
-    pub(in crate::pages::lab) fn is_blank(&self) -> bool {
+    pub(crate) fn is_blank(&self) -> bool {
         self.source.trim().is_empty()
     }
 
     /// Returns the language of the source, unless it is a definition.
-    pub(in crate::pages::lab) fn language(&self) -> Option<Language> {
+    pub(crate) fn language(&self) -> Option<Language> {
         language(&self.name, &self.source)
     }
 
     /// Returns the name of the language. TypeScript has its own, although it runs as JavaScript.
-    pub(in crate::pages::lab) fn language_name(&self) -> Option<&'static str> {
+    pub(crate) fn language_name(&self) -> Option<&'static str> {
         Some(match self.language()? {
             Language::JavaScript if input::is_typescript(&self.name, &self.source) => "TypeScript",
             language => language.name(),
@@ -121,29 +121,29 @@ impl Draft {
     }
 
     /// Returns whether the source is code that does not use a kit.
-    pub(in crate::pages::lab) fn is_undeclared(&self) -> bool {
+    pub(crate) fn is_undeclared(&self) -> bool {
         matches!(Kind::of(&self.name, &self.source), Kind::Code(_) | Kind::Program(_))
     }
 
     /// Returns whether the source is neither supported code nor shaped like a definition.
-    pub(in crate::pages::lab) fn is_foreign(&self) -> bool {
+    pub(crate) fn is_foreign(&self) -> bool {
         self.language().is_none() && input::is_not_data(&self.source)
     }
 
     /// Returns whether the source is an unchanged example or exercise.
-    pub(in crate::pages::lab) fn is_example(&self) -> bool {
+    pub(crate) fn is_example(&self) -> bool {
         examples().chain(EXERCISES).any(|it| *it.source == *self.source)
     }
 
     /// Returns the file name after an edit. An example gives up its name, and a default name follows the syntax.
-    pub(in crate::pages::lab) fn name_after(&self, source: &str) -> Rc<str> {
+    pub(crate) fn name_after(&self, source: &str) -> Rc<str> {
         let is_example = examples().any(|it| *it.file_name == *self.name) && self.is_example();
         let is_unnamed = *self.name == *default_name(&self.source);
         if is_example || is_unnamed { default_name(source).into() } else { self.name.clone() }
     }
 
     /// Returns the name under which the CLI looks for the assumptions.
-    pub(in crate::pages::lab) fn assumptions_name(&self) -> String {
+    pub(crate) fn assumptions_name(&self) -> String {
         format!("{}{}", self.name, Assumptions::SUFFIX)
     }
 

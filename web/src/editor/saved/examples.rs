@@ -8,7 +8,7 @@ macro_rules! code {
             id: $id,
             name: $name,
             file_name: $file_name,
-            source: include_str!(concat!("../../../../../program/", $path)),
+            source: include_str!(concat!("../../../../program/", $path)),
         }
     };
 }
@@ -52,12 +52,12 @@ const FUNCTIONS: &[Template] = &[
 ];
 
 /// The exercises that lessons link to. No menu lists them.
-pub(in crate::pages::lab) const EXERCISES: &[Template] = &[
+pub(crate) const EXERCISES: &[Template] = &[
     code!("lost-money-python", "Lost money", "lost_money.py", "exercises/lost_money.py"),
     code!("lost-money-javascript", "Lost money", "lost-money.mjs", "exercises/lost-money.mjs"),
 ];
 
 /// Returns the examples, with the definitions first.
-pub(in crate::pages::lab) fn examples() -> impl Iterator<Item = &'static Template> {
+pub(crate) fn examples() -> impl Iterator<Item = &'static Template> {
     TEMPLATES.iter().chain(FUNCTIONS)
 }

@@ -9,7 +9,7 @@ use coordinator_saga::Settings;
 
 use super::{Draft, storage::Storage};
 use crate::{
-    pages::lab::versions::{Version, Versions},
+    editor::versions::{Version, Versions},
     platform::solutions,
 };
 
@@ -23,7 +23,7 @@ const DESIGN: &str = "coordinator-design";
 
 /// Identifies a saved document.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::pages::lab) enum Location {
+pub(crate) enum Location {
     /// The program in the Lab's language that belongs to no stage.
     Lab,
     /// The solution of the named stage. It shares the backups of [`Self::Lab`].
@@ -37,11 +37,11 @@ pub(in crate::pages::lab) enum Location {
 
 /// The values that are saved with a text, but never backed up.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(in crate::pages::lab) struct Metadata {
+pub(crate) struct Metadata {
     /// Whether a program has passed its task.
-    pub(in crate::pages::lab) passed: bool,
+    pub(crate) passed: bool,
     /// The settings that the user has chosen for sagas.
-    pub(in crate::pages::lab) settings: Option<Settings>,
+    pub(crate) settings: Option<Settings>,
     /// The time of the last edit, in milliseconds since the Unix epoch.
     pub(super) edited: f64,
 }
@@ -78,13 +78,13 @@ pub(super) struct Record {
 
 impl Location {
     /// Returns the location in the Lab's language that was saved last.
-    pub(in crate::pages::lab) fn last_in_lab(storage: &dyn Storage) -> Self {
+    pub(crate) fn last_in_lab(storage: &dyn Storage) -> Self {
         let stage = storage.read(LAB_STAGE).filter(|name| !name.is_empty());
         stage.map_or(Self::Lab, |name| Self::Stage(name.into()))
     }
 
     /// Returns whether storage holds a text for this location.
-    pub(in crate::pages::lab) fn is_saved(&self, storage: &dyn Storage) -> bool {
+    pub(crate) fn is_saved(&self, storage: &dyn Storage) -> bool {
         storage.read(&self.key()).is_some()
             || *self == Self::last_in_lab(storage) && storage.read(LAB_SOURCE).is_some()
     }
@@ -94,7 +94,7 @@ impl Location {
     }
 
     /// Returns the text of a new document, or an empty one if it has to be downloaded.
-    pub(in crate::pages::lab) fn starter(&self) -> Rc<str> {
+    pub(crate) fn starter(&self) -> Rc<str> {
         match self {
             Self::Lab => lab::TEMPLATES[0].source.into(),
             Self::Design(id) => {

@@ -10,7 +10,7 @@ use crate::platform::{page, storage};
 pub(super) type Entry = (String, Option<String>);
 
 /// A key-value store that all tabs share.
-pub(in crate::pages::lab) trait Storage: Debug {
+pub(crate) trait Storage: Debug {
     fn read(&self, key: &str) -> Option<String>;
 
     /// Sets or deletes a value. Returns whether it succeeded.
@@ -48,7 +48,7 @@ impl PartialEq for dyn Storage {
 
 /// The browser's local storage.
 #[derive(Debug)]
-pub(in crate::pages::lab) struct Browser;
+pub(crate) struct Browser;
 
 impl Storage for Browser {
     fn read(&self, key: &str) -> Option<String> {
@@ -74,7 +74,7 @@ impl Storage for Browser {
 }
 
 #[cfg(test)]
-pub(in crate::pages::lab) use memory::Memory;
+pub(crate) use memory::Memory;
 
 #[cfg(test)]
 mod memory {
@@ -84,7 +84,7 @@ mod memory {
 
     /// A storage for native tests, with a quota and a clock that advances whenever it is read.
     #[derive(Debug, Default)]
-    pub(in crate::pages::lab) struct Memory {
+    pub(crate) struct Memory {
         pub(crate) values: RefCell<BTreeMap<String, String>>,
         /// The maximum total length of the values.
         pub(crate) quota: Cell<Option<usize>>,

@@ -14,10 +14,10 @@ use super::{
     hints::{Hint, Hints},
 };
 use crate::{
-    pages::lab::{
+    editor::{
         frame::Command,
+        part::Part,
         saved::{Location, SavedDocument, Storage},
-        state::Part,
         versions::name_of,
     },
     platform::worker::Answer,

@@ -11,7 +11,7 @@ use super::{
     verdict,
 };
 use crate::{
-    pages::lab::{
+    editor::{
         dispatching,
         files_menu::{self, item},
         frame::Command,

@@ -10,7 +10,7 @@ use super::{
     toolbar,
 };
 use crate::{
-    pages::lab::{on, state::Part},
+    editor::{on, part::Part},
     run::model::labels,
     widgets::controls::{
         icon::{Icon, icon},

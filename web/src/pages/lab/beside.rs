@@ -6,16 +6,15 @@ use yew::prelude::*;
 use super::{
     Store,
     model_run::ModelRun,
-    on,
     state::{Action, Drawing, State},
 };
 use crate::{
+    editor::{on, run_view::diagram},
     run::{
         model::labels,
-        store::{Action as RunAction, Dispatch, Selection, State as RunState},
+        store::{Action as RunAction, Dispatch, Selection},
     },
     widgets::{
-        causal_past::{self, PastOf},
         controls::icon::{Icon, icon},
         parting,
         space_time::{Sheet, SpaceTime, just_now},
@@ -34,26 +33,6 @@ pub(super) fn control_name(state: &State) -> Option<String> {
     };
     let same = if has_faults { "faults" } else { "votes" };
     Some(format!("Run {name} with the same {same}"))
-}
-
-/// Renders a sequence diagram with its header and overlay.
-pub(super) fn diagram(
-    state: &RunState,
-    extra: Option<(Html, Callback<Sheet, Html>)>,
-    dispatch: &Dispatch,
-) -> Html {
-    let past = PastOf::shown(state);
-    let (head, over) = extra.unzip();
-    html! {
-        <section class="diagram-zone" aria-label="Sequence diagram">
-            { head }
-            if let Some(past) = &past {
-                { causal_past::words(past, dispatch) }
-            }
-            <SpaceTime run={state.run.clone()} cursor={state.cursor} selection={state.selection}
-                over={past.as_ref().map(causal_past::over).or(over)} dispatch={dispatch.clone()} />
-        </section>
-    }
 }
 
 /// Renders the user's run.

@@ -9,13 +9,13 @@ use coordinator_learn::{
 use coordinator_worker::input::Destination;
 use yew::prelude::*;
 
-use super::{
-    frame::{self, Command, Frame},
-    intake::Intake,
-    languages::Entry,
-    saved::{Browser, Location},
-};
 use crate::{
+    editor::{
+        frame::{self, Command, Frame},
+        intake::Intake,
+        languages::Entry,
+        saved::{Browser, Location},
+    },
     hooks::use_pasted_link::{follow, use_pasted_link},
     platform::{progress, solutions},
     routes,
@@ -24,12 +24,9 @@ use crate::{
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("choice.css");
 
-/// The class of the view.
-pub(super) const VIEW: &str = "choice-view";
-
 /// Renders the view.
 #[component]
-pub(super) fn Choice() -> Html {
+pub(crate) fn Choice() -> Html {
     use_pasted_link(follow);
     let (notice, update) = (use_state(|| None), use_force_update());
     let send = use_callback(notice.setter(), move |command: Command, notice| match command {
@@ -43,7 +40,7 @@ pub(super) fn Choice() -> Html {
     });
     let link = |()| Ok((routes::lab::choice(), "The link opens this page."));
     html! {
-        <Frame view={VIEW} style={STYLE} title={"What to write".to_owned()} layout="lab-start" front="choice"
+        <Frame view={frame::CHOICE_VIEW} style={STYLE} title={"What to write".to_owned()} layout="lab-start" front="choice"
             player={None::<frame::Player>} {link} send={send.clone()}>
             { frame::notice(notice.as_deref(), None, &send) }
             <Intake home={None::<Destination>} {on_open} send={&send} />

@@ -6,15 +6,17 @@ use coordinator_core::lab::{TEMPLATES, format};
 use coordinator_learn::course::Lesson;
 use yew::prelude::*;
 
-use super::{
-    Store, code_editor, dispatching,
-    files_menu::{self, item},
-    frame::{Command, banner},
-    intake, languages, on,
-    state::Action,
-    versions::{file_name, summary},
+use super::{Store, state::Action};
+use crate::{
+    editor::{
+        code_editor, dispatching,
+        files_menu::{self, item},
+        frame::{Command, banner},
+        intake, languages, on,
+        versions::{file_name, summary},
+    },
+    platform::files,
 };
-use crate::platform::files;
 
 /// Renders the toolbar above the editor.
 pub(super) fn text_bar(state: &Store, send: &Callback<Command>) -> Html {

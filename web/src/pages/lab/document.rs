@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{lab::Diagnostic, protocol::Program};
 
-use super::{saved::SavedDocument, versions::Versions};
+use crate::editor::{saved::SavedDocument, versions::Versions};
 
 /// The text in the editor.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,24 +1,22 @@
 //! Connects the Lab's state to the URL, stage downloads and the editor.
 
-use std::rc::Rc;
-
 use gloo_timers::callback::Timeout;
-use serde::de::DeserializeOwned;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
-    Store, code_editor,
+    Store,
     document::Document,
     guidance::{WarningFilter, line_to_edit},
     state::{Action, State},
 };
 use crate::{
+    editor::{code_editor, task::fetch},
     hooks::{
         use_hash_change::use_hash_change,
         use_pasted_link::{follow, use_pasted_link},
     },
-    platform::{files, page},
+    platform::page,
     routes::{
         self, LAB_PAGE,
         lab::{self, Opened},
@@ -83,16 +81,6 @@ pub(super) fn use_stage(state: &Store) {
     });
 }
 
-/// Downloads a JSON file of the site. `name` describes it in the error message.
-pub(super) async fn fetch<T: DeserializeOwned>(url: &str, name: &str) -> Result<Rc<T>, String> {
-    let text = files::fetch(&(page::root() + url)).await;
-    let text =
-        text.ok_or_else(|| format!("Could not load {name}. Check the URL and your connection."))?;
-    serde_json::from_str(&text)
-        .map(Rc::new)
-        .map_err(|error| format!("Could not read {name}: {error}. Reload the page."))
-}
-
 /// Shows a run that was found, once.
 #[hook]
 pub(super) fn use_found(state: &Store, found: Option<String>) {
@@ -131,12 +119,4 @@ pub(super) fn use_line_to_edit(state: &State) -> Option<u32> {
         }
     });
     line.filter(|_| is_starter)
-}
-
-/// Returns the number of hints that the user has revealed about `topic`, and the callback that reveals another.
-#[hook]
-pub(super) fn use_hints(topic: Option<(String, Option<String>)>) -> (usize, Callback<MouseEvent>) {
-    let revealed = use_state_eq(|| (None, 0));
-    let count = if revealed.0 == topic { revealed.1 } else { 0 };
-    (count, Callback::from(move |_| revealed.set((topic.clone(), count + 1))))
 }

@@ -1,19 +1,13 @@
 //! Lists errors, warnings and notes, each linked to its location in the source.
 
-use std::{ops::Range, rc::Rc};
-
-use coordinator_core::lab::{Diagnostic, Severity};
 use coordinator_worker::messages::Remark;
 use yew::prelude::*;
 
-use super::{code_editor, document::Document};
+use super::document::Document;
 use crate::{
+    editor::problems::{item, place},
     run::model::labels,
-    widgets::controls::{
-        icon::{Icon, icon},
-        notices::quoting,
-        term::term,
-    },
+    widgets::controls::icon::{Icon, icon},
 };
 
 /// Renders the diagnostics, or a message that there are none, and the remarks from searches.
@@ -61,51 +55,6 @@ fn remark(document: &Document, Remark { line, start, end, words }: &Remark) -> H
     html! {
         <li class="has-remark">
             { place(&document.text, "Note", (*line, part), &format!("`{code}` {words}")) }
-        </li>
-    }
-}
-
-/// Renders a message that links to its source location.
-fn place(text: &Rc<str>, kind: &str, (line, part): (u32, Range<usize>), words: &str) -> Html {
-    let text = text.clone();
-    let onclick = Callback::from(move |_: MouseEvent| code_editor::select(&text, part.clone()));
-    html! {
-        <button type="button" class="place" {onclick}>
-            <span class="visually-hidden">{ kind }{ ", line " }</span>
-            <span class="at">{ line }</span>
-            <span>{ quoting(words) }</span>
-        </button>
-    }
-}
-
-/// Renders a diagnostic of `text`, with the button for its fix.
-pub(super) fn item(
-    text: &Rc<str>,
-    is_read_only: bool,
-    (nth, problem): (usize, &Diagnostic),
-) -> Html {
-    let Diagnostic { severity, span, message, fix, concept } = problem;
-    let part = span.start as usize..span.end as usize;
-    let mend = fix.clone().filter(|_| !is_read_only).map(|fix| {
-        let text = text.clone();
-        let name =
-            if fix.text.is_empty() { "Remove".into() } else { format!("Use {}", fix.text.trim()) };
-        let onclick = Callback::from(move |_: MouseEvent| {
-            code_editor::replace(&text, fix.span.start as usize..fix.span.end as usize, &fix.text);
-        });
-        html! { <button type="button" class="plain" {onclick}>{ name }</button> }
-    });
-    let (kind, class) = match severity {
-        Severity::Error => ("Error", "has-error"),
-        Severity::Warning => ("Warning", "has-warning"),
-    };
-    html! {
-        <li key={nth} {class}>
-            { place(text, kind, (span.at.line, part), message) }
-            { mend }
-            if let Some(concept) = concept {
-                <small>{ term(concept, "Why") }</small>
-            }
         </li>
     }
 }

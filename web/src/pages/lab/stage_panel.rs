@@ -13,17 +13,19 @@ use yew::prelude::*;
 
 use super::{
     Store,
-    check::{on_submit, show, start_button, unanswered},
-    completion::{Completion, lesson_link, onward},
+    check::{show, unanswered},
     controls::replace,
-    dispatching,
-    hooks::use_hints,
-    names, on,
     state::{Action, OpenStage, State},
-    verdict::answer,
-    versions::summary,
 };
 use crate::{
+    editor::{
+        check_form::{on_submit, start_button},
+        completion::{Completion, lesson_link, onward},
+        dispatching, names, on,
+        task::use_hints,
+        verdict::answer,
+        versions::summary,
+    },
     hooks::use_job::JobHandle,
     platform::{focus, progress},
     routes,

@@ -4,25 +4,29 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
-    explore::{Goal, SearchSettings},
-    fault::Budget,
+    explore::SearchSettings,
     lab::TEMPLATES,
-    protocol::{Program, ProtocolFamily},
+    protocol::Program,
     scenario::{Draft, Invalid, Link, Scenario},
     simulate::{Edited, edited},
 };
 use coordinator_learn::stage::Stage;
 use yew::Reducible;
 
-use super::{document::Document, frame::Command, model_run::ModelRun, saved::SavedDocument};
+use super::{document::Document, model_run::ModelRun};
 use crate::{
-    routes::{
-        Screen,
-        lab::{self, Opened},
+    editor::{
+        defaults::{PARTICIPANTS, first_settings, reset_for},
+        frame::Command,
+        names,
+        saved::SavedDocument,
+        shown_at::shown_at,
     },
+    routes::lab::{self, Opened},
     run::store::{Action as RunAction, State as RunState},
 };
-pub(super) use shown_at::shown_at;
+
+pub use crate::editor::part::Part;
 
 /// The state of the Lab.
 #[derive(Clone, Debug, PartialEq)]
@@ -66,37 +70,6 @@ pub enum Drawing {
     States,
     /// The sequence diagrams of both the user's run and the model answer's.
     WithModel(Box<ModelRun>),
-}
-
-/// A part of the page.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Part {
-    /// The source editor.
-    #[default]
-    Editor,
-    /// The run.
-    Run,
-    /// The search of every schedule.
-    Check,
-}
-
-impl Part {
-    /// All panes, in display order.
-    pub const ALL: [Self; 3] = [Self::Editor, Self::Run, Self::Check];
-
-    /// Returns the pane that corresponds to Play or Check.
-    pub(super) fn of(screen: Screen) -> Self {
-        if screen == Screen::Play { Self::Run } else { Self::Check }
-    }
-
-    /// Returns the pane's label.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Editor => "Editor",
-            Self::Run => "Run",
-            Self::Check => "Check",
-        }
-    }
 }
 
 /// An action in the Lab. Timestamps are milliseconds since the Unix epoch.
@@ -155,9 +128,6 @@ impl From<Command> for Action {
         }
     }
 }
-
-/// The initial number of participants: enough for two to disagree about a third.
-pub(super) const PARTICIPANTS: u8 = 3;
 
 impl State {
     /// Creates the state. If the source has errors, the run uses a valid earlier version or the first template.
@@ -228,7 +198,7 @@ impl State {
         let at_end = before.cursor == before.run.end();
         run.cursor = if at_end { run.run.end() } else { before.cursor.min(run.run.end()) };
         run.furthest = run.cursor;
-        let lost = lost.map(|it| super::names::in_text(&it, &before.run.trace.setup));
+        let lost = lost.map(|it| names::in_text(&it, &before.run.trace.setup));
         self.run = Rc::new(run);
         self.notice = lost.map(Into::into).or_else(|| self.notice.take());
     }
@@ -286,20 +256,6 @@ impl State {
         self.act(RunAction::End);
         self.act(RunAction::Seek(cursor));
     }
-}
-
-/// Returns the settings of the first check of a kind of protocol.
-pub(super) fn first_settings(family: ProtocolFamily) -> SearchSettings {
-    let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::NONE };
-    let mut settings = SearchSettings { budget, ..SearchSettings::default() };
-    reset_for(family, &mut settings);
-    settings
-}
-
-/// Resets the settings that depend on the kind of protocol. Sagas exist to handle failed steps, so one may fail.
-pub(super) fn reset_for(family: ProtocolFamily, settings: &mut SearchSettings) {
-    settings.goal = Goal::Violated;
-    settings.budget.work_failures = u8::from(family == ProtocolFamily::Saga);
 }
 
 fn first_program() -> Program {
@@ -388,7 +344,6 @@ impl Reducible for State {
 
 mod beside;
 mod planted_bug;
-mod shown_at;
 mod stages;
 #[cfg(test)]
 mod tests;

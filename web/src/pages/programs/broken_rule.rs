@@ -9,7 +9,7 @@ use super::{
     state::{Action, State},
     task_result::with_code,
 };
-use crate::pages::lab::{code_editor, state::Part};
+use crate::editor::{code_editor, part::Part};
 
 /// Returns the line that the editor marks for a broken rule, and its message.
 pub(super) fn mark(state: &State) -> Option<(u32, AttrValue)> {

@@ -11,16 +11,16 @@ use super::{
     state::{Action, CheckResult, Of, State, Work},
 };
 use crate::{
-    pages::lab::{
-        check::{Form, form},
+    editor::{
+        check_form::{Form, form},
         verdict::{ABOUT, Headline},
     },
     platform::runner::Phase,
     routes,
     run::model::labels,
-    widgets::controls::footer::manual_link,
     widgets::{
         check_notes::check_notes,
+        controls::footer::manual_link,
         smaller_cases::smaller_cases,
         verdict_table::{Counterexamples, verdict_table},
     },

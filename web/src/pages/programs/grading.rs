@@ -19,7 +19,7 @@ use super::{
     state::{CheckResult, State, parse},
 };
 use crate::{
-    pages::lab::{names, state::reset_for},
+    editor::{defaults::reset_for, names},
     platform::{runner::Error, solutions},
 };
 
@@ -213,7 +213,7 @@ mod tests {
     use coordinator_core::{job::JobBuilder, protocols::ProtocolId, scenario::Draft};
 
     use super::*;
-    use crate::pages::lab::state::first_settings;
+    use crate::editor::defaults::first_settings;
 
     fn report(protocol: ProtocolId, settings: &SearchSettings) -> JobReport {
         let scenario = Draft::new(protocol, 2).build().unwrap();

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use super::state::{MAX_OUTPUT, State};
 use crate::{
-    pages::lab::code_editor,
+    editor::code_editor,
     platform::runner::Error,
     run::{
         model::{at_cursor::AtCursor, labels},

@@ -11,7 +11,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{Store, state::Action};
-use crate::{pages::lab::hooks::fetch, routes::program};
+use crate::{editor::task::fetch, routes::program};
 
 /// The code and instructions that the site provides for a saved program.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -17,8 +17,8 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::json;
 
 use crate::{
+    editor::defaults::PARTICIPANTS,
     hooks::use_crash_map::MapQuery,
-    pages::lab::state::PARTICIPANTS,
     platform::runner::{self, Error, Monitor},
 };
 

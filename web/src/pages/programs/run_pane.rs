@@ -15,11 +15,11 @@ use super::{
     state::{Action, Played, State, Work},
 };
 use crate::{
-    hooks::use_crash_map::{MapQuery, MapResult, MapSource},
-    pages::lab::{
+    editor::{
         frame::{Player, run_pane},
         run_view::{Maps, RunView},
     },
+    hooks::use_crash_map::{MapQuery, MapResult, MapSource},
     platform::runner::Monitor,
     routes,
 };

@@ -16,12 +16,13 @@ use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
 use super::{Content, grading::TaskReport, material::Material};
-use crate::pages::lab::python::Python;
 use crate::{
-    pages::lab::{
+    editor::{
+        defaults::{first_settings, reset_for},
         frame::Command,
+        part::Part,
+        python::Python,
         saved::{Location, SavedDocument, Status, Storage},
-        state::{Part, first_settings, reset_for},
     },
     platform::runner::{Error, Progress},
     run::store::State as RunState,

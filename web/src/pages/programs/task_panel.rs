@@ -17,7 +17,7 @@ use super::{
     task_result::{requirements, summary, with_code},
 };
 use crate::{
-    pages::lab::{code_editor, completion::lesson_link, hooks::use_hints},
+    editor::{code_editor, completion::lesson_link, task::use_hints},
     platform::focus,
     widgets::rich_text::rich,
 };

@@ -17,7 +17,7 @@ use super::{
     state::{Of, Work},
 };
 use crate::{
-    pages::lab::{completion::Completion, verdict::answer},
+    editor::{completion::Completion, verdict::answer},
     routes,
     run::model::labels,
     widgets::{

@@ -15,7 +15,7 @@ use super::{
     state::{Action, Work},
 };
 use crate::{
-    pages::lab::{
+    editor::{
         files_menu::{self, item},
         frame::{self, Command},
         intake, languages,

@@ -15,7 +15,7 @@ use super::{
     state::Action,
 };
 use crate::{
-    pages::lab::{
+    editor::{
         python::{self, Python},
         saved::Draft,
     },
@@ -179,7 +179,7 @@ pub(super) fn waiting(props: &FindingsProps) -> Html {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pages::lab::saved::{EXERCISES, examples};
+    use crate::editor::saved::{EXERCISES, examples};
 
     #[test]
     fn a_temporal_workflow_is_not_run() {

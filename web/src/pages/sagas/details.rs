@@ -14,7 +14,7 @@ use super::{
     test_file,
 };
 use crate::{
-    pages::lab::{files_menu::download, saved::MAX_FAILURES},
+    editor::{files_menu::download, saved::MAX_FAILURES},
     run::model::labels,
     widgets::controls::{field::SelectField, footer::manual_link},
 };

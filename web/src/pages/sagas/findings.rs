@@ -16,7 +16,7 @@ use super::{
     table,
 };
 use crate::{
-    pages::lab::{python::Python, saved::Draft},
+    editor::{python::Python, saved::Draft},
     run::model::labels,
     widgets::controls::field::SelectField,
 };

@@ -10,8 +10,8 @@ use super::{
     state::{Action, Pane},
 };
 use crate::{
+    editor::{code_editor, python},
     hooks::{use_hash_change::use_hash_change, use_job::LongJob, use_listener::use_listener},
-    pages::lab::{code_editor, python},
     platform::{focus, page, runner::Monitor},
     routes::{self, lab::Opened, saga::Content},
 };

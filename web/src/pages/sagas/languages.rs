@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::{findings::FindingsProps, state::Action};
-use crate::pages::lab::saved::{Draft, examples};
+use crate::editor::saved::{Draft, examples};
 
 /// The id of the template that the user is offered.
 const SAGA_FILE: &str = "order";

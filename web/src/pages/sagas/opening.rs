@@ -10,13 +10,13 @@ use yew::prelude::*;
 
 use super::{start::PASTE_BOX, state::Action};
 use crate::{
-    hooks::use_pasted_link::follow,
-    pages::lab::{
+    editor::{
         files_menu::files_of,
         frame::Command,
         intake::{self, is_for_a_field, transfer_of},
         saved::Draft,
     },
+    hooks::use_pasted_link::follow,
     platform::files,
     routes,
 };

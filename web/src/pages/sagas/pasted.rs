@@ -6,7 +6,7 @@ use coordinator_saga::paste::{Roles, Row, Survey};
 use serde::{Deserialize, Serialize};
 
 use super::check::Machine;
-use crate::pages::lab::saved::Draft;
+use crate::editor::saved::Draft;
 
 /// The number of functions of one file whose roles are saved.
 const MAX_FUNCTIONS: usize = 20;

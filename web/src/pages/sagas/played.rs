@@ -12,7 +12,7 @@ use serde::Deserialize;
 use yew::Reducible as _;
 
 use crate::{
-    pages::lab::{saved::MAX_FAILURES, state::shown_at},
+    editor::{saved::MAX_FAILURES, shown_at::shown_at},
     platform::media::reduced_motion,
     run::{
         model::{markers::MarkerKind, run::Run as Simulated},

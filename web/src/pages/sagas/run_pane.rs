@@ -10,7 +10,7 @@ use super::{
     state::{Action, Pane, State},
 };
 use crate::{
-    pages::lab::{
+    editor::{
         frame::{Command, Player},
         run_view::RunView,
     },

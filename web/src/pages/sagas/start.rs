@@ -13,7 +13,7 @@ use super::{
     toolbar,
 };
 use crate::{
-    pages::lab::{
+    editor::{
         frame::Command,
         saved::{Draft, examples},
     },

@@ -26,7 +26,7 @@ use super::{
     repair::Repair,
 };
 use crate::{
-    pages::lab::{
+    editor::{
         frame::Command,
         python::Python,
         saved::{Draft, Location, SavedDocument, Storage},

@@ -9,7 +9,7 @@ use super::{
     state::{Action, Detail, State},
 };
 use crate::{
-    pages::lab::{files_menu::download, frame::Command},
+    editor::{files_menu::download, frame::Command},
     platform::clipboard,
     widgets::controls::footer::manual_link,
 };

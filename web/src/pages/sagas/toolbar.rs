@@ -16,7 +16,7 @@ use super::{
     test_file,
 };
 use crate::{
-    pages::lab::{
+    editor::{
         files_menu::{self, item},
         frame::Command,
         saved::{Draft, examples},

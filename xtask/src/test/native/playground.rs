@@ -86,7 +86,11 @@ pub(super) const NOT_IN_PLAYGROUND: &List = &[
     (
         "web --lib",
         &[
+            "editor::",
             "pages::lab::",
+            "pages::sagas::",
+            "pages::programs::",
+            "pages::designs::",
             "compat::lab::",
             "model::preset::",
             "the_checker_finds_a_run_exactly",

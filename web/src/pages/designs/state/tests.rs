@@ -6,7 +6,7 @@ use coordinator_worker::{
 use serde_json::{Value, json};
 
 use super::*;
-use crate::pages::lab::{designs::verdict::summary, saved::Memory};
+use crate::{editor::saved::Memory, pages::designs::verdict::summary};
 
 const SHOP: &str = r#"design 1 "Shop"
 role Shop {

@@ -35,7 +35,8 @@ mod tests {
 
     use super::*;
     use crate::{
-        pages::lab::{document::Document, state::Action, versions::Versions},
+        editor::versions::Versions,
+        pages::lab::{document::Document, state::Action},
         routes::lab,
     };
 

@@ -5,7 +5,7 @@ use std::{mem, rc::Rc};
 use coordinator_learn::stage::Stage;
 
 use super::{Document, Drawing, OpenStage, Part, State};
-use crate::pages::lab::saved::{Location, SavedDocument, Storage};
+use crate::editor::saved::{Location, SavedDocument, Storage};
 
 impl State {
     /// Restores the last visit, with its stage.

@@ -6,7 +6,7 @@ use coordinator_core::{
 use coordinator_learn::stage::NextStage;
 
 use super::*;
-use crate::pages::lab::{requests::Requests, versions::Versions};
+use crate::{editor::versions::Versions, pages::lab::requests::Requests};
 
 fn template(id: &str) -> &'static str {
     TEMPLATES.iter().find(|template| template.id == id).expect("there is such a template").source

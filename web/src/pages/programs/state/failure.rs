@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use super::{Of, Played, State};
 use crate::{
-    pages::lab::programs::grading::TaskReport, platform::runner::Error,
-    run::store::Action as RunAction,
+    pages::programs::grading::TaskReport, platform::runner::Error, run::store::Action as RunAction,
 };
 
 /// The place at which a solution fails.

@@ -13,10 +13,8 @@ use yew::Reducible;
 
 use super::State;
 use crate::{
-    pages::lab::{
-        programs::inspector,
-        state::{Part, shown_at},
-    },
+    editor::{part::Part, shown_at::shown_at},
+    pages::programs::inspector,
     platform::{media::reduced_motion, runner::Error},
     routes,
     run::{

@@ -2,7 +2,7 @@ use coordinator_core::scenario::{Draft, Link};
 use coordinator_learn::solution::MAX_SOURCE;
 
 use super::{played::not_repeated, *};
-use crate::{pages::lab::saved::Memory, run::model::run::Run};
+use crate::{editor::saved::Memory, run::model::run::Run};
 
 const CONTENT: Content = Content::Saved(Slot { task: None, language: Language::Python });
 

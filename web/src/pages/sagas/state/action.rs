@@ -7,12 +7,8 @@ use coordinator_saga::{Acceptance, Assumption, Settings, paste::Row};
 
 use super::{Detail, Pane};
 use crate::{
-    pages::lab::{
-        frame::Command,
-        python::Python,
-        sagas::{check::Problem, pasted::Pasted},
-        saved::Draft,
-    },
+    editor::{frame::Command, python::Python, saved::Draft},
+    pages::sagas::{check::Problem, pasted::Pasted},
     platform::worker::Answer,
     routes::saga::Content,
 };

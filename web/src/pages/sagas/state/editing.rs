@@ -5,9 +5,9 @@ use std::rc::Rc;
 use coordinator_saga::Acceptance;
 
 use super::{Offer, State};
-use crate::pages::lab::{
-    sagas::{check::Check, repair::Repair},
-    saved::Draft,
+use crate::{
+    editor::saved::Draft,
+    pages::sagas::{check::Check, repair::Repair},
 };
 
 /// Compares two acceptances without their reasons, which a report may have made printable.

@@ -7,10 +7,8 @@ use coordinator_saga::{Attachment, Settings};
 
 use super::{Detail, Offer, Pane, Shared, State};
 use crate::{
-    pages::lab::{
-        sagas::played::{Played, covering},
-        saved::{Draft, EXERCISES, examples},
-    },
+    editor::saved::{Draft, EXERCISES, examples},
+    pages::sagas::played::{Played, covering},
     routes::saga::Content,
     run::model::labels,
 };

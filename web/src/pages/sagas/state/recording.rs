@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use super::State;
-use crate::pages::lab::{python::Python, sagas::check::Problem};
+use crate::{editor::python::Python, pages::sagas::check::Problem};
 
 impl State {
     pub(super) fn fail(&mut self, problem: Problem) {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use coordinator_saga::paste::{Roles, Row};
 
 use super::{Pane, State};
-use crate::pages::lab::sagas::pasted::{Pasted, SavedRoles};
+use crate::pages::sagas::pasted::{Pasted, SavedRoles};
 
 impl State {
     /// Returns whether the open source is code without a declaration.

@@ -7,7 +7,7 @@ use coordinator_saga::table::{Harm, Row};
 
 use super::State;
 use crate::{
-    pages::lab::sagas::played::{Path, Played},
+    pages::sagas::played::{Path, Played},
     run::model::labels,
 };
 

@@ -6,12 +6,10 @@ use coordinator_worker::{JobQueue, messages::Request};
 
 use super::*;
 use crate::{
-    pages::lab::{
-        sagas::{
-            check::Problem,
-            headline::{self, Tone},
-        },
-        saved::Memory,
+    editor::saved::Memory,
+    pages::sagas::{
+        check::Problem,
+        headline::{self, Tone},
     },
     routes::{lab::Opened, saga::Content},
 };

@@ -1,0 +1,79 @@
+//! The headline of a check's result, and how it relates to the run on screen.
+
+use std::rc::Rc;
+
+use coordinator_core::{analysis::verdict::Verdict, report::PropertyResult};
+use coordinator_worker::messages::Checked;
+use yew::prelude::*;
+
+use crate::{
+    run::model::run::Run,
+    widgets::{
+        controls::icon::{Icon, icon},
+        verdict_table::{PASSED, UNSETTLED, explanation, headline_style, is_qualified_pass},
+    },
+};
+
+/// The description of a check, shown until there is a result.
+pub(crate) const ABOUT: &str = "The checker tries every order of events and every combination of votes, \
+    injecting the selected faults at each step. If it finds a matching run, it opens that run in the player.";
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct HeadlineProps {
+    /// The run on screen, if it belongs to the checked program.
+    pub(crate) run: Option<Rc<Run>>,
+    /// The button that shows the run that was found.
+    pub(crate) show: Option<Html>,
+    pub(crate) checked: Checked,
+    /// Whether the run on screen is the one that was sent with the check.
+    pub(crate) is_same_run: bool,
+}
+
+/// The headline. It is never green while the run on screen violates a property, or if the pass has a caveat.
+#[component]
+pub(crate) fn Headline(props: &HeadlineProps) -> Html {
+    let HeadlineProps { run, show, checked, is_same_run } = props;
+    let of_run =
+        use_memo(run.clone(), |run| run.as_ref().map(|it| Verdict::at(&it.trace, it.end())));
+    let style = headline_style(&checked.report);
+    let violated = (*of_run).as_ref().and_then(Verdict::violated).filter(|_| style == PASSED);
+    let (class, shape) =
+        if violated.is_some() || is_qualified_pass(checked) { UNSETTLED } else { style };
+    html! {
+        <>
+            { answer(class, shape, &checked.report.sentence, show.clone()) }
+            if let Some(property) = violated {
+                <p class="told">
+                    { format!("The current run violates “{}” ({}). {}", property.name, property.id,
+                        why_unreported(checked, property.id, *is_same_run)) }
+                </p>
+            }
+            if let Some(why) = explanation(checked) {
+                <p>{ why }</p>
+            }
+        </>
+    }
+}
+
+/// Renders the first line of a result, with an optional action.
+pub(crate) fn answer(class: &'static str, shape: Icon, words: &str, action: Option<Html>) -> Html {
+    html! { <p class={classes!("answer", class)}>{ icon(shape) }<strong>{ words }</strong>{ action }</p> }
+}
+
+/// Explains why a check did not report a property that the run on screen violates.
+fn why_unreported(checked: &Checked, id: &str, is_same_run: bool) -> &'static str {
+    let holds =
+        checked.properties.iter().any(|it| it.id == id && it.result == PropertyResult::Holds);
+    match (holds, is_same_run) {
+        (false, _) => {
+            "This check does not cover that property. To check it, set “Look for” to “a violated property”."
+        }
+        (true, false) => {
+            "The run has changed since this check. Add its faults to the check settings and check again."
+        }
+        (true, true) => {
+            "The run is outside the bounds of this check. Add the run’s faults to the check settings or choose \
+             asynchronous timing, then check again."
+        }
+    }
+}
