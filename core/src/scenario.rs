@@ -1,5 +1,5 @@
-//! The validated inputs of a run. A [`Scenario`] determines a run completely: its trace, diagrams, counters and
-//! verdicts are all derived by replay.
+//! The validated inputs of a run. A [`Scenario`] determines a run completely: its trace, diagrams,
+//! counters and verdicts are all derived by replay.
 
 mod bounds;
 mod capabilities;
@@ -68,12 +68,14 @@ pub struct Draft {
     pub protocol: ProtocolId,
     /// The protocol's options.
     pub options: Options,
-    /// The vote of each participant, which is the result of its local work. The length is the number of participants.
+    /// The vote of each participant, which is the result of its local work. The length is the
+    /// number of participants.
     pub votes: Vec<WorkOutcome>,
     /// The transactions. Empty for protocols without scripts.
     pub script: Script,
-    /// The program that runs, if [`Self::protocol`] [takes one](ProtocolId::takes_program), or a built-in store's
-    /// [script with values](Self::with_workload). [`Self::user_program`] returns only the former.
+    /// The program that runs, if [`Self::protocol`] [takes one](ProtocolId::takes_program), or a
+    /// built-in store's [script with values](Self::with_workload). [`Self::user_program`] returns
+    /// only the former.
     pub program: Option<Program>,
     /// The latencies, durations and timeouts.
     pub environment: Environment,
@@ -228,8 +230,8 @@ pub enum Invalid {
     /// The script is invalid.
     #[error("invalid script: {0}")]
     Script(#[from] ScriptError),
-    /// The program is missing or invalid, or was given for a protocol that takes none; or the processes of a
-    /// [custom](ProtocolId::custom) protocol are invalid.
+    /// The program is missing or invalid, or was given for a protocol that takes none; or the
+    /// processes of a [custom](ProtocolId::custom) protocol are invalid.
     #[error("{0}")]
     Program(String),
     /// The options contradict each other.
@@ -311,30 +313,35 @@ impl Draft {
     pub fn build(mut self) -> Result<Scenario, Invalid> {
         self.notes.tidy();
         self.check_program()?;
+
         let info = self.info();
         let (least, greatest) = info.participants;
         let found = self.votes.len();
         if !(usize::from(least)..=usize::from(greatest)).contains(&found) {
             return Err(Invalid::Participants { protocol: info.name, least, greatest, found });
         }
+
         for (place, option) in info.options.iter().enumerate() {
             let value = self.options.get(place);
             if !option.kind.admits(value) {
                 return Err(Invalid::Option { protocol: info.name, option: option.id, value });
             }
         }
+
         for (place, vote) in self.votes.iter().enumerate() {
             if !info.outcomes.iter().any(|known| known.outcome == *vote) {
                 let (protocol, found) = (info.name, vote.id());
                 return Err(Invalid::WorkOutcome { protocol, participant: place + 1, found });
             }
         }
+
         (info.check)(&self.options, bounded(found)).map_err(Invalid::Combination)?;
         self.check_script()?;
         self.environment.check(bounded(found))?;
         if self.interventions.len() > MAX_INTERVENTIONS {
             return Err(Invalid::TooMany(self.interventions.len()));
         }
+
         let setup = self.setup();
         self.protocol.check(&setup).map_err(Invalid::Program)?;
         for (place, intervention) in self.interventions.iter().enumerate() {
@@ -343,6 +350,7 @@ impl Draft {
                 .map_err(|why| Invalid::Intervention { place: place + 1, why })?;
         }
         self.notes.check(&setup)?;
+
         Ok(Scenario(self))
     }
 }

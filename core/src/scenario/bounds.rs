@@ -20,6 +20,7 @@ impl Environment {
                 Err(Invalid::Environment { field, least, greatest, found })
             }
         };
+
         let (least, greatest) = match self.latency {
             Latency::Constant(ticks) => (ticks, ticks),
             Latency::Uniform(least, greatest) => (least, greatest),
@@ -30,14 +31,17 @@ impl Environment {
         if greatest < least {
             return Err(Invalid::Latency { least, greatest });
         }
+
         within("force-ticks", u32::from(self.force_ticks), 0, 1_000)?;
         within("work-ticks", u32::from(self.work_ticks), 0, 1_000)?;
         within("timeout-ticks", u32::from(self.timeout_ticks), 1, 10_000)?;
         within("patience-ticks", self.patience_ticks, 1, MAX_PATIENCE)?;
+
         if let Some(Slow { participant, times }) = self.slow {
             within("slow: participant", participant.into(), 1, participants)?;
             within("slow: times", times.into(), 2, MOST_TIMES_SLOWER.into())?;
         }
+
         Ok(())
     }
 }

@@ -7,8 +7,8 @@ use crate::protocol::{ProtocolFamily, RunKind};
 
 /// The operations that apply to a run, as returned by [`Draft::capabilities`].
 ///
-/// An error is a sentence without an initial capital or a full stop. It gives the reason, and the place where the user
-/// can do this instead.
+/// An error is a sentence without an initial capital or a full stop. It gives the reason, and the
+/// place where the user can do this instead.
 ///
 /// ```
 /// let scenario = coordinator_core::scenario::first_run();
@@ -35,7 +35,8 @@ impl Draft {
 }
 
 impl Capabilities<'_> {
-    /// Returns the family whose properties, words and picture apply, or `None` for a service design.
+    /// Returns the family whose properties, words and picture apply, or `None` for a service
+    /// design.
     pub const fn family(self) -> Option<ProtocolFamily> {
         if self.kind.has_decisions() { Some(self.family) } else { None }
     }
@@ -45,17 +46,20 @@ impl Capabilities<'_> {
         self.kind.has_decisions()
     }
 
-    /// Returns whether the scenario sets the participants, their votes and the timing. A design's source does that itself.
+    /// Returns whether the scenario sets the participants, their votes and the timing. A design's
+    /// source does that itself.
     pub const fn has_settings(self) -> bool {
         self.kind.has_decisions()
     }
 
-    /// Returns whether a crash must be followed by a restart. A design's rules cannot be judged while a role is down.
+    /// Returns whether a crash must be followed by a restart. A design's rules cannot be judged
+    /// while a role is down.
     pub const fn needs_restarts(self) -> bool {
         !self.kind.has_decisions()
     }
 
-    /// Returns whether the protocol is a user's code, whose states have the names that its author chose.
+    /// Returns whether the protocol is a user's code, whose states have the names that its author
+    /// chose.
     pub const fn has_source(self) -> bool {
         self.kind.has_source()
     }
@@ -89,7 +93,8 @@ impl Capabilities<'_> {
              check it in the Lab, or use `coordinator design check`")
     }
 
-    /// Checks that the run can be repeated with other seeds and random faults, to compare their outcomes and costs.
+    /// Checks that the run can be repeated with other seeds and random faults, to compare their
+    /// outcomes and costs.
     pub const fn can_batch(self) -> Result<(), &'static str> {
         if self.is_replay_only() {
             return Err(
@@ -100,7 +105,8 @@ impl Capabilities<'_> {
         self.can_compare()
     }
 
-    /// Returns whether the code of the processes is missing, so that no other schedule can be tried.
+    /// Returns whether the code of the processes is missing, so that no other schedule can be
+    /// tried.
     const fn is_replay_only(self) -> bool {
         match self.kind {
             RunKind::External(external) => external.is_recording,

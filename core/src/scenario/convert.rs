@@ -26,7 +26,8 @@ pub struct LeftOut {
 pub enum NoPlace {
     /// The intervention names a process that no longer exists.
     Process(ProcessId),
-    /// The intervention fires a timer of another protocol, or one that was removed from the program.
+    /// The intervention fires a timer of another protocol, or one that was removed from the
+    /// program.
     Timer,
     /// The intervention is impossible in the new scenario. The string gives the reason.
     Senseless(String),
@@ -42,9 +43,9 @@ pub(crate) enum Named {
 }
 
 impl Draft {
-    /// Converts the draft to another protocol. The participant count, votes, initiator, environment, seed and script
-    /// are kept as far as that protocol supports them; other options are reset. Use
-    /// [`edited`](crate::simulate::edited) to convert interventions.
+    /// Converts the draft to another protocol. The participant count, votes, initiator,
+    /// environment, seed and script are kept as far as that protocol supports them; other options
+    /// are reset. Use [`edited`](crate::simulate::edited) to convert interventions.
     #[must_use]
     pub fn carried_to(&self, protocol: ProtocolId) -> Self {
         let info = protocol.info();
@@ -55,23 +56,27 @@ impl Draft {
             seed: self.seed,
             ..Self::new(protocol, bounded(participants))
         };
+
         for (vote, before) in carried.votes.iter_mut().zip(&self.votes) {
             if info.outcomes.iter().any(|known| known.outcome == *before) {
                 *vote = *before;
             }
         }
         if self.takes_workload() && carried.takes_workload() {
-            (carried.script, carried.program) = (self.script.clone(), self.program.clone());
+            carried.script = self.script.clone();
+            carried.program = self.program.clone();
         }
         for id in SHARED_OPTIONS {
             self.carry_option(id, &mut carried);
         }
+
         carried
     }
 
-    /// Converts an intervention to another scenario, or explains why it does not apply. Processes are matched by name
-    /// or role. `message` receives the original reference, the reference with converted processes, and whether it
-    /// belongs to the fault or the trigger, and returns the final reference.
+    /// Converts an intervention to another scenario, or explains why it does not apply. Processes
+    /// are matched by name or role. `message` receives the original reference, the reference with
+    /// converted processes, and whether it belongs to the fault or the trigger, and returns the
+    /// final reference.
     pub(crate) fn carry(
         &self,
         intervention: &Intervention,
@@ -83,19 +88,22 @@ impl Draft {
         if let Fault::Fire { timer, .. } = &mut intervention.fault {
             *timer = self.carry_timer(*timer, other).ok_or(NoPlace::Timer)?;
         }
+
         let moved = moved(&intervention, &from, &to, message).map_err(NoPlace::Process)?;
         moved.check(&to, other.info()).map_err(NoPlace::Senseless)?;
         Ok(moved)
     }
 
-    /// Returns the index that a timer has in another scenario. The timers of Lab programs are matched by name, because
-    /// adding or removing one changes the indices of the others.
+    /// Returns the index that a timer has in another scenario. The timers of Lab programs are
+    /// matched by name, because adding or removing one changes the indices of the others.
     fn carry_timer(&self, timer: u8, other: &Self) -> Option<u8> {
         let is_lab = |it: &Self| it.program.as_ref().is_some_and(Program::is_lab);
         if !is_lab(self) || !is_lab(other) {
             return (self.protocol == other.protocol).then_some(timer);
         }
-        let (from, to, index) = (&self.info().timers, &other.info().timers, usize::from(timer));
+
+        let (from, to) = (&self.info().timers, &other.info().timers);
+        let index = usize::from(timer);
         let name = &from.get(index)?.awaits;
         let keeps_index = to.get(index).is_some_and(|new| {
             let is_renamed =
@@ -109,7 +117,8 @@ impl Draft {
         }
     }
 
-    /// Copies an option, if the other protocol has the same choice and it is compatible with the rest.
+    /// Copies an option, if the other protocol has the same choice and it is compatible with the
+    /// rest.
     fn carry_option(&self, id: &str, carried: &mut Self) {
         let (from, to) = (self.info(), carried.info());
         let (Some(here), Some(there)) = (from.option(id), to.option(id)) else {
@@ -120,6 +129,7 @@ impl Draft {
         else {
             return;
         };
+
         let chosen = known.get(usize::from(self.options.get(here)));
         let same = chosen.and_then(|it| choices.iter().position(|other| other.id == it.id));
         if let Some(value) = same {
@@ -141,7 +151,8 @@ fn moved(
     let process = |id: &ProcessId| from.counterpart(*id, to).ok_or(*id);
     let processes = |set: &ProcessSet| set.into_iter().map(|id| process(&id)).collect();
     let by = |named: Named| move |it: &MessageRef| Ok(message(it, it.try_map(&process)?, named));
-    // What the fault names is told first if it is not there.
+
+    // The fault is converted first, so that its missing process is the one reported.
     let fault = intervention.fault.try_map(&process, &processes, &by(Named::ByFault))?;
     let trigger = intervention.trigger.try_map(&process, &by(Named::ByTrigger))?;
     Ok(Intervention { trigger, fault })

@@ -1,4 +1,5 @@
-//! The JSON scenario format, which holds the same settings as a link in a form that can be written by hand.
+//! The JSON scenario format, which holds the same settings as a link in a form that can be written
+//! by hand.
 
 mod error;
 mod reader;
@@ -188,8 +189,9 @@ impl Scenario {
             interventions: self
                 .interventions
                 .iter()
-                .map(|it| {
-                    it.rename(&|id| name(*id), &|set| names(*set), &|it| it.map(&|id| name(*id)))
+                .map(|intervention| {
+                    intervention
+                        .rename(&|id| name(*id), &|set| names(*set), &|it| it.map(&|id| name(*id)))
                 })
                 .collect(),
             title: self.notes.title.clone(),
@@ -210,6 +212,7 @@ impl Scenario {
             return Err(FileError::Protocol { found: file.protocol, known: listed(known) });
         };
         options_from_file(protocol.info(), &file.options, &mut options)?;
+
         let votes = match (file.participants, file.votes) {
             (Some(participants), Some(votes)) if participants as usize != votes.len() => {
                 return Err(FileError::Votes { participants, votes: votes.len() });
@@ -219,7 +222,7 @@ impl Scenario {
                 let found = participants
                     .map_or_else(|| DEFAULT_PARTICIPANTS.into(), |count| count as usize);
                 let (least, greatest) = protocol.info().participants;
-                // Before room is made for a billion votes.
+                // Checked here, so that a huge count cannot allocate a huge list of votes.
                 if found > usize::from(greatest) {
                     let protocol = protocol.info().name;
                     return Err(Invalid::Participants { protocol, least, greatest, found }.into());
@@ -227,6 +230,7 @@ impl Scenario {
                 vec![WorkOutcome::Done; found]
             }
         };
+
         let mut draft = Draft {
             protocol,
             options,
@@ -239,6 +243,7 @@ impl Scenario {
         if let Some(text) = file.script {
             draft.read_script(&text).map_err(|error| FileError::of_script(&error))?;
         }
+
         // The processes can be named only once their number is known to be in range.
         let setup = draft.clone().build()?.setup();
         for (index, intervention) in file.interventions.iter().enumerate() {
@@ -261,7 +266,8 @@ fn read_file(text: &str) -> Result<File, FileError> {
         let why = "it does not begin with `{`".into();
         return Err(FileError::Shape { path: String::new(), why });
     }
-    // Before anything that another version may have and this one does not know.
+
+    // The version is read first, because another version may have fields that this one rejects.
     let Versioned { coordinator } = reader::read(text)?;
     if coordinator != VERSION {
         return Err(FileError::Version(coordinator));
@@ -312,6 +318,7 @@ fn options_from_file(
                 known: listed(info.options.iter().map(|option| option.id).collect()),
             });
         };
+
         let option = &info.options[place];
         let (found, chosen, known) = match (option.kind, value) {
             (OptionKind::Choice(choices), Value::Word(word)) => (

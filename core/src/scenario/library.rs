@@ -1,11 +1,12 @@
 //! The library of named runs, each with a description of what to watch for.
 //!
-//! The runs are in `library.txt`, which is parsed at compile time, so a layout error fails the build. A line that
-//! begins with `#` is a group heading. Each run is a paragraph with its name and aliases, its title, what to watch for,
-//! an optional `symptoms: ` line with search terms for [`find`], and the scenario in the format of
-//! [`Scenario::to_text`].
+//! The runs are in `library.txt`, which is parsed at compile time, so a layout error fails the
+//! build. A line that begins with `#` is a group heading. Each run is a paragraph with its name and
+//! aliases, its title, what to watch for, an optional `symptoms: ` line with search terms for
+//! [`find`], and the scenario in the format of [`Scenario::to_text`].
 //!
-//! The first run has its own file, so that a page that only uses [`FIRST`] does not link the others.
+//! The first run has its own file, so that a page that only uses [`FIRST`] does not link the
+//! others.
 
 mod search;
 
@@ -29,7 +30,8 @@ pub struct Entry {
     pub title: &'static str,
     /// One or two sentences on what to watch for.
     pub watch_for: &'static str,
-    /// Search terms from bug reports and questions. Empty if the title and description already contain them.
+    /// Search terms from bug reports and questions. Empty if the title and description already
+    /// contain them.
     pub symptoms: &'static str,
     /// The scenario in the format of [`Scenario::to_text`], without the final newline.
     text: &'static str,
@@ -63,7 +65,8 @@ pub const LIBRARY: &[Entry] = &ENTRIES;
 
 static ENTRIES: [Entry; COUNT] = entries();
 
-/// The number of entries. It is computed once, because a pass over the text adds a second to each compilation.
+/// The number of entries. It is computed once, because a pass over the text adds a second to each
+/// compilation.
 const COUNT: usize = 1 + count();
 
 /// A parsed paragraph of the library.
@@ -73,7 +76,8 @@ enum Paragraph {
 }
 
 const fn count() -> usize {
-    let (mut count, mut rest) = (0, TEXT);
+    let mut count = 0;
+    let mut rest = TEXT;
     while !rest.is_empty() {
         let (paragraph, after) = paragraph(rest);
         if let Paragraph::Run(_) = paragraph {
@@ -90,7 +94,9 @@ const fn count() -> usize {
 )]
 const fn entries() -> [Entry; COUNT] {
     let mut entries = [FIRST_ENTRY; COUNT];
-    let (mut count, mut group, mut rest) = (1, "", TEXT);
+    let mut count = 1;
+    let mut group = "";
+    let mut rest = TEXT;
     while !rest.is_empty() {
         let (paragraph, after) = paragraph(rest);
         match paragraph {
@@ -116,6 +122,7 @@ const fn paragraph(text: &'static str) -> (Paragraph, &'static str) {
         assert!(end.is_empty(), "a heading in the library is a line of its own");
         return (Paragraph::Heading(alias), after);
     }
+
     let (title, rest) = cut(rest, b'\n');
     let (watch_for, rest) = cut(rest, b'\n');
     let (symptoms, run) = match rest.as_bytes() {
@@ -124,6 +131,7 @@ const fn paragraph(text: &'static str) -> (Paragraph, &'static str) {
         }
         _ => ("", rest),
     };
+
     let mut after = run;
     let text = loop {
         let (line, rest) = cut(after, b'\n');
@@ -134,6 +142,7 @@ const fn paragraph(text: &'static str) -> (Paragraph, &'static str) {
         }
         after = rest;
     };
+
     let is_whole = !title.is_empty() && !watch_for.is_empty() && !text.is_empty();
     assert!(is_whole, "a run of the library lacks its title, its words or its choices");
     (Paragraph::Run(Entry { id, alias, group: "", title, watch_for, symptoms, text }), after)
@@ -159,9 +168,10 @@ pub fn entry_of(scenario: &Scenario) -> Option<&'static Entry> {
     LIBRARY.iter().find(|entry| entry.text == text.trim_ascii_end())
 }
 
-/// Returns the first entry with an order of statements that differs from a scenario only in its store, in that order and
-/// in timing. Failing that, it may also differ in which reads are `FOR UPDATE`. The title and description of such an
-/// entry must hold at every level and in every order.
+/// Returns the first entry with an order of statements that differs from a scenario only in its
+/// store, in that order and in timing. Failing that, it may also differ in which reads are
+/// `FOR UPDATE`. The title and description of such an entry must hold at every level and in every
+/// order.
 pub fn origin_of(scenario: &Scenario) -> Option<&'static Entry> {
     let essence = |run: &Scenario, locks_reads: bool| {
         let workload = run.setup().workload()?.with_order(&[]).ok()?;

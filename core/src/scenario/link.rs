@@ -1,6 +1,6 @@
-//! Encodes a run in a URL fragment. In `#/play/<code>`, the code is a version character followed by a checksum and the
-//! fields of [`super::link_format`] in base64url. A library run is `#/play/<name>@<step>/<panel>`, where the step and
-//! panel are optional.
+//! Encodes a run in a URL fragment. In `#/play/<code>`, the code is a version character followed by
+//! a checksum and the fields of [`super::link_format`] in base64url. A library run is
+//! `#/play/<name>@<step>/<panel>`, where the step and panel are optional.
 
 use alloc::{format, string::String};
 
@@ -23,8 +23,8 @@ pub struct Link {
     pub cursor: Option<u32>,
     /// The view settings.
     pub view: View,
-    /// The sender's [`crate::trace::Trace::digest`]. A mismatch means that the sender's version simulates the run
-    /// differently.
+    /// The sender's [`crate::trace::Trace::digest`]. A mismatch means that the sender's version
+    /// simulates the run differently.
     pub check: Option<u32>,
 }
 
@@ -157,7 +157,8 @@ fn invalid_character(found: char, place: usize, length: usize) -> String {
     )
 }
 
-/// Replaces each character of a name that may be invisible, or resemble another, with its code point.
+/// Replaces each character of a name that may be invisible, or resemble another, with its code
+/// point.
 fn visible(name: &str) -> String {
     let is_latin = name.contains(|character: char| character.is_ascii_alphabetic());
     let shown = |character: char| match character {
@@ -197,13 +198,15 @@ impl Link {
         Self::read(text, Some(&WORKFLOWS_AND_DESIGNS))
     }
 
-    /// Like `parse_without_program`, but also rejects a service design, so that a page need not link their language.
+    /// Like `parse_without_program`, but also rejects a service design, so that a page need not
+    /// link their language.
     #[doc(hidden)]
     pub fn parse_without_design(text: &str) -> Result<Self, LinkError> {
         Self::read(text, Some(&WORKFLOWS))
     }
 
-    /// Like `parse`, but accepts no program other than a recording, so that a page need not link any language.
+    /// Like `parse`, but accepts no program other than a recording, so that a page need not link
+    /// any language.
     #[doc(hidden)]
     pub fn parse_recording(text: &str) -> Result<Self, LinkError> {
         Self::read(text, Some(&RECORDINGS))
@@ -216,6 +219,7 @@ impl Link {
         if text.len() > MAX_LENGTH {
             return Err(LinkError::TooLong(text.len()));
         }
+
         let code = match text.split_once(ROUTE) {
             Some((_, code)) => code,
             None if text.contains("://") || text.starts_with('#') => {
@@ -238,30 +242,33 @@ impl Link {
         let Some(version) = code.chars().next() else {
             return Err(LinkError::Empty);
         };
+
         let (place, panel) = code.split_once('/').unwrap_or((code, ""));
         let (name, step) = match place.split_once('@') {
             Some((name, step)) => (name, Some(step)),
             None => (place, None),
         };
+
         if let Some(entry) = entry(name) {
             let cursor = step.map(|step| step.parse().map_err(|_| LinkError::Step(step.into())));
             let mut link = Self { cursor: cursor.transpose()?, ..Self::new(entry.scenario()) };
-            // A panel that is none is the first one, as in a code.
+            // An invalid panel falls back to the first one, as it does in a code.
             link.view.panel = panel.parse().unwrap_or_default();
             return Ok(link);
         }
+
         match version {
             VERSION => Self::decode(code, language).map_err(|error| match error {
-                LinkError::Damaged { .. } if is_like_a_name(name) => unknown(name),
+                LinkError::Damaged { .. } if is_like_a_name(name) => unknown_name(name),
                 error => error,
             }),
             _ if is_code(code) => Err(LinkError::Version { version, length: code.chars().count() }),
-            _ => Err(unknown(name)),
+            _ => Err(unknown_name(name)),
         }
     }
 
-    /// Returns the `#/play/…` fragment, to be appended to the URL of any page that plays runs. A library run is
-    /// referred to by name.
+    /// Returns the `#/play/…` fragment, to be appended to the URL of any page that plays runs. A
+    /// library run is referred to by name.
     pub fn address(&self) -> String {
         self.address_as(entry_of(&self.scenario))
     }
@@ -281,8 +288,8 @@ impl Link {
         }
     }
 
-    /// Like `address`, but returns `None` if the link would be too long to parse, as with a long program, or if
-    /// the protocol is a [custom](crate::protocols::ProtocolId::custom) one.
+    /// Like `address`, but returns `None` if the link would be too long to parse, as with a long
+    /// program, or if the protocol is a [custom](crate::protocols::ProtocolId::custom) one.
     pub fn shareable(&self) -> Option<String> {
         let opens = !self.scenario.protocol.is_custom();
         opens.then(|| self.address()).filter(|address| address.len() <= MAX_LENGTH)
@@ -314,15 +321,18 @@ impl Link {
                 }
                 _ => damaged(),
             })?;
-        let (sum, payload) = bytes.split_first_chunk::<4>().ok_or_else(damaged)?;
-        if crc32fast::hash(payload) != u32::from_le_bytes(*sum) {
+
+        let (checksum, payload) = bytes.split_first_chunk::<4>().ok_or_else(damaged)?;
+        if crc32fast::hash(payload) != u32::from_le_bytes(*checksum) {
             return Err(damaged());
         }
+
         let newer = || LinkError::Newer { length };
         let (fields, rest) = postcard::take_from_bytes(payload).map_err(|_| newer())?;
         if !rest.is_empty() {
             return Err(newer());
         }
+
         let (draft, cursor, view, check) =
             link_format::decode(fields, language).map_err(|wrong| match wrong {
                 Wrong::Protocol(id) => LinkError::Protocol(id),
@@ -333,7 +343,8 @@ impl Link {
     }
 }
 
-/// Returns whether a text could be a code of another version. Names, unlike codes, are short or in a single case.
+/// Returns whether a text could be a code of another version. Names, unlike codes, are short or in
+/// a single case.
 fn is_code(text: &str) -> bool {
     let in_alphabet = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     let has = |kind: fn(&char) -> bool| text.chars().any(|c| kind(&c));
@@ -351,16 +362,17 @@ fn is_like_a_name(text: &str) -> bool {
 }
 
 /// Returns the error for an unknown name.
-fn unknown(name: &str) -> LinkError {
-    let small = name.to_ascii_lowercase();
-    let runs_it = |entry: &&Entry| {
+fn unknown_name(name: &str) -> LinkError {
+    let lowercase = name.to_ascii_lowercase();
+    let runs_protocol = |entry: &&Entry| {
         let scenario = entry.scenario();
-        scenario.info().variant_of(&scenario.options).id == small
+        scenario.info().variant_of(&scenario.options).id == lowercase
     };
-    if let Some(entry) = LIBRARY.iter().find(runs_it) {
+    if let Some(entry) = LIBRARY.iter().find(runs_protocol) {
         return LinkError::ProtocolName { name: name.into(), run: entry.id };
     }
-    nearest(&small, LIBRARY.iter().flat_map(Entry::names)).map_or_else(
+
+    nearest(&lowercase, LIBRARY.iter().flat_map(Entry::names)).map_or_else(
         || LinkError::NoName(name.into()),
         |nearest| LinkError::UnknownName { name: name.into(), nearest },
     )

@@ -1,5 +1,5 @@
-//! Version 1 of the link format: a list of the fields that differ from the defaults. Fields are only added, never
-//! changed, so an unknown field comes from a newer version.
+//! Version 1 of the link format: a list of the fields that differ from the defaults. Fields are
+//! only added, never changed, so an unknown field comes from a newer version.
 
 use alloc::{string::String, vec::Vec};
 
@@ -86,6 +86,7 @@ pub(super) type Decoded = (Draft, Option<u32>, View, Option<u32>);
 pub(super) fn fields_of(link: &Link) -> Vec<Field> {
     let draft: &Draft = &link.scenario;
     let mut fields = Vec::new();
+
     if draft.info().id != DEFAULT_PROTOCOL {
         fields.push(Field::Protocol(draft.info().id.into()));
     }
@@ -93,6 +94,7 @@ pub(super) fn fields_of(link: &Link) -> Vec<Field> {
     if participants != DEFAULT_PARTICIPANTS {
         fields.push(Field::Participants(participants));
     }
+
     let defaults = draft.info().defaults();
     for (place, _) in (0..).zip(draft.info().options) {
         let value = draft.options.get(usize::from(place));
@@ -100,6 +102,7 @@ pub(super) fn fields_of(link: &Link) -> Vec<Field> {
             fields.push(Field::Option(place, value));
         }
     }
+
     for (place, vote) in (0..).zip(&draft.votes) {
         match vote {
             WorkOutcome::Done => {}
@@ -108,17 +111,20 @@ pub(super) fn fields_of(link: &Link) -> Vec<Field> {
             WorkOutcome::Failed => fields.push(Field::Vote(place, 3)),
         }
     }
-    environment(&draft.environment, &mut fields);
+
+    push_environment_fields(&draft.environment, &mut fields);
     if draft.seed != 1 {
         fields.push(Field::Seed(draft.seed));
     }
-    fields.extend(draft.interventions.iter().map(intervention));
-    fields.extend(script(draft));
+
+    fields.extend(draft.interventions.iter().map(intervention_field));
+    fields.extend(script_field(draft));
     fields.extend(draft.program.as_ref().map(|program| Field::Program(program.packed())));
     if !draft.notes.title.is_empty() {
         fields.push(Field::Title(draft.notes.title.clone()));
     }
-    fields.extend(draft.notes.list.iter().map(note));
+    fields.extend(draft.notes.list.iter().map(note_field));
+
     fields.extend(link.cursor.map(Field::Cursor));
     if link.view.convention != View::default().convention {
         let place = Convention::ALL.iter().position(|it| *it == link.view.convention);
@@ -129,11 +135,12 @@ pub(super) fn fields_of(link: &Link) -> Vec<Field> {
         fields.push(Field::Panel(link.view.panel));
     }
     fields.extend(link.check.map(Field::Check));
+
     fields
 }
 
 /// Encodes an intervention, using the form that every version reads unless a message has a label.
-fn intervention(intervention: &Intervention) -> Field {
+fn intervention_field(intervention: &Intervention) -> Field {
     let plain = intervention.rename(&|id| id.0, &|set| set.bits(), &Unlabelled::of);
     let label = |message: Option<&MessageRef>| message.and_then(|it| it.label);
     let Intervention { trigger, fault } = intervention;
@@ -160,7 +167,7 @@ fn intervention_of(
     Ok(read)
 }
 
-fn note(note: &Note) -> Field {
+fn note_field(note: &Note) -> Field {
     let trigger = note.trigger.map(&|id| id.0, &Unlabelled::of);
     let label = note.trigger.message().and_then(|message| message.label);
     Field::Note(trigger, label, note.text.clone())
@@ -180,7 +187,7 @@ fn note_of(
     Ok(Note { trigger, text })
 }
 
-fn script(draft: &Draft) -> Option<Field> {
+fn script_field(draft: &Draft) -> Option<Field> {
     // A script with values is written as the program, which determines the script.
     let initial = draft.info().script.filter(|_| draft.workload_program().is_none())?.initial();
     let operations =
@@ -195,7 +202,7 @@ fn script_of(transactions: Vec<Vec<(u8, u8)>>) -> Script {
     Script { transactions: transactions.into_iter().map(transaction).collect() }
 }
 
-fn environment(environment: &Environment, fields: &mut Vec<Field>) {
+fn push_environment_fields(environment: &Environment, fields: &mut Vec<Field>) {
     let default = Environment::default();
     if environment.latency != default.latency {
         fields.push(Field::Latency(environment.latency));
@@ -216,7 +223,7 @@ fn environment(environment: &Environment, fields: &mut Vec<Field>) {
 }
 
 /// Returns the value of a field that may occur at most once.
-fn only<T>(mut values: impl Iterator<Item = T>) -> Result<Option<T>, Wrong> {
+fn at_most_one<T>(mut values: impl Iterator<Item = T>) -> Result<Option<T>, Wrong> {
     let first = values.next();
     if values.next().is_some() { Err(Wrong::Malformed) } else { Ok(first) }
 }
@@ -242,17 +249,19 @@ fn read_program(draft: &mut Draft, packed: &[u8], language: Option<&Language>) -
 }
 
 pub(super) fn decode(fields: Vec<Field>, language: Option<&Language>) -> Result<Decoded, Wrong> {
-    let id = only(fields.iter().filter_map(|field| match field {
+    let id = at_most_one(fields.iter().filter_map(|field| match field {
         Field::Protocol(id) => Some(id.as_str()),
         _ => None,
     }))?;
     let id = id.unwrap_or(DEFAULT_PROTOCOL);
     let protocol = protocol_of(id, language).ok_or_else(|| Wrong::Protocol(id.into()))?;
-    let participants = only(fields.iter().filter_map(|field| match field {
+
+    let participants = at_most_one(fields.iter().filter_map(|field| match field {
         Field::Participants(participants) => Some(*participants),
         _ => None,
     }))?;
     let mut draft = Draft::new(protocol, participants.unwrap_or(DEFAULT_PARTICIPANTS));
+
     let (mut cursor, mut view, mut check) = (None, View::default(), None);
     for field in fields {
         match field {
@@ -298,5 +307,6 @@ pub(super) fn decode(fields: Vec<Field>, language: Option<&Language>) -> Result<
             Field::Check(value) => check = Some(value),
         }
     }
+
     Ok((draft, cursor, view, check))
 }

@@ -1,5 +1,5 @@
-//! Converts between the ways that interventions identify processes: by id in runs, by number in links and by name in
-//! files.
+//! Converts between the ways that interventions identify processes: by id in runs, by number in
+//! links and by name in files.
 
 use core::convert::Infallible;
 

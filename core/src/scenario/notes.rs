@@ -18,7 +18,8 @@ pub const MAX_TITLE: usize = 120;
 pub const MAX_NOTE: usize = 300;
 /// The maximum number of notes in a run.
 pub const MAX_NOTES: usize = 100;
-/// The maximum total size of the notes in UTF-8 bytes, so that they fit in a link with all interventions.
+/// The maximum total size of the notes in UTF-8 bytes, so that they fit in a link with all
+/// interventions.
 pub const MAX_NOTES_BYTES: usize = 12_000;
 
 /// An error from validating the notes of a draft.
@@ -69,8 +70,8 @@ pub struct Note<P = ProcessId, M = MessageRef<P>> {
 impl Scenario {
     /// Returns whether two scenarios are equal apart from their titles and notes.
     pub fn plays_as(&self, other: &Self) -> bool {
-        let silent = |it: &Self| Draft { notes: Notes::default(), ..it.draft() };
-        silent(self) == silent(other)
+        let without_notes = |scenario: &Self| Draft { notes: Notes::default(), ..scenario.draft() };
+        without_notes(self) == without_notes(other)
     }
 }
 
@@ -113,18 +114,21 @@ impl Notes {
         if self.list.len() > MAX_NOTES {
             return Err(InvalidNotes::TooMany(self.list.len()));
         }
+
         let bytes = self.list.iter().map(|note| note.text.len()).sum();
         if bytes > MAX_NOTES_BYTES {
             return Err(InvalidNotes::Long(bytes));
         }
+
         for (place, note) in self.list.iter().enumerate() {
             let length = note.text.chars().count();
-            let said = match length {
+            let text_check = match length {
                 0 => Err("the text is empty".to_string()),
                 1..=MAX_NOTE => Ok(()),
                 _ => Err(format!("the text has {length} characters, but the limit is {MAX_NOTE}")),
             };
-            said.and_then(|()| note.trigger.check(setup))
+            text_check
+                .and_then(|()| note.trigger.check(setup))
                 .map_err(|why| InvalidNotes::Note { place: place + 1, why })?;
         }
         Ok(())

@@ -1,4 +1,5 @@
-//! English phrases for triggers and faults. One table of templates drives both formatting and parsing.
+//! English phrases for triggers and faults. One table of templates drives both formatting and
+//! parsing.
 
 use alloc::{
     format,
@@ -42,8 +43,8 @@ const EMPTY: Holes = Holes {
     timer: 0,
 };
 
-/// Generates a type's formatter, parser and list of templates. A value is formatted with the first matching template,
-/// and the compiler checks that there is one.
+/// Generates a type's formatter, parser and list of templates. A value is formatted with the first
+/// matching template, and the compiler checks that there is one.
 macro_rules! phrases {
     ($type:ident, $list:ident, $write:ident, $read:ident;
      $($phrase:literal [$($hole:ident),*] ($($shape:tt)+);)+) => {
@@ -51,14 +52,15 @@ macro_rules! phrases {
 
         pub(crate) fn $write(value: &$type, names: Names<'_>) -> String {
             match *value {
-                $($($shape)+ => filled(worded($phrase, names), &Holes { $($hole,)* ..EMPTY }, names),)+
+                $($($shape)+ => fill_template(worded($phrase, names), &Holes { $($hole,)* ..EMPTY }, names),)+
             }
         }
 
-        /// Parses a phrase. The error describes the closest template's mismatch, or is `None` if no template is close.
+        /// Parses a phrase. The error describes the closest template's mismatch, or is `None` if no
+        /// template is close.
         pub(crate) fn $read(text: &str, names: Names<'_>) -> Result<$type, Option<String>> {
             let mut nearest = None;
-            $(match matched(worded($phrase, names), text, names) {
+            $(match match_template(worded($phrase, names), text, names) {
                 Ok(Some(Holes { $($hole,)* .. })) => return Ok($($shape)+),
                 Ok(None) => {}
                 Err(why) => nearest = nearest.or(Some(why)),
@@ -114,7 +116,7 @@ phrases! { Fault, FAULTS, fault, read_fault;
         (Fault::UncertainWrite(process));
 }
 
-/// Returns the template for a run. In that of a design, [`Fault::Fail`] crashes one handler.
+/// Returns the template to use for a run. In a design's run, [`Fault::Fail`] crashes one handler.
 fn worded(phrase: &'static str, names: Names<'_>) -> &'static str {
     match phrase {
         _ if names.info.id != DESIGN => phrase,
@@ -126,14 +128,15 @@ fn worded(phrase: &'static str, names: Names<'_>) -> &'static str {
     }
 }
 
-/// Splits a template into the text before the next placeholder, the placeholder's name, and the rest.
+/// Splits a template into the text before the next placeholder, the placeholder's name, and the
+/// rest.
 fn next_hole(phrase: &str) -> Option<(&str, &str, &str)> {
     let (before, rest) = phrase.split_once('{')?;
     let (hole, rest) = rest.split_once('}')?;
     Some((before, hole, rest))
 }
 
-fn filled(phrase: &str, holes: &Holes, names: Names<'_>) -> String {
+fn fill_template(phrase: &str, holes: &Holes, names: Names<'_>) -> String {
     let mut text = String::new();
     let mut rest = phrase;
     while let Some((before, hole, after)) = next_hole(rest) {
@@ -153,31 +156,36 @@ fn filled(phrase: &str, holes: &Holes, names: Names<'_>) -> String {
         }
         rest = after;
     }
+
     text.push_str(rest);
     text
 }
 
-/// Returns the placeholder values if `text` matches the template, or an error if it matches with an invalid value.
-fn matched(phrase: &str, text: &str, names: Names<'_>) -> Result<Option<Holes>, String> {
+/// Returns the placeholder values if `text` matches the template, or an error if it matches with an
+/// invalid value.
+fn match_template(phrase: &str, text: &str, names: Names<'_>) -> Result<Option<Holes>, String> {
     let mut holes = EMPTY;
     let (mut phrase, mut text) = (phrase, text);
-    let mut wrong = None;
+    let mut first_error = None;
+
     while let Some((before, hole, after)) = next_hole(phrase) {
         let Some(rest) = without_prefix(text, before) else { return Ok(None) };
         let literal = after.split('{').next().unwrap_or_default();
-        // The last, since what a message says may hold the literal too.
+        // Search from the end, because the name of a message may also contain the literal.
         let end = if literal.is_empty() {
             Some(rest.len())
         } else {
             rest.to_ascii_lowercase().rfind(literal)
         };
         let Some(end) = end else { return Ok(None) };
-        if let Err(why) = put(&mut holes, hole, &rest[..end], names) {
-            wrong = wrong.or(Some(why));
+
+        if let Err(why) = read_hole(&mut holes, hole, &rest[..end], names) {
+            first_error = first_error.or(Some(why));
         }
         (phrase, text) = (after, &rest[end..]);
     }
-    match wrong {
+
+    match first_error {
         _ if !phrase.eq_ignore_ascii_case(text) => Ok(None),
         Some(why) => Err(why),
         None => Ok(Some(holes)),
@@ -196,7 +204,7 @@ fn around_last<'a>(text: &'a str, separator: &str) -> Option<(&'a str, &'a str)>
     Some((&text[..start], &text[start + separator.len()..]))
 }
 
-fn put(holes: &mut Holes, hole: &str, text: &str, names: Names<'_>) -> Result<(), String> {
+fn read_hole(holes: &mut Holes, hole: &str, text: &str, names: Names<'_>) -> Result<(), String> {
     match hole {
         "process" => holes.process = process(text, names.setup)?,
         "nth" => holes.nth = read_ordinal(text)?,
@@ -257,6 +265,7 @@ fn read_message(text: &str, Names { setup, info }: Names<'_>) -> Result<MessageR
         let label = if is_any { None } else { Some(Label::new(what)?) };
         Some((copy, nth, label, from, to))
     };
+
     let (copy, nth, label, from, to) = read().ok_or_else(|| {
         format!(
             "cannot parse `{text}`; expected a message such as `the 1st message from C to p1` or `the 1st YES from \
@@ -315,6 +324,7 @@ pub(crate) fn read_ordinal(text: &str) -> Result<u16, String> {
     if let Some((nth, _)) = (1..).zip(words).find(|(_, word)| word.eq_ignore_ascii_case(text)) {
         return Ok(nth);
     }
+
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let nth =
         digits.parse().ok().filter(|nth| text[digits.len()..].eq_ignore_ascii_case(suffix(*nth)));

@@ -15,7 +15,8 @@ pub(super) struct Language {
     pub(super) read: fn(&str) -> Result<Program, String>,
 }
 
-/// Every program. A page that does not refer to this omits the Lab's parser and evaluator (83 KB gzipped).
+/// Every program. A page that does not refer to this omits the Lab's parser and evaluator (83 KB
+/// gzipped).
 pub(super) static LANGUAGE: Language = Language {
     protocols: &[ProtocolId::LAB, ProtocolId::EXTERNAL, ProtocolId::WORKFLOW, ProtocolId::DESIGN],
     read: Program::read,
@@ -35,11 +36,11 @@ pub(super) static WORKFLOWS_AND_DESIGNS: Language = Language {
     read: |text| Program::read_design(text).unwrap_or_else(|| Program::read_workflow(text)),
 };
 
-/// Returns the protocol with this id. Those that take a program are recognised only if `language` is given.
+/// Returns the protocol with this id. Those that take a program are recognised only if `language`
+/// is given.
 pub(super) fn protocol_of(id: &str, language: Option<&Language>) -> Option<ProtocolId> {
-    let any =
-        language.into_iter().flat_map(|it| it.protocols).copied().find(|any| any.info().id == id);
-    any.or_else(|| ProtocolId::named(id))
+    let mut with_programs = language.into_iter().flat_map(|language| language.protocols).copied();
+    with_programs.find(|protocol| protocol.info().id == id).or_else(|| ProtocolId::named(id))
 }
 
 impl Draft {
@@ -92,6 +93,7 @@ impl Draft {
             setup.set_workload(program.clone());
             return setup;
         }
+
         let processes =
             program.processes(setup.participants, bounded(setup.script.transactions.len()));
         Setup { processes, program: self.program.clone(), ..setup }
@@ -99,7 +101,7 @@ impl Draft {
 
     pub(super) fn check_program(&self) -> Result<(), Invalid> {
         let id = self.protocol.info().id;
-        let wrong = match (self.protocol.takes_program(), &self.program) {
+        let why = match (self.protocol.takes_program(), &self.program) {
             (_, Some(program)) if program.workload().is_some() => {
                 if self.takes_workload() {
                     return Ok(());
@@ -118,7 +120,7 @@ impl Draft {
                 )
             }
         };
-        Err(Invalid::Program(wrong))
+        Err(Invalid::Program(why))
     }
 
     /// Parses and stores the source of a program, if one is given.
@@ -128,10 +130,10 @@ impl Draft {
         language: Option<&Language>,
     ) -> Result<(), Invalid> {
         if let Some(text) = text {
-            let none = || {
+            let unsupported = || {
                 Invalid::Program("Lab programs cannot run here: open this one in the Lab".into())
             };
-            let read = language.ok_or_else(none)?.read;
+            let read = language.ok_or_else(unsupported)?.read;
             self.set_program(read(text).map_err(Invalid::Program)?);
         }
         Ok(())
@@ -142,26 +144,31 @@ impl Draft {
 const HEADING: &str = "program:";
 const INDENT: &str = "    ";
 
-/// Extracts and unindents the program in a text scenario, preserving the line numbers of the remainder. Text after
-/// `end` is ignored.
+/// Extracts and unindents the program in a text scenario, preserving the line numbers of the
+/// remainder. Text after `end` is ignored.
 pub(super) fn taken_out(text: &str, end: &str) -> (String, Option<String>) {
-    let (mut rest, mut program): (Vec<&str>, Option<String>) = (Vec::new(), None);
-    let (mut within, mut ended) = (false, false);
+    let mut rest: Vec<&str> = Vec::new();
+    let mut program: Option<String> = None;
+    let mut in_program = false;
+    let mut ended = false;
+
     for line in text.lines() {
-        if within && (line.trim().is_empty() || line.starts_with(INDENT)) {
+        if in_program && (line.trim().is_empty() || line.starts_with(INDENT)) {
             let program = program.get_or_insert_default();
             program.push_str(line.strip_prefix(INDENT).unwrap_or_default());
             program.push('\n');
             rest.push("");
             continue;
         }
+
         ended |= line.trim() == end;
-        within = !ended && program.is_none() && line.trim_end() == HEADING;
-        if within {
+        in_program = !ended && program.is_none() && line.trim_end() == HEADING;
+        if in_program {
             program = Some(String::new());
         }
-        rest.push(if within { "" } else { line });
+        rest.push(if in_program { "" } else { line });
     }
+
     (rest.join("\n"), program)
 }
 

@@ -23,8 +23,8 @@ pub fn unescaped(value: &str) -> String {
     decoded(&value.replace('+', " "))
 }
 
-/// Decodes all percent escapes, because other software escapes more than [`escaped`] does. A `%` that begins no escape
-/// is kept.
+/// Decodes all percent escapes, because other software escapes more than [`escaped`] does. A `%`
+/// that begins no escape is kept.
 pub fn decoded(text: &str) -> String {
     let mut parts = text.split('%');
     let mut out = parts.next().unwrap_or_default().as_bytes().to_vec();
@@ -39,12 +39,14 @@ pub fn decoded(text: &str) -> String {
     String::from_utf8_lossy(&out).into_owned()
 }
 
-/// Returns a warning about the first setting whose last value in a query string differs from an earlier one.
+/// Returns a warning about the first setting whose last value in a query string differs from an
+/// earlier one.
 pub fn overridden_setting(query: &str) -> Option<String> {
     let settings = query.split('&').filter_map(|word| word.split_once('='));
     // No query has this many different settings, and the limit keeps the comparison cheap.
     let settings: Vec<_> =
         settings.map(|(name, value)| (name, unescaped(value))).take(256).collect();
+
     settings.iter().find_map(|(name, value)| {
         let (_, last) = settings.iter().rfind(|(other, _)| other.eq_ignore_ascii_case(name))?;
         (!last.eq_ignore_ascii_case(value)).then(|| {

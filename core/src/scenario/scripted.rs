@@ -15,8 +15,8 @@ use crate::{
 };
 
 impl Draft {
-    /// Replaces the script with one in textbook notation, such as `T1: r(x) w(y); T2: r(y)`. The built-in stores also
-    /// take a [`Workload`].
+    /// Replaces the script with one in textbook notation, such as `T1: r(x) w(y); T2: r(y)`. The
+    /// built-in stores also take a [`Workload`].
     ///
     /// # Errors
     /// If the script is invalid for the protocol. The error names the problem and its position.
@@ -28,7 +28,8 @@ impl Draft {
     /// Like [`Self::with_script`], which describes errors in scripts with values better.
     ///
     /// # Errors
-    /// If the script is invalid for the protocol. The error names the first word that a script without values cannot have.
+    /// If the script is invalid for the protocol. The error names the first word that a script
+    /// without values cannot have.
     pub fn scripted(mut self, text: &str) -> Result<Self, ScriptError> {
         if self.read_script(text).is_err() {
             self.script_info()?.parse(text)?;
@@ -36,7 +37,8 @@ impl Draft {
         Ok(self)
     }
 
-    /// Replaces the script with a workload. One that has only default values is stored as a script alone.
+    /// Replaces the script with a workload. One that has only default values is stored as a script
+    /// alone.
     ///
     /// # Errors
     /// If the protocol has no script, or is a user's store and the workload is more than a script.
@@ -45,7 +47,8 @@ impl Draft {
         Ok(self)
     }
 
-    /// Returns the script as text, with its values and order, or `None` if the protocol does not use scripts.
+    /// Returns the script as text, with its values and order, or `None` if the protocol does not
+    /// use scripts.
     pub fn script_text(&self) -> Option<String> {
         match self.workload_program() {
             Some(program) => Some(program.text().into()),
@@ -53,7 +56,8 @@ impl Draft {
         }
     }
 
-    /// Returns the keys that a script with declarations does not declare, each with the declared key that it resembles.
+    /// Returns the keys that a script with declarations does not declare, each with the declared
+    /// key that it resembles.
     pub(crate) fn undeclared_keys(&self) -> Vec<(&Key, Option<&str>)> {
         let keys =
             self.program.as_ref().and_then(Program::workload).map_or(&[][..], Workload::keys);
@@ -85,7 +89,8 @@ impl Draft {
             }
             Ok(script) => self.set_script(script),
             Err(_) if self.takes_workload() => self.set_workload(Workload::parse(text)?)?,
-            // A user's store. A misspelt key keeps its own error, and a valid workload is refused as a whole.
+            // A user's store. A misspelt key keeps its own error, and a valid workload is refused
+            // as a whole.
             Err(error) if is_unknown_name(&error) => return Err(error.into()),
             Err(error) => self.set_workload(Workload::parse(text).map_err(|_| error)?)?,
         }
@@ -93,12 +98,14 @@ impl Draft {
     }
 
     pub(super) fn set_workload(&mut self, workload: Workload) -> Result<(), WorkloadError> {
-        let (info, script) = (self.script_info()?, workload.script());
+        let info = self.script_info()?;
+        let script = workload.script();
         let keeps_warning = self.takes_workload() && !workload.unlabelled.is_empty();
         if workload.is_plain() && !keeps_warning && info.check(&script).is_ok() {
             self.set_script(script);
         } else if self.takes_workload() {
-            (self.script, self.program) = (script, Some(Program::of_workload(workload)));
+            self.script = script;
+            self.program = Some(Program::of_workload(workload));
         } else {
             return Err(WorkloadError::own_store(info.objects));
         }

@@ -6,8 +6,8 @@ impl Draft {
     /// Sets an option by its id.
     ///
     /// # Panics
-    /// If the option is unknown or the value is invalid. Use [`Draft::set_option`] for ids and values that come from
-    /// input.
+    /// If the option is unknown or the value is invalid. Use [`Draft::set_option`] for ids and
+    /// values that come from input.
     #[must_use]
     pub fn with_option(mut self, id: &str, value: u8) -> Self {
         if let Err(unknown) = self.set_option(id, value) {

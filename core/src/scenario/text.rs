@@ -8,17 +8,19 @@
 //! at tick 200: recover C
 //! ```
 //!
-//! The protocol or variant comes first. The other settings may follow in any order: `participants` or `votes` (`yes,
-//! no, read, fail`), `script`, `latency` (`10`, `5 to 15`, `exponential 10`), `force-ticks`, `work-ticks`,
-//! `timeout-ticks`, `patience-ticks`, `slow` (`participant 2, 10 times`), `seed`, and each protocol option by its id.
-//! Omitted settings take their defaults. `title` names the run. All other lines are interventions or notes. A note is
-//! shown at a step, as in `just after C receives its 3rd vote: note All votes are in`. A line that begins with `#` is a
-//! comment. A line `----` ends the scenario, and golden runs store their expected output after it. For the protocol
-//! `lab`, the source follows a line `program:`, indented by four spaces.
+//! The protocol or variant comes first. The other settings may follow in any order: `participants`
+//! or `votes` (`yes, no, read, fail`), `script`, `latency` (`10`, `5 to 15`, `exponential 10`),
+//! `force-ticks`, `work-ticks`, `timeout-ticks`, `patience-ticks`, `slow`
+//! (`participant 2, 10 times`), `seed`, and each protocol option by its id. Omitted settings take
+//! their defaults. `title` names the run. All other lines are interventions or notes. A note is
+//! shown at a step, as in `just after C receives its 3rd vote: note All votes are in`. A line that
+//! begins with `#` is a comment. A line `----` ends the scenario, and golden runs store their
+//! expected output after it. For the protocol `lab`, the source follows a line `program:`, indented
+//! by four spaces.
 //!
-//! Case is ignored, except in the message names of a Lab source. A role name can replace a process name if only one
-//! process has that role, and an intervention may be one sentence, as in `crash the coordinator before C’s first log
-//! write`.
+//! Case is ignored, except in the message names of a Lab source. A role name can replace a process
+//! name if only one process has that role, and an intervention may be one sentence, as in
+//! `crash the coordinator before C’s first log write`.
 
 mod intervention;
 mod overridden;
@@ -76,9 +78,9 @@ const NOTE: &str = "note ";
 
 /// Returns the significant lines, numbered from 1 and split at their first colon.
 fn lines(text: &str) -> impl Iterator<Item = (usize, &str, Option<&str>)> {
-    let said = (1..).zip(text.lines()).map(|(line, text)| (line, text.trim()));
-    let said = said.take_while(|(_, text)| *text != END);
-    said.filter(|(_, text)| !text.is_empty() && !text.starts_with('#')).map(|(line, text)| {
+    let numbered = (1..).zip(text.lines()).map(|(line, text)| (line, text.trim()));
+    let before_end = numbered.take_while(|(_, text)| *text != END);
+    before_end.filter(|(_, text)| !text.is_empty() && !text.starts_with('#')).map(|(line, text)| {
         match text.split_once(": ").or_else(|| text.split_once(':')) {
             Some((left, right)) => (line, left.trim_end(), Some(right.trim())),
             None => (line, text, None),
@@ -87,8 +89,8 @@ fn lines(text: &str) -> impl Iterator<Item = (usize, &str, Option<&str>)> {
 }
 
 impl Scenario {
-    /// Parses a scenario in the text format. If a setting is given twice, the last value applies, and
-    /// [`Self::overridden_settings`] reports the other.
+    /// Parses a scenario in the text format. If a setting is given twice, the last value applies,
+    /// and [`Self::overridden_settings`] reports the other.
     pub fn from_text(text: &str) -> Result<Self, TextError> {
         Self::read(text, Some(&LANGUAGE), None)
     }
@@ -111,24 +113,29 @@ impl Scenario {
             return Err(TextError::NoProtocol);
         };
         let lines = lines(&text).filter(|(other, ..)| *other != line);
+
         let (protocol, options) = custom
-            .map(|it| (it, it.info().defaults()))
+            .map(|protocol| (protocol, protocol.info().defaults()))
             .or_else(|| protocol_named(id, language))
             .ok_or_else(|| TextError::Line { line, why: format!("unknown protocol `{id}`") })?;
         let mut draft = Draft { options, ..Draft::new(protocol, DEFAULT_PARTICIPANTS) };
         draft.read_program(program.as_deref(), language)?;
+
         let mut interventions = Vec::new();
         for (line, left, right) in lines {
             let at = |why| TextError::Line { line, why };
-            match right.and_then(|right| choose(&mut draft, &left.to_ascii_lowercase(), right)) {
+            match right
+                .and_then(|right| apply_setting(&mut draft, &left.to_ascii_lowercase(), right))
+            {
                 Some(chosen) => chosen.map_err(at)?,
-                // Before room is made for any number of them.
+                // Checked here, so that a long text cannot make the list grow without limit.
                 None if interventions.len() == MAX_INTERVENTIONS + MAX_NOTES => {
                     return Err(Invalid::TooMany(MAX_INTERVENTIONS + 1).into());
                 }
                 None => interventions.push((line, left, right)),
             }
         }
+
         // The processes can be named only once their number is known to be in range.
         let setup = draft.clone().build()?.setup();
         let choices = draft.clone();
@@ -140,14 +147,17 @@ impl Scenario {
                 draft.notes.list.push(Note { trigger, text: text.into() });
                 continue;
             }
+
             if choices.info().script.is_some() && super::scripted::is_part(left) {
                 let why = "write the whole script on the `script:` line, and separate its parts with semicolons";
                 return Err(TextError::Line { line, why: why.into() });
             }
+
             let intervention = intervention::read(left, right, names);
             let intervention = intervention.map_err(|why| TextError::Line { line, why })?;
             draft.interventions.push(intervention);
         }
+
         Ok(draft.build()?)
     }
 
@@ -165,19 +175,22 @@ impl Scenario {
         let mut line = |left: &str, right: &str| {
             let _ = writeln!(text, "{left}: {right}");
         };
+
         line("protocol", variant.id);
         if !self.notes.title.is_empty() {
             line("title", &self.notes.title);
         }
-        let usual = info.options_of(variant);
+
+        let defaults = info.options_of(variant);
         for (place, option) in info.options.iter().enumerate() {
             let value = self.options.get(place);
             match option.kind {
-                _ if value == usual.get(place) => {}
+                _ if value == defaults.get(place) => {}
                 OptionKind::Choice(choices) => line(option.id, choices[usize::from(value)].id),
                 OptionKind::Number { .. } => line(option.id, &value.to_string()),
             }
         }
+
         if self.votes.iter().all(|vote| *vote == WorkOutcome::Done) {
             line("participants", &self.votes.len().to_string());
         } else {
@@ -191,9 +204,11 @@ impl Scenario {
         if self.seed != 1 {
             line("seed", &self.seed.to_string());
         }
+
         if let Some(program) = self.user_program() {
             text.push_str(&program::put_in(program.text()));
         }
+
         let mut line = |left: &str, right: &str| {
             let _ = writeln!(text, "{left}: {right}");
         };
@@ -205,11 +220,12 @@ impl Scenario {
         for Note { trigger, text } in &self.notes.list {
             line(&phrases::trigger(trigger, names), &format!("{NOTE}{text}"));
         }
+
         text
     }
 }
 
-/// The settings that [`choose`] accepts for every protocol, for spelling suggestions.
+/// The settings that [`apply_setting`] accepts for every protocol, for spelling suggestions.
 const SETTINGS: [&str; 11] = [
     "title",
     "participants",
@@ -225,7 +241,7 @@ const SETTINGS: [&str; 11] = [
 ];
 
 /// Applies a setting, or returns `None` if the line is not a setting.
-fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), String>> {
+fn apply_setting(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), String>> {
     let environment = &mut draft.environment;
     Some(match left {
         "title" => {
@@ -256,7 +272,7 @@ fn choose(draft: &mut Draft, left: &str, right: &str) -> Option<Result<(), Strin
         "seed" => number(right).map(|seed| draft.seed = seed),
         _ => {
             let place = draft.info().option(left)?;
-            option(draft.info().options[place].kind, right)
+            option_value(draft.info().options[place].kind, right)
                 .map(|value| draft.options.set(place, value))
         }
     })
@@ -325,7 +341,7 @@ impl fmt::Display for Slow {
     }
 }
 
-fn option(kind: OptionKind, word: &str) -> Result<u8, String> {
+fn option_value(kind: OptionKind, word: &str) -> Result<u8, String> {
     match kind {
         OptionKind::Choice(choices) => {
             let found = (0..).zip(choices).find(|(_, choice)| choice.id.eq_ignore_ascii_case(word));
@@ -341,21 +357,23 @@ fn option(kind: OptionKind, word: &str) -> Result<u8, String> {
 impl Environment {
     /// Writes the non-default settings.
     fn write(&self, line: &mut impl FnMut(&str, &str)) {
-        let usual = Self::default();
-        if self.latency != usual.latency {
+        let defaults = Self::default();
+        if self.latency != defaults.latency {
             line("latency", &self.latency.to_string());
         }
+
         let ticks: [(&str, u32, u32); 4] = [
-            ("force-ticks", self.force_ticks.into(), usual.force_ticks.into()),
-            ("work-ticks", self.work_ticks.into(), usual.work_ticks.into()),
-            ("timeout-ticks", self.timeout_ticks.into(), usual.timeout_ticks.into()),
-            ("patience-ticks", self.patience_ticks, usual.patience_ticks),
+            ("force-ticks", self.force_ticks.into(), defaults.force_ticks.into()),
+            ("work-ticks", self.work_ticks.into(), defaults.work_ticks.into()),
+            ("timeout-ticks", self.timeout_ticks.into(), defaults.timeout_ticks.into()),
+            ("patience-ticks", self.patience_ticks, defaults.patience_ticks),
         ];
-        for (field, ticks, usual) in ticks {
-            if ticks != usual {
+        for (field, ticks, default) in ticks {
+            if ticks != default {
                 line(field, &ticks.to_string());
             }
         }
+
         if let Some(slow) = self.slow {
             line("slow", &slow.to_string());
         }

@@ -14,12 +14,14 @@ impl Scenario {
         let mut text = self.to_text();
         let custom = Some(self.protocol).filter(|it| it.is_custom());
         let read = |text: &str| Self::read(text, Some(&LANGUAGE), custom);
+
         // An option that is called `seed`, for example, would be read back as another setting.
         if custom.is_some() && read(&text).as_ref() != Ok(self) {
             let why = "this scenario cannot be written as text, because a name in its protocol is ambiguous there: \
                 use `Draft::with` instead";
             return Err(why.into());
         }
+
         for line in lines {
             text += &line.as_ref().replace('\n', " ");
             text.push('\n');
@@ -29,6 +31,7 @@ impl Scenario {
             TextError::Line { why, .. } => why,
             why => why.to_string(),
         })?;
+
         // The text form loses the connection to a running program, so restore it.
         let Some(program) = self.program.clone().filter(Program::is_external) else {
             return Ok(changed);

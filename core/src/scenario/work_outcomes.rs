@@ -10,8 +10,8 @@ use crate::protocol::{ProcessId, Setup, Work, WorkOutcome};
 pub struct WorkOutcomes(Vec<WorkOutcome>);
 
 impl Scenario {
-    /// Returns the result of each process's local work, unless an intervention makes it fail. The nth vote belongs to
-    /// the nth worker.
+    /// Returns the result of each process's local work, unless an intervention makes it fail. The
+    /// nth vote belongs to the nth worker.
     pub fn work_outcomes(&self, setup: &Setup) -> WorkOutcomes {
         let mut votes = self.votes.iter().copied();
         let outcome = |id: ProcessId| {
@@ -23,7 +23,8 @@ impl Scenario {
 }
 
 impl WorkOutcomes {
-    /// Returns the result of a process's local work. A compensation always succeeds, regardless of the process's vote.
+    /// Returns the result of a process's local work. A compensation always succeeds, regardless of
+    /// the process's vote.
     pub fn of(&self, id: ProcessId, work: Work) -> WorkOutcome {
         match work {
             Work::Compensate(_) => WorkOutcome::Done,

@@ -1,8 +1,10 @@
-//! A [`Deserializer`] that wraps `serde_json` to give errors with paths, worded for the author of the file.
+//! A [`Deserializer`] that wraps `serde_json` to give errors with paths, worded for the author of
+//! the file.
 //!
-//! Serde's default errors name Rust types, as in `expected struct variant Fault::Fire`, `expected u16`. The derived
-//! code's calls to the deserializer contain everything that a better message needs (object keys, variant names, numeric
-//! ranges), so messages are generated here for all types.
+//! Serde's default errors name Rust types, as in `expected struct variant Fault::Fire`,
+//! `expected u16`. The derived code's calls to the deserializer contain everything that a better
+//! message needs (object keys, variant names, numeric ranges), so messages are generated here for
+//! all types.
 
 mod choice;
 

@@ -26,8 +26,8 @@ impl Entry {
     }
 }
 
-/// Returns the runs that match a query, best first, as ranked by a [`TextIndex`]. A query without words returns all
-/// runs in library order.
+/// Returns the runs that match a query, best first, as ranked by a [`TextIndex`]. A query without
+/// words returns all runs in library order.
 ///
 /// ```
 /// use coordinator_core::scenario::find;

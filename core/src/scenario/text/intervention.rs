@@ -11,10 +11,12 @@ use crate::{
     },
 };
 
-/// The most words before the second half of a line without a colon. It bounds the splits that are tried.
+/// The maximum number of words before the second half of a line without a colon. It bounds the
+/// number of splits that are tried.
 const MAX_WORDS: usize = 100;
 
-/// Reads `trigger: fault`, or both in either order without a colon. A fault alone happens at tick 0.
+/// Reads `trigger: fault`, or both in either order without a colon. A fault alone happens at
+/// tick 0.
 pub(super) fn read(
     left: &str,
     right: Option<&str>,
@@ -40,7 +42,7 @@ pub(super) fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
             let kind = match (&trigger, &setting) {
                 (Some(_), _) => "trigger",
                 (None, Some(_)) => "setting",
-                (None, None) if is_moment(text) => "trigger",
+                (None, None) if begins_like_trigger(text) => "trigger",
                 (None, None) => "setting or trigger",
             };
             unknown(kind, text, phrases::TRIGGERS, trigger.or(setting))
@@ -49,30 +51,35 @@ pub(super) fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
 }
 
 fn sentence(text: &str, names: Names<'_>) -> Result<Intervention, String> {
-    let (mut nearest, mut unknown_trigger) = (None, None);
+    let mut nearest = None;
+    let mut unknown_trigger = None;
     for (space, _) in text.match_indices(char::is_whitespace).take(MAX_WORDS) {
         let (first, second) = text.split_at(space);
         for (trigger, fault) in [(first, second), (second, first)] {
             match (read_trigger(trigger, names), read_fault(fault, names)) {
                 (Ok(trigger), Ok(fault)) => return Ok(Intervention { trigger, fault }),
-                (Err(None), Ok(_)) if is_moment(trigger) => unknown_trigger = Some(trigger.trim()),
+                (Err(None), Ok(_)) if begins_like_trigger(trigger) => {
+                    unknown_trigger = Some(trigger.trim());
+                }
                 (Ok(_), Err(why)) | (Err(why), Ok(_)) => nearest = nearest.or(why),
                 (Err(_), Err(_)) => {}
             }
         }
     }
+
     match read_fault(text, names) {
         Ok(fault) => return Ok(Intervention { trigger: Trigger::Tick(0), fault }),
         // Read as a fault alone, an unknown trigger would be reported as part of a process's name.
         Err(why) => nearest = nearest.or_else(|| trigger(unknown_trigger?, names).err()).or(why),
     }
+
     Err(nearest.unwrap_or_else(|| {
         format!("cannot read `{text}`; write a setting such as `seed: 2`, or a fault such as `at tick 20: crash C`")
     }))
 }
 
 /// Returns whether a text begins like a trigger.
-fn is_moment(text: &str) -> bool {
+fn begins_like_trigger(text: &str) -> bool {
     let first = text.split_whitespace().next().unwrap_or_default();
     ["after", "at", "before", "just", "once", "when"]
         .iter()
@@ -116,6 +123,7 @@ fn corrected(text: &str, known: &[&str], is_valid: &dyn Fn(&str) -> bool) -> Opt
     if words.len() > MAX_WORDS {
         return None;
     }
+
     words.iter().enumerate().find_map(|(index, word)| {
         known.iter().find_map(|phrase| {
             let mut words = words.clone();
