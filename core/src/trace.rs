@@ -43,13 +43,15 @@ pub struct Trace {
     pub messages: Vec<MessageView>,
     /// The blocked processes over time. Each entry applies from its cursor until the next entry.
     pub blocked: Vec<(u32, ProcessSet)>,
-    /// The cursor up to which blocking was analysed. With very many interventions, a full analysis would take too long.
+    /// The cursor up to which blocking was analysed. With very many interventions, a full analysis
+    /// would take too long.
     pub blocked_until: u32,
     /// The reason why the run ended.
     pub end: End,
     /// The interventions that did not take effect, by their index in the scenario.
     pub refused: Vec<Refused>,
-    /// A superset of the events that could follow the last step without a fault or a repair; `None` if it is not known.
+    /// A superset of the events that could follow the last step without a fault or a repair; `None`
+    /// if it is not known.
     pub(crate) outlook: Option<Vec<Event>>,
     /// The step count at which the run was first extended beyond `patience_ticks`.
     pub(crate) prolonged_at: Option<u32>,
@@ -65,11 +67,11 @@ pub struct Step {
     pub at: Tick,
     /// The index of the intervention that caused the step, if any.
     pub intervention: Option<u16>,
-    /// The direct causal predecessors, in ascending order: the previous step at each process involved, and the step
-    /// that sent the message involved.
+    /// The direct causal predecessors, in ascending order: the previous step at each process
+    /// involved, and the step that sent the message involved.
     pub causes: Vec<u32>,
-    /// The Lab source line that the step executed. For a step that handles an input, this is the first line executed.
-    /// `None` for a built-in protocol.
+    /// The Lab source line that the step executed. For a step that handles an input, this is the
+    /// first line executed. `None` for a built-in protocol.
     pub line: Option<u32>,
     /// Whether a timer fired while no message, work or effect was pending.
     pub(crate) is_idle_timeout: bool,
@@ -83,8 +85,8 @@ pub struct MessageView {
     pub from: ProcessId,
     /// The receiver.
     pub to: ProcessId,
-    /// The position among the messages from sender to receiver, counted from 1. A duplicate shares it with the
-    /// original.
+    /// The position among the messages from sender to receiver, counted from 1. A duplicate shares
+    /// it with the original.
     pub nth: u16,
     /// The number of the duplicate, or 0 for the original.
     pub copy: u16,
@@ -132,8 +134,8 @@ pub enum End {
     Quiet,
     /// Nothing has changed for `patience_ticks`, and only retries remain.
     Patience,
-    /// The run reached the step limit, a process's log or pending work grew beyond 4,096 entries, or a
-    /// recording lacks a reply.
+    /// The run reached the step limit, a process's log or pending work grew beyond 4,096 entries,
+    /// or a recording lacks a reply.
     StepLimit,
 }
 
@@ -172,8 +174,9 @@ impl Trace {
         }
     }
 
-    /// Names the processes after an online shop (Checkout, Inventory, Payment, Shipping), unless they have their own
-    /// names. This changes [`Setup::display_name`], and so the descriptions of the run, but not its events.
+    /// Names the processes after an online shop (Checkout, Inventory, Payment, Shipping), unless
+    /// they have their own names. This changes [`Setup::display_name`], and so the descriptions of
+    /// the run, but not its events.
     ///
     /// ```
     /// use coordinator_core::{analysis::narrate, scenario, simulate::simulate};
@@ -236,10 +239,12 @@ impl Trace {
             Some(stored) => self.keyframes[stored].clone(),
             None => self.initial.clone(),
         };
+
         let first = bounded(keyframe * KEYFRAME_STEPS);
         for step in first..cursor {
             self.events_of(step).iter().for_each(|event| snapshot.apply(event));
         }
+
         snapshot
     }
 
@@ -251,16 +256,17 @@ impl Trace {
 
     /// Returns whether a message matches a reference.
     pub(crate) fn is_named(&self, message: MessageId, named: MessageRef) -> bool {
-        let it = &self.messages[message.index()];
-        let is_alike = (it.from, it.to, it.copy) == (named.from, named.to, named.copy)
-            && named.label.is_none_or(|label| self.has_label(&it.name, label));
+        let view = &self.messages[message.index()];
+        let is_alike = (view.from, view.to, view.copy) == (named.from, named.to, named.copy)
+            && named.label.is_none_or(|label| self.has_label(&view.name, label));
         is_alike && self.message(named) == Some(message)
     }
 
     /// Returns a hash of the run's events. Equal scenarios give equal digests on every platform.
     pub fn digest(&self) -> u32 {
         let mut hasher = Fnv::default();
-        // Steps beyond `patience_ticks` are excluded, because the digests in published links do not cover them.
+        // Steps beyond `patience_ticks` are excluded, because the digests in published links do not
+        // cover them.
         for (step, info) in (0..self.prolonged_at.unwrap_or(u32::MAX)).zip(&self.steps) {
             hasher.number(info.at.0);
             self.events_of(step).iter().for_each(|event| hasher.event(event));
@@ -278,7 +284,7 @@ impl Trace {
 
     /// Notes that an intervention did not take effect.
     pub(crate) fn refuse(&mut self, refused: Refused) {
-        let before = |it: &Refused| it.intervention <= refused.intervention;
+        let before = |other: &Refused| other.intervention <= refused.intervention;
         self.refused.insert(self.refused.partition_point(before), refused);
     }
 
@@ -294,15 +300,15 @@ impl Trace {
         });
     }
 
-    /// Closes the open step, recording its sent messages, the fates of other messages, and its causes. `last_of` is the
-    /// last step at each process, and `line` is [`Step::line`].
+    /// Closes the open step, recording its sent messages, the fates of other messages, and its
+    /// causes. `last_of` is the last step at each process, and `line` is [`Step::line`].
     pub(crate) fn close_step(&mut self, last_of: &mut [Option<u32>], line: Option<u32>) {
         let step = self.len() - 1;
         let mut causes = Vec::new();
         for place in self.event_range(step) {
             let process = self.events[place].process();
             let before = process.and_then(|process| last_of[process.index()].replace(step));
-            for cause in [before, self.note(place, step)].into_iter().flatten() {
+            for cause in [before, self.update_messages(place, step)].into_iter().flatten() {
                 if cause < step
                     && let Err(place) = causes.binary_search(&cause)
                 {
@@ -310,24 +316,32 @@ impl Trace {
                 }
             }
         }
+
         let step = &mut self.steps[step as usize];
-        (step.causes, step.line) = (causes, line);
+        step.causes = causes;
+        step.line = line;
+
         if self.steps.len().is_multiple_of(KEYFRAME_STEPS) {
             self.store_keyframe();
         }
     }
 
     /// Updates the message list from an event, and returns the step that sent the event's message.
-    fn note(&mut self, event: usize, step: u32) -> Option<u32> {
+    fn update_messages(&mut self, event: usize, step: u32) -> Option<u32> {
         match &mut self.events[event] {
             Event::Sent { message, from, to, name, phase, vote, again, local } => {
                 let (from, to) = (*from, *to);
                 debug_assert_eq!(message.index(), self.messages.len(), "ids count up");
-                // A process that replies from its log cannot know whether it sent the reply before, so check the trace.
-                let same = |it: &MessageView| (it.from, it.to, &it.name) == (from, to, &*name);
+
+                // A process that replies from its log cannot know whether it sent the reply before,
+                // so check the trace.
+                let same =
+                    |other: &MessageView| (other.from, other.to, &other.name) == (from, to, &*name);
                 *again = *again && self.messages.iter().rev().any(same);
-                // The count saturates: after 65,535 messages between two processes, all later ones share that number.
+                // The count saturates: after 65,535 messages between two processes, all later ones
+                // share that number.
                 let nth = originals(&self.messages, from, to).saturating_add(1);
+
                 self.messages.push(MessageView {
                     from,
                     to,
@@ -387,6 +401,7 @@ impl MessageView {
 
 /// Returns the number of messages from one process to another, excluding duplicates.
 fn originals(messages: &[MessageView], from: ProcessId, to: ProcessId) -> u16 {
-    let sent = |it: &&MessageView| it.from == from && it.to == to && it.copy == 0;
+    let sent =
+        |message: &&MessageView| message.from == from && message.to == to && message.copy == 0;
     messages.iter().rev().find(sent).map_or(0, |message| message.nth)
 }

@@ -44,6 +44,7 @@ impl Trace {
                 }
             }
         }
+
         cuts
     }
 }

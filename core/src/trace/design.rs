@@ -21,7 +21,8 @@ pub struct DesignRun {
     pub(crate) repeats_from: Option<u32>,
     pub(crate) contradiction: Option<(u32, usize, Assumption)>,
     pub(crate) halt: Option<Halt>,
-    /// The sentences for the acts of each step. They are stored, so that code that shows them links no narrator.
+    /// The sentences for the acts of each step. They are stored, so that code that shows them links
+    /// no narrator.
     pub(crate) sentences: Vec<Vec<String>>,
 }
 
@@ -45,9 +46,11 @@ pub(crate) struct Judged {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum RuleStatus {
-    /// An `always` rule has been true so far, or the run has settled with an `eventually` rule true.
+    /// An `always` rule has been true so far, or the run has settled with an `eventually` rule
+    /// true.
     Holds,
-    /// An `always` rule has been false, or the run is stuck where nothing must make an `eventually` rule stay true.
+    /// An `always` rule has been false, or the run is stuck where nothing must make an `eventually`
+    /// rule stay true.
     Broken,
     /// The run does not decide the rule.
     Pending,
@@ -84,7 +87,8 @@ impl DesignRun {
         self.after(step).is_some_and(|it| it.is_bookkeeping)
     }
 
-    /// Returns the values of each role at a cursor. A role that is down has those with which it will restart.
+    /// Returns the values of each role at a cursor. A role that is down has those with which it
+    /// will restart.
     pub fn values(&self, cursor: u32) -> &[Vec<Value>] {
         self.at(cursor).map_or(&[], |it| &it.values)
     }
@@ -94,7 +98,8 @@ impl DesignRun {
         self.at(cursor).map_or(&[], |it| &it.running)
     }
 
-    /// Returns the status of the rule with this index. An `eventually` rule is pending until the run ends.
+    /// Returns the status of the rule with this index. An `eventually` rule is pending until the
+    /// run ends.
     pub fn status(&self, rule: usize, cursor: u32) -> RuleStatus {
         match self.rules.get(rule) {
             Some(Judged { change: Some((since, status)), .. }) if *since <= cursor => *status,
@@ -109,12 +114,14 @@ impl DesignRun {
         (status == RuleStatus::Broken).then_some(cursor)
     }
 
-    /// Returns the index of the rule whose finding the scenario was made from. With other faults, that rule may hold.
+    /// Returns the index of the rule whose finding the scenario was made from. With other faults,
+    /// that rule may hold.
     pub fn rule(&self) -> Option<usize> {
         self.rule
     }
 
-    /// Returns the broken rule to explain: one that is asked for, the one that the run was made for, or the first.
+    /// Returns the broken rule to explain: one that is asked for, the one that the run was made
+    /// for, or the first.
     pub(crate) fn explained(&self, is_asked: impl Fn(usize) -> bool) -> Option<usize> {
         self.broken().min_by_key(|&it| (!is_asked(it), self.rule != Some(it), self.broken_at(it)))
     }
@@ -123,12 +130,14 @@ impl DesignRun {
         (0..self.rules.len()).filter(|it| self.broken_at(*it).is_some())
     }
 
-    /// Returns the first of the final steps that lead back to the same state, if the run ends for that reason.
+    /// Returns the first of the final steps that lead back to the same state, if the run ends for
+    /// that reason.
     pub(crate) fn repeats_from(&self) -> Option<u32> {
         self.repeats_from
     }
 
-    /// Returns the first step with a fault that the design rules out, the index of the role, and its assumption.
+    /// Returns the first step with a fault that the design rules out, the index of the role, and
+    /// its assumption.
     pub fn contradiction(&self) -> Option<(u32, usize, Assumption)> {
         self.contradiction
     }
@@ -139,7 +148,8 @@ impl DesignRun {
     }
 }
 
-/// A [`DesignRun`]. Its type is hidden, so that code that only passes traces on does not link its destructor.
+/// A [`DesignRun`]. Its type is hidden, so that code that only passes traces on does not link its
+/// destructor.
 #[derive(Clone, Debug)]
 pub(super) struct Hidden(Arc<dyn Any + Send + Sync>);
 

@@ -1,5 +1,5 @@
-//! A checksum of a run's events. The input is encoded explicitly, so the result is the same on every platform and
-//! compiler.
+//! A checksum of a run's events. The input is encoded explicitly, so the result is the same on
+//! every platform and compiler.
 
 use crate::{
     event::{Event, Loss, WorldFault},
@@ -10,7 +10,8 @@ use crate::{
     },
 };
 
-/// 64-bit FNV-1a (Fowler, Noll, Vo), folded to 32 bits. It detects accidental differences between runs, not forgery.
+/// 64-bit FNV-1a (Fowler, Noll, Vo), folded to 32 bits. It detects accidental differences between
+/// runs, not forgery.
 pub(super) struct Fnv(u64);
 
 impl Default for Fnv {
@@ -135,7 +136,8 @@ impl Fnv {
             Event::RivalWaits { process } => self.at(18, *process),
             Event::RivalWrote { process } => self.at(19, *process),
             Event::Fault { process, fault } => self.fault(*process, fault),
-            // These notes follow from the preceding records, and hashing them would change the digests of older links.
+            // These notes follow from the preceding records, and hashing them would change the
+            // digests of older links.
             Event::Noted {
                 note:
                     Note::Marked { .. } | Note::Unmarked { .. } | Note::Keeps | Note::Forgot { .. },

@@ -30,25 +30,27 @@ impl Trace {
             | Trigger::AfterCrash { nth, .. }
             | Trigger::AfterRecovery { nth, .. } => *nth,
         };
+
         let events = self.events.iter().enumerate();
         let mut named = events.filter(|(_, event)| counts(trigger, self, event));
         let (place, _) = named.nth(usize::from(nth.checked_sub(1)?))?;
+
         let after = self.steps.partition_point(|step| step.first_event as usize <= place);
         let before = matches!(trigger, Trigger::BeforeWrite { .. });
         Some(bounded(after - usize::from(before)))
     }
 
-    /// Returns a trigger for the event just before a cursor, which keeps its meaning in other runs. Falls back on the
-    /// step number if no event is suitable.
+    /// Returns a trigger for the event just before a cursor, which keeps its meaning in other runs.
+    /// Falls back on the step number if no event is suitable.
     pub fn trigger_at(&self, cursor: u32) -> Trigger {
         let events = cursor.checked_sub(1).map_or(0..0, |step| self.event_range(step));
         let named = events.filter_map(|place| after(self, place));
-        let mut there = named.filter(|trigger| self.cursor_of(trigger) == Some(cursor));
-        there.next().unwrap_or(Trigger::Step(cursor))
+        let mut at_cursor = named.filter(|trigger| self.cursor_of(trigger) == Some(cursor));
+        at_cursor.next().unwrap_or(Trigger::Step(cursor))
     }
 
-    /// Returns the notes in order, each with the cursor at which it is shown. Notes whose triggers never fire are
-    /// omitted.
+    /// Returns the notes in order, each with the cursor at which it is shown. Notes whose triggers
+    /// never fire are omitted.
     pub fn notes(&self) -> Vec<(u32, &str)> {
         let list = self.scenario.notes.list.iter();
         let at = |note: &'_ Note| self.cursor_of(&note.trigger);
@@ -63,8 +65,8 @@ impl Trace {
 pub(crate) fn counts(trigger: &Trigger, trace: &Trace, event: &Event) -> bool {
     match (trigger, event) {
         (Trigger::Sent(named), Event::Sent { from, to, name, .. }) => {
-            let says = named.label.is_none_or(|label| trace.has_label(name, label));
-            (named.from, named.to) == (*from, *to) && says
+            let has_label = named.label.is_none_or(|label| trace.has_label(name, label));
+            (named.from, named.to) == (*from, *to) && has_label
         }
         (Trigger::Received(named), Event::Received { message, .. }) => {
             trace.is_named(*message, *named)
@@ -95,8 +97,8 @@ pub(crate) fn after(trace: &Trace, place: usize) -> Option<Trigger> {
         Some(match event {
             Event::Sent { message, .. } => Trigger::Sent(trace.labelled(*message)),
             Event::Received { message, process } => {
-                let it = &trace.messages[message.index()];
-                match (it.vote, it.copy) {
+                let view = &trace.messages[message.index()];
+                match (view.vote, view.copy) {
                     (Some(_), _) => Trigger::AfterVote { process: *process, nth },
                     (None, 0) => Trigger::Received(trace.labelled(*message)),
                     // A trigger cannot refer to a duplicate of a message.
@@ -112,6 +114,7 @@ pub(crate) fn after(trace: &Trace, place: usize) -> Option<Trigger> {
             _ => return None,
         })
     };
+
     let first = trigger(1)?;
     let so_far = trace.events[..=place].iter().filter(|event| counts(&first, trace, event)).count();
     trigger(u16::try_from(so_far).ok()?)
