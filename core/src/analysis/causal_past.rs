@@ -1,4 +1,5 @@
-//! Computes the causal past of a process: the events that could have influenced it, locally or through messages.
+//! Computes the causal past of a process: the events that could have influenced it, locally or
+//! through messages.
 
 use alloc::{
     collections::BTreeMap,
@@ -39,6 +40,7 @@ impl CausalPast {
         let cursor = cursor.min(trace.len());
         let mut until = vec![0; trace.setup.processes.len()];
         until[process.index()] = cursor;
+
         // Scanning backwards finds each known delivery before the send that caused it.
         let mut heard = vec![false; trace.messages.len()];
         for step in (0..cursor).rev() {
@@ -59,6 +61,7 @@ impl CausalPast {
                 }
             }
         }
+
         Self { process, until }
     }
 
@@ -72,7 +75,8 @@ impl CausalPast {
         matches!(message.fate, Fate::Received(step) if self.contains(message.to, step))
     }
 
-    /// Describes the important events outside the causal past, such as `p2 cannot yet know that C decided to commit.`
+    /// Describes the important events outside the causal past, such as
+    /// `p2 cannot yet know that C decided to commit.`
     pub fn told(&self, trace: &Trace) -> String {
         let name = trace.setup.display_name(self.process);
         let clauses: Vec<String> =

@@ -25,7 +25,8 @@ pub struct Consequence {
 }
 
 impl Consequence {
-    /// Returns the description with the display name of the process, such as `Payment: charged twice`.
+    /// Returns the description with the display name of the process, such as
+    /// `Payment: charged twice`.
     pub fn label(&self, setup: &Setup) -> String {
         format!("{}: {}", setup.display_name(self.process), self.text)
     }
@@ -46,8 +47,9 @@ pub fn at(trace: &Trace, cursor: u32, verdict: &Verdict) -> Vec<Consequence> {
             Some(Consequence { process, property: property.id, text })
         });
         // Most saga violations also break S1, which says the least about the cause.
-        found.min_by_key(|it| it.property == "S1")
+        found.min_by_key(|consequence| consequence.property == "S1")
     };
+
     trace.setup.ids().filter_map(of_process).collect()
 }
 
@@ -74,12 +76,13 @@ fn of_workflow(
     reason: SagaReason,
 ) -> Option<&'static str> {
     let (steps, text) = match reason {
-        SagaReason::HalfDone(it) if it.decision == Decision::Abort => {
+        SagaReason::HalfDone(half_done) if half_done.decision == Decision::Abort => {
             (monitor.applied(), "not compensated")
         }
-        SagaReason::HalfDone(it) => {
-            let text = if it.counts.applied == 0 { "step missing" } else { "not compensated" };
-            (TaskSet::one(TaskId(it.place.step)), text)
+        SagaReason::HalfDone(half_done) => {
+            let text =
+                if half_done.counts.applied == 0 { "step missing" } else { "not compensated" };
+            (TaskSet::one(TaskId(half_done.place.step)), text)
         }
         SagaReason::Repeated { place, .. } => (TaskSet::one(TaskId(place.step)), "effect repeated"),
         _ => return None,
@@ -98,6 +101,7 @@ fn of_saga(
     if let Some(workflow) = setup.workflow() {
         return of_workflow(workflow, monitor, id, reason).map(String::from);
     }
+
     let (step, _) = (0..=u8::MAX).zip(setup.workers()).find(|(_, worker)| *worker == id)?;
     let (done, undone) = setup.story_role(id).map_or(("executed", "undone"), |role| role.verbs);
     let counts =
@@ -105,6 +109,7 @@ fn of_saga(
     // Until the run ends, a missing effect may still arrive.
     let never = if cursor < trace.len() { "not" } else { "never" };
     let is_here = |at| trace.events_of(at).iter().any(|event| event.process() == Some(id));
+
     Some(match reason {
         SagaReason::Repeated { place, .. } => match counts(place.saga) {
             (2, _) => format!("{done} twice"),
@@ -113,7 +118,8 @@ fn of_saga(
             (_, times @ 3..) => format!("{undone} {times} times"),
             _ => return None,
         },
-        SagaReason::HalfDone(it) => match (it.decision, counts(it.place.saga)) {
+        SagaReason::HalfDone(half_done) => match (half_done.decision, counts(half_done.place.saga))
+        {
             (_, (0, 1..)) => format!("{undone}, {never} {done}"),
             (Decision::Abort, (1.., 0)) => format!("{done}, {never} {undone}"),
             (Decision::Commit, (0, 0)) if !setup.is_read_only(step) => format!("{never} {done}"),
@@ -142,7 +148,7 @@ fn of_saga(
 fn is_ever_undone(trace: &Trace, saga: u8, step: u8) -> bool {
     let undoes = [Note::Compensated { saga, step }, Note::Unmarked { saga, step }];
     let mut events = trace.events_until(trace.len()).iter();
-    events.any(|it| matches!(it, Event::Noted { note, .. } if undoes.contains(note)))
+    events.any(|event| matches!(event, Event::Noted { note, .. } if undoes.contains(note)))
 }
 
 #[cfg(test)]

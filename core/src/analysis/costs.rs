@@ -29,13 +29,14 @@ pub struct MeasuredCosts {
 /// Cost counters. Times are in ticks, summed over processes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// The number of messages sent from machine to machine, excluding retransmissions and duplicates.
+    /// The number of messages sent from machine to machine, excluding retransmissions and
+    /// duplicates.
     pub messages: u32,
     /// The number of messages delivered, of any kind.
     pub delivered: u32,
-    /// The number of message delays, or 0 if no process knows the outcome yet. This is the length of the longest causal
-    /// chain of messages that leads to a decision, or to an acknowledgement if the convention counts those. Log writes
-    /// do not add to it.
+    /// The number of message delays, or 0 if no process knows the outcome yet. This is the length
+    /// of the longest causal chain of messages that leads to a decision, or to an acknowledgement
+    /// if the convention counts those. Log writes do not add to it.
     pub delays: u32,
     /// The number of log writes that the process waited for.
     pub forced_writes: u32,
@@ -55,11 +56,12 @@ pub struct Counts {
     pub doubt_ticks: u32,
     /// The time that processes spent blocked.
     pub blocked_ticks: u32,
-    /// The time during which a saga's effects were visible but could still be undone, including service downtime.
+    /// The time during which a saga's effects were visible but could still be undone, including
+    /// service downtime.
     ///
-    /// Each period starts when a step takes effect. It stops when the step is compensated, or when any process learns
-    /// that the saga has ended. With a semantic lock, it continues past the end of the saga until the lock is released.
-    /// A parked or leaderless saga does not count as ended.
+    /// Each period starts when a step takes effect. It stops when the step is compensated, or when
+    /// any process learns that the saga has ended. With a semantic lock, it continues past the end
+    /// of the saga until the lock is released. A parked or leaderless saga does not count as ended.
     pub semantic_lock_ticks: u32,
 }
 
@@ -67,18 +69,18 @@ impl MeasuredCosts {
     /// Measures the costs of the first `cursor` steps of a run.
     pub fn of(trace: &Trace, cursor: u32, convention: Convention) -> Self {
         let cursor = cursor.min(trace.len());
-        let mut count = Counting::new(trace, convention);
+        let mut counter = Counter::new(trace, convention);
         for step in 0..cursor {
             let at = trace.steps[step as usize].at;
             for event in trace.events_of(step) {
-                count.see(event, at);
+                counter.observe(event, at);
             }
         }
-        count.close(cursor)
+        counter.close(cursor)
     }
 }
 
-struct Counting<'a> {
+struct Counter<'a> {
     trace: &'a Trace,
     convention: Convention,
     phases: [Counts; Phase::ALL.len()],
@@ -93,14 +95,15 @@ struct Counting<'a> {
     settled: ProcessSet,
     /// The processes that have restarted from their logs.
     woken: ProcessSet,
-    /// The participants that were not involved before their first message, and have not decided since.
+    /// The participants that were not involved before their first message, and have not decided
+    /// since.
     latecomers: ProcessSet,
     locked_since: Vec<Option<Tick>>,
     doubts_since: Vec<Option<Tick>>,
     provisional: Provisional,
 }
 
-impl<'a> Counting<'a> {
+impl<'a> Counter<'a> {
     fn new(trace: &'a Trace, convention: Convention) -> Self {
         let processes = trace.setup.processes.len();
         Self {
@@ -120,7 +123,7 @@ impl<'a> Counting<'a> {
         }
     }
 
-    fn see(&mut self, event: &Event, at: Tick) {
+    fn observe(&mut self, event: &Event, at: Tick) {
         match event {
             Event::Sent { from, phase, again, local, .. } => {
                 self.sent(*from, *phase, *again, *local);
@@ -128,24 +131,24 @@ impl<'a> Counting<'a> {
             Event::Duplicated { message, .. } => {
                 let sender = self.trace.messages[message.index()].from;
                 self.chains.push(self.chains[message.index()]);
-                self.both(sender, self.phase_of(*message), |counts| counts.duplicated += 1);
+                self.add_to_both(sender, self.phase_of(*message), |counts| counts.duplicated += 1);
             }
             Event::Received { message, process } => {
                 self.received(*message, *process);
-                self.both(*process, self.phase_of(*message), |counts| counts.delivered += 1);
+                self.add_to_both(*process, self.phase_of(*message), |counts| counts.delivered += 1);
             }
             Event::Lost { message, .. } => {
                 let sender = self.trace.messages[message.index()].from;
-                self.both(sender, self.phase_of(*message), |counts| counts.lost += 1);
+                self.add_to_both(sender, self.phase_of(*message), |counts| counts.lost += 1);
             }
             Event::Wrote { process, purpose, forced, .. } => {
                 self.wrote(*process, *purpose, *forced);
             }
             Event::Changed { process, status, .. } => {
-                self.stands(*process, Some(status), at);
+                self.set_status(*process, Some(status), at);
                 self.settle(*process, status.outcome_status);
             }
-            Event::Crashed { process, .. } => self.stands(*process, None, at),
+            Event::Crashed { process, .. } => self.set_status(*process, None, at),
             Event::Recovered { process } => {
                 self.woken.insert(*process);
             }
@@ -159,17 +162,18 @@ impl<'a> Counting<'a> {
         let counted = self.convention.counts_messages(phase);
         let delays = messages + u32::from(counted && !local);
         self.chains.push((delays, writes));
+
         if local || !counted {
             return;
         }
         if again {
-            self.both(from, phase, |counts| counts.repeated += 1);
+            self.add_to_both(from, phase, |counts| counts.repeated += 1);
         } else {
             let rounds = &mut self.rounds[phase as usize];
             if let Err(place) = rounds.binary_search(&delays) {
                 rounds.insert(place, delays);
             }
-            self.both(from, phase, |counts| counts.messages += 1);
+            self.add_to_both(from, phase, |counts| counts.messages += 1);
         }
     }
 
@@ -177,14 +181,16 @@ impl<'a> Counting<'a> {
         let (messages, writes) = self.chains[message.index()];
         let depth = &mut self.depths[process.index()];
         *depth = (depth.0.max(messages), depth.1.max(writes));
+
         let view = &self.trace.messages[message.index()];
         let closes = view.phase == Phase::Acknowledgement && !view.again;
         if closes && self.convention.counts_acknowledgements() {
-            self.knows(process, (messages, writes));
+            self.record_chain(process, (messages, writes));
         }
     }
 
-    /// Records the chain that leads to a process's new status, if that status ends its wait for the outcome.
+    /// Records the chain that leads to a process's new status, if that status ends its wait for the
+    /// outcome.
     fn settle(&mut self, process: ProcessId, status: OutcomeStatus) {
         let depth = self.depths[process.index()];
         let is_first = match status {
@@ -192,7 +198,8 @@ impl<'a> Counting<'a> {
                 let is_latecomer = self.latecomers.remove(process);
                 self.settled.insert(process) || is_latecomer
             }
-            // A process that restarts with an empty log is not involved, but has not learned the outcome.
+            // A process that restarts with an empty log is not involved, but has not learned the
+            // outcome.
             OutcomeStatus::NotInvolved if !self.woken.contains(process) => {
                 let role = self.trace.setup.processes[process.index()].role;
                 if role == Role::Participant && depth == (0, 0) {
@@ -202,13 +209,14 @@ impl<'a> Counting<'a> {
             }
             OutcomeStatus::NotInvolved | OutcomeStatus::Undecided | OutcomeStatus::InDoubt => false,
         };
+
         if is_first {
-            self.knows(process, depth);
+            self.record_chain(process, depth);
         }
     }
 
     /// Records that a chain of this length gave a process the information that it needs.
-    fn knows(&mut self, process: ProcessId, (messages, writes): (u32, u32)) {
+    fn record_chain(&mut self, process: ProcessId, (messages, writes): (u32, u32)) {
         let own = &mut self.processes[process.index()];
         own.delays = own.delays.max(messages);
         own.write_delays = own.write_delays.max(writes);
@@ -220,27 +228,27 @@ impl<'a> Counting<'a> {
         let phase = purpose.phase();
         if forced && counted {
             self.depths[process.index()].1 += 1;
-            self.both(process, phase, |counts| counts.forced_writes += 1);
+            self.add_to_both(process, phase, |counts| counts.forced_writes += 1);
         } else if !forced {
-            self.both(process, phase, |counts| counts.lazy_writes += 1);
+            self.add_to_both(process, phase, |counts| counts.lazy_writes += 1);
         }
     }
 
     /// Records the new status of a process; `None` means that it is down.
-    fn stands(&mut self, process: ProcessId, status: Option<&Status>, at: Tick) {
+    fn set_status(&mut self, process: ProcessId, status: Option<&Status>, at: Tick) {
         let place = process.index();
         let locks = status.is_some_and(|status| status.locks);
         let doubts = status.is_some_and(|status| status.outcome_status == OutcomeStatus::InDoubt);
+
         let counts = &mut self.processes[place];
-        let (locked, doubted) = (
-            clock(&mut self.locked_since[place], locks, at),
-            clock(&mut self.doubts_since[place], doubts, at),
-        );
+        let locked = clock(&mut self.locked_since[place], locks, at);
+        let doubted = clock(&mut self.doubts_since[place], doubts, at);
         counts.lock_ticks = counts.lock_ticks.saturating_add(locked);
         counts.doubt_ticks = counts.doubt_ticks.saturating_add(doubted);
     }
 
-    fn both(&mut self, process: ProcessId, phase: Phase, count: impl Fn(&mut Counts)) {
+    /// Applies `count` to the counters of both a process and a phase.
+    fn add_to_both(&mut self, process: ProcessId, phase: Phase, count: impl Fn(&mut Counts)) {
         count(&mut self.phases[phase as usize]);
         count(&mut self.processes[process.index()]);
     }
@@ -252,17 +260,19 @@ impl<'a> Counting<'a> {
     fn close(mut self, cursor: u32) -> MeasuredCosts {
         let now = self.trace.at(cursor);
         for process in self.trace.setup.ids() {
-            self.stands(process, None, now);
+            self.set_status(process, None, now);
         }
-        self.blocked(cursor);
+        self.count_blocked_ticks(cursor);
         for (process, ticks) in self.provisional.close(now) {
             let own = &mut self.processes[process.index()].semantic_lock_ticks;
             *own = own.saturating_add(ticks);
         }
+
         let mut total = Counts::default();
         for own in &self.processes {
             total.add(own);
         }
+
         let by_phase = Phase::ALL.into_iter().map(|phase| {
             let rounds = bounded(self.rounds[phase as usize].len());
             (phase, Counts { delays: rounds, ..self.phases[phase as usize] })
@@ -275,13 +285,14 @@ impl<'a> Counting<'a> {
         }
     }
 
-    fn blocked(&mut self, cursor: u32) {
+    fn count_blocked_ticks(&mut self, cursor: u32) {
         let blocked = &self.trace.blocked;
         for (entry, (from, who)) in blocked.iter().enumerate() {
             let until = blocked.get(entry + 1).map_or(cursor, |(next, _)| *next).min(cursor);
             if *from >= until {
                 continue;
             }
+
             let ticks = self.trace.at(until).0.saturating_sub(self.trace.at(*from).0);
             for process in *who {
                 let own = &mut self.processes[process.index()].blocked_ticks;

@@ -1,4 +1,5 @@
-//! Reports how long blocked processes have been in doubt, which locks they hold and who knows the outcome.
+//! Reports how long blocked processes have been in doubt, which locks they hold and who knows the
+//! outcome.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -24,12 +25,14 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
     if blocked.is_empty() {
         return vec![];
     }
+
     let setup = &trace.setup;
     let now = trace.snapshot(cursor);
-    let those = |wanted: &dyn Fn(&ProcessView) -> bool| -> ProcessSet {
+    let processes_where = |wanted: &dyn Fn(&ProcessView) -> bool| -> ProcessSet {
         let wanted = setup.ids().zip(&now.processes).filter(|(_, process)| wanted(process));
         wanted.map(|(id, _)| id).collect()
     };
+
     let since: Vec<String> = blocked
         .into_iter()
         .filter_map(|id| {
@@ -37,25 +40,32 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
         })
         .collect();
     let mut sentences = vec![format!("In doubt: {}.", since.join(", "))];
+
     let locked: ProcessSet =
         blocked.into_iter().filter(|id| now.processes[id.index()].status.locks).collect();
     if !locked.is_empty() {
         let verb = if locked.len() == 1 { "holds its locks" } else { "hold their locks" };
         sentences.push(format!("{} {verb}.", setup.names(locked)));
     }
+
     let decided =
         |process: &ProcessView| matches!(process.status.outcome_status, OutcomeStatus::Decided(_));
     let remembers = |process: &ProcessView| {
         process.log.iter().any(|record| record.stable && record.purpose == Purpose::Decision)
     };
-    let up = those(&|process| process.up && decided(process));
-    let down = those(&|process| !process.up && remembers(process));
-    let has = |set: ProcessSet, one, many| if set.len() == 1 { one } else { many };
+    let up = processes_where(&|process| process.up && decided(process));
+    let down = processes_where(&|process| !process.up && remembers(process));
+
+    let verb_for = |set: ProcessSet, one, many| if set.len() == 1 { one } else { many };
     if !up.is_empty() {
-        sentences.push(format!("{} {} the outcome.", setup.names(up), has(up, "knows", "know")));
+        sentences.push(format!(
+            "{} {} the outcome.",
+            setup.names(up),
+            verb_for(up, "knows", "know")
+        ));
     }
     if !down.is_empty() {
-        let verb = has(
+        let verb = verb_for(
             down,
             "is down, with the outcome in its log",
             "are down, with the outcome in their logs",
@@ -65,6 +75,7 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
     if up.is_empty() && down.is_empty() {
         sentences.push("No process knows the outcome, and no log records it.".into());
     }
+
     sentences
 }
 

@@ -8,10 +8,12 @@ use crate::{
     trace::Trace,
 };
 
-/// Returns whether the formulas for a run were derived for Coordinator, rather than taken from the convention's source.
+/// Returns whether the formulas for a run were derived for Coordinator, rather than taken from the
+/// convention's source.
 ///
-/// The sources give figures for a commit in 2PC and Paxos Commit. R* adds the presumptions, and Bernstein et al. add
-/// 3PC. The other formulas apply their counting rules to further protocols and votes.
+/// The sources give figures for a commit in 2PC and Paxos Commit. R* adds the presumptions, and
+/// Bernstein et al. add 3PC. The other formulas apply their counting rules to further protocols and
+/// votes.
 pub fn are_derived(run: &Draft, convention: Convention) -> bool {
     let has_presumption =
         run.info().option("presumption").is_some_and(|place| run.options.get(place) != 0);
@@ -24,7 +26,8 @@ pub fn are_derived(run: &Draft, convention: Convention) -> bool {
     !is_covered || run.votes.iter().any(|vote| *vote != WorkOutcome::Done)
 }
 
-/// Returns the costs that the formulas predict for a run. [`are_derived`] tells whether they are published.
+/// Returns the costs that the formulas predict for a run. [`are_derived`] tells whether they are
+/// published.
 ///
 /// ```
 /// use coordinator_core::{
@@ -40,15 +43,17 @@ pub fn are_derived(run: &Draft, convention: Convention) -> bool {
 pub fn expected(trace: &Trace, convention: Convention) -> Costs {
     let scenario = &trace.scenario;
     let unforeseen = |event: &Event| matches!(event, Event::TimedOut { .. } | Event::Lost { .. });
-    let turned =
-        scenario.votes.iter().find(|it| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed));
+    let first_unsuccessful = scenario
+        .votes
+        .iter()
+        .find(|vote| matches!(vote, WorkOutcome::Refused | WorkOutcome::Failed));
     let remark = if !scenario.is_undisturbed() {
         Some(
             "The formulas apply to failure-free runs, but this run has injected faults or other interventions.",
         )
     } else if trace.events.iter().any(unforeseen) {
         Some("The formulas apply to failure-free runs, but this run has a timeout.")
-    } else if turned == Some(&WorkOutcome::Failed) {
+    } else if first_unsuccessful == Some(&WorkOutcome::Failed) {
         Some(
             "The formulas assume that each step succeeds or is refused, but a step in this run fails with an error.",
         )
@@ -58,6 +63,7 @@ pub fn expected(trace: &Trace, convention: Convention) -> Costs {
     if remark.is_some() {
         return Costs { remark, ..Costs::default() };
     }
+
     let votes = |wanted: WorkOutcome| {
         bounded(scenario.votes.iter().filter(|vote| **vote == wanted).count())
     };

@@ -1,7 +1,8 @@
 //! The statements, values, versions and locks of a store's run.
 //!
-//! A store reports only who wrote the version that a transaction read. This module computes the values from those
-//! reports and the script's formulas, so that they are never part of the state that the checker searches.
+//! A store reports only who wrote the version that a transaction read. This module computes the
+//! values from those reports and the script's formulas, so that they are never part of the state
+//! that the checker searches.
 
 mod clients;
 mod replay;
@@ -21,7 +22,8 @@ use crate::{
     trace::Trace,
 };
 
-/// The state of a store's transactions and rows at one cursor. A transaction is identified by its client.
+/// The state of a store's transactions and rows at one cursor. A transaction is identified by its
+/// client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct History {
@@ -43,7 +45,8 @@ pub struct Transaction {
     pub statements: Vec<Statement>,
     /// The client's decision.
     pub outcome: Option<Decision>,
-    /// The snapshots taken so far: none, one for all shards, or one for each shard that it has used.
+    /// The snapshots taken so far: none, one for all shards, or one for each shard that it has
+    /// used.
     pub snapshots: Vec<Snapshot>,
 }
 
@@ -57,7 +60,8 @@ pub struct Statement {
     pub is_update: bool,
     /// The key that it reads or writes; `None` for a commit.
     pub key: Option<u8>,
-    /// The position among the statements of all clients, in the order in which they were sent, counted from 1.
+    /// The position among the statements of all clients, in the order in which they were sent,
+    /// counted from 1.
     pub number: Option<u8>,
     /// The progress so far.
     pub state: State,
@@ -71,13 +75,14 @@ pub struct Statement {
     pub ended_in: Option<u32>,
     /// Every transaction that it has waited for, even if the wait is over.
     pub waited_for: ProcessSet,
-    /// The value read or written, from [`State::Executed`] on. It stays `None` for a commit, and if a user's store has
-    /// not reported a read on which the value depends.
+    /// The value read or written, from [`State::Executed`] on. It stays `None` for a commit, and if
+    /// a user's store has not reported a read on which the value depends.
     pub value: Option<i64>,
-    /// For a read or an update, the writer of the version that it read; `None` for the initial value.
+    /// For a read or an update, the writer of the version that it read; `None` for the initial
+    /// value.
     pub read_from: Option<ProcessId>,
-    /// For a write, the keys in its formula and condition, each with the value that this transaction had for it.
-    /// For its own key, an update has the value that it read.
+    /// For a write, the keys in its formula and condition, each with the value that this
+    /// transaction had for it. For its own key, an update has the value that it read.
     pub inputs: Vec<(u8, i64)>,
     /// For a write with a condition, whether the condition held.
     pub condition_held: Option<bool>,
@@ -103,12 +108,14 @@ pub enum Verb {
 pub enum State {
     /// The client has not sent it yet.
     NotStarted,
-    /// The client has sent it, and no shard has executed it. A commit stays in this state until the decision.
+    /// The client has sent it, and no shard has executed it. A commit stays in this state until the
+    /// decision.
     Sent,
-    /// It waits at the shard for these transactions. The set is empty if a user's store does not reveal them.
+    /// It waits at the shard for these transactions. The set is empty if a user's store does not
+    /// reveal them.
     Waiting(ProcessSet),
-    /// The shard has executed it, but the client has not heard. The value of a read can still change if the reply is
-    /// lost.
+    /// The shard has executed it, but the client has not heard. The value of a read can still
+    /// change if the reply is lost.
     Executed,
     /// The client has the result.
     Done,
@@ -126,7 +133,8 @@ pub enum Failure {
     WaitDie,
     /// Another transaction committed a write of the key after this one's snapshot.
     ConcurrentUpdate,
-    /// The client timed out while it was part of a cycle of waits, and was the first in that cycle to do so.
+    /// The client timed out while it was part of a cycle of waits, and was the first in that cycle
+    /// to do so.
     Deadlock,
     /// The client timed out for any other reason.
     Timeout,

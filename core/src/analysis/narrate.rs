@@ -44,9 +44,11 @@ pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
         let [from, to] = [from, to].map(|side| trace.setup.display_names(*side));
         return Vec::from([format!("A partition separates {from} from {to}.")]);
     }
+
     if let Some(sentences) = design::sentences(trace, step) {
         return sentences;
     }
+
     let mut sentences: Vec<String> = Vec::new();
     let mut crashed = ProcessSet::EMPTY;
     for event in trace.events_of(step) {
@@ -60,6 +62,7 @@ pub fn sentences(trace: &Trace, step: u32) -> Vec<String> {
         }
         sentences.extend(sentence(trace, event));
     }
+
     if !crashed.is_empty() {
         let what = if crashed.len() == 1 { "crashes: its" } else { "crash: their" };
         let names = trace.setup.display_names(crashed);
@@ -74,6 +77,7 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
     if let Some(sentence) = message_sentence(trace, event) {
         return Some(sentence);
     }
+
     Some(match event {
         Event::Began => beginning(trace),
         Event::Wrote { process, name: written, forced, .. } => {
@@ -125,13 +129,13 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
 
 fn beginning(trace: &Trace) -> String {
     let family = trace.scenario.info().family.info();
-    let several = if family.has_steps {
+    let are_several = if family.has_steps {
         trace.setup.leaders().len() > 1
     } else {
         trace.setup.script.transactions.len() > 1
     };
     let unit = family.unit;
-    if several { format!("The {unit}s begin.") } else { format!("The {unit} begins.") }
+    if are_several { format!("The {unit}s begin.") } else { format!("The {unit} begins.") }
 }
 
 /// Describes an action of the environment on a process.
@@ -164,10 +168,11 @@ fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
             for id in trace.setup.ids().filter(|_| trace.setup.is_shop()) {
                 shown.processes[id.index()].name = name(&id).to_string().into();
             }
+
             let phrase = self::fault(&shown, trace.scenario.info(), &fault);
             // A process name is not capitalized, even at the start of a sentence.
-            let begins = phrase.split(' ').next().and_then(|word| trace.setup.named(word));
-            if begins.is_some() { phrase + "." } else { capitalized(&phrase) + "." }
+            let subject = phrase.split(' ').next().and_then(|word| trace.setup.named(word));
+            if subject.is_some() { phrase + "." } else { capitalized(&phrase) + "." }
         }
         _ => return None,
     })
@@ -192,18 +197,19 @@ fn message_sentence(trace: &Trace, event: &Event) -> Option<String> {
                 Loss::Cut => "the link is cut",
                 Loss::ReceiverDown => "the receiver is down",
             };
-            format!("{} is lost: {reason}.", the_message(trace, *message))
+            format!("{} is lost: {reason}.", message_phrase(trace, *message))
         }
         Event::Duplicated { message, .. } => {
-            format!("{} is duplicated.", the_message(trace, *message))
+            format!("{} is duplicated.", message_phrase(trace, *message))
         }
-        Event::Delayed { message } => format!("{} is delayed.", the_message(trace, *message)),
+        Event::Delayed { message } => format!("{} is delayed.", message_phrase(trace, *message)),
         _ => return None,
     })
 }
 
 fn outcome_changed(trace: &Trace, process: ProcessId, now: OutcomeStatus) -> Option<String> {
-    let (family, name) = (trace.scenario.info().family, trace.setup.display_name(process));
+    let family = trace.scenario.info().family;
+    let name = trace.setup.display_name(process);
     let is_bus = trace.setup.is_shop() && trace.setup.with_role(Role::Bus).contains(process);
     match now {
         OutcomeStatus::Decided(decision) if is_bus => Some(format!(
@@ -220,7 +226,7 @@ fn outcome_changed(trace: &Trace, process: ProcessId, now: OutcomeStatus) -> Opt
     }
 }
 
-fn the_message(trace: &Trace, message: MessageId) -> String {
+fn message_phrase(trace: &Trace, message: MessageId) -> String {
     let view = &trace.messages[message.index()];
     let (from, to) = (trace.setup.display_name(view.from), trace.setup.display_name(view.to));
     format!("{} from {from} to {to}", trace.setup.message_noun(&view.name))
@@ -240,14 +246,15 @@ pub fn fault(setup: &Setup, info: &ProtocolInfo, fault: &Fault) -> String {
 
 /// Returns the label of a cut, such as `cut C | p1 p2`. A one-way cut has an arrow.
 pub fn cut(setup: &Setup, cut: &Cut) -> String {
-    const MOST: u32 = 3;
+    const MAX_NAMES: u32 = 3;
     let names = |set: ProcessSet| {
-        if set.len() > MOST {
+        if set.len() > MAX_NAMES {
             return format!("{} processes", set.len());
         }
         set.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(" ")
     };
     let between = if cut.both_ways { '|' } else { '→' };
+
     format!("cut {} {between} {}", names(cut.from), names(cut.to))
 }
 
@@ -273,7 +280,8 @@ pub fn refused(trace: &Trace, refused: &Refused) -> String {
     )
 }
 
-/// Summarises the number of faults and repairs in a run. If some had no effect, the summary says how many.
+/// Summarises the number of faults and repairs in a run. If some had no effect, the summary says
+/// how many.
 pub fn faults(trace: &Trace) -> String {
     let all = Counted::from_iter(&trace.scenario.interventions).without_orders();
     let refused = refused_of(trace).collect::<Counted>().without_orders();
@@ -299,6 +307,7 @@ pub fn without_effect(trace: &Trace) -> Option<String> {
         let what = fault(&trace.setup, trace.scenario.info(), &it.fault);
         format!("{what} ({})", refused.why.words(&trace.setup))
     });
+
     let count = trace.refused.len();
     let which = listed(&which.collect::<Vec<_>>(), count);
     let all = Counted::from_iter(&trace.scenario.interventions);
@@ -306,9 +315,11 @@ pub fn without_effect(trace: &Trace) -> Option<String> {
     (count > 0).then(|| format!("{}: {which}.", do_not_happen(&counted, count)))
 }
 
-/// Explains which interventions no longer apply after an edit, or returns `None` if all still apply.
+/// Explains which interventions no longer apply after an edit, or returns `None` if all still
+/// apply.
 pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Option<String> {
-    let (setup, info) = (before.setup(), after.info());
+    let setup = before.setup();
+    let info = after.info();
     let which = left_out.iter().take(MOST_NAMED).map(|it| {
         let what = fault(&setup, before.info(), &it.intervention.fault);
         if it.why == NoPlace::Timer && before.user_program().zip(after.user_program()).is_some() {
@@ -316,6 +327,7 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
         }
         format!("{what} ({})", no_place(&setup, info, &it.why))
     });
+
     let count = left_out.len();
     let counted: Counted = left_out.iter().map(|it| &it.intervention).collect();
     let is = if count == 1 { "is" } else { "are" };
@@ -323,7 +335,8 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
     (count > 0).then(|| format!("{counted} from the previous run {is} left out: {which}."))
 }
 
-/// Explains in a clause why an intervention does not apply to another protocol. `before` is the original setup.
+/// Explains in a clause why an intervention does not apply to another protocol. `before` is the
+/// original setup.
 pub fn no_place(before: &Setup, info: &ProtocolInfo, why: &NoPlace) -> String {
     match why {
         NoPlace::Process(process) => {
@@ -349,6 +362,7 @@ pub fn end(trace: &Trace) -> String {
     if let Some(run) = trace.design_run() {
         return design::end(trace, run).into();
     }
+
     let patience = trace.scenario.environment.patience_ticks;
     match trace.end {
         End::Quiet => "The run ends: no events remain.".into(),

@@ -1,5 +1,5 @@
-//! Tracks which processes have had PRE-COMMIT in three-phase commit. The termination rules depend on it, but a process's state
-//! no longer shows it once the process has decided.
+//! Tracks which processes have had PRE-COMMIT in three-phase commit. The termination rules depend
+//! on it, but a process's state no longer shows it once the process has decided.
 //!
 //! ```
 //! use coordinator_core::{analysis::pre_commits::{self, PreCommit}, scenario, simulate::simulate};
@@ -44,7 +44,8 @@ pub fn applies(trace: &Trace) -> bool {
         && matches!(trace.scenario.info().id, three_phase::ID | three_phase::QUORUM_ID)
 }
 
-/// Returns the progress of every process after `cursor` steps, or nothing unless the run is of three-phase commit.
+/// Returns the progress of every process after `cursor` steps, or nothing unless the run is of
+/// three-phase commit.
 pub fn at(trace: &Trace, cursor: u32) -> Vec<PreCommit> {
     let count = if applies(trace) { trace.setup.processes.len() } else { 0 };
     // The second field is the sender of the PRE-COMMIT that the process is handling.
@@ -54,6 +55,7 @@ pub fn at(trace: &Trace, cursor: u32) -> Vec<PreCommit> {
         else {
             continue;
         };
+
         match event {
             Event::Received { message, .. } => {
                 let message = &trace.messages[message.index()];
@@ -84,5 +86,6 @@ pub fn at(trace: &Trace, cursor: u32) -> Vec<PreCommit> {
             _ => {}
         }
     }
+
     all.into_iter().map(|(progress, _)| progress).collect()
 }

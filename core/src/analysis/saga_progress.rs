@@ -85,10 +85,11 @@ impl Kind {
         }
     }
 
-    /// Returns the kind of a step, counted from 0. Protocols that distinguish kinds set them with two options.
+    /// Returns the kind of a step, counted from 0. Protocols that distinguish kinds set them with
+    /// two options.
     fn of(scenario: &Scenario, step: u8) -> Self {
-        let (pivot, retriable) =
-            (option(scenario, ids::PIVOT), option(scenario, ids::RETRIABLE_FROM));
+        let pivot = option(scenario, ids::PIVOT);
+        let retriable = option(scenario, ids::RETRIABLE_FROM);
         match step + 1 {
             step if step == pivot => Self::Pivot,
             step if retriable != 0 && step >= retriable => Self::Retriable,
@@ -146,18 +147,20 @@ pub fn at(trace: &Trace, cursor: u32) -> Vec<SagaProgress> {
     if let Some(workflow) = trace.setup.workflow() {
         return Vec::from([of_workflow(workflow, trace, cursor)]);
     }
-    let mut views = empty(trace);
+
+    let mut views = initial_progress(trace);
     for event in trace.events_until(cursor) {
-        see(&mut views, event);
+        apply_event(&mut views, event);
     }
     views
 }
 
-/// Returns one row for each step of a workflow. Notes number all tasks, so the others have rows until the end.
+/// Returns one row for each step of a workflow. Notes refer to tasks by index, so every task has a
+/// row at first, and the rows of the tasks that are not steps are removed at the end.
 fn of_workflow(workflow: &Workflow, trace: &Trace, cursor: u32) -> SagaProgress {
     let row = |task| {
-        let undoes = workflow.opposites(task).iter().next();
-        let kind = match undoes {
+        let compensation = workflow.opposites(task).iter().next();
+        let kind = match compensation {
             _ if workflow.pivots().contains(task) => Kind::Pivot,
             Some(_) => Kind::Compensatable,
             None => Kind::Retriable,
@@ -165,7 +168,7 @@ fn of_workflow(workflow: &Workflow, trace: &Trace, cursor: u32) -> SagaProgress 
         Row {
             service: ProcessId(workflow.service_of(task) + 1),
             name: workflow.task(task).name.clone().into(),
-            compensation: undoes
+            compensation: compensation
                 .map_or("no compensation", |it| &workflow.task(it).name)
                 .to_owned()
                 .into(),
@@ -176,11 +179,12 @@ fn of_workflow(workflow: &Workflow, trace: &Trace, cursor: u32) -> SagaProgress 
     };
     let rows = workflow.task_ids().map(row).collect();
     let mut views = [SagaProgress { leader: ProcessId(0), state: SagaState::Open, rows }];
+
     for event in trace.events_until(cursor) {
         match (event, called(trace, event)) {
             (Event::Noted { note: Note::Ended { .. }, .. }, _)
                 if views[0].state == SagaState::Parked => {}
-            (Event::Noted { note, .. }, _) => hear(&mut views, *note),
+            (Event::Noted { note, .. }, _) => apply_note(&mut views, *note),
             (_, Some(task)) if workflow.steps().contains(task) => {
                 views[0].rows[usize::from(task.0)].ask_forward();
             }
@@ -192,6 +196,7 @@ fn of_workflow(workflow: &Workflow, trace: &Trace, cursor: u32) -> SagaProgress 
             (_, None) => {}
         }
     }
+
     let [mut view] = views;
     let mut tasks = workflow.task_ids();
     view.rows.retain(|_| tasks.next().is_some_and(|task| workflow.steps().contains(task)));
@@ -209,11 +214,12 @@ fn makes(scenario: &Scenario, id: &str) -> bool {
     place.and_then(|place| scenario.info().mistakes.get(place)).is_some_and(|it| it.id == id)
 }
 
-fn empty(trace: &Trace) -> Vec<SagaProgress> {
+fn initial_progress(trace: &Trace) -> Vec<SagaProgress> {
     let scenario = &trace.scenario;
     if scenario.info().family != ProtocolFamily::Saga {
         return Vec::new();
     }
+
     let rows: Vec<Row> = (0..)
         .zip(trace.setup.workers())
         .map(|(step, service)| {
@@ -223,13 +229,14 @@ fn empty(trace: &Trace) -> Vec<SagaProgress> {
             Row { service, name, compensation, kind, forward, backward }
         })
         .collect();
+
     let view = |leader| SagaProgress { leader, state: SagaState::Open, rows: rows.clone() };
     trace.setup.leaders().into_iter().map(view).collect()
 }
 
-fn see(views: &mut [SagaProgress], event: &Event) {
+fn apply_event(views: &mut [SagaProgress], event: &Event) {
     match event {
-        Event::Noted { note, .. } => hear(views, *note),
+        Event::Noted { note, .. } => apply_note(views, *note),
         // The sender of a command identifies the saga, because each saga has its own leader.
         Event::Sent { from, to, phase, .. } => {
             if let Some(view) = views.iter_mut().find(|view| view.leader == *from) {
@@ -241,7 +248,8 @@ fn see(views: &mut [SagaProgress], event: &Event) {
                 }
             }
         }
-        // Without an orchestrator, a step counts as requested when its service starts working on it.
+        // Without an orchestrator, a step counts as requested when its service starts working on
+        // it.
         Event::WorkBegan { work, .. } => {
             if let [view] = views {
                 match work {
@@ -255,10 +263,10 @@ fn see(views: &mut [SagaProgress], event: &Event) {
     }
 }
 
-fn hear(views: &mut [SagaProgress], note: Note) {
+fn apply_note(views: &mut [SagaProgress], note: Note) {
     match note {
         Note::Applied { saga, step } => {
-            if let Some(row) = find(views, saga).and_then(|view| row(view, step)) {
+            if let Some(row) = saga_mut(views, saga).and_then(|view| row(view, step)) {
                 row.forward = Forward::Done(match row.forward {
                     Forward::Done(times) => times.saturating_add(1),
                     Forward::Waiting | Forward::Asked | Forward::Refused => 1,
@@ -266,29 +274,29 @@ fn hear(views: &mut [SagaProgress], note: Note) {
             }
         }
         Note::Compensated { saga, step } => {
-            if let Some(row) = find(views, saga).and_then(|view| row(view, step)) {
+            if let Some(row) = saga_mut(views, saga).and_then(|view| row(view, step)) {
                 row.backward = Backward::Done(row.backward.undone_so_far().saturating_add(1));
             }
         }
         Note::Settled { saga, step } => {
-            if let Some(row) = find(views, saga).and_then(|view| row(view, step))
+            if let Some(row) = saga_mut(views, saga).and_then(|view| row(view, step))
                 && row.backward.undone_so_far() == 0
             {
                 row.backward = Backward::Nothing;
             }
         }
         Note::Refused { saga, step } => {
-            if let Some(row) = find(views, saga).and_then(|view| row(view, step)) {
+            if let Some(row) = saga_mut(views, saga).and_then(|view| row(view, step)) {
                 row.forward = Forward::Refused;
             }
         }
         Note::Parked { saga } => {
-            if let Some(view) = find(views, saga) {
+            if let Some(view) = saga_mut(views, saga) {
                 view.state = SagaState::Parked;
             }
         }
         Note::Ended { transaction, decision } => {
-            if let Some(view) = find(views, transaction) {
+            if let Some(view) = saga_mut(views, transaction) {
                 view.state = SagaState::Ended(decision);
             }
         }
@@ -304,7 +312,7 @@ fn hear(views: &mut [SagaProgress], note: Note) {
     }
 }
 
-fn find(views: &mut [SagaProgress], saga: u8) -> Option<&mut SagaProgress> {
+fn saga_mut(views: &mut [SagaProgress], saga: u8) -> Option<&mut SagaProgress> {
     views.get_mut(usize::from(saga))
 }
 

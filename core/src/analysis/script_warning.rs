@@ -60,8 +60,10 @@ impl ScriptWarning {
             );
             Self { kind: ScriptWarningKind::UnlabelledTransaction, sentence }
         });
+
         let undeclared = scenario.undeclared_keys().into_iter().map(|(key, near)| {
-            let (name, initial) = (key.name(), key.format(key.initial()));
+            let name = key.name();
+            let initial = key.format(key.initial());
             let advice = near.map_or_else(
                 || "Declare it, or correct its name.".into(),
                 |near| format!("Did you mean “{near}”?"),
@@ -71,6 +73,7 @@ impl ScriptWarning {
             );
             Self { kind: ScriptWarningKind::UndeclaredKey, sentence }
         });
+
         unlabelled.chain(undeclared).collect()
     }
 
@@ -107,6 +110,7 @@ impl ScriptWarning {
             format!("{client}'s {}", history.workload.write_name(write))
         };
         let names: Vec<String> = false_writes(&history).into_iter().map(name).collect();
+
         let verb = match names.len() {
             0 => return None,
             1 => "has a false condition, but still counts as a write",
@@ -121,7 +125,8 @@ impl ScriptWarning {
     }
 }
 
-/// Returns the writes that were sent with a false condition. One that waits or fails has a conflict too.
+/// Returns the writes that were sent with a false condition. One that waits or fails has a conflict
+/// too.
 pub(crate) fn false_writes(history: &History) -> Vec<ConditionalWrite> {
     let workload: &Workload = &history.workload;
     let is_false = |write: &ConditionalWrite| {
@@ -133,7 +138,8 @@ pub(crate) fn false_writes(history: &History) -> Vec<ConditionalWrite> {
     workload.conditional_writes().into_iter().filter(is_false).collect()
 }
 
-/// Evaluates a condition after the `earlier` statements of its transaction. Returns `None` unless all of them are done.
+/// Evaluates a condition after the `earlier` statements of its transaction. Returns `None` unless
+/// all of them are done.
 pub(crate) fn holds_after(condition: &Condition, earlier: &[Statement]) -> Option<bool> {
     let seen = |key: u8| earlier.iter().rfind(|statement| statement.key == Some(key))?.value;
     let is_known = earlier.iter().all(|statement| statement.state == State::Done)

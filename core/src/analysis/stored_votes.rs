@@ -1,7 +1,8 @@
 //! The votes that the acceptors of Paxos Commit hold, and the values that they have chosen.
 //!
-//! A value is chosen for a participant once a majority of the acceptors has accepted it in one ballot. It stays chosen
-//! whatever they accept or forget later, so the result depends on the whole run up to the cursor.
+//! A value is chosen for a participant once a majority of the acceptors has accepted it in one
+//! ballot. It stays chosen whatever they accept or forget later, so the result depends on the whole
+//! run up to the cursor.
 //!
 //! ```
 //! use coordinator_core::{analysis::stored_votes::StoredVotes, scenario, simulate::simulate};
@@ -53,7 +54,8 @@ pub struct Vote {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Custody {
-    /// It has received the vote. It is writing it, or waits for the others so that one write stores them all.
+    /// It has received the vote. It is writing it, or waits for the others so that one write stores
+    /// them all.
     Received,
     /// It has confirmed the vote, which is not yet in its log.
     Unsaved,
@@ -111,7 +113,8 @@ pub enum Activity {
     Spare,
     /// It waits for the result of ballot 0.
     Collecting,
-    /// It has asked for the votes, and the acceptors report them to the participants (Faster Paxos Commit).
+    /// It has asked for the votes, and the acceptors report them to the participants (Faster Paxos
+    /// Commit).
     Asked,
     /// It asks the acceptors for their promises and their votes (phase 1).
     Reading,
@@ -136,17 +139,24 @@ struct Values {
 }
 
 impl StoredVotes {
-    /// Returns whether a run is of the built-in Paxos Commit. The variables of a program have no known meaning.
+    /// Returns whether a run is of the built-in Paxos Commit. The variables of a program have no
+    /// known meaning.
     pub fn applies(setup: &Setup) -> bool {
         setup.is_built_in() && !setup.acceptors().is_empty()
     }
 
-    /// Returns the state after `cursor` steps, or `None` unless the run is of the built-in Paxos Commit.
+    /// Returns the state after `cursor` steps, or `None` unless the run is of the built-in Paxos
+    /// Commit.
     pub fn at(trace: &Trace, cursor: u32) -> Option<Self> {
         let setup = Some(&trace.setup).filter(|it| Self::applies(it))?;
         let acceptor = |id| (id, Acceptor::default());
-        let (activity, proposal) = (Activity::Spare, Values::default());
-        let leader = |id| Leader { id, activity, ballot: None, proposal, informant: None };
+        let leader = |id| Leader {
+            id,
+            activity: Activity::Spare,
+            ballot: None,
+            proposal: Values::default(),
+            informant: None,
+        };
         let mut votes = Self {
             acceptors: setup.with_role(Role::Acceptor).into_iter().map(acceptor).collect(),
             leaders: setup.leaders().into_iter().map(leader).collect(),
@@ -154,6 +164,7 @@ impl StoredVotes {
             cast: Values::default(),
             proposals: BTreeMap::new(),
         };
+
         for event in trace.events_until(cursor.min(trace.len())) {
             votes.apply(trace, event);
         }
@@ -182,15 +193,16 @@ impl StoredVotes {
 
     /// Returns whether a majority has accepted this value in this ballot, at any time so far.
     pub fn has_quorum(&self, participant: ProcessId, vote: Vote) -> bool {
-        let same = self.acceptances.iter().filter(|(_, it)| it.of(participant) == Some(vote));
+        let same =
+            self.acceptances.iter().filter(|(_, values)| values.of(participant) == Some(vote));
         same.map(|(id, _)| *id).collect::<ProcessSet>().len() as usize >= self.quorum()
     }
 
-    /// Returns the values that are chosen for a participant, each with the first ballot that chose it. There are two
-    /// only if Paxos's rules were broken.
+    /// Returns the values that are chosen for a participant, each with the first ballot that chose
+    /// it. There are two only if Paxos's rules were broken.
     pub fn chosen(&self, participant: ProcessId) -> Vec<Vote> {
         let mut chosen: Vec<Vote> = Vec::new();
-        for vote in self.acceptances.iter().filter_map(|(_, it)| it.of(participant)) {
+        for vote in self.acceptances.iter().filter_map(|(_, values)| values.of(participant)) {
             let is_new = chosen.iter().all(|it| it.is_yes != vote.is_yes);
             if is_new && self.has_quorum(participant, vote) {
                 chosen.push(vote);
@@ -203,9 +215,12 @@ impl StoredVotes {
         let mut leader = self.leaders.iter_mut().find(|it| Some(it.id) == event.process());
         match (event, &mut leader) {
             (Event::Sent { message, from, vote: Some(vote), .. }, _) => {
-                let (mut values, voter) = (Values::default(), ProcessSet::one(*from));
-                *(if *vote == WorkOutcome::Done { &mut values.yes } else { &mut values.no }) =
-                    voter;
+                let voter = ProcessSet::one(*from);
+                let values = if *vote == WorkOutcome::Done {
+                    Values { yes: voter, ..Values::default() }
+                } else {
+                    Values { no: voter, ..Values::default() }
+                };
                 self.cast = self.cast.and(values);
                 self.proposals.insert(*message, values);
             }
@@ -223,6 +238,7 @@ impl StoredVotes {
             (Event::Changed { status, .. }, Some(leader)) => leader.change(status),
             _ => {}
         }
+
         let Some((id, acceptor)) =
             self.acceptors.iter_mut().find(|it| Some(it.0) == event.process())
         else {
@@ -255,7 +271,8 @@ impl Acceptor {
         match event {
             Event::Received { .. } if proposal.ballot > 0 => self.offered = proposal,
             Event::Received { .. } => self.offered = self.stored.and(self.received).and(proposal),
-            // A new state becomes visible when it is written, so an earlier confirmation is the only sign of it.
+            // A new state becomes visible when it is written, so an earlier confirmation is the
+            // only sign of it.
             Event::Sent { name, .. } if !self.offered.is_empty() && self.offered != self.stored => {
                 if let Some(PaxosMessage::Stored(_)) = setup.paxos_message(name) {
                     self.unsaved = self.offered;
@@ -270,7 +287,8 @@ impl Acceptor {
             Event::Recovered { .. } => self.has_restarted = true,
             // The record counts even if a crash prevents the new state from being seen.
             Event::Wrote { purpose: Purpose::Accept, forced: true, .. } => {
-                (self.stored, self.unsaved) = (self.offered, Values::default());
+                self.stored = self.offered;
+                self.unsaved = Values::default();
                 self.records += 1;
             }
             Event::Wrote { .. } => self.records += 1,
@@ -285,7 +303,9 @@ impl Acceptor {
                 if promised < self.promised {
                     self.broken_promise = Some(self.promised);
                 }
-                (self.stored, self.promised) = (stored, promised);
+
+                self.stored = stored;
+                self.promised = promised;
                 // A NO vote is accepted at once, so only YES votes wait.
                 self.received =
                     Values { yes: processes(status, facts::RECEIVED), ..Values::default() };
@@ -294,7 +314,8 @@ impl Acceptor {
             }
             Event::Crashed { lost_records, .. } => {
                 if !self.unsaved.is_empty() {
-                    (self.lost, self.lost_unsaved) = (self.unsaved, true);
+                    self.lost = self.unsaved;
+                    self.lost_unsaved = true;
                 }
                 (self.received, self.unsaved, self.offered) = Default::default();
                 self.records = self.records.saturating_sub(*lost_records);
@@ -335,6 +356,7 @@ impl Leader {
             (_, leading::SUPERSEDED) => Activity::Overtaken,
             _ => Activity::Spare,
         };
+
         if self.activity == Activity::Reading {
             self.ballot = Some(self.proposal.ballot);
         }

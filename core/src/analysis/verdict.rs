@@ -1,7 +1,7 @@
 //! Determines which properties hold in a run, which processes are blocked, and why.
 //!
-//! Each property is defined by one rule in the module for its protocol family. A [`Monitor`] applies the same rules to
-//! simulated runs and to search states.
+//! Each property is defined by one rule in the module for its protocol family. A [`Monitor`]
+//! applies the same rules to simulated runs and to search states.
 
 mod atomic_commit;
 mod blocking;
@@ -42,7 +42,8 @@ use crate::{
     trace::Trace,
 };
 
-/// The ids of the properties that any store can be [asked for](Verdict::asking), although it may not promise them.
+/// The ids of the properties that any store can be [asked for](Verdict::asking), although it may
+/// not promise them.
 pub const ON_REQUEST: [&str; 5] = {
     let [dirty, lost, read, write] = Anomaly::ALL;
     [dirty.id(), lost.id(), read.id(), write.id(), "SER"]
@@ -51,8 +52,9 @@ pub const ON_REQUEST: [&str; 5] = {
 /// The status of every property at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    /// The family's properties, in the order of [`FamilyInfo::properties`](crate::protocol::FamilyInfo). A store
-    /// whose level is weaker by design has the anomalies that it prevents instead of `SER`.
+    /// The family's properties, in the order of
+    /// [`FamilyInfo::properties`](crate::protocol::FamilyInfo). A store whose level is weaker by
+    /// design has the anomalies that it prevents instead of `SER`.
     pub properties: Vec<Property>,
     /// The first decision of each process, in the order of the setup, even if it was reversed.
     pub decisions: Vec<Option<Decision>>,
@@ -73,8 +75,8 @@ pub struct Property {
     pub name: &'static str,
     /// The ruling that `reason` implies.
     pub ruling: Ruling,
-    /// The evidence for the ruling. If the property is newer than [`Reason`], this is a placeholder that implies the
-    /// same ruling and means nothing else.
+    /// The evidence for the ruling. If the property is newer than [`Reason`], this is a placeholder
+    /// that implies the same ruling and means nothing else.
     pub reason: Reason,
     /// The reason as a sentence.
     pub why: String,
@@ -165,7 +167,8 @@ impl Ruling {
     }
 }
 
-/// Returns whether a process has to decide. Acceptors, services, shards and READ-ONLY voters do not.
+/// Returns whether a process has to decide. Acceptors, services, shards and READ-ONLY voters do
+/// not.
 pub fn has_part(trace: &Trace, snapshot: &Snapshot, id: ProcessId) -> bool {
     match trace.scenario.info().family {
         ProtocolFamily::AtomicCommit => snapshot
@@ -182,8 +185,8 @@ impl Verdict {
         Self::asking(trace, cursor, &[])
     }
 
-    /// Evaluates the promised properties, followed by the others with these ids. Any store can be asked for `SER` and for
-    /// each [`Anomaly`]. Other ids are ignored.
+    /// Evaluates the promised properties, followed by the others with these ids. Any store can be
+    /// asked for `SER` and for each [`Anomaly`]. Other ids are ignored.
     pub fn asking(trace: &Trace, cursor: u32, ids: &[&str]) -> Self {
         let cursor = cursor.min(trace.len());
         let of_rules = match trace.setup.kind() {

@@ -6,7 +6,8 @@ use coordinator_workflow::{StateId, TaskId};
 
 use crate::{event::Event, protocol::ProcessId, trace::Trace};
 
-/// Returns the states whose tasks were called in the first `cursor` steps, in order. Empty unless a workflow runs.
+/// Returns the states whose tasks were called in the first `cursor` steps, in order. Empty unless a
+/// workflow runs.
 pub fn visited(trace: &Trace, cursor: u32) -> Vec<StateId> {
     let Some(workflow) = trace.setup.workflow() else { return Vec::new() };
     trace

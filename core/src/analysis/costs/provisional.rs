@@ -50,8 +50,8 @@ impl Provisional {
     }
 
     fn begin(&mut self, process: ProcessId, (saga, step): (u8, u8), at: Tick) -> &mut Effect {
-        let stands = self.effects.iter().position(|it| (it.saga, it.step) == (saga, step));
-        let place = stands.unwrap_or_else(|| {
+        let existing = self.effects.iter().position(|it| (it.saga, it.step) == (saga, step));
+        let place = existing.unwrap_or_else(|| {
             self.effects.push(Effect { saga, step, at: process, since: at, marked: false });
             self.effects.len() - 1
         });
@@ -60,7 +60,7 @@ impl Provisional {
 
     fn end(&mut self, now: Tick, which: impl Fn(&Effect) -> bool) {
         let ended = self.effects.extract_if(.., |effect| which(effect));
-        self.spans.extend(ended.map(|it| (it.at, now.0.saturating_sub(it.since.0))));
+        self.spans.extend(ended.map(|effect| (effect.at, now.0.saturating_sub(effect.since.0))));
     }
 
     /// Returns how long effects were provisional at each process, up to `now`.

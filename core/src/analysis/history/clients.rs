@@ -15,6 +15,7 @@ impl Replay<'_> {
         if self.level.is_none() {
             return;
         }
+
         match event {
             Event::Sent { name, .. } if self.begins_statement(name) => {
                 if let Some(index) = self.current(client) {
@@ -24,12 +25,15 @@ impl Replay<'_> {
             Event::Received { message, .. } => {
                 let cause = self.cause(client, *message);
                 let progress = &mut self.progress[client.index()];
-                (progress.input, progress.cause) = (Some(*message), Some(cause));
+                progress.input = Some(*message);
+                progress.cause = Some(cause);
             }
-            // A client ignores stale replies. It has accepted this one if it goes on to its next statement.
+            // A client ignores stale replies. It has accepted this one if it goes on to its next
+            // statement.
             Event::Planned { plan, .. } => {
-                let goes_on = |it: &Planned| matches!(it, Planned::Send { name, .. } if self.begins_statement(name));
-                let goes_on = plan.iter().any(goes_on);
+                let goes_on = plan.iter().any(|planned| {
+                    matches!(planned, Planned::Send { name, .. } if self.begins_statement(name))
+                });
                 if let Some(reply) = self.progress[client.index()].input.filter(|_| goes_on) {
                     self.accept(client, reply);
                 }
@@ -38,7 +42,8 @@ impl Replay<'_> {
                 let cause =
                     if self.is_deadlocked(client) { Failure::Deadlock } else { Failure::Timeout };
                 let progress = &mut self.progress[client.index()];
-                (progress.input, progress.cause) = (None, Some(cause));
+                progress.input = None;
+                progress.cause = Some(cause);
             }
             // Without a commit record, the client can only abort when it restarts.
             Event::Crashed { .. } => {
@@ -49,8 +54,9 @@ impl Replay<'_> {
         }
     }
 
-    /// Returns whether a client is in a cycle of waits that has no victim yet. The shards still show the cycle until
-    /// the victim's ABORT arrives, but its other clients would then get their locks by waiting.
+    /// Returns whether a client is in a cycle of waits that has no victim yet. The shards still
+    /// show the cycle until the victim's ABORT arrives, but its other clients would then get their
+    /// locks by waiting.
     fn is_deadlocked(&self, client: ProcessId) -> bool {
         let is_victim = |wait: &Wait| {
             let failure = self.history.transactions[wait.waiter.index()].failure();
@@ -91,32 +97,41 @@ impl Replay<'_> {
 
     fn accept(&mut self, client: ProcessId, reply: MessageId) {
         let Some(index) = self.current(client) else { return };
-        let (step, reading) = (self.step, self.replies.get(&reply).copied());
+        let step = self.step;
+        let reading = self.replies.get(&reply).copied();
         let statement = &mut self.statements(client)[index];
         // A timestamp also lets a client go on, but is not the result of a statement.
         if statement.state == State::NotStarted || statement.verb == Verb::Commit {
             return;
         }
-        (statement.state, statement.ended_in) = (State::Done, Some(step));
+
+        statement.state = State::Done;
+        statement.ended_in = Some(step);
         if let Some(reading) = reading {
-            (statement.value, statement.read_from) = (reading.value, reading.writer);
+            statement.value = reading.value;
+            statement.read_from = reading.writer;
         }
     }
 
     pub(super) fn decide(&mut self, client: ProcessId, decision: Decision) {
-        let (step, transaction) = (self.step, &mut self.history.transactions[client.index()]);
+        let step = self.step;
+        let transaction = &mut self.history.transactions[client.index()];
         if transaction.outcome.is_some() {
             return;
         }
         transaction.outcome = Some(decision);
+
         if decision == Decision::Abort {
             let cause = self.progress[client.index()].cause;
             return self.fail(client, cause.unwrap_or(Failure::Unknown));
         }
+
         let index = transaction.statements.len() - 1;
         self.begin(client, index);
         let commit = &mut self.statements(client)[index];
-        (commit.state, commit.executed_in, commit.ended_in) = (State::Done, Some(step), Some(step));
+        commit.state = State::Done;
+        commit.executed_in = Some(step);
+        commit.ended_in = Some(step);
     }
 
     fn fail(&mut self, client: ProcessId, failure: Failure) {
@@ -126,6 +141,7 @@ impl Replay<'_> {
         for statement in statements.iter_mut().filter(|it| it.state != State::Done) {
             statement.state = State::Skipped;
         }
-        (statements[0].state, statements[0].ended_in) = (State::Failed(failure), Some(step));
+        statements[0].state = State::Failed(failure);
+        statements[0].ended_in = Some(step);
     }
 }

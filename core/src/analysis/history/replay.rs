@@ -19,7 +19,8 @@ pub(crate) struct Replay<'a> {
     /// The number of statements sent so far.
     pub(super) sent: u8,
     pub(super) progress: Vec<Progress>,
-    /// The result in each reply to a read. A shard can answer a read several times, with different values.
+    /// The result in each reply to a read. A shard can answer a read several times, with different
+    /// values.
     pub(super) replies: BTreeMap<MessageId, Reading>,
     /// The transactions that have a commit timestamp.
     pub(super) stamped: ProcessSet,
@@ -55,6 +56,7 @@ impl<'a> Replay<'a> {
         let workload = Workload::of(&trace.setup)?;
         let scripts = (0..).map(ProcessId).zip(workload.transactions());
         let transactions: Vec<_> = scripts.map(|(id, script)| transaction(id, script)).collect();
+
         let shards: Vec<_> = trace.setup.with_role(Role::Participant).into_iter().collect();
         let row = |key: &workload::Key| {
             let state = VersionState::Committed;
@@ -68,6 +70,7 @@ impl<'a> Replay<'a> {
             })
         };
         let rows = workload.keys().iter().map(row).collect::<Option<_>>()?;
+
         Some(Self {
             progress: transactions.iter().map(|_| Progress::default()).collect(),
             history: History { workload, transactions, rows },
@@ -95,6 +98,7 @@ impl<'a> Replay<'a> {
                 _ => {}
             }
         }
+
         self.update_lock_modes();
         self.update_waits();
     }
@@ -113,7 +117,8 @@ impl<'a> Replay<'a> {
         if statement.state == State::NotStarted {
             self.sent += 1;
             statement.state = State::Sent;
-            (statement.number, statement.sent_in) = (Some(self.sent), Some(self.step));
+            statement.number = Some(self.sent);
+            statement.sent_in = Some(self.step);
         }
     }
 
@@ -124,17 +129,20 @@ impl<'a> Replay<'a> {
         statements[index].value.or_else(|| self.evaluate(client, index)?.value)
     }
 
-    /// Returns a write with its formula evaluated, or `None` if the statement is not a write or an input is unknown.
+    /// Returns a write with its formula evaluated, or `None` if the statement is not a write or an
+    /// input is unknown.
     pub(super) fn evaluate(&self, client: ProcessId, index: usize) -> Option<Statement> {
         let formula = self.history.workload.transactions()[client.index()].get(index)?.formula()?;
         let statement = self.history.transactions[client.index()].statements[index].clone();
         let reading = self.progress[client.index()].reading.filter(|_| statement.is_update);
+
         let input = |key| match reading {
             Some(reading) if key == formula.key() => Some((key, reading.value?)),
             _ => Some((key, self.seen(client, index, key)?)),
         };
         let inputs: Vec<_> = formula.inputs().into_iter().map(input).collect::<Option<_>>()?;
         let value_of = |key| inputs.iter().find(|it| it.0 == key).map_or(0, |it| it.1);
+
         let value = Some(formula.evaluate(&value_of));
         let condition_held = formula.condition().map(|it| it.holds(&value_of));
         let read_from = reading.and_then(|reading| reading.writer);
@@ -157,6 +165,7 @@ impl<'a> Replay<'a> {
             let write = earlier.iter().rposition(|it| it.verb == Verb::Write && it.key == key)?;
             earlier[write].value.or_else(|| self.evaluate(writer, write)?.value)
         };
+
         let value = match version {
             Some(version) if writer != Some(client) => version.value,
             _ => writer.and_then(last_write),
@@ -164,7 +173,8 @@ impl<'a> Replay<'a> {
         Reading { writer, value }
     }
 
-    /// A shard's state does not tell the modes apart, and does not change when a holder upgrades its lock.
+    /// Derives the mode of each lock from the statements of its holders. A shard's state does not
+    /// tell the modes apart, and does not change when a holder upgrades its lock.
     fn update_lock_modes(&mut self) {
         let History { transactions, rows, .. } = &mut self.history;
         let has_shared_locks = self.level == Some(Level::Serialisable);
@@ -185,6 +195,7 @@ impl<'a> Replay<'a> {
             let blockers = row.map(|row| self.history.blockers(row, client));
             let mut statements = self.statements(client).iter_mut();
             let Some(statement) = statements.rfind(|it| it.waited_in.is_some()) else { continue };
+
             statement.waited_for = statement.waited_for.union(blockers.unwrap_or_default());
             if matches!(statement.state, State::Sent | State::Waiting(_)) {
                 statement.state = blockers.map_or(State::Sent, State::Waiting);
@@ -215,6 +226,7 @@ fn transaction(client: ProcessId, script: &[workload::Statement]) -> Transaction
         workload::Statement::ReadForUpdate(_) => Verb::ReadForUpdate,
         workload::Statement::Write(_) => Verb::Write,
     };
+
     let operations = script.iter().enumerate().map(|(place, source)| Statement {
         is_update: source.is_update(&script[..place]),
         ..statement(verb(source), Some(source.key()))

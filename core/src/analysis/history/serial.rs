@@ -11,7 +11,8 @@ use crate::protocol::{ProcessId, ProcessSet, Workload};
 pub struct SerialRun {
     /// The transactions, in the order in which they run.
     pub order: Vec<ProcessId>,
-    /// The value that each statement reads or writes, by client. The list of a transaction that did not commit is empty.
+    /// The value that each statement reads or writes, by client. The list of a transaction that did
+    /// not commit is empty.
     pub values: Vec<Vec<i64>>,
     /// The final value of each key, in the order of [`History::rows`].
     pub rows: Vec<(u8, i64)>,
@@ -25,7 +26,8 @@ impl SerialRun {
 }
 
 impl History {
-    /// Returns the result of every order of the committed transactions, of which there are at most 24.
+    /// Returns the result of every order of the committed transactions, of which there are
+    /// at most 24.
     pub fn serial_runs(&self) -> Vec<SerialRun> {
         orders(self.committed()).into_iter().map(|order| self.run_serially(order)).collect()
     }
@@ -38,8 +40,8 @@ impl History {
         values
     }
 
-    /// Returns a serial order in which every committed statement has the same value as in this run, and which leaves the
-    /// same rows once the shards have applied every commit.
+    /// Returns a serial order in which every committed statement has the same value as in this run,
+    /// and which leaves the same rows once the shards have applied every commit.
     ///
     /// Equal values can hide an anomaly, so this is weaker than the property `SER`.
     pub fn equivalent_serial_run(&self) -> Option<SerialRun> {
@@ -55,10 +57,12 @@ impl History {
         let has_rows = |run: &SerialRun| {
             run.rows.iter().all(|(key, value)| self.final_value(*key) == Some(*value))
         };
+
         self.serial_runs().into_iter().find(|run| has_values(run) && has_rows(run))
     }
 
-    /// Returns the value that the committed transactions leave in a key, even if its shard is still in doubt.
+    /// Returns the value that the committed transactions leave in a key, even if its shard is still
+    /// in doubt.
     pub fn final_value(&self, key: u8) -> Option<i64> {
         let committed = self.committed();
         let mut versions = self.row(key)?.versions.iter();
@@ -70,6 +74,7 @@ impl History {
         for key in self.workload.keys() {
             store[usize::from(key.index())] = key.initial();
         }
+
         let mut values = vec![vec![]; self.transactions.len()];
         for client in &order {
             for statement in &self.workload.transactions()[client.index()] {
@@ -81,6 +86,7 @@ impl History {
                 values[client.index()].push(store[key]);
             }
         }
+
         let rows = self.rows.iter().map(|row| (row.key, store[usize::from(row.key)])).collect();
         SerialRun { order, values, rows }
     }

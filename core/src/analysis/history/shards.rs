@@ -10,7 +10,8 @@ use crate::{
 };
 
 impl Replay<'_> {
-    /// Applies a note. A user's store can report anything, so a note that fits no statement is ignored.
+    /// Applies a note. A user's store can report anything, so a note that fits no statement is
+    /// ignored.
     pub(super) fn noted(&mut self, shard: ProcessId, note: Note) {
         let (Note::Read { transaction, .. }
         | Note::Wrote { transaction, .. }
@@ -24,6 +25,7 @@ impl Replay<'_> {
         if !self.is_client(client) {
             return;
         }
+
         match note {
             Note::Read { key, of, .. } => self.execute_read(shard, client, key, of.map(ProcessId)),
             Note::Wrote { key, .. } => self.execute_write(shard, client, key),
@@ -62,7 +64,8 @@ impl Replay<'_> {
         }
     }
 
-    /// Returns the statement that a shard reports: the first of its kind that is not executed, or else the last.
+    /// Returns the statement that a shard reports: the first of its kind that is not executed, or
+    /// else the last.
     fn reported(&self, client: ProcessId, key: u8, fits: fn(&Statement) -> bool) -> Option<usize> {
         let statements = self.history.transactions[client.index()].statements.iter().enumerate();
         let mut fitting =
@@ -102,7 +105,8 @@ impl Replay<'_> {
         self.progress[client.index()].reading = None;
         let statement = &mut self.statements(client)[index];
         let value = write.as_ref().map_or(statement.value, |write| write.value);
-        // An update that runs again after a crash may get another value, but its client keeps the first.
+        // An update that runs again after a crash may get another value, but its client keeps the
+        // first.
         if let Some(write) = write.filter(|write| !write.is_update || write.state != State::Done) {
             *statement = write;
         }
@@ -117,12 +121,15 @@ impl Replay<'_> {
         }
     }
 
-    /// Records that a shard executed a statement. Returns `false` if the client already has another result.
+    /// Records that a shard executed a statement. Returns `false` if the client already has another
+    /// result.
     fn execute(&mut self, shard: ProcessId, client: ProcessId, index: usize, key: u8) -> bool {
         self.arrive(shard, client, index, key);
         self.progress[client.index()].executed_at[index] = Some(shard);
-        let (step, is_built_in) = (self.step, self.level.is_some());
+        let step = self.step;
+        let is_built_in = self.level.is_some();
         let statement = &mut self.statements(client)[index];
+
         match statement.state {
             State::Done if is_built_in => return false,
             State::Failed(_) | State::Skipped => {}
@@ -139,14 +146,18 @@ impl Replay<'_> {
         let step = self.step;
         let statement = &mut self.statements(client)[index];
         statement.waited_in.get_or_insert(step);
+
         if statement.state == State::Executed {
             // A crash undid the statement, and the client has repeated it.
-            (statement.state, statement.executed_in, statement.value) = (State::Sent, None, None);
+            statement.state = State::Sent;
+            statement.executed_in = None;
+            statement.value = None;
             if statement.is_update {
                 statement.inputs.clear();
                 statement.condition_held = None;
             }
         }
+
         if let Some(row) = self.row(key) {
             row.waiters.push(client);
         }
@@ -159,6 +170,7 @@ impl Replay<'_> {
             row.shard = shard;
             row.waiters.retain(|it| *it != client);
         }
+
         let snapshots = &mut self.history.transactions[client.index()].snapshots;
         let shard = Some(shard);
         if self.level == Some(Level::ShardSnapshot) && snapshots.iter().all(|it| it.shard != shard)
@@ -205,16 +217,19 @@ impl Replay<'_> {
             }
             self.undo(shard, client);
         }
+
         self.read_log(shard);
         self.rows(shard).for_each(|row| row.holders = ProcessSet::EMPTY);
     }
 
-    /// Restores the versions that a restart finds in the log, in the order of their prepare records.
+    /// Restores the versions that a restart finds in the log, in the order of their prepare
+    /// records.
     fn read_log(&mut self, shard: ProcessId) {
         for client in self.trace.setup.ids().take(self.progress.len()) {
             self.progress[client.index()].committed_at.remove(shard);
             self.set_versions(shard, client, VersionState::Undone);
         }
+
         for record in &self.trace.snapshot(self.step + 1).processes[shard.index()].log {
             let (client, state) = match self.trace.setup.store_record(&record.name) {
                 Some(StoreRecord::Prepared(client)) => (client, VersionState::Prepared),
@@ -224,6 +239,7 @@ impl Replay<'_> {
                 Some(StoreRecord::Ended(client, Decision::Abort)) => (client, VersionState::Undone),
                 _ => continue,
             };
+
             self.progress[client.index()].committed_at.set(shard, state == VersionState::Committed);
             self.set_versions(shard, client, state);
             if state == VersionState::Prepared {

@@ -26,17 +26,18 @@ impl History {
     /// Returns a cycle of waits that starts and ends at a transaction.
     pub(crate) fn cycle_through(&self, start: ProcessId) -> Option<Vec<Wait>> {
         let mut path = vec![];
-        extend(&self.waits(), &mut path, start, start).then_some(path)
+        extend_path(&self.waits(), &mut path, start, start).then_some(path)
     }
 
-    /// Returns the holders that conflict with a waiter. A reader that could share their lock waits for the writers
-    /// ahead of it in the queue instead.
+    /// Returns the holders that conflict with a waiter. A reader that could share their lock waits
+    /// for the writers ahead of it in the queue instead.
     pub(super) fn blockers(&self, row: &Row, waiter: ProcessId) -> ProcessSet {
         let only_reads = |client: ProcessId| {
             let statements = self.transaction(client).map_or(&[][..], |it| &it.statements);
             let waiting = statements.iter().rfind(|it| it.waited_in.is_some());
             waiting.is_some_and(|it| it.verb == Verb::Read)
         };
+
         if row.is_exclusive || !only_reads(waiter) {
             return row.holders.without(ProcessSet::one(waiter));
         }
@@ -46,13 +47,14 @@ impl History {
 }
 
 /// Extends a path of waits from `from` until it reaches `goal`, and returns whether it did.
-fn extend(waits: &[Wait], path: &mut Vec<Wait>, from: ProcessId, goal: ProcessId) -> bool {
+fn extend_path(waits: &[Wait], path: &mut Vec<Wait>, from: ProcessId, goal: ProcessId) -> bool {
     if path.iter().any(|it| it.waiter == from) {
         return false;
     }
+
     for wait in waits.iter().filter(|it| it.waiter == from) {
         path.push(*wait);
-        if wait.blocker == goal || extend(waits, path, wait.blocker, goal) {
+        if wait.blocker == goal || extend_path(waits, path, wait.blocker, goal) {
             return true;
         }
         path.pop();

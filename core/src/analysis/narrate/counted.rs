@@ -29,7 +29,8 @@ impl Counted {
         self.faults + self.delays + self.repairs + self.orders
     }
 
-    /// Formats the counts relative to `all`, as in `1 of 2 faults and 1 repair`. Empty if they are zero.
+    /// Formats the counts relative to `all`, as in `1 of 2 faults and 1 repair`. Empty if they are
+    /// zero.
     pub fn among(self, all: Self) -> String {
         let parts = [
             (self.faults, all.faults, "fault", "faults"),

@@ -1,4 +1,5 @@
-//! Describes the steps of a service design's run in which no handler acts. The run has the sentences of the others.
+//! Describes the steps of a service design's run in which no handler acts. The sentences for all
+//! other steps are recorded in the run.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -24,6 +25,7 @@ fn sentence(trace: &Trace, run: &DesignRun, event: &Event) -> Option<String> {
     let name = |id| trace.setup.display_name(id);
     let reply =
         event.message().filter(|it| run.is_reply[it.index()]).map(|it| &trace.messages[it.index()]);
+
     Some(match (event, reply) {
         (Event::Began, _) => "The run begins.".into(),
         (Event::Recovered { process }, _) => {

@@ -6,11 +6,13 @@ use crate::{protocol::Note, trace::Trace};
 
 /// Describes a note, or returns `None` if it is not worth reporting.
 pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
-    let several = trace.setup.leaders().len() > 1;
-    let of = |saga: u8| if several { format!(" of saga {}", saga + 1) } else { String::new() };
-    let saga = |saga: u8| if several { format!("Saga {}", saga + 1) } else { "The saga".into() };
+    let are_several = trace.setup.leaders().len() > 1;
+    let of = |saga: u8| if are_several { format!(" of saga {}", saga + 1) } else { String::new() };
+    let saga =
+        |saga: u8| if are_several { format!("Saga {}", saga + 1) } else { "The saga".into() };
     let step = |saga, step| trace.setup.step_label("Step", step) + &of(saga);
     let is_workflow = trace.setup.workflow().is_some();
+
     Some(match note {
         Note::Applied { saga, step: own } => format!("{} takes effect.", step(saga, own)),
         Note::Compensated { saga, step: own } => format!("{} is compensated.", step(saga, own)),
@@ -30,7 +32,7 @@ pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
         Note::Unmarked { step, .. } if trace.setup.program.is_some() => {
             format!("Step {} releases its reservation.", u16::from(step) + 1)
         }
-        Note::Marked { saga, .. } if several => {
+        Note::Marked { saga, .. } if are_several => {
             format!("A semantic lock keeps other sagas out until saga {} has ended.", saga + 1)
         }
         Note::Marked { .. } => {

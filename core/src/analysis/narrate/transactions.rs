@@ -13,6 +13,7 @@ pub(super) fn noted(trace: &Trace, process: ProcessId, note: Note) -> Option<Str
     let name = |id: u8| trace.setup.display_name(ProcessId(id));
     let key = |key: u8| verdict::key(trace, key);
     let here = trace.setup.display_name(process);
+
     Some(match note {
         Note::Read { transaction, key: at, of: None } => {
             format!("{} reads the initial value of {}.", name(transaction), key(at))

@@ -21,11 +21,13 @@ pub struct Choreography {
     pub is_through_bus: bool,
     /// The events so far, oldest first.
     pub events: Vec<SagaEvent>,
-    /// The names of the events that must still happen for the saga to complete. Empty once it has begun to roll back.
+    /// The names of the events that must still happen for the saga to complete. Empty once it has
+    /// begun to roll back.
     pub ahead: Vec<String>,
 }
 
-/// An event that a service has published, or owes because it has saved the change that the event reports.
+/// An event that a service has published, or owes because it has saved the change that the event
+/// reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SagaEvent {
@@ -33,7 +35,8 @@ pub struct SagaEvent {
     pub label: String,
     /// The service that publishes the event.
     pub source: ProcessId,
-    /// The subscriber that continues the chain. Of several, it is one for which the event is forgotten, if any.
+    /// The subscriber that continues the chain. Of several, it is one for which the event is
+    /// forgotten, if any.
     pub target: ProcessId,
     /// Whether the event reports that a step is done, rather than a part of a rollback.
     pub is_forward: bool,
@@ -70,8 +73,8 @@ pub enum Delivery {
 type Id = (Call, Answer);
 
 impl Choreography {
-    /// Returns the events at a cursor, or `None` unless a built-in choreography runs. `snapshot` must be the one at
-    /// `cursor`.
+    /// Returns the events at a cursor, or `None` unless a built-in choreography runs. `snapshot`
+    /// must be the one at `cursor`.
     pub fn at(trace: &Trace, cursor: u32, snapshot: &Snapshot) -> Option<Self> {
         let setup = &trace.setup;
         let bus = setup.with_role(Role::Bus).into_iter().next().filter(|_| setup.is_built_in())?;
@@ -84,27 +87,32 @@ impl Choreography {
             is_through_bus: option(&trace.scenario, ids::DELIVERY) != 0,
             is_fanned_out: option(&trace.scenario, ids::FAILURE) != 0,
         };
+
         let mut known: Vec<Id> = Vec::new();
-        for id in trace.events_until(cursor).iter().filter_map(|it| reader.announced(it)) {
+        for id in trace.events_until(cursor).iter().filter_map(|event| reader.announced(event)) {
             if !known.contains(&id) {
                 known.push(id);
             }
         }
+
         let mut events: Vec<_> = known.iter().map(|id| reader.event(*id)).collect();
         excuse_replaced(&mut events);
+
         // A cancellation starts no rollback if its step has already been executed.
         let goes_on =
             known.iter().all(|id| matches!(id, (Call::Step(_), Answer::Done | Answer::Cancelled)));
         let ahead = (0..setup.participants)
             .map(|step| (Call::Step(step), Answer::Done))
             .filter(|id| goes_on && !known.contains(id));
+
         let Reader { has_outbox, is_through_bus, .. } = reader;
         let ahead = ahead.map(|id| label(setup, id)).collect();
         Some(Self { has_outbox, is_through_bus, events, ahead })
     }
 }
 
-/// Marks a forgotten event as merely lost if its cancellation gets through, because the target then does not need it.
+/// Marks a forgotten event as merely lost if its cancellation gets through, because the target then
+/// does not need it.
 fn excuse_replaced(events: &mut [SagaEvent]) {
     let mut rest = events;
     while let [event, later @ ..] = rest {
@@ -180,6 +188,7 @@ impl Reader<'_> {
         if !is_for_all || self.has_outbox || nearest.delivery == Delivery::Forgotten {
             return nearest;
         }
+
         let others = self.trace.setup.ids().filter(|it| it.index() < target.index());
         let mut others = others.map(|other| self.event_for(id, source, other));
         others.find(|it| it.delivery == Delivery::Forgotten).unwrap_or(nearest)
@@ -188,11 +197,13 @@ impl Reader<'_> {
     /// Returns an event as one of its subscribers sees it.
     fn event_for(&self, id: Id, source: ProcessId, target: ProcessId) -> SagaEvent {
         let first_hop = if self.is_through_bus { self.bus } else { target };
-        let (mut sends, mut arrivals, mut heard_by, mut is_flying) =
-            (0, 0, ProcessSet::EMPTY, false);
+        let mut sends = 0;
+        let mut arrivals = 0;
+        let mut heard_by = ProcessSet::EMPTY;
+        let mut is_in_flight = false;
         let mut is_published = false;
-        let sent = self.trace.messages.iter().take_while(|it| it.sent_in < self.cursor);
-        for message in sent.filter(|it| self.carried(&it.name) == Some(id)) {
+        let sent = self.trace.messages.iter().take_while(|message| message.sent_in < self.cursor);
+        for message in sent.filter(|message| self.carried(&message.name) == Some(id)) {
             is_published = true;
             sends += u32::from((message.from, message.to, message.copy) == (source, first_hop, 0));
             match message.fate {
@@ -201,19 +212,21 @@ impl Reader<'_> {
                     arrivals += u32::from(message.to == target);
                 }
                 Fate::Lost(step, _) if step < self.cursor => {}
-                _ => is_flying |= [first_hop, target].contains(&message.to),
+                _ => is_in_flight |= [first_hop, target].contains(&message.to),
             }
         }
+
         let is_in_outbox = self.has_outbox && self.unconfirmed(source) == Some(id);
         let delivery = match sends {
             _ if arrivals > 0 => Delivery::Delivered,
-            _ if is_flying || self.will_send(self.bus, id) => Delivery::Sent,
+            _ if is_in_flight || self.will_send(self.bus, id) => Delivery::Sent,
             _ if !is_in_outbox && self.has_forgotten(source, id) => Delivery::Forgotten,
             0 => Delivery::Unsent,
             _ => Delivery::Lost,
         };
-        let (label, is_forward) =
-            (label(&self.trace.setup, id), matches!(id, (Call::Step(_), Answer::Done)));
+
+        let label = label(&self.trace.setup, id);
+        let is_forward = matches!(id, (Call::Step(_), Answer::Done));
         SagaEvent {
             label,
             source,
@@ -238,15 +251,20 @@ impl Reader<'_> {
         self.reported(&self.snapshot.processes[service.index()].log.last()?.name)
     }
 
-    /// Returns whether a service has restarted since it last dealt with an event, and still has the change in its log.
-    /// Without the change, it would execute the step again and then publish the event.
+    /// Returns whether a service has restarted since it last dealt with an event, and still has the
+    /// change in its log. Without the change, it would execute the step again and then publish the
+    /// event.
     fn has_forgotten(&self, source: ProcessId, id: Id) -> bool {
-        let own =
-            self.trace.events_until(self.cursor).iter().filter(|it| it.process() == Some(source));
-        let mut since = own.rev().take_while(|it| self.announced(it) != Some(id));
+        let own = self
+            .trace
+            .events_until(self.cursor)
+            .iter()
+            .filter(|event| event.process() == Some(source));
+        let mut since = own.rev().take_while(|event| self.announced(event) != Some(id));
         let mut log = self.snapshot.processes[source.index()].log.iter();
-        since.any(|it| matches!(it, Event::Recovered { .. }))
-            && log.any(|it| self.reported(&it.name) == Some(id))
+
+        since.any(|event| matches!(event, Event::Recovered { .. }))
+            && log.any(|entry| self.reported(&entry.name) == Some(id))
             && !self.has_outbox
     }
 }

@@ -1,4 +1,5 @@
-//! Reports the idempotency keys that a service of a built-in orchestration has saved, and those that it lacks.
+//! Reports the idempotency keys that a service of a built-in orchestration has saved, and those
+//! that it lacks.
 
 use alloc::{string::String, vec::Vec};
 
@@ -48,6 +49,7 @@ pub enum KeyState {
 pub fn keys(trace: &Trace, cursor: u32, snapshot: &Snapshot, id: ProcessId) -> Option<Vec<Key>> {
     let setup = &trace.setup;
     let view = snapshot.processes.get(id.index()).filter(|_| setup.is_built_in())?;
+
     // Two customers' requests have the same name, so a request is identified by its saga too.
     let mut keys: Vec<((u8, Call), KeyState)> = Vec::new();
     // The requests whose effect is in the log twice without a key.
@@ -72,6 +74,7 @@ pub fn keys(trace: &Trace, cursor: u32, snapshot: &Snapshot, id: ProcessId) -> O
             (_, Some(_)) => {}
         }
     }
+
     let mut planned = view.plan.iter().filter_map(|it| match it {
         Planned::Write { name, .. } => setup.saga_record(name),
         _ => None,
@@ -81,16 +84,17 @@ pub fn keys(trace: &Trace, cursor: u32, snapshot: &Snapshot, id: ProcessId) -> O
     {
         key.1 = KeyState::Saving;
     }
+
     let keys = keys.into_iter().map(|((_, call), state)| (call, state));
     let keys = keys.chain(unrecorded(trace, cursor, id));
     Some(keys.map(|(call, state)| Key { label: call.label(setup), state }).collect())
 }
 
-/// Returns the saga of each effect, refusal and key in a service's log, by position. A record's name does not say, but
-/// a note follows each effect and refusal, and a key follows its effect.
+/// Returns the saga of each effect, refusal and key in a service's log, by position. A record's
+/// name does not say, but a note follows each effect and refusal, and a key follows its effect.
 fn sagas_of_log(trace: &Trace, cursor: u32, id: ProcessId) -> Vec<u8> {
     let mut sagas = Vec::new();
-    for event in trace.events_until(cursor).iter().filter(|it| it.process() == Some(id)) {
+    for event in trace.events_until(cursor).iter().filter(|event| event.process() == Some(id)) {
         match *event {
             Event::Wrote { .. } => sagas.push(sagas.last().copied().unwrap_or(0)),
             Event::Noted {
@@ -117,8 +121,10 @@ fn sagas_of_log(trace: &Trace, cursor: u32, id: ProcessId) -> Vec<u8> {
 
 /// Returns the compensations that a service confirmed without undoing or writing anything.
 fn unrecorded(trace: &Trace, cursor: u32, id: ProcessId) -> Vec<(Call, KeyState)> {
-    let (mut found, mut applied, mut has_tombstone) = (Vec::new(), Vec::new(), false);
-    for event in trace.events_until(cursor).iter().filter(|it| it.process() == Some(id)) {
+    let mut found = Vec::new();
+    let mut applied = Vec::new();
+    let mut has_tombstone = false;
+    for event in trace.events_until(cursor).iter().filter(|event| event.process() == Some(id)) {
         match *event {
             Event::Wrote { ref name, .. } => {
                 let record = trace.setup.saga_record(name);
@@ -138,5 +144,6 @@ fn unrecorded(trace: &Trace, cursor: u32, id: ProcessId) -> Vec<(Call, KeyState)
             _ => {}
         }
     }
+
     found
 }

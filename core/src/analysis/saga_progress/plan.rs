@@ -31,8 +31,9 @@ pub struct Request {
     pub label: Option<String>,
     /// The number of times that the orchestrator sent the command.
     pub attempts: u32,
-    /// The reply to the latest attempt, if it arrived while the orchestrator was waiting for it. The replies of a
-    /// user's saga have no known meaning, so for those this is what the service has reported to observers.
+    /// The reply to the latest attempt, if it arrived while the orchestrator was waiting for it.
+    /// The replies of a user's saga have no known meaning, so for those this is what the service
+    /// has reported to observers.
     pub reply: Option<Reply>,
     /// Whether this is the last command that the orchestrator sent.
     pub is_latest: bool,
@@ -56,11 +57,15 @@ pub enum Reply {
 type Slot = (usize, bool);
 
 impl SagaProgress {
-    /// Returns the requests for each of the rows. `cursor` must be the one at which the progress was computed.
+    /// Returns the requests for each of the rows. `cursor` must be the one at which the progress
+    /// was computed.
     pub fn plan(&self, trace: &Trace, cursor: u32) -> Vec<PlanStep> {
         let steps = (0..).zip(&self.rows).map(|(step, row)| PlanStep::new(trace, step, row));
-        let (mut plan, mut latest): (Vec<_>, Vec<Slot>) = (steps.collect(), Vec::new());
-        let (mut is_waiting, mut rolls_back) = (false, false);
+        let mut plan: Vec<_> = steps.collect();
+        let mut latest: Vec<Slot> = Vec::new();
+        let mut is_waiting = false;
+        let mut rolls_back = false;
+
         for event in trace.events_until(cursor) {
             match event {
                 // An orchestrator ignores replies once it has ended, parked or forgotten its saga.
@@ -78,16 +83,18 @@ impl SagaProgress {
                     if let Some((slot, reply)) = reply(trace, *message)
                         && latest.contains(&slot)
                     {
-                        plan[slot.0].side(slot.1).hear(reply);
+                        plan[slot.0].side(slot.1).receive(reply);
                         rolls_back |= reply == Reply::Refused;
                     }
                 }
                 _ => {}
             }
         }
+
         for slot in latest {
             plan[slot.0].side(slot.1).is_latest = true;
         }
+
         if trace.setup.is_built_in() {
             for PlanStep { forward, needs_compensation, .. } in &mut plan {
                 *needs_compensation =
@@ -96,14 +103,16 @@ impl SagaProgress {
         } else {
             plan.iter_mut().zip(&self.rows).for_each(|(step, row)| step.observe(row));
         }
+
         plan
     }
 
-    /// Returns the requests that a message of the orchestrator makes. One task of a workflow can undo several steps.
+    /// Returns the requests that a message of the orchestrator makes. One task of a workflow can
+    /// undo several steps.
     fn slots(&self, trace: &Trace, sent: &Event) -> Vec<Slot> {
         if let Some(workflow) = trace.setup.workflow() {
             let Some(task) = called(trace, sent) else { return Vec::new() };
-            let steps = workflow.task_ids().filter(|it| workflow.steps().contains(*it));
+            let steps = workflow.task_ids().filter(|id| workflow.steps().contains(*id));
             let asked = steps.enumerate().filter(|(_, step)| {
                 *step == task
                     || (!workflow.steps().contains(task)
@@ -111,6 +120,7 @@ impl SagaProgress {
             });
             return asked.map(|(place, step)| (place, step != task)).collect();
         }
+
         let Event::Sent { to, phase: phase @ (Phase::Forward | Phase::Compensation), .. } = sent
         else {
             return Vec::new();
@@ -155,6 +165,7 @@ impl PlanStep {
             }
             None => [Some(setup.step_label("Step", step)), Some(setup.step_label("Undo", step))],
         };
+
         let [forward, backward] = labels.map(|label| Request { label, ..Request::default() });
         Self { forward, backward, needs_compensation: false }
     }
@@ -190,7 +201,7 @@ impl Request {
     }
 
     /// Records a reply. After a final one, the orchestrator has moved on and ignores the rest.
-    const fn hear(&mut self, reply: Reply) {
+    const fn receive(&mut self, reply: Reply) {
         if !matches!(self.reply, Some(Reply::Done | Reply::Refused)) {
             self.reply = Some(reply);
         }

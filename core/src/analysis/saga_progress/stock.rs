@@ -18,31 +18,39 @@ pub struct Stock {
     pub service: ProcessId,
     /// Every count so far. The first is the initial stock, and the last is the current one.
     pub counts: Vec<u32>,
-    /// The initial stock, less one for each order that holds a reservation and has not been rolled back. It is
-    /// negative if the stock is oversold.
+    /// The initial stock, less one for each order that holds a reservation and has not been rolled
+    /// back. It is negative if the stock is oversold.
     pub expected: i64,
     /// The sagas that were refused because nothing was in stock.
     pub sold_out: Vec<u8>,
 }
 
 impl Stock {
-    /// Returns the stock at a cursor, or `None` unless a built-in checkout runs. `sagas` must be those at `cursor`.
+    /// Returns the stock at a cursor, or `None` unless a built-in checkout runs. `sagas` must be
+    /// those at `cursor`.
     pub fn at(trace: &Trace, cursor: u32, sagas: &[SagaProgress]) -> Option<Self> {
         let service =
             trace.setup.workers().into_iter().next().filter(|_| trace.setup.is_built_in())?;
         let is_checkout = option(&trace.scenario, ids::BUSINESS) != 0;
         let initial = is_checkout.then(|| u32::from(option(&trace.scenario, ids::STOCK)))?;
+
         let mut stock = Self {
             service,
             counts: Vec::from([initial]),
             expected: initial.into(),
             sold_out: Vec::new(),
         };
-        // A count becomes observable later than the notes about it, so reservations are compared as of the last count.
-        let (mut holders, mut counted, mut has_declined) = (Vec::new(), Vec::new(), false);
+
+        // A count becomes observable later than the notes about it, so reservations are compared as
+        // of the last count.
+        let mut holders = Vec::new();
+        let mut counted = Vec::new();
+        let mut has_declined = false;
         for step in 0..cursor {
             let mut is_counted = false;
-            for event in trace.events_of(step).iter().filter(|it| it.process() == Some(service)) {
+            for event in
+                trace.events_of(step).iter().filter(|event| event.process() == Some(service))
+            {
                 match *event {
                     Event::Changed { ref status, .. } => {
                         is_counted |= count(status).is_some();
@@ -53,12 +61,11 @@ impl Stock {
                     }
                     Event::Noted { note: Note::Applied { saga, .. }, .. } => holders.push(saga),
                     Event::Noted { note: Note::Compensated { saga, .. }, .. } => {
-                        holders.retain(|it| *it != saga);
+                        holders.retain(|holder| *holder != saga);
                     }
                     Event::Noted { note: Note::Refused { saga, .. }, .. } => {
-                        stock
-                            .sold_out
-                            .extend((!core::mem::take(&mut has_declined)).then_some(saga));
+                        let is_sold_out = !core::mem::take(&mut has_declined);
+                        stock.sold_out.extend(is_sold_out.then_some(saga));
                     }
                     _ => {}
                 }
@@ -67,11 +74,13 @@ impl Stock {
                 counted.clone_from(&holders);
             }
         }
+
         stock.counts.dedup();
         for (saga, progress) in (0..).zip(sagas) {
             let is_rolled_back = progress.state == SagaState::Ended(Decision::Abort);
             stock.expected -= i64::from(counted.contains(&saga) && !is_rolled_back);
         }
+
         Some(stock)
     }
 }

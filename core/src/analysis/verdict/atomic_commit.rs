@@ -1,5 +1,6 @@
-//! The properties of atomic commitment (Bernstein, Hadzilacos, Goodman, 1987, chapter 7), using uniform agreement.
-//! Additional properties check isolation, that decisions are forgotten safely, and that locks are released.
+//! The properties of atomic commitment (Bernstein, Hadzilacos, Goodman, 1987, chapter 7), using
+//! uniform agreement. Additional properties check isolation, that decisions are forgotten safely,
+//! and that locks are released.
 
 mod observations;
 mod reason;
@@ -36,13 +37,14 @@ impl From<AtomicCommitReason> for Judgement {
 }
 
 fn agreement(observed: &Observations, setup: &Setup) -> AtomicCommitReason {
-    let made = |decision| {
+    let first_to_decide = |decision| {
         let deciders = observed.decisions.iter().zip(setup.ids());
         deciders
             .filter_map(|(made, id)| Some((id, made.of(decision)?)))
             .min_by_key(|(_, step)| *step)
     };
-    match (made(Decision::Commit), made(Decision::Abort)) {
+
+    match (first_to_decide(Decision::Commit), first_to_decide(Decision::Abort)) {
         (Some(commit), Some(abort)) => AtomicCommitReason::Diverged { commit, abort },
         (None, None) => AtomicCommitReason::NoneDecided,
         (Some(_), None) => AtomicCommitReason::AllDecided(Decision::Commit),

@@ -63,10 +63,12 @@ impl Blocking {
         if cursor > trace.blocked_until {
             return Self::Unknown;
         }
+
         let processes = trace.blocked_at(cursor);
         if processes.is_empty() {
             return Self::None;
         }
+
         let bound = Bound::reached(trace, cursor);
         Self::Blocked { processes, fault: faults.unrepaired(), bound }
     }
@@ -93,7 +95,8 @@ impl Blocking {
             }
             Self::Blocked { processes, fault, bound } => (processes, fault, bound),
         };
-        let brings = if fault.is_none() {
+
+        let outlook = if fault.is_none() {
             "The outcome cannot be learned in the rest of this run"
         } else if processes.len() == 1 {
             "It must wait until a failure is repaired"
@@ -101,7 +104,7 @@ impl Blocking {
             "They must wait until a failure is repaired"
         };
         let who = subject(trace, processes, "has", "have");
-        let mut why = format!("{who} {prepared}. {brings}");
+        let mut why = format!("{who} {prepared}. {outlook}");
         for (separator, clause) in [
             (": ", fault.map(|fault| fault.clause(trace))),
             (". ", bound.map(|bound| bound.clause(trace))),

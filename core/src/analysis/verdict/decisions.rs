@@ -2,8 +2,8 @@
 
 use crate::protocol::Decision;
 
-/// The first commit and first abort of a process or transaction. Both are set only if a decision was reversed, and both
-/// count towards uniform agreement.
+/// The first commit and first abort of a process or transaction. Both are set only if a decision
+/// was reversed, and both count towards uniform agreement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct DecisionTimes<At> {
     pub(super) commit: Option<At>,

@@ -1,4 +1,5 @@
-//! Reports the rules of a service design. A property's id is static, so the rules of each kind form one property.
+//! Reports the rules of a service design. A property's id is static, so the rules of each kind form
+//! one property.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -10,7 +11,8 @@ use crate::{
     trace::{DesignRun, End, RuleStatus, Trace},
 };
 
-/// Judges the first `cursor` steps of a design's run. Returns `None` if the trace has no record of its rules.
+/// Judges the first `cursor` steps of a design's run. Returns `None` if the trace has no record of
+/// its rules.
 pub(super) fn verdict(trace: &Trace, design: &Design, cursor: u32) -> Option<Verdict> {
     let run = trace.design_run()?;
 
@@ -20,6 +22,7 @@ pub(super) fn verdict(trace: &Trace, design: &Design, cursor: u32) -> Option<Ver
         _ => (Ruling::Holds, "No role has had a runtime error.".into()),
     };
     let mut properties = vec![property(RUNS, ruling, why)];
+
     let because = if cursor == trace.len() { undecided_because(trace) } else { String::new() };
     let undecided = format!("is not decided{because}");
     for (info, kind) in DESIGN_RULES.into_iter().zip([RuleKind::Always, RuleKind::Eventually]) {
@@ -30,13 +33,16 @@ pub(super) fn verdict(trace: &Trace, design: &Design, cursor: u32) -> Option<Ver
         ];
         properties.extend(worst_first.into_iter().find_map(|(status, ruling, verb)| {
             let sentences: Vec<_> = (0..design.rules().len())
-                .filter(|it| design.rules()[*it].kind == kind && run.status(*it, cursor) == status)
+                .filter(|rule| {
+                    design.rules()[*rule].kind == kind && run.status(*rule, cursor) == status
+                })
                 .map(|rule| sentence(design, run, rule, cursor, verb))
                 .collect();
             (!sentences.is_empty())
                 .then(|| property(info, ruling, sentences.join(" ") + &caveat(trace, cursor)))
         }));
     }
+
     Some(Verdict {
         properties,
         decisions: vec![None; design.roles().len()],
@@ -64,7 +70,8 @@ pub(crate) fn undecided_because(trace: &Trace) -> String {
     format!(", because {why}")
 }
 
-/// Returns a space and a sentence if a fault before the cursor contradicts an assumption, and else nothing.
+/// Returns a sentence with a leading space if a fault before the cursor contradicts an assumption.
+/// Otherwise returns an empty string.
 pub(crate) fn caveat(trace: &Trace, cursor: u32) -> String {
     let found = trace.design_run().and_then(DesignRun::contradiction).filter(|it| it.0 < cursor);
     let role = found.map(|it| &trace.setup.processes[it.1].name);
@@ -72,12 +79,15 @@ pub(crate) fn caveat(trace: &Trace, cursor: u32) -> String {
         .unwrap_or_default()
 }
 
-/// Returns which of `RUNS` and [`DESIGN_RULES`] are violated at a cursor, if the run is that of a design.
+/// Returns which of `RUNS` and [`DESIGN_RULES`] are violated at a cursor, if the run is that of a
+/// design.
 pub(super) fn violated(trace: &Trace, cursor: u32) -> Option<PropertySet> {
     let run = trace.design_run()?;
     let has_failed = cursor == trace.len() && matches!(run.halt(), Some(Halt::Error(_)));
-    let broken = (0..run.rules.len()).filter(|it| run.status(*it, cursor) == RuleStatus::Broken);
-    let bits = broken.map(|it| if run.rules[it].kind == RuleKind::Always { 0b010 } else { 0b100 });
+    let broken =
+        (0..run.rules.len()).filter(|rule| run.status(*rule, cursor) == RuleStatus::Broken);
+    let bits =
+        broken.map(|rule| if run.rules[rule].kind == RuleKind::Always { 0b010 } else { 0b100 });
     Some(bits.fold(has_failed.into(), |set, bit| set | bit))
 }
 
@@ -94,6 +104,7 @@ fn sentence(design: &Design, run: &DesignRun, rule: usize, cursor: u32, verb: &s
         let (value, owner) = (&values[role][index], &design.roles()[role]);
         format!("{}.{} is {value:#}", owner.name, owner.variables[index].name)
     };
+
     let reads: Vec<_> = rule.reads.iter().map(read).collect();
     let colon = if reads.is_empty() { "" } else { ": " };
     format!("“{}” {verb}{colon}{}.", rule.name, reads.join(", "))

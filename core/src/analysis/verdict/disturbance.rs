@@ -1,7 +1,8 @@
 //! Detects the first failure of a run, after which a protocol is allowed to abort.
 //!
-//! A timeout counts as a failure only if it fires early, while another event is pending or another timer is due first.
-//! If every timeout counted, a protocol could satisfy non-triviality by simply waiting and then aborting.
+//! A timeout counts as a failure only if it fires early, while another event is pending or another
+//! timer is due first. If every timeout counted, a protocol could satisfy non-triviality by simply
+//! waiting and then aborting.
 
 use alloc::vec::Vec;
 
@@ -17,11 +18,13 @@ pub(super) enum Disturbance {
     None {
         /// The length of each kind of timer, in timeouts.
         lengths: Vec<u8>,
-        /// For each process and kind of timer, the timeouts left until it is due; `None` if it is not armed.
+        /// For each process and kind of timer, the timeouts left until it is due; `None` if it is
+        /// not armed.
         timers: Vec<Vec<Option<u8>>>,
     },
-    /// A failure occurred in `step`. `timeout` equals `step` for an early timeout and is 0 otherwise. A search records
-    /// every step as 0, so unlike a flag, this encoding adds no search states.
+    /// A failure occurred in `step`. `timeout` equals `step` for an early timeout and is 0
+    /// otherwise. A search records every step as 0, so unlike a flag, this encoding adds no search
+    /// states.
     Since { step: u32, timeout: u32 },
 }
 
@@ -36,6 +39,7 @@ impl Disturbance {
         let mut replace = |process: ProcessId, kind: u8, left| {
             core::mem::replace(timers.get_mut(process.index())?.get_mut(usize::from(kind))?, left)
         };
+
         match *event {
             Event::Armed { process, timer } => {
                 replace(process, timer.kind, lengths.get(usize::from(timer.kind)).copied());
@@ -72,7 +76,8 @@ impl Disturbance {
         matches!(self, Self::Since { .. })
     }
 
-    /// Returns the reason why non-triviality does not apply, given the processes whose work was refused.
+    /// Returns the reason why non-triviality does not apply, given the processes whose work was
+    /// refused.
     pub(super) const fn excuse_with(&self, refused: ProcessSet) -> Option<NonTriviality> {
         match *self {
             Self::None { .. } if refused.is_empty() => None,

@@ -25,7 +25,8 @@ pub struct Monitor {
     memory: Memory,
     /// Whether the Lab program has failed; `None` for a built-in protocol.
     program: Option<ProgramReason>,
-    /// For a design, the violated properties. Events do not determine them, so they are copied from its trace.
+    /// For a design, the violated properties. Events do not determine them, so they are copied from
+    /// its trace.
     pub(super) design: Option<PropertySet>,
 }
 
@@ -65,7 +66,8 @@ impl Monitor {
         }
     }
 
-    /// Makes a new monitor also judge the properties with these ids, if they apply to its family. They follow the others.
+    /// Makes a new monitor also judge the properties with these ids, if they apply to its family.
+    /// They follow the others.
     pub(crate) fn asking(mut self, ids: &[&str]) -> Self {
         if let Memory::Transactions(observed) = &mut self.memory {
             observed.judged.ask(ids);
@@ -78,16 +80,16 @@ impl Monitor {
         if let Memory::Transactions(observed) = &self.memory { &observed.occurrences } else { &[] }
     }
 
-    /// Updates the monitor with the next event. Step numbers are not recorded, so monitors from runs of different
-    /// lengths can compare equal.
+    /// Updates the monitor with the next event. Step numbers are not recorded, so monitors from
+    /// runs of different lengths can compare equal.
     pub fn see(&mut self, setup: &Setup, event: &Event) {
         self.observe(setup, event, 0);
     }
 
     /// Advances the monitor's clock until the next timer is due.
     ///
-    /// Call this before reporting a timeout that fired while the system was idle. Otherwise the monitor treats the
-    /// timeout as a failure and no longer requires the transaction to commit.
+    /// Call this before reporting a timeout that fired while the system was idle. Otherwise the
+    /// monitor treats the timeout as a failure and no longer requires the transaction to commit.
     pub fn wait(&mut self) {
         match &mut self.memory {
             Memory::AtomicCommit(observed) => observed.disturbance.wait(),
@@ -111,16 +113,23 @@ impl Monitor {
         )
     }
 
-    /// Returns an event with the same effect on every monitor, but without the details that no rule reads.
+    /// Returns an event with the same effect on every monitor, but without the details that no rule
+    /// reads.
     pub(crate) fn essence(mut event: Event) -> Event {
         match &mut event {
             Event::Changed { status, was, .. } => {
-                (status.facts, *was) = (Vec::new(), OutcomeStatus::Undecided);
+                status.facts = Vec::new();
+                *was = OutcomeStatus::Undecided;
             }
             Event::Sent { message, name, again, .. } => {
-                (*message, *name, *again) = (MessageId(0), "".into(), false);
+                *message = MessageId(0);
+                *name = "".into();
+                *again = false;
             }
-            Event::Wrote { name, purpose, .. } => (*name, *purpose) = ("".into(), Purpose::Prepare),
+            Event::Wrote { name, purpose, .. } => {
+                *name = "".into();
+                *purpose = Purpose::Prepare;
+            }
             Event::Armed { timer, .. } | Event::TimedOut { timer, .. } => timer.attempt = 0,
             Event::Crashed { lost_records, .. } => *lost_records = 0,
             _ => {}
@@ -128,15 +137,15 @@ impl Monitor {
         event
     }
 
-    /// Prepares a new monitor for runs in which something has already failed. It never reports a violation of
-    /// non-triviality, and judges every other safety property as usual.
+    /// Prepares a new monitor for runs in which something has already failed. It never reports a
+    /// violation of non-triviality, and judges every other safety property as usual.
     pub(crate) fn after_failure(mut self, setup: &Setup) -> Self {
         self.see(setup, &Event::Lost { message: MessageId(0), why: Loss::Dropped });
         self
     }
 
-    /// Returns a copy that is to see only the events of one process, or `None` if the family's rules depend on the
-    /// order of events at different processes. See [`Summary`].
+    /// Returns a copy that is to see only the events of one process, or `None` if the family's
+    /// rules depend on the order of events at different processes. See [`Summary`].
     pub(crate) fn isolated(&self, setup: &Setup, id: ProcessId) -> Option<Self> {
         let mut monitor = self.clone();
         let Memory::AtomicCommit(observed) = &mut monitor.memory else { return None };
@@ -160,8 +169,9 @@ impl Monitor {
         }
     }
 
-    /// Returns whether work that always has this outcome counts as an unrepaired failure. In a built-in saga, this
-    /// includes a step that is refused after the pivot. In a Lab program, retrying a refused step forever is a bug.
+    /// Returns whether work that always has this outcome counts as an unrepaired failure. In a
+    /// built-in saga, this includes a step that is refused after the pivot. In a Lab program,
+    /// retrying a refused step forever is a bug.
     pub(crate) fn is_lasting_failure(setup: &Setup, id: ProcessId, outcome: WorkOutcome) -> bool {
         let is_service = setup.processes[id.index()].role == Role::Service;
         outcome == WorkOutcome::Failed
@@ -172,6 +182,7 @@ impl Monitor {
         if !Self::depends_on(event) {
             return;
         }
+
         if let Some(program) = &mut self.program {
             program.observe(event, step);
         }
@@ -191,7 +202,8 @@ impl Monitor {
         }
     }
 
-    /// Returns the properties that are judged. RUNS comes first, because other violations may follow from it.
+    /// Returns the properties that are judged. RUNS comes first, because other violations may
+    /// follow from it.
     pub(crate) fn properties(&self) -> Vec<(PropertyInfo, PropertyKind)> {
         let runs = self.program.map(|_| (RUNS, PropertyKind::Safety)).into_iter();
         if self.design.is_some() {
@@ -199,6 +211,7 @@ impl Monitor {
                 .chain(DESIGN_RULES.into_iter().zip([PropertyKind::Safety, PropertyKind::Liveness]))
                 .collect();
         }
+
         let (family, kinds): (_, &[_]) = match &self.memory {
             Memory::AtomicCommit(_) => {
                 (ProtocolFamily::AtomicCommit, &atomic_commit::RULES.map(|rule| rule.0))
@@ -218,17 +231,25 @@ impl Monitor {
     pub(super) fn judgements(&self, setup: &Setup, future: Future) -> Vec<Judgement> {
         let mut all = Vec::from_iter(self.program.map(|it| Judgement::of(Reason::Program(it))));
         match &self.memory {
-            Memory::AtomicCommit(it) => apply(&atomic_commit::RULES, it, setup, future, &mut all),
-            Memory::Transactions(it) => {
-                all.extend(it.judged.rules().iter().map(|(_, (_, rule))| rule(it, setup, future)));
+            Memory::AtomicCommit(observed) => {
+                apply(&atomic_commit::RULES, observed, setup, future, &mut all);
             }
-            Memory::Saga(it) => apply(&saga::RULES, it, setup, future, &mut all),
-            Memory::Workflow(it) => all.extend(it.reasons(future).map(Judgement::from)),
+            Memory::Transactions(observed) => {
+                all.extend(
+                    observed
+                        .judged
+                        .rules()
+                        .iter()
+                        .map(|(_, (_, rule))| rule(observed, setup, future)),
+                );
+            }
+            Memory::Saga(observed) => apply(&saga::RULES, observed, setup, future, &mut all),
+            Memory::Workflow(observed) => all.extend(observed.reasons(future).map(Judgement::from)),
         }
         all
     }
 
-    fn ruled(&self, setup: &Setup, future: Future, ruling: Ruling) -> PropertySet {
+    fn with_ruling(&self, setup: &Setup, future: Future, ruling: Ruling) -> PropertySet {
         let judgements = self.judgements(setup, future);
         judgements
             .iter()
@@ -238,17 +259,17 @@ impl Monitor {
 
     /// Returns the properties that are violated whatever happens later.
     pub(crate) fn violated(&self, setup: &Setup) -> PropertySet {
-        self.design.unwrap_or_else(|| self.ruled(setup, Future::Open, Ruling::Violated))
+        self.design.unwrap_or_else(|| self.with_ruling(setup, Future::Open, Ruling::Violated))
     }
 
     /// Returns the properties that are violated if nothing changes any more.
     pub(crate) fn unfulfilled(&self, setup: &Setup) -> PropertySet {
-        self.ruled(setup, Future::Unchanging, Ruling::Violated)
+        self.with_ruling(setup, Future::Unchanging, Ruling::Violated)
     }
 
     /// Returns the properties that no longer apply, whatever happens later.
     pub(crate) fn excused(&self, setup: &Setup) -> PropertySet {
-        self.ruled(setup, Future::Open, Ruling::NotApplicable)
+        self.with_ruling(setup, Future::Open, Ruling::NotApplicable)
     }
 
     /// Returns the id of the first property that is violated whatever happens later.
@@ -257,7 +278,8 @@ impl Monitor {
         self.properties().get(first).map(|(info, _)| info.id)
     }
 
-    /// Discards all observations except votes, decisions and failures. Affects only atomic commitment protocols.
+    /// Discards all observations except votes, decisions and failures. Affects only atomic
+    /// commitment protocols.
     #[cfg(feature = "reference-model")]
     pub fn forget_states(&mut self) {
         if let Memory::AtomicCommit(observed) = &mut self.memory {
@@ -287,9 +309,9 @@ impl Monitor {
         }
     }
 
-    /// Returns whether work remains unfinished although every failure has been repaired. In atomic commitment, this
-    /// means that a coordinator is waiting for acknowledgements. Participants in doubt are handled separately, as
-    /// blocking.
+    /// Returns whether work remains unfinished although every failure has been repaired. In atomic
+    /// commitment, this means that a coordinator is waiting for acknowledgements. Participants in
+    /// doubt are handled separately, as blocking.
     pub fn waits(&self) -> bool {
         let unfinished = match &self.memory {
             Memory::AtomicCommit(observed) => observed.unacknowledged(),
@@ -300,14 +322,15 @@ impl Monitor {
         unfinished.is_some() && self.faults().unrepaired().is_none()
     }
 
-    /// Returns whether a process is still undecided although every failure has been repaired. If it never decides,
-    /// termination (AC5) is violated. Applies only to atomic commitment protocols.
+    /// Returns whether a process is still undecided although every failure has been repaired. If it
+    /// never decides, termination (AC5) is violated. Applies only to atomic commitment protocols.
     pub fn is_undecided(&self) -> bool {
         self.faults().unrepaired().is_none()
             && matches!(&self.memory, Memory::AtomicCommit(it) if !it.undecided().is_empty())
     }
 
-    /// Returns the participants that have voted YES and never decided, whatever their states declare.
+    /// Returns the participants that have voted YES and never decided, whatever their states
+    /// declare.
     pub(crate) const fn promised(&self) -> ProcessSet {
         match &self.memory {
             Memory::AtomicCommit(observed) => observed.promised,

@@ -64,8 +64,8 @@ impl ProgramReason {
     }
 }
 
-/// Describes a runtime error, continuing a sentence such as "C fails". A program in another language has no column, may
-/// have no line, and reports its message as a fact of the process.
+/// Describes a runtime error, continuing a sentence such as "C fails". A program in another
+/// language has no column, may have no line, and reports its message as a fact of the process.
 pub(crate) fn failure(
     trace: &Trace,
     process: ProcessId,
@@ -75,6 +75,7 @@ pub(crate) fn failure(
     if column > 0 {
         return format!(" at line {line}, column {column}. {why}");
     }
+
     let noted = Event::Noted { process, note: Note::Broken { line, column, why } };
     let message =
         trace.events.iter().skip_while(|it| **it != noted).find_map(|event| match event {
@@ -89,6 +90,7 @@ pub(crate) fn failure(
             _ => None,
         });
     let message = message.unwrap_or(why);
+
     let stop = if message.ends_with(['.', '?', '!']) { "" } else { "." };
     let place = if line == 0 { String::new() } else { format!(" at line {line}") };
     format!("{place}. {message}{stop}")

@@ -10,9 +10,9 @@ use crate::{
 
 /// The definition of a property: a function from observations `O` to a judgement.
 ///
-/// A violation under [`Future::Open`] is a safety violation. A violation that appears only under [`Future::Unchanging`]
-/// is an *obligation*: something that must eventually happen. The property is then violated only if no possible future
-/// event fulfils the obligation.
+/// A violation under [`Future::Open`] is a safety violation. A violation that appears only under
+/// [`Future::Unchanging`] is an *obligation*: something that must eventually happen. The property
+/// is then violated only if no possible future event fulfils the obligation.
 pub(super) type Rule<O> = (PropertyKind, fn(&O, &Setup, Future) -> Judgement);
 
 /// The result of a rule.
@@ -36,7 +36,8 @@ impl Judgement {
         Self { reason, statement: None }
     }
 
-    /// Creates the result for a later property. The reason types are frozen, so it gets a placeholder for a reason.
+    /// Creates the result for a later property. The reason types are frozen, so it gets a
+    /// placeholder for a reason.
     pub(super) const fn stated(ruling: Ruling, sentence: &'static str, who: ProcessSet) -> Self {
         let placeholder = match ruling {
             Ruling::Holds => NonTriviality::Committed,
@@ -90,7 +91,8 @@ pub(super) enum Future {
     Unchanging,
 }
 
-/// A set of properties: bit `n` is property `n` of [`Monitor::properties`](super::Monitor::properties).
+/// A set of properties: bit `n` is property `n` of
+/// [`Monitor::properties`](super::Monitor::properties).
 pub(crate) type PropertySet = u16;
 
 #[cfg(test)]

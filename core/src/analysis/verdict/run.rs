@@ -12,7 +12,7 @@ use crate::{
     trace::Trace,
 };
 
-/// Judges the first `cursor` steps of a run, by its default properties and those with these ids.
+/// Judges the first `cursor` steps of a run by its default properties and by those in `ids`.
 pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
     let monitor = Monitor::asked_at(trace, cursor, ids);
     let judgements = if cursor < trace.len() {
@@ -20,13 +20,15 @@ pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
     } else {
         final_judgements(trace, &monitor)
     };
-    let ruled = |((info, _), judgement): ((PropertyInfo, _), Judgement)| Property {
+
+    let to_property = |((info, _), judgement): ((PropertyInfo, _), Judgement)| Property {
         id: info.id,
         name: info.name,
         ruling: judgement.reason.ruling(),
         why: judgement.sentence(trace),
         reason: judgement.reason,
     };
+
     let blocked = || Blocking::at(trace, monitor.faults(), cursor);
     let (blocking, prepared) = match trace.scenario.info().family {
         ProtocolFamily::AtomicCommit => (blocked(), "voted YES and cannot decide alone"),
@@ -36,8 +38,9 @@ pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
         ),
         ProtocolFamily::Saga => (Blocking::Impossible, ""),
     };
+
     Verdict {
-        properties: monitor.properties().into_iter().zip(judgements).map(ruled).collect(),
+        properties: monitor.properties().into_iter().zip(judgements).map(to_property).collect(),
         decisions: trace.setup.ids().map(|id| monitor.first_decision(id)).collect(),
         blocked: blocking.processes(),
         blocked_why: blocking.sentence(trace, prepared),
@@ -45,11 +48,13 @@ pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
     }
 }
 
-/// Returns the judgements at the end of a run. An obligation is violated only if no event that is still possible affects it.
+/// Returns the judgements at the end of a run. An obligation is violated only if no event that is
+/// still possible affects it.
 fn final_judgements(trace: &Trace, monitor: &Monitor) -> Vec<Judgement> {
     let setup = &trace.setup;
     let unknown = monitor.judgements(setup, Future::Unknown);
     let Some(outlook) = &trace.outlook else { return unknown };
+
     let failing = outlook.iter().filter_map(|event| match *event {
         Event::WorkEnded { process, outcome, .. } => {
             Monitor::is_lasting_failure(setup, process, outcome).then_some(process)
@@ -60,6 +65,7 @@ fn final_judgements(trace: &Trace, monitor: &Monitor) -> Vec<Judgement> {
     if !failing.is_empty() {
         return monitor.judgements(setup, Future::Failing(failing));
     }
+
     let future = Bound::reached(trace, trace.len()).map_or(Future::Unchanging, Future::Bounded);
     let mut judgements = monitor.judgements(setup, future);
     let mut later = monitor.clone();
@@ -71,6 +77,7 @@ fn final_judgements(trace: &Trace, monitor: &Monitor) -> Vec<Judgement> {
             }
         }
     }
+
     judgements
 }
 

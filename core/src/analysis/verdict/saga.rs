@@ -1,9 +1,9 @@
 //! The properties of sagas (Garcia-Molina, Salem, 1987).
 //!
-//! A saga must either complete every step or compensate every step that took effect. No effect may occur twice.
-//! Compensations must run in reverse order unless they are declared independent. Stability, validity and non-triviality
-//! correspond to AC2, AC3 and AC4. Isolation is also checked: sagas do not guarantee it, but their services can provide
-//! it.
+//! A saga must either complete every step or compensate every step that took effect. No effect may
+//! occur twice. Compensations must run in reverse order unless they are declared independent.
+//! Stability, validity and non-triviality correspond to AC2, AC3 and AC4. Isolation is also
+//! checked: sagas do not guarantee it, but their services can provide it.
 
 mod isolation;
 mod observations;
@@ -27,10 +27,10 @@ const COUNT: usize = ProtocolFamily::Saga.info().properties.len();
 /// The definition of each property of the family, in the family's order.
 pub(super) const RULES: [Rule<Observations>; COUNT] = [
     (Safety, |observed, _, _| all_or_none(observed).into()),
-    (Safety, |observed, _, _| once(observed).into()),
+    (Safety, |observed, _, _| at_most_once(observed).into()),
     (Safety, |observed, _, _| reverse_order(observed).into()),
     (Safety, |observed, _, _| observed.late.map_or(SagaReason::NoneLate, SagaReason::Late).into()),
-    (Liveness, |observed, _, future| ends(observed, future).into()),
+    (Liveness, |observed, _, future| termination(observed, future).into()),
     (Safety, |observed, _, _| isolation(observed).into()),
     (Safety, |observed, _, _| stability(observed).into()),
     (Safety, |observed, _, _| validity(observed).into()),
@@ -61,7 +61,7 @@ fn all_or_none(observed: &Observations) -> SagaReason {
     }
 }
 
-fn once(observed: &Observations) -> SagaReason {
+fn at_most_once(observed: &Observations) -> SagaReason {
     match observed.doubled {
         Some((place, compensation)) => SagaReason::Repeated { place, compensation },
         None => SagaReason::NoneRepeated,
@@ -76,7 +76,7 @@ fn reverse_order(observed: &Observations) -> SagaReason {
     }
 }
 
-fn ends(observed: &Observations, future: Future) -> SagaReason {
+fn termination(observed: &Observations, future: Future) -> SagaReason {
     let parked = observed.sagas.iter().find(|(_, saga)| saga.is_parked());
     match (observed.unfinished(), parked) {
         (None, Some((saga, _))) => SagaReason::Parked(*saga),
@@ -120,10 +120,11 @@ fn non_triviality(observed: &Observations, future: Future) -> SagaReason {
     })
 }
 
-/// Rules on RELEASE. An operator who takes over a parked saga also takes over its reservations and locks.
+/// Rules on RELEASE. An operator who takes over a parked saga also takes over its reservations and
+/// locks.
 fn release(observed: &Observations, future: Future) -> SagaReason {
     let sagas = || observed.sagas.iter().map(|(_, saga)| saga);
-    let reserved = sagas().filter(|it| !it.is_parked()).find_map(steps::Saga::reserved);
+    let reserved = sagas().filter(|saga| !saga.is_parked()).find_map(steps::Saga::reserved);
     let locking = Unfinished::of(Unfinished::KeepsLocks, observed.locking);
     let locking = locking.filter(|_| !sagas().any(steps::Saga::is_parked));
     let held = reserved.map(Unfinished::Reserved).or(locking);

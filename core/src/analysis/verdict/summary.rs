@@ -1,11 +1,12 @@
 //! Judges the safety of atomic commitment from what each process has done by itself.
 //!
-//! Each process has its own [`Monitor`], which sees only that process's events and assumes the worst of the others: none
-//! has voted, and all are in doubt. Three rules compare different processes. Agreement compares their decisions, commit
-//! validity compares a commit with the votes, and FORGET compares a forgotten decision with the processes in doubt. A
-//! [`Summary`] records both sides of each comparison. Whenever a run violates one of these rules, the summaries at that
-//! moment report it. They may also report it when the two sides were true at different times, so a report is only a
-//! suspicion, to be confirmed by the simulator.
+//! Each process has its own [`Monitor`], which sees only that process's events and assumes the
+//! worst of the others: none has voted, and all are in doubt. Three rules compare different
+//! processes. Agreement compares their decisions, commit validity compares a commit with the votes,
+//! and FORGET compares a forgotten decision with the processes in doubt. A [`Summary`] records both
+//! sides of each comparison. Whenever a run violates one of these rules, the summaries at that
+//! moment report it. They may also report it when the two sides were true at different times, so a
+//! report is only a suspicion, to be confirmed by the simulator.
 
 use super::{Monitor, PropertySet};
 use crate::protocol::ProtocolFamily;
@@ -40,7 +41,8 @@ impl Summary {
         Self { violated: self.violated | other.violated, facts: self.facts | other.facts }
     }
 
-    /// Removes the facts that cannot contribute to a violation, given the union of every summary that can occur.
+    /// Removes the facts that cannot contribute to a violation, given the union of every summary
+    /// that can occur.
     pub(crate) const fn for_safety(self, possible: Self) -> Self {
         let doubt = if possible.facts & Self::FORGOT == 0 { Self::IN_DOUBT } else { 0 };
         Self { facts: self.facts & !(doubt | Self::KEEPS), ..self }
@@ -73,7 +75,8 @@ impl Conflicts {
         ])
     }
 
-    /// Returns the properties that may be violated, given the union of the summaries of all processes.
+    /// Returns the properties that may be violated, given the union of the summaries of all
+    /// processes.
     pub(crate) fn suspected(self, all: Summary) -> PropertySet {
         let conflicts = self.0.iter().filter(|(pair, _)| all.facts & pair == *pair);
         conflicts.fold(all.violated, |set, (_, property)| set | property)

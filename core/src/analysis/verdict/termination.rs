@@ -1,5 +1,5 @@
-//! Checks that a run terminates once all failures are repaired. This is AC5 in atomic commitment (BHG, section 7.3);
-//! transactions and sagas have equivalent properties.
+//! Checks that a run terminates once all failures are repaired. This is AC5 in atomic commitment
+//! (BHG, section 7.3); transactions and sagas have equivalent properties.
 
 use alloc::{format, string::String};
 
@@ -24,7 +24,8 @@ pub enum Termination {
         /// The unfinished work.
         unfinished: Unfinished,
     },
-    /// A process has reached a configured limit, although the protocol itself would let it continue.
+    /// A process has reached a configured limit, although the protocol itself would let it
+    /// continue.
     BoundReached {
         /// The limit that was reached.
         bound: Bound,
@@ -78,12 +79,13 @@ impl Termination {
         }
     }
 
-    /// Returns the sentence that follows the ruling. `ended` is the text to use if everything has ended.
+    /// Returns the sentence that follows the ruling. `ended` is the text to use if everything has
+    /// ended.
     pub(super) fn sentence(self, trace: &Trace, ended: &str) -> String {
         let (although, opening) = failure_clauses(trace);
         match self {
             Self::Ended => ended.into(),
-            Self::Pending(it) => format!("{}.", it.clause(trace)),
+            Self::Pending(unfinished) => format!("{}.", unfinished.clause(trace)),
             Self::WaitsForRepair { fault, unfinished } => {
                 format!("{}, and {}.", fault.clause(trace), unfinished.clause(trace))
             }
@@ -96,18 +98,18 @@ impl Termination {
             Self::Never(Unfinished::Saga(saga)) => {
                 format!("Saga {} never finishes, even though {although}.", saga + 1)
             }
-            Self::Never(it) => {
-                format!("{opening}, but {} forever.", it.clause(trace))
+            Self::Never(unfinished) => {
+                format!("{opening}, but {} forever.", unfinished.clause(trace))
             }
-            Self::CutOff(it) => {
-                format!("The simulation stopped early, and {}.", it.clause(trace))
+            Self::CutOff(unfinished) => {
+                format!("The simulation stopped early, and {}.", unfinished.clause(trace))
             }
         }
     }
 }
 
-/// Returns the clause that says why failures do not excuse a run that never finishes: for the middle of a sentence, and
-/// for its start.
+/// Returns the clause that says why failures do not excuse a run that never finishes: for the
+/// middle of a sentence, and for its start.
 fn failure_clauses(trace: &Trace) -> (&'static str, &'static str) {
     let is_failure = |event: &Event| {
         matches!(

@@ -1,5 +1,6 @@
-//! The properties of concurrent transactions: agreement, conflict serialisability, no dirty reads, read-your-writes
-//! (Bernstein, Hadzilacos, Goodman, 1987, chapters 2 and 7), termination, and the absence of each anomaly.
+//! The properties of concurrent transactions: agreement, conflict serialisability, no dirty reads,
+//! read-your-writes (Bernstein, Hadzilacos, Goodman, 1987, chapters 2 and 7), termination, and the
+//! absence of each anomaly.
 
 mod anomaly;
 mod conflicts;
@@ -55,10 +56,11 @@ impl From<TransactionReason> for Judgement {
 }
 
 fn absence(observed: &Observations, anomaly: Anomaly) -> Judgement {
-    let found = observed.occurrences.iter().filter(|it| it.anomaly == anomaly);
-    if let Some(first) = found.min_by_key(|it| it.step) {
+    let found = observed.occurrences.iter().filter(|occurrence| occurrence.anomaly == anomaly);
+    if let Some(first) = found.min_by_key(|occurrence| occurrence.step) {
         return Judgement::occurred(Reason::Transactions(first.reason()), *first);
     }
+
     let sentence = match anomaly {
         Anomaly::DirtyRead => "Every read returned a committed value or the reader's own.",
         Anomaly::LostUpdate => {

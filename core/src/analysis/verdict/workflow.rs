@@ -1,6 +1,8 @@
-//! The properties of a workflow: all steps or none (S1), no effect twice (S2), and termination (S5).
+//! The properties of a workflow: all steps or none (S1), no effect twice (S2), and termination
+//! (S5).
 //!
-//! The other properties of sagas do not apply, because a workflow chooses its own order and may skip steps.
+//! The other properties of sagas do not apply, because a workflow chooses its own order and may
+//! skip steps.
 
 use alloc::vec::Vec;
 
@@ -44,6 +46,7 @@ impl Observations {
         // A plain function writes nothing.
         self.has_begun |=
             matches!(event, Event::Wrote { .. } | Event::Armed { .. } | Event::Noted { .. });
+
         let Event::Noted { note, .. } = *event else { return };
         match note {
             Note::Applied { saga, step } | Note::Compensated { saga, step } => {
@@ -62,11 +65,13 @@ impl Observations {
             Note::Ended { decision, .. } => self.ended = Some(decision),
             _ => return,
         }
+
         let (Some(decision), Some(workflow)) = (self.ended, setup.workflow()) else { return };
-        let excess = self.limits.iter().find_map(|it| workflow.excess(self.applied, *it));
+        let excess = self.limits.iter().find_map(|limit| workflow.excess(self.applied, *limit));
         if let Some(TaskId(step)) = excess.and_then(|it| it.iter().last()) {
             self.doubled.get_or_insert((Place { saga: 0, step, at }, false));
         }
+
         let completion = (decision == Decision::Commit).then_some(self.completion);
         if let Some(wrong) = workflow.half_done(self.applied, completion, self.is_handed_over)
             && let Some(TaskId(step)) = wrong.missing.iter().chain(wrong.applied.iter()).next()
@@ -84,18 +89,19 @@ impl Observations {
 
     /// Returns the reasons, in the order of [`PROPERTIES`].
     pub(super) fn reasons(&self, future: Future) -> [SagaReason; 3] {
-        let whole = match (self.half_done, self.ended) {
+        let all_or_none = match (self.half_done, self.ended) {
             (Some(half_done), _) => SagaReason::HalfDone(half_done),
             (None, None) => SagaReason::NoneEnded,
             (None, Some(_)) if self.is_handed_over => SagaReason::Parked(0),
             (None, Some(_)) => SagaReason::AllOrNone,
         };
         let repeated = |(place, compensation)| SagaReason::Repeated { place, compensation };
-        let ends = if self.has_begun {
+        let termination = if self.has_begun {
             SagaReason::Termination(Termination::of(self.unfinished(), &self.faults, future))
         } else {
             SagaReason::NoneBegun
         };
-        [whole, self.doubled.map_or(SagaReason::NoneRepeated, repeated), ends]
+
+        [all_or_none, self.doubled.map_or(SagaReason::NoneRepeated, repeated), termination]
     }
 }

@@ -14,7 +14,8 @@ use crate::{
     },
 };
 
-/// The facts observed so far, including the process and step at which each violation first occurred.
+/// The facts observed so far, including the process and step at which each violation first
+/// occurred.
 ///
 /// A violation that depends on more than one process must also be added to [`Summary`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -29,15 +30,19 @@ pub(in super::super) struct Observations {
     standings: Vec<OutcomeStatus>,
     /// The processes that are restarting and have not reported their recovered state yet.
     booting: ProcessSet,
-    /// The coordinators that keep a decision until it is acknowledged. After a crash, the log determines this again.
+    /// The coordinators that keep a decision until it is acknowledged. After a crash, the log
+    /// determines this again.
     keeping: ProcessSet,
     /// The processes that hold locks.
     pub(super) locking: ProcessSet,
-    /// The participants that have prepared, have not voted yet, and have since entered a state without locks.
+    /// The participants that have prepared, have not voted yet, and have since entered a state
+    /// without locks.
     unprotected: ProcessSet,
-    /// An `unprotected` participant whose rows were overwritten. It must prepare again before voting YES.
+    /// An `unprotected` participant whose rows were overwritten. It must prepare again before
+    /// voting YES.
     overwritten: Option<(ProcessId, u32)>,
-    /// Whether a process aborted without a [valid reason](Self::excuse). Failures after the abort do not count.
+    /// Whether a process aborted without a [valid reason](Self::excuse). Failures after the abort
+    /// do not count.
     pub(super) aborted_needlessly: bool,
     pub(super) reversed: Option<(ProcessId, u32)>,
     /// A commit, and the participants that had not voted for it.
@@ -49,7 +54,8 @@ pub(in super::super) struct Observations {
     pub(super) committed_lost_work: Option<(ProcessId, u32)>,
     /// A participant whose rows were written by another transaction while it was in doubt.
     pub(super) trespass: Option<(ProcessId, u32)>,
-    /// A coordinator that forgot a decision other than its presumption, and the processes that were in doubt.
+    /// A coordinator that forgot a decision other than its presumption, and the processes that were
+    /// in doubt.
     pub(super) forgotten: Option<(ProcessId, u32, ProcessSet)>,
 }
 
@@ -82,12 +88,15 @@ impl Observations {
     pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
         self.faults.observe(event);
         self.disturbance.observe(event, step);
+
         let is_participant = |id: ProcessId| setup.processes[id.index()].role == Role::Participant;
-        // The simulator hides the decisions of every process that has sent READ, so a false READ is a violation by itself.
-        let leaves = matches!(event, Event::Sent { vote: Some(WorkOutcome::ReadOnly), .. });
-        if leaves || event.process().is_some_and(is_participant) {
+        // The simulator hides the decisions of every process that has sent READ, so a false READ is
+        // a violation by itself.
+        let is_read_vote = matches!(event, Event::Sent { vote: Some(WorkOutcome::ReadOnly), .. });
+        if is_read_vote || event.process().is_some_and(is_participant) {
             self.votes.observe(event);
         }
+
         match *event {
             Event::Noted { process, note: Note::Keeps } => self.keeping.set(process, true),
             Event::Noted { process, note: Note::Forgot { presumption } } => {
@@ -95,16 +104,18 @@ impl Observations {
             }
             Event::Sent { from, vote: Some(WorkOutcome::Done), .. } if is_participant(from) => {
                 self.promised.set(from, self.decisions[from.index()].first().is_none());
-                let overwritten = self.overwritten.filter(|it| it.0 == from);
+                let overwritten = self.overwritten.filter(|(id, _)| *id == from);
                 self.trespass = self.trespass.or(overwritten);
                 self.unprotected.remove(from);
             }
-            Event::Sent { from, .. } if leaves && !self.votes.truly_read_only().contains(from) => {
+            Event::Sent { from, .. }
+                if is_read_vote && !self.votes.truly_read_only().contains(from) =>
+            {
                 self.false_read.get_or_insert((from, step));
             }
             Event::WorkEnded { process, .. } => {
                 self.unprotected.remove(process);
-                self.overwritten.take_if(|it| it.0 == process);
+                self.overwritten.take_if(|(id, _)| *id == process);
             }
             Event::RivalWrote { process } if self.unprotected.contains(process) => {
                 self.overwritten.get_or_insert((process, step));
@@ -112,8 +123,8 @@ impl Observations {
             Event::Changed { process, ref status, .. } => self.change(setup, process, status, step),
             Event::Crashed { process, .. } => self.keeping.set(process, false),
             Event::Recovered { process } => self.booting.set(process, true),
-            // The protocol's own state may be indistinguishable from the placeholder shown during a restart, so arming
-            // a timer also ends the restart.
+            // The protocol's own state may be indistinguishable from the placeholder shown during a
+            // restart, so arming a timer also ends the restart.
             Event::Armed { process, .. } => self.booting.set(process, false),
             Event::RivalWrote { process }
                 if self.in_doubt().without(self.booting).contains(process) =>
@@ -127,17 +138,20 @@ impl Observations {
     fn change(&mut self, setup: &Setup, process: ProcessId, status: &Status, step: u32) {
         self.standings[process.index()] = status.outcome_status;
         self.locking.set(process, status.locks);
+
         if status.state != Status::RECOVERING || status.outcome_status != OutcomeStatus::Undecided {
             self.booting.remove(process);
         }
         if !setup.may_keep_decision(process, &status.state) {
             self.keeping.remove(process);
         }
+
         if let OutcomeStatus::Decided(decision) = status.outcome_status
             && !self.votes.read.contains(process)
         {
             self.decide(setup, process, decision, step);
         }
+
         let is_unlocked = !status.locks && !self.booting.contains(process);
         self.unprotected.set(process, is_unlocked && self.votes.is_about_to_vote(process));
     }
@@ -147,6 +161,7 @@ impl Observations {
         if decision == Decision::Commit && self.votes.lost_work.contains(process) {
             self.committed_lost_work.get_or_insert((process, step));
         }
+
         let made = &mut self.decisions[process.index()];
         if !made.record(decision, step) {
             return;
@@ -154,10 +169,12 @@ impl Observations {
         if made.commit.is_some() && made.abort.is_some() {
             self.reversed.get_or_insert((process, step));
         }
+
         if decision == Decision::Abort {
             self.aborted_needlessly |= self.excuse().is_none();
             return self.votes.roll_back(process);
         }
+
         let participants = setup.with_role(Role::Participant);
         if participants.contains(process) && setup.is_last_resource(process) {
             self.votes.yes.insert(process);
@@ -172,9 +189,11 @@ impl Observations {
         }
     }
 
-    /// Records that a coordinator forgot its decision. If any process is still in doubt, the presumption must match it.
+    /// Records that a coordinator forgot its decision. If any process is still in doubt, the
+    /// presumption must match it.
     fn forget(&mut self, process: ProcessId, presumption: Decision, step: u32) {
         self.keeping.remove(process);
+
         let decided = self.decisions[process.index()].first();
         let in_doubt = self.in_doubt();
         if decided.is_some_and(|decided| decided != presumption) && !in_doubt.is_empty() {
@@ -182,18 +201,21 @@ impl Observations {
         }
     }
 
-    fn processes(&self, is_meant: &dyn Fn(usize) -> bool) -> ProcessSet {
-        (0..).map(ProcessId).take(self.standings.len()).filter(|id| is_meant(id.index())).collect()
+    fn processes_where(&self, predicate: &dyn Fn(usize) -> bool) -> ProcessSet {
+        (0..).map(ProcessId).take(self.standings.len()).filter(|id| predicate(id.index())).collect()
     }
 
     fn in_doubt(&self) -> ProcessSet {
-        self.processes(&|it| self.standings[it] == OutcomeStatus::InDoubt).union(self.promised)
+        self.processes_where(&|index| self.standings[index] == OutcomeStatus::InDoubt)
+            .union(self.promised)
     }
 
-    /// Returns the processes that still have to decide, including those that are in doubt again after a restart.
+    /// Returns the processes that still have to decide, including those that are in doubt again
+    /// after a restart.
     pub(in super::super) fn undecided(&self) -> ProcessSet {
-        let open = self
-            .processes(&|it| self.standings[it].is_open() && self.decisions[it].first().is_none());
+        let open = self.processes_where(&|index| {
+            self.standings[index].is_open() && self.decisions[index].first().is_none()
+        });
         open.without(self.votes.read).union(self.in_doubt())
     }
 
@@ -203,7 +225,7 @@ impl Observations {
 
     /// Returns the processes that have ever made this decision.
     pub(in super::super) fn deciders(&self, decision: Decision) -> ProcessSet {
-        self.processes(&|it| self.decisions[it].of(decision).is_some())
+        self.processes_where(&|index| self.decisions[index].of(decision).is_some())
     }
 
     /// Returns the reason why the transaction need not commit, if there is one.
@@ -216,8 +238,8 @@ impl Observations {
         self.promised = setup.ids().filter(|other| *other != id).collect();
     }
 
-    /// Returns the [`Summary`] facts of an [isolated](Self::isolate) process, and removes the violations that were
-    /// recorded only because of the assumptions about the others.
+    /// Returns the [`Summary`] facts of an [isolated](Self::isolate) process, and removes the
+    /// violations that were recorded only because of the assumptions about the others.
     pub(in super::super) fn summarise(&mut self, setup: &Setup, id: ProcessId) -> u8 {
         let has_voted = self.votes.yes.union(self.votes.read).without(self.votes.untrue());
         let lacks_vote = setup.with_role(Role::Participant).without(has_voted).contains(id);
@@ -229,10 +251,12 @@ impl Observations {
             (Summary::IN_DOUBT, self.in_doubt().contains(id)),
             (Summary::KEEPS, self.keeping.contains(id)),
         ];
+
         for violation in [&mut self.unfounded, &mut self.unprepared, &mut self.forgotten] {
             violation.take_if(|(_, _, culprits)| !culprits.contains(id));
         }
-        facts.iter().filter(|(_, is_so)| *is_so).map(|(fact, _)| fact).sum()
+
+        facts.iter().filter(|(_, holds)| *holds).map(|(fact, _)| fact).sum()
     }
 
     #[cfg(feature = "reference-model")]
@@ -247,19 +271,23 @@ impl Observations {
         self.decisions = names.reordered(&self.decisions);
         self.votes.rename(names);
         self.disturbance.rename(names);
+
         let Self { promised, booting, unprotected, keeping, locking, .. } = self;
         for set in [promised, booting, unprotected, keeping, locking, &mut self.faults.down] {
             *set = names.of_all(*set);
         }
+
         let Self { reversed, trespass, overwritten, false_read, committed_lost_work, .. } = self;
         for (id, _) in
             [reversed, trespass, overwritten, false_read, committed_lost_work].into_iter().flatten()
         {
             *id = names.of(*id);
         }
+
         let Self { unfounded, unprepared, forgotten, .. } = self;
         for (id, _, set) in [unfounded, unprepared, forgotten].into_iter().flatten() {
-            (*id, *set) = (names.of(*id), names.of_all(*set));
+            *id = names.of(*id);
+            *set = names.of_all(*set);
         }
     }
 }

@@ -37,11 +37,13 @@ pub enum AtomicCommitReason {
     WrittenInDoubt { process: ProcessId, step: u32 },
     /// ISO: no other transaction wrote the rows of a participant in doubt.
     NoneWrittenInDoubt,
-    /// FORGET is violated: a coordinator forgot its decision and would give participants in doubt the opposite outcome.
+    /// FORGET is violated: a coordinator forgot its decision and would give participants in doubt
+    /// the opposite outcome.
     ForgottenInDoubt { process: ProcessId, step: u32, in_doubt: ProcessSet },
     /// FORGET: whether a coordinator receives every acknowledgement that it waits for.
     Forgetting(Termination),
-    /// AC3 is violated: a process committed, but the votes of `unprepared` did not match the results of their work.
+    /// AC3 is violated: a process committed, but the votes of `unprepared` did not match the
+    /// results of their work.
     CommittedOnFalseVotes { process: ProcessId, step: u32, unprepared: ProcessSet },
     /// AC3 is violated: a participant committed work that it had lost in a crash.
     CommittedLostWork { process: ProcessId, step: u32 },
@@ -138,8 +140,8 @@ impl AtomicCommitReason {
     }
 }
 
-/// The status of non-triviality (AC4 or S8). This property requires a commit unless a failure occurs, a timer fires
-/// early or local work is refused.
+/// The status of non-triviality (AC4 or S8). This property requires a commit unless a failure
+/// occurs, a timer fires early or local work is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NonTriviality {
     /// Not applicable: a process or the network failed in this step.

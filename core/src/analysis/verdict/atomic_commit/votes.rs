@@ -1,4 +1,5 @@
-//! Tracks each participant's vote, so that it can be checked against the participant's local work and log.
+//! Tracks each participant's vote, so that it can be checked against the participant's local work
+//! and log.
 
 use crate::{
     event::Event,
@@ -14,7 +15,8 @@ pub(super) struct Votes {
     pub(super) read: ProcessSet,
     /// The processes whose local work was refused or failed.
     pub(super) refused: ProcessSet,
-    /// The processes that voted YES, crashed before their work was logged, and have not prepared again.
+    /// The processes that voted YES, crashed before their work was logged, and have not prepared
+    /// again.
     pub(super) lost_work: ProcessSet,
     /// The processes whose local work succeeded and has something to commit.
     prepared: ProcessSet,
@@ -32,7 +34,8 @@ impl Votes {
             Event::Sent { from, vote: Some(_), .. } => return self.roll_back(from),
             Event::WorkEnded { process, work, outcome } => match (work, outcome) {
                 (_, WorkOutcome::Refused | WorkOutcome::Failed) => (&mut self.refused, process),
-                // A scenario's votes never make a compensation fail, so its success says nothing about the vote.
+                // A scenario's votes never make a compensation fail, so its success says nothing
+                // about the vote.
                 (Work::Compensate(_), _) => return,
                 (_, WorkOutcome::ReadOnly) => (&mut self.only_read, process),
                 (_, WorkOutcome::Done) => {

@@ -26,7 +26,8 @@ pub(in super::super) struct Observations {
     pub(super) independent: bool,
     /// The sagas that have begun, in the order of their numbers.
     pub(super) sagas: Vec<(u8, Saga)>,
-    /// Whether the orchestrator of a Lab program still knows of the request, even if nothing is logged yet.
+    /// Whether the orchestrator of a Lab program still knows of the request, even if nothing is
+    /// logged yet.
     is_requested: bool,
     /// The processes that hold locks.
     pub(super) locking: ProcessSet,
@@ -36,7 +37,8 @@ pub(in super::super) struct Observations {
     contended: ProcessSet,
     /// How the local work of each step has ended.
     work: Vec<StepWork>,
-    /// For each Lab process with unflushed log records, the steps that those records changed and their previous counts.
+    /// For each Lab process with unflushed log records, the steps that those records changed and
+    /// their previous counts.
     unflushed: Vec<Option<Vec<(u8, StepCounts)>>>,
     /// Whether a saga was compensated or parked without a [valid reason](Self::excuse).
     pub(super) gave_up_needlessly: bool,
@@ -92,7 +94,10 @@ impl Observations {
     pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, at: u32) {
         self.faults.observe(event);
         self.disturbance.observe(event, at);
-        let led_by = |process| (0..).zip(setup.leaders()).find(|it| it.1 == process).map(|it| it.0);
+
+        let led_by = |process| {
+            (0..).zip(setup.leaders()).find(|(_, leader)| *leader == process).map(|(saga, _)| saga)
+        };
         match *event {
             Event::Noted { process, note } => self.note(setup, process, note, at),
             Event::Wrote { process, forced, .. } => {
@@ -100,6 +105,7 @@ impl Observations {
                 if let Some(saga) = led_by(process) {
                     self.saga(setup, saga);
                 }
+
                 let unflushed = &mut self.unflushed[process.index()];
                 let is_lazy = !forced && setup.program.is_some();
                 *unflushed = is_lazy.then(|| unflushed.take().unwrap_or_default());
@@ -119,7 +125,8 @@ impl Observations {
                 self.locking.set(process, status.locks);
                 if let OutcomeStatus::Decided(decision) = status.outcome_status {
                     self.decisions[process.index()].get_or_insert(decision);
-                    // A Lab program that restarts with an empty log enters its first state without emitting a note.
+                    // A Lab program that restarts with an empty log enters its first state without
+                    // emitting a note.
                     if let Some(saga) = led_by(process).filter(|_| setup.program.is_some()) {
                         self.end(setup, saga, decision, at);
                     }
@@ -138,6 +145,7 @@ impl Observations {
             WorkOutcome::Failed => self.disturbance.fail(at),
             WorkOutcome::Done | WorkOutcome::ReadOnly => {}
         }
+
         let failed = matches!(outcome, WorkOutcome::Refused | WorkOutcome::Failed);
         let (Work::Step(step) | Work::Compensate(step)) = work else { return };
         let Some(known) = self.work.get_mut(usize::from(step)) else { return };
@@ -159,13 +167,15 @@ impl Observations {
                 if matches!(note, Note::Marked { .. }) && setup.leaders().len() > 1 {
                     self.contended.insert(process);
                 }
+
                 let before = *self.saga(setup, saga).step(step);
                 if let Some(unflushed) = &mut self.unflushed[process.index()]
                     && unflushed.iter().all(|(known, _)| *known != step)
                 {
                     unflushed.push((step, before));
                 }
-                let after = self.effect(setup, note, Place { saga, step, at }, before);
+
+                let after = self.judge_effect(setup, note, Place { saga, step, at }, before);
                 *self.saga(setup, saga).step(step) = after;
                 self.check_outcome(setup, saga, at);
             }
@@ -201,7 +211,7 @@ impl Observations {
     }
 
     /// Judges a note about a step, and returns the step's new counts.
-    fn effect(
+    fn judge_effect(
         &mut self,
         setup: &Setup,
         note: Note,
@@ -209,29 +219,35 @@ impl Observations {
         mut counts: StepCounts,
     ) -> StepCounts {
         let Place { saga, step, .. } = place;
-        let compensation = matches!(note, Note::Compensated { .. });
-        let (mut doubled, mut unfounded) = (false, false);
+        let is_compensation = matches!(note, Note::Compensated { .. });
+        let mut doubled = false;
+        let mut unfounded = false;
         let work = self.work.get(usize::from(step));
+
         match note {
             Note::Applied { .. } => {
-                (doubled, unfounded) = (counts.applied > 0, work.is_some_and(|it| it.failed));
+                doubled = counts.applied > 0;
+                unfounded = work.is_some_and(|work| work.failed);
                 if counts.settled {
                     self.late.get_or_insert(place);
                 }
                 counts.applied = counts.applied.saturating_add(1);
                 counts.reserved = false;
             }
-            // Compensating a step without an effect, or one that was only reserved, undoes no effect.
+            // Compensating a step without an effect, or one that was only reserved, undoes no
+            // effect.
             Note::Compensated { .. }
                 if counts.applied == 0 && (counts.reserved || setup.is_read_only(step)) =>
             {
-                (counts.settled, counts.reserved) = (true, false);
+                counts.settled = true;
+                counts.reserved = false;
             }
             Note::Compensated { .. } => {
                 doubled = counts.compensated > 0;
-                unfounded = work.is_some_and(|it| !it.undone);
+                unfounded = work.is_some_and(|work| !work.undone);
                 counts.compensated = counts.compensated.saturating_add(1);
-                (counts.settled, counts.reserved) = (true, false);
+                counts.settled = true;
+                counts.reserved = false;
                 if let Some(later) = self.saga(setup, saga).dependant_of(setup, step) {
                     self.disordered.get_or_insert((place, later));
                 }
@@ -240,11 +256,12 @@ impl Observations {
             Note::Unmarked { .. } => counts.reserved = false,
             _ => counts.settled = true,
         }
+
         if doubled {
-            self.doubled.get_or_insert((place, compensation));
+            self.doubled.get_or_insert((place, is_compensation));
         }
         if unfounded {
-            self.unfounded.get_or_insert((place, compensation));
+            self.unfounded.get_or_insert((place, is_compensation));
         }
         counts
     }
@@ -253,6 +270,7 @@ impl Observations {
         if *self.saga(setup, saga).ended.get_or_insert(decision) != decision {
             self.reversed.get_or_insert((saga, at));
         }
+
         if decision == Decision::Abort {
             if self.refused.is_empty() {
                 self.refused = self.contended;
@@ -261,6 +279,7 @@ impl Observations {
         } else if let Some((step, _)) = (0..).zip(&self.work).find(|(_, work)| !work.succeeded) {
             self.unfounded.get_or_insert((Place { saga, step, at }, false));
         }
+
         self.check_outcome(setup, saga, at);
     }
 

@@ -27,8 +27,8 @@ pub enum SagaReason {
     OutOfOrder { place: Place<u32>, later: u8 },
     /// S3: no compensation took effect before that of a later step.
     InOrder,
-    /// S3: the compensations are declared independent, so any order is valid. Holds the first departure from reverse
-    /// order.
+    /// S3: the compensations are declared independent, so any order is valid. Holds the first
+    /// departure from reverse order.
     Independent(Option<(Place<u32>, u8)>),
     /// S4 is violated: a step took effect after it counted as compensated.
     Late(Place<u32>),
@@ -40,7 +40,8 @@ pub enum SagaReason {
     Parked(u8),
     /// The status of termination (S5).
     Termination(Termination),
-    /// ISO is violated. Each tuple holds two sagas and the step in which the first accessed the data of the second.
+    /// ISO is violated. Each tuple holds two sagas and the step in which the first accessed the
+    /// data of the second.
     Interference { dirty_read: Option<(u8, u8, u32)>, lost_update: Option<(u8, u8, u32)> },
     /// ISO: no saga accessed the data of another, unfinished saga.
     Isolated,
@@ -48,7 +49,8 @@ pub enum SagaReason {
     Reversed { saga: u8, step: u32 },
     /// S6: no saga changed its outcome.
     NoneReversed,
-    /// S7 is violated: a step, or its compensation, was counted as done although its local work had not succeeded.
+    /// S7 is violated: a step, or its compensation, was counted as done although its local work had
+    /// not succeeded.
     Unfounded { place: Place<u32>, compensation: bool },
     /// S7: only work that succeeded was counted.
     Founded,

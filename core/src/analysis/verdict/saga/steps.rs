@@ -48,7 +48,8 @@ pub struct StepCounts {
 }
 
 impl Saga {
-    /// Returns the counts of a step. Out-of-range steps are tracked too, so that their effects are still checked.
+    /// Returns the counts of a step. Out-of-range steps are tracked too, so that their effects are
+    /// still checked.
     pub(super) fn step(&mut self, step: u8) -> &mut StepCounts {
         let place = usize::from(step);
         if place >= self.steps.len() {

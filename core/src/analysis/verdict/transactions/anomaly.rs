@@ -1,7 +1,8 @@
 //! The four anomalies that tell isolation levels apart (Berenson et al., 1995; Adya, 1999).
 //!
-//! They are defined on the versions that reads returned, so they apply to any store. A transaction *misses* a write if it
-//! reads a version of that key that is older in the [version order](super::versions).
+//! They are defined on the versions that reads returned, so they apply to any store. A transaction
+//! *misses* a write if it reads a version of that key that is older in the
+//! [version order](super::versions).
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -22,7 +23,8 @@ use crate::{
 pub enum Anomaly {
     /// A read returned a value whose writer had not committed. The reader need not commit.
     DirtyRead,
-    /// A committed transaction wrote a key after reading a version that another committed transaction replaced in between.
+    /// A committed transaction wrote a key after reading a version that another committed
+    /// transaction replaced in between.
     LostUpdate,
     /// A committed transaction saw one write of another committed transaction, and missed one.
     ReadSkew,
@@ -81,7 +83,8 @@ impl Anomaly {
         }
     }
 
-    /// Returns whether a level promises to prevent the anomaly in a store with this number of shards.
+    /// Returns whether a level promises to prevent the anomaly in a store with this number of
+    /// shards.
     pub const fn is_prevented_by(self, level: Level, shards: u8) -> bool {
         match (level, self) {
             (Level::NoIsolation, _) => false,
@@ -92,13 +95,15 @@ impl Anomaly {
         }
     }
 
-    /// Returns the anomalies that a run's store allows by design. There are none unless it has a [`Promise`] of its own.
+    /// Returns the anomalies that a run's store allows by design. There are none unless it has a
+    /// [`Promise`] of its own.
     pub fn allowed(setup: &Setup) -> Vec<Self> {
         Promise::of(setup).map(Promise::allowed).unwrap_or_default()
     }
 }
 
-/// An anomaly in a run, with the transactions and keys in their roles. A transaction is identified by its client.
+/// An anomaly in a run, with the transactions and keys in their roles. A transaction is identified
+/// by its client.
 ///
 /// | Anomaly | `reader` | `other_key` |
 /// | --- | --- | --- |
@@ -111,7 +116,8 @@ impl Anomaly {
 pub struct Occurrence {
     /// The kind of anomaly.
     pub anomaly: Anomaly,
-    /// The transaction that read an uncommitted or outdated value. In write skew, the one with the lower number.
+    /// The transaction that read an uncommitted or outdated value. In write skew, the one with the
+    /// lower number.
     pub reader: ProcessId,
     /// The transaction whose write was read too early, or missed.
     pub writer: ProcessId,
@@ -119,18 +125,21 @@ pub struct Occurrence {
     pub key: u8,
     /// The second key of read skew or write skew.
     pub other_key: Option<u8>,
-    /// The step that made the anomaly certain, counted from 0: the dirty read, or else the later of the two commits.
+    /// The step that made the anomaly certain, counted from 0: the dirty read, or else the later of
+    /// the two commits.
     pub step: u32,
 }
 
 impl Occurrence {
-    /// Returns the anomalies in the first `cursor` steps of a run, whether or not its store promises to prevent them.
-    /// They are sorted by kind, then by their roles. Only runs of a store have any.
+    /// Returns the anomalies in the first `cursor` steps of a run, whether or not its store
+    /// promises to prevent them. They are sorted by kind, then by their roles. Only runs of a store
+    /// have any.
     pub fn all(trace: &Trace, cursor: u32) -> Vec<Self> {
         Monitor::asked_at(trace, cursor, &Anomaly::ALL.map(Anomaly::id)).occurrences().into()
     }
 
-    /// Returns the occurrences of the anomalies that the store [allows](Anomaly::allowed), which its verdict leaves out.
+    /// Returns the occurrences of the anomalies that the store [allows](Anomaly::allowed), which
+    /// its verdict leaves out.
     pub fn allowed(trace: &Trace, cursor: u32) -> Vec<Self> {
         let allowed = Anomaly::allowed(&trace.setup);
         let mut all = if allowed.is_empty() { vec![] } else { Self::all(trace, cursor) };
@@ -140,8 +149,11 @@ impl Occurrence {
 
     /// Describes the occurrence in a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
-        let (reader, writer) = (trace.setup.name(self.reader), trace.setup.name(self.writer));
-        let (at, other) = (key(trace, self.key), key(trace, self.other_key.unwrap_or(self.key)));
+        let reader = trace.setup.name(self.reader);
+        let writer = trace.setup.name(self.writer);
+        let at = key(trace, self.key);
+        let other = key(trace, self.other_key.unwrap_or(self.key));
+
         match self.anomaly {
             Anomaly::DirtyRead => format!(
                 "In step {}, {reader} read the value of {at} that {writer} had written but not committed.",
@@ -165,7 +177,8 @@ impl Occurrence {
         }
     }
 
-    /// Returns the nearest released reason: a dirty read, or the cycle that every other anomaly is.
+    /// Returns the closest reason that the released API has: a dirty read, or a cycle of conflicts
+    /// for every other anomaly.
     pub(super) fn reason(self) -> TransactionReason {
         let Self { reader, writer, key, step, .. } = self;
         let (wrote_before, wrote_after) = match self.anomaly {
@@ -176,6 +189,7 @@ impl Occurrence {
             Anomaly::ReadSkew => (true, false),
             Anomaly::WriteSkew => (false, true),
         };
+
         let other = self.other_key.unwrap_or(key);
         TransactionReason::Cycle(vec![
             Conflict { before: reader, after: writer, key, wrote_before: false, wrote_after: true },
@@ -190,19 +204,22 @@ pub(super) fn among_committed(
     committed: ProcessSet,
     step: u32,
 ) -> Vec<Occurrence> {
-    let (mut found, mut reads) = (vec![], vec![]);
+    let mut found = vec![];
+    let mut conflicts = vec![];
     let mut add = |anomaly, (reader, writer), key, other_key| {
         found.push(Occurrence { anomaly, reader, writer, key, other_key, step });
     };
+
     for (key, operations) in history {
-        reads.extend(versions::conflicts(*key, operations, committed));
+        conflicts.extend(versions::conflicts(*key, operations, committed));
         for roles in overwritten(operations, committed) {
             add(Anomaly::LostUpdate, roles, *key, None);
         }
     }
-    for missed in reads.iter().filter(|it| !it.wrote_before) {
+
+    for missed in conflicts.iter().filter(|it| !it.wrote_before) {
         let roles = (missed.before, missed.after);
-        for back in reads.iter().filter(|it| (it.after, it.before) == roles) {
+        for back in conflicts.iter().filter(|it| (it.after, it.before) == roles) {
             if !back.wrote_after {
                 add(Anomaly::ReadSkew, roles, missed.key, Some(back.key));
             } else if !back.wrote_before && back.key != missed.key && roles.0 < roles.1 {
@@ -210,15 +227,18 @@ pub(super) fn among_committed(
             }
         }
     }
+
     found
 }
 
-/// Returns each committed transaction that overwrote a version of one key that it had missed, with that version's writer.
+/// Returns each committed transaction that overwrote a version of one key that it had missed, with
+/// that version's writer.
 fn overwritten(operations: &[Operation], committed: ProcessSet) -> Vec<(ProcessId, ProcessId)> {
     let order = versions::order(operations, committed);
     let mut found = vec![];
     for (place, by) in order.iter().enumerate() {
-        // The final value derives from the last read before the last write. Reading its own write tells it nothing new.
+        // The final value derives from the last read before the last write. Reading its own write
+        // tells it nothing new.
         let own = operations.iter().rev().filter(|it| it.by == *by);
         let read = own.skip_while(|it| it.access != Access::Write).find_map(|it| match it.access {
             Access::Read(of) if of != Some(*by) => Some(of),

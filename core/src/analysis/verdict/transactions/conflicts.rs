@@ -39,7 +39,8 @@ pub struct Conflict {
 }
 
 impl Conflict {
-    /// Returns the conflict between two operations, if their transactions differ and at least one writes.
+    /// Returns the conflict between two operations, if their transactions differ and at least one
+    /// writes.
     pub(super) fn between(earlier: Operation, later: Operation, key: u8) -> Option<Self> {
         let wrote = |it: Operation| it.access == Access::Write;
         let (wrote_before, wrote_after) = (wrote(earlier), wrote(later));
@@ -48,32 +49,33 @@ impl Conflict {
     }
 }
 
-/// Returns a serial order of the transactions that respects every conflict, or else a shortest cycle of conflicts.
+/// Returns a serial order of the transactions that respects every conflict, or else a shortest
+/// cycle of conflicts.
 pub(super) fn order(
     transactions: ProcessSet,
     conflicts: &[Conflict],
 ) -> Result<Vec<ProcessId>, Vec<Conflict>> {
     let mut order = vec![];
-    let mut left = transactions;
-    while !left.is_empty() {
-        let free = |id: &ProcessId| {
-            conflicts.iter().all(|it| it.after != *id || !left.contains(it.before))
+    let mut remaining = transactions;
+    while !remaining.is_empty() {
+        let is_ready = |id: &ProcessId| {
+            conflicts.iter().all(|it| it.after != *id || !remaining.contains(it.before))
         };
-        let Some(first) = left.into_iter().find(free) else {
-            let circles = left.into_iter().filter_map(|id| circle(id, conflicts));
-            let shortest = circles.min_by_key(Vec::len);
+        let Some(first) = remaining.into_iter().find(is_ready) else {
+            let cycles = remaining.into_iter().filter_map(|id| shortest_cycle(id, conflicts));
+            let shortest = cycles.min_by_key(Vec::len);
             return Err(shortest.expect("each transaction left has one before it that is left"));
         };
-        left.remove(first);
+        remaining.remove(first);
         order.push(first);
     }
     Ok(order)
 }
 
 /// Finds a shortest cycle through `start` by breadth-first search.
-fn circle(start: ProcessId, conflicts: &[Conflict]) -> Option<Vec<Conflict>> {
+fn shortest_cycle(start: ProcessId, conflicts: &[Conflict]) -> Option<Vec<Conflict>> {
     let mut paths: Vec<Vec<Conflict>> = vec![vec![]];
-    let mut met = ProcessSet::EMPTY;
+    let mut visited = ProcessSet::EMPTY;
     while !paths.is_empty() {
         let mut longer = vec![];
         for path in paths {
@@ -83,7 +85,7 @@ fn circle(start: ProcessId, conflicts: &[Conflict]) -> Option<Vec<Conflict>> {
                 if link.after == start {
                     return Some(path);
                 }
-                if met.insert(link.after) {
+                if visited.insert(link.after) {
                     longer.push(path);
                 }
             }

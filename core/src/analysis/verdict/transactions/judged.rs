@@ -8,16 +8,19 @@ use crate::{
     protocol::{ANOMALIES, PropertyInfo, ProtocolFamily, Setup},
 };
 
-/// The properties that a monitor of a store evaluates. Bit `n` of each set is rule `n` of [`RULES`].
+/// The properties that a monitor of a store evaluates. Bit `n` of each set is rule `n` of
+/// [`RULES`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in super::super) struct Judged {
     promised: PropertySet,
-    /// The other properties that a goal names. They follow the promised ones, which therefore keep their places.
+    /// The other properties that a goal names. They follow the promised ones, which therefore keep
+    /// their places.
     asked: PropertySet,
 }
 
 impl Judged {
-    /// Returns the properties that a store promises: those of the family, unless its level is weaker by design.
+    /// Returns the properties that a store promises: those of the family, unless its level is
+    /// weaker by design.
     pub(super) fn by_default(setup: &Setup) -> Self {
         let weak = Promise::of(setup);
         let promised = select(|id| match (Anomaly::named(id), weak) {

@@ -1,5 +1,5 @@
-//! Collects the facts needed to check concurrent transactions from the events of a run. Each transaction is identified
-//! by its client.
+//! Collects the facts needed to check concurrent transactions from the events of a run. Each
+//! transaction is identified by its client.
 
 use alloc::{vec, vec::Vec};
 
@@ -39,8 +39,9 @@ pub(in super::super) struct Observations {
     is_multiversion: bool,
     /// The properties to evaluate.
     pub(in super::super) judged: Judged,
-    /// The anomalies so far, sorted. Those that are not judged are left out, so that they do not add states to a search.
-    /// None is ever removed, even if a shard later forgets or repeats an operation.
+    /// The anomalies so far, sorted. Those that are not judged are left out, so that they do not
+    /// add states to a search. None is ever removed, even if a shard later forgets or repeats an
+    /// operation.
     pub(in super::super) occurrences: Vec<Occurrence>,
 }
 
@@ -62,8 +63,8 @@ impl Observations {
         self.faults.observe(event);
         match event {
             Event::Changed { process, status, .. } => {
-                let client = setup.processes[process.index()].role == Role::Client;
-                if let (true, OutcomeStatus::Decided(decision)) = (client, status.outcome_status) {
+                let is_client = setup.processes[process.index()].role == Role::Client;
+                if is_client && let OutcomeStatus::Decided(decision) = status.outcome_status {
                     self.end(*process, decision, (step, *process));
                 }
                 let is_in_doubt = status.outcome_status == OutcomeStatus::InDoubt;
@@ -79,11 +80,11 @@ impl Observations {
         match note {
             Note::Read { transaction, key, of } => {
                 let access = Access::Read(of.map(ProcessId));
-                self.accessed(key, Operation { by: ProcessId(transaction), at, access }, step);
+                self.record_access(key, Operation { by: ProcessId(transaction), at, access }, step);
             }
             Note::Wrote { transaction, key } => {
                 let access = Access::Write;
-                self.accessed(key, Operation { by: ProcessId(transaction), at, access }, step);
+                self.record_access(key, Operation { by: ProcessId(transaction), at, access }, step);
             }
             // A committed transaction stays in the history, even if a shard forgets it.
             Note::Undid { transaction }
@@ -110,19 +111,29 @@ impl Observations {
         }
     }
 
-    fn accessed(&mut self, key: u8, operation: Operation, step: u32) {
+    fn record_access(&mut self, key: u8, operation: Operation, step: u32) {
         match self.history.binary_search_by_key(&key, |(key, _)| *key) {
             Ok(place) => self.history[place].1.push(operation),
             Err(place) => self.history.insert(place, (key, vec![operation])),
         }
-        let (reader, committed) = (operation.by, self.deciders(Decision::Commit));
+
+        let reader = operation.by;
+        let committed = self.deciders(Decision::Commit);
         if let Access::Read(Some(writer)) = operation.access
             && writer != reader
             && !committed.contains(writer)
         {
             let anomaly = Anomaly::DirtyRead;
-            self.occurred(Occurrence { anomaly, reader, writer, key, other_key: None, step });
+            self.record_occurrence(Occurrence {
+                anomaly,
+                reader,
+                writer,
+                key,
+                other_key: None,
+                step,
+            });
         }
+
         if committed.contains(reader) {
             self.find_anomalies(step);
         }
@@ -131,11 +142,11 @@ impl Observations {
     fn find_anomalies(&mut self, step: u32) {
         for found in anomaly::among_committed(&self.history, self.deciders(Decision::Commit), step)
         {
-            self.occurred(found);
+            self.record_occurrence(found);
         }
     }
 
-    fn occurred(&mut self, new: Occurrence) {
+    fn record_occurrence(&mut self, new: Occurrence) {
         let place =
             self.occurrences.binary_search_by_key(&new, |it| Occurrence { step: new.step, ..*it });
         if let (Err(place), true) = (place, self.judged.includes(new.anomaly.id())) {
@@ -148,12 +159,13 @@ impl Observations {
             return;
         };
         if made.record(decision, first) && decision == Decision::Commit {
-            self.committed(transaction, first.0);
+            self.find_dirty_commit(transaction, first.0);
             self.find_anomalies(first.0);
         }
     }
 
-    fn committed(&mut self, reader: ProcessId, step: u32) {
+    /// Records a violation if `reader`, which has just committed, read from an uncommitted writer.
+    fn find_dirty_commit(&mut self, reader: ProcessId, step: u32) {
         let committed = self.deciders(Decision::Commit);
         for (key, operations) in &self.history {
             for operation in operations.iter().filter(|it| it.by == reader) {
@@ -183,7 +195,8 @@ impl Observations {
             .or_else(|| Unfinished::of(Unfinished::KeepsLocks, self.unfinished))
     }
 
-    /// Returns a transaction that was both committed and aborted, with the process and step of each decision.
+    /// Returns a transaction that was both committed and aborted, with the process and step of each
+    /// decision.
     #[expect(clippy::type_complexity, reason = "two of the same")]
     pub(super) fn torn(&self) -> Option<(ProcessId, (ProcessId, u32), (ProcessId, u32))> {
         (0..).map(ProcessId).zip(&self.ends).find_map(|(id, made)| {
@@ -214,8 +227,8 @@ impl Observations {
         None
     }
 
-    /// Returns a committed transaction whose reported operations cannot be judged, and the reason. A store that
-    /// reported nothing would otherwise be serialisable.
+    /// Returns a committed transaction whose reported operations cannot be judged, and the reason.
+    /// A store that reported nothing would otherwise be serialisable.
     pub(in super::super) fn misreported(&self, setup: &Setup) -> Option<(ProcessId, &'static str)> {
         let committed = self.deciders(Decision::Commit);
         let count = |by, key, is_write| {
@@ -225,6 +238,7 @@ impl Observations {
         let is_alike = |one: &protocol::Operation, other: &protocol::Operation| {
             one.object == other.object && (one.verb == WRITE) == (other.verb == WRITE)
         };
+
         let scripts = (0..).map(ProcessId).zip(&setup.script.transactions);
         let mut scripts = scripts.filter(|(id, _)| committed.contains(*id));
         let incomplete = scripts.find(|(id, script)| {
@@ -233,12 +247,14 @@ impl Observations {
                     < script.iter().filter(|other| is_alike(other, it)).count()
             })
         });
+
         let invented = self.history.iter().find_map(|(key, operations)| {
             operations.iter().find(|it| {
                 matches!(it.access, Access::Read(Some(writer))
                     if committed.contains(it.by) && committed.contains(writer) && count(writer, *key, true) == 0)
             })
         });
+
         incomplete.map(|(id, _)| (id, UNREPORTED)).or_else(|| invented.map(|it| (it.by, INVENTED)))
     }
 
@@ -251,6 +267,7 @@ impl Observations {
                 found.extend(versions::conflicts(*key, operations, committed));
                 continue;
             }
+
             let mut before: Vec<Operation> = vec![];
             for later in operations.iter().copied().filter(|it| committed.contains(it.by)) {
                 found.extend(before.iter().filter_map(|it| Conflict::between(*it, later, *key)));

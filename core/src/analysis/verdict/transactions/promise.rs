@@ -1,4 +1,5 @@
-//! Describes what a level that is weaker than serialisable promises, so that its verdict never reads as plain "safe".
+//! Describes what a level that is weaker than serialisable promises, so that its verdict never
+//! reads as plain "safe".
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -10,7 +11,8 @@ use crate::{
     words::list,
 };
 
-/// The guarantee of a store that allows some anomalies by design. Its verdict covers only this guarantee.
+/// The guarantee of a store that allows some anomalies by design. Its verdict covers only this
+/// guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Promise {
     level: Level,
@@ -18,7 +20,8 @@ pub struct Promise {
 }
 
 impl Promise {
-    /// Returns the promise of a run's store, or `None` if the run is judged by the properties of its family.
+    /// Returns the promise of a run's store, or `None` if the run is judged by the properties of
+    /// its family.
     pub fn of(setup: &Setup) -> Option<Self> {
         let level = Level::of(setup).filter(|it| it.is_multiversion())?;
         Some(Self { level, shards: setup.participants })
@@ -60,8 +63,8 @@ impl Promise {
         format!("all or nothing, but allows {}", self.listed(false))
     }
 
-    /// Evaluates the properties that the store does not promise, over the first `cursor` steps of its run: each allowed
-    /// anomaly, and then `SER`.
+    /// Evaluates the properties that the store does not promise, over the first `cursor` steps of
+    /// its run: each allowed anomaly, and then `SER`.
     pub fn unpromised(self, trace: &Trace, cursor: u32) -> Vec<Property> {
         let verdict = Verdict::asking(trace, cursor, &ON_REQUEST);
         let is_promised = |id: &str| Anomaly::named(id).is_some_and(|it| self.prevents(it));

@@ -9,12 +9,13 @@ use crate::{
     trace::Trace,
 };
 
-/// The reason for a ruling on concurrent transactions. A transaction is identified by its client, and steps are counted
-/// from 0.
+/// The reason for a ruling on concurrent transactions. A transaction is identified by its client,
+/// and steps are counted from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields are what the variant is about")]
 pub enum TransactionReason {
-    /// AC1 is violated: one process committed a transaction and another aborted it, in the given steps.
+    /// AC1 is violated: one process committed a transaction and another aborted it, in the given
+    /// steps.
     Diverged { transaction: ProcessId, commit: (ProcessId, u32), abort: (ProcessId, u32) },
     /// AC1: every transaction has one outcome.
     Agreed,
@@ -22,8 +23,8 @@ pub enum TransactionReason {
     Cycle(Vec<Conflict>),
     /// SER holds. Contains an equivalent serial order of the committed transactions.
     SerialOrder(Vec<ProcessId>),
-    /// DIRTY is violated: `reader` committed after reading a value of `key` from the undecided `writer`. `end` is the
-    /// writer's outcome so far.
+    /// DIRTY is violated: `reader` committed after reading a value of `key` from the undecided
+    /// `writer`. `end` is the writer's outcome so far.
     DirtyRead { reader: ProcessId, key: u8, writer: ProcessId, end: Option<Decision>, step: u32 },
     /// DIRTY: committed transactions read only committed data.
     NoDirtyRead,
@@ -112,13 +113,14 @@ impl TransactionReason {
 fn clause(trace: &Trace, conflict: Conflict) -> String {
     // The read may have returned an old version after the newer one was written.
     if versions::apply_to(&trace.setup) && !conflict.wrote_before {
-        let (reader, writer) =
-            (trace.setup.name(conflict.before), trace.setup.name(conflict.after));
+        let reader = trace.setup.name(conflict.before);
+        let writer = trace.setup.name(conflict.after);
         return format!(
             "{reader} read {} without seeing the write of {writer}",
             key(trace, conflict.key)
         );
     }
+
     let verb = |writes: bool| if writes { "wrote" } else { "read" };
     format!(
         "{} {} {} before {} {} it",

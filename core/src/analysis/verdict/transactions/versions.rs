@@ -1,8 +1,10 @@
-//! The multiversion serialisation graph (BHG, section 5.2), for stores that may return an old version.
+//! The multiversion serialisation graph (BHG, section 5.2), for stores that may return an old
+//! version.
 //!
-//! The locking store writes in place, so the order of operations determines what each read returns. A multiversion store
-//! or a user's program may return an old value, so its conflicts come from the version that each read reports. Versions are
-//! ordered by each transaction's last write. If the graph is acyclic for any order, the history is serialisable.
+//! The locking store writes in place, so the order of operations determines what each read returns.
+//! A multiversion store or a user's program may return an old value, so its conflicts come from the
+//! version that each read reports. Versions are ordered by each transaction's last write. If the
+//! graph is acyclic for any order, the history is serialisable.
 
 use alloc::{vec, vec::Vec};
 
@@ -26,7 +28,8 @@ pub(super) fn order(operations: &[Operation], committed: ProcessSet) -> Vec<Proc
     versions
 }
 
-/// Returns the versions that follow the one that a read returned, or `None` if that one is not among them.
+/// Returns the versions that follow the one that a read returned, or `None` if that one is not
+/// among them.
 pub(super) fn newer(versions: &[ProcessId], read: Option<ProcessId>) -> Option<&[ProcessId]> {
     let Some(writer) = read else { return Some(versions) };
     versions.iter().position(|it| *it == writer).map(|place| &versions[place + 1..])
@@ -42,8 +45,9 @@ pub(super) fn conflicts(key: u8, operations: &[Operation], committed: ProcessSet
         wrote_before,
         wrote_after,
     };
+
     let mut edges: Vec<_> =
-        versions.windows(2).map(|it| edge(it[0], it[1], (true, true))).collect();
+        versions.windows(2).map(|pair| edge(pair[0], pair[1], (true, true))).collect();
     for read in operations.iter().filter(|it| committed.contains(it.by)) {
         let Access::Read(of) = read.access else { continue };
         // A value that is not committed is a dirty read, which is another property.
@@ -52,6 +56,7 @@ pub(super) fn conflicts(key: u8, operations: &[Operation], committed: ProcessSet
         let others = newer.iter().filter(|writer| **writer != read.by);
         edges.extend(others.map(|writer| edge(read.by, *writer, (false, true))));
     }
+
     edges
 }
 
