@@ -1,6 +1,7 @@
 //! The page's state and its pure reducer.
 //!
-//! This module does not use browser APIs. Each edit creates a new scenario, which is simulated from the start.
+//! This module does not use browser APIs. Each edit creates a new scenario, which is simulated from
+//! the start.
 
 mod action;
 mod acts;

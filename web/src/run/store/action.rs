@@ -52,7 +52,8 @@ pub enum Action {
         /// Whether playback starts at the old end.
         play: bool,
     },
-    /// Injects a fault at the cursor. If the run is over and the fault would change nothing, it rewinds first.
+    /// Injects a fault at the cursor. If the run is over and the fault would change nothing, it
+    /// rewinds first.
     Intervene(Fault),
     /// Moves to a step and injects a fault there.
     InjectAt {
@@ -67,7 +68,8 @@ pub enum Action {
     Plan(Trigger, Fault),
     /// Changes the vote of a participant, and rewinds to that vote if it has been cast.
     SetVote(ProcessId, WorkOutcome),
-    /// Switches to the run in which a chosen client runs the next statement, and pauses after that statement.
+    /// Switches to the run in which a chosen client runs the next statement, and pauses after that
+    /// statement.
     TakeTurn {
         /// The run and the steps of the statement.
         turn: Box<Turn>,

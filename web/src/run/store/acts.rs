@@ -45,7 +45,8 @@ impl Acts {
         change,
         without_faults,
     };
-    /// Like [`Self::ALL`], for a page that checks edits itself because it can record the missing replies.
+    /// Like [`Self::ALL`], for a page that checks edits itself because it can record the missing
+    /// replies.
     pub const UNGUARDED: &'static Self = &Self { apply: State::act, ..*Self::ALL };
 }
 

@@ -51,11 +51,13 @@ impl State {
             Action::Resume(text) => self.resume(&text),
             _ => {}
         }
+
         self.lineage.record(origin, &old, &self.run);
     }
 
     fn open(&mut self, link: &Link, play: bool) {
         self.problem = None;
+
         // The editor of a store's transactions would hide the story of the new run.
         let is_editing = self.view.panel == Panel::Setup.number()
             && Family::of(self.run.scenario()) == Some(Family::Isolation);
@@ -68,6 +70,7 @@ impl State {
             let panel = if link.view.panel == 0 { self.view.panel } else { link.view.panel };
             self.view = View { panel, ..link.view };
         }
+
         if link.scenario == *self.run.scenario() {
             self.go(link.cursor.unwrap_or(0));
         } else {
@@ -82,6 +85,7 @@ impl State {
             self.by_hand = Rc::default();
             Rc::make_mut(&mut self.history).open(&link.scenario, self.cursor);
         }
+
         self.notice = self.mismatch(link);
         if play && self.screen.plays() {
             self.play();
@@ -93,14 +97,17 @@ impl State {
         if scenario == self.run.scenario() {
             return;
         }
+
         let at_end = self.cursor == self.run.end() && self.cursor > 0;
         let old = self.run.clone();
         let before = old.scenario();
 
-        // A new note must not change the run, and a patience that the user has just set is respected.
+        // A new note must not change the run, and a patience that the user has just set is
+        // respected.
         let is_as_given = scenario.plays_as(before)
             || scenario.environment.patience_ticks != before.environment.patience_ticks;
         let run = if is_as_given { Run::of(scenario) } else { Run::played_out(scenario) };
+
         self.remember();
         self.show_run(run, if at_end { u32::MAX } else { self.cursor });
 
@@ -119,6 +126,7 @@ impl State {
         self.opened = self.opened.wrapping_add(1);
     }
 
+    /// Extends a run that its patience has cut short.
     fn lengthen(&mut self, play: bool) {
         let Some(longer) = continued(&self.run.trace) else { return };
         let old_end = self.run.end();
@@ -132,9 +140,11 @@ impl State {
         let cursor = if play { turn.from + 1 } else { turn.to };
         self.fork(Run::of(&turn.scenario), cursor);
         self.go(cursor);
-        (self.playing, self.pause_at) = (cursor < turn.to, Some(turn.to));
+        self.playing = cursor < turn.to;
+        self.pause_at = Some(turn.to);
     }
 
+    /// Switches from the run `of` to its minimised form `to`.
     fn shrunk(&mut self, of: &Scenario, to: &Scenario, words: Rc<str>) {
         // If the user asked twice, the second reply arrives when the run is already minimised.
         if [of, to].contains(&self.run.scenario()) {
@@ -165,31 +175,36 @@ impl State {
         if branch == self.history.current() {
             return;
         }
+
         self.remember();
         if let Some((scenario, cursor)) = Rc::make_mut(&mut self.history).switch(branch) {
             self.show(&scenario, cursor);
         }
     }
 
+    /// Records the run and the cursor in the undo history.
     pub(super) fn remember(&mut self) {
-        let (run, cursor) = (self.run.clone(), self.cursor);
+        let run = self.run.clone();
+        let cursor = self.cursor;
         Rc::make_mut(&mut self.history).remember(run.scenario(), cursor);
     }
 
-    /// Switches to a run that is identical up to the cursor. The old run becomes a branch if the user has viewed its
-    /// later steps.
+    /// Switches to a run that is identical up to the cursor. The old run becomes a branch if the
+    /// user has viewed its later steps.
     pub(super) fn fork(&mut self, run: Run, cursor: u32) {
         if run.scenario() == self.run.scenario() {
             self.menu = None;
             return;
         }
-        let in_the_past = self.cursor < self.furthest;
+
+        let is_in_past = self.cursor < self.furthest;
         let left_at = self.cursor;
         self.remember();
-        if in_the_past {
+        if is_in_past {
             let history = Rc::make_mut(&mut self.history);
             history.branch(Some(left_at), run.scenario().clone(), cursor);
         }
+
         self.show_run(run, cursor);
         self.furthest = self.cursor;
     }

@@ -17,7 +17,8 @@ use crate::run::model::{fault_label::fault_label, labels, rewind, run::Run, vote
 type Applied<T = ()> = Result<T, String>;
 
 impl State {
-    /// Applies a change. Afterwards a run that was playing goes on, and so does any run if `play` is set.
+    /// Applies a change. Afterwards a run that was playing goes on, and so does any run if `play`
+    /// is set.
     pub(super) fn choose(&mut self, play: bool, change: impl FnOnce(&mut Self) -> Applied) {
         let was_playing = self.playing || self.is_held;
 
@@ -82,7 +83,7 @@ impl State {
         Ok(())
     }
 
-    /// Changes a vote. If it has been cast, the cursor goes to the frame in which the new one is.
+    /// Changes a vote. If it has been cast, the cursor moves to the frame that shows the new vote.
     pub(super) fn set_vote(&mut self, process: ProcessId, vote: WorkOutcome) -> Applied {
         let old = self.run.clone();
         let name = old.trace.setup.display_name(process);
@@ -117,7 +118,8 @@ impl State {
         Ok(())
     }
 
-    /// Inserts interventions at the cursor `at`, and moves to `shown`. Returns the step of the first.
+    /// Inserts interventions at the cursor `at`, and moves to `shown`. Returns the step of the
+    /// first.
     fn insert(&mut self, at: u32, added: Vec<Intervention>, shown: u32) -> Applied<u32> {
         let old = self.run.clone();
         let (mut draft, mut later) = self.split(&old, at);
@@ -134,7 +136,7 @@ impl State {
         let label = fault_label(&run.trace, &new.fault);
         let has_moved = later.removed.extract_if(.., |removed| *removed == label).count() > 0;
 
-        self.note_by_hand(new);
+        self.record_by_hand(new);
         self.adopt(run, at.min(shown), shown, &later);
         if has_moved && self.run != old {
             self.add_notice(Notice::that_goes(format!("Moved “{label}” to this earlier moment.")));
@@ -148,13 +150,14 @@ impl State {
         })
     }
 
-    /// Switches to a run that branches off at the cursor `fork`, and names the faults that it has lost.
+    /// Switches to a run that branches off at the cursor `fork`, and names the faults that it has
+    /// lost.
     fn adopt(&mut self, run: Run, fork: u32, shown: u32, later: &LaterFaults<'_>) {
         self.go(fork);
         self.fork(run, shown);
         self.go(shown);
         for kept in later.own() {
-            self.note_by_hand(kept.clone());
+            self.record_by_hand(kept.clone());
         }
 
         self.report_losses(later);
@@ -173,7 +176,8 @@ impl State {
         }
     }
 
-    fn note_by_hand(&mut self, done: Intervention) {
+    /// Records that the user has made an intervention.
+    fn record_by_hand(&mut self, done: Intervention) {
         let by_hand = Rc::make_mut(&mut self.by_hand);
         by_hand.retain(|other| *other != done);
         // No run has more interventions than this, so forget the oldest entry.
@@ -184,8 +188,8 @@ impl State {
     }
 }
 
-/// Anchors the intervention at `place` to an event, which keeps its meaning after other edits, unless that would move it
-/// before other steps of the picture at the cursor `at`.
+/// Anchors the intervention at `place` to an event, which keeps its meaning after other edits,
+/// unless that would move it before other steps of the picture at the cursor `at`.
 fn anchored_in_place(old: &Run, scenario: Scenario, place: usize, at: u32) -> Scenario {
     let anchored = anchored_at(&scenario, place);
     let due = old.trace.cursor_of(&anchored.interventions[place].trigger);

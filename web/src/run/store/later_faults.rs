@@ -18,17 +18,19 @@ pub(super) struct LaterFaults<'a> {
     pub(super) removed: Vec<String>,
 }
 
+/// An intervention that follows the change.
 struct Later {
     /// Its index in the old scenario.
     place: usize,
     intervention: Intervention,
-    /// The step in which it happened, or `None` if it stays in the scenario whether or not it happens.
+    /// The step in which it happened, or `None` if it stays in the scenario whether or not it
+    /// happens.
     step: Option<u32>,
 }
 
 impl<'a> LaterFaults<'a> {
-    /// Divides a run at a cursor. Returns a draft with the earlier interventions, and the others. Only those that
-    /// `is_own` accepts may be removed.
+    /// Divides a run at a cursor. Returns a draft with the earlier interventions, and the others.
+    /// Only those that `is_own` accepts may be removed.
     pub(super) fn split(
         run: &'a Run,
         cursor: u32,
@@ -68,7 +70,8 @@ impl<'a> LaterFaults<'a> {
         (draft, Self { run, faults, removed: removed.into_iter().collect() })
     }
 
-    /// Leaves out the intervention that had this index. Later step triggers move up to close the gap.
+    /// Leaves out the intervention that had this index. Later step triggers move up to close the
+    /// gap.
     pub(super) fn leave_out(&mut self, place: usize) {
         self.faults.retain(|later| later.place != place);
 
@@ -82,7 +85,8 @@ impl<'a> LaterFaults<'a> {
         }
     }
 
-    /// Appends the faults that still happen to a draft, in which `inserted` steps were added before them.
+    /// Appends the faults that still happen to a draft, in which `inserted` steps were added before
+    /// them.
     pub(super) fn append_to(&mut self, draft: &Draft, inserted: u32) -> Result<Scenario, String> {
         for later in &mut self.faults {
             if let Trigger::Step(step) = &mut later.intervention.trigger {
@@ -90,7 +94,8 @@ impl<'a> LaterFaults<'a> {
             }
         }
 
-        // A crash or a partition does not need the event that it followed, and keeps its time without it.
+        // A crash or a partition does not need the event that it followed, and keeps its time
+        // without it.
         let mut lapsed = self.lapsed(draft)?;
         if !lapsed.is_empty() && !self.run.is_design() {
             for (index, step) in lapsed {
@@ -123,7 +128,8 @@ impl<'a> LaterFaults<'a> {
         draft.build().map_err(|invalid| invalid.to_string())
     }
 
-    /// Returns the index and the former step of each removable fault that does not happen after `draft`.
+    /// Returns the index and the former step of each removable fault that does not happen after
+    /// `draft`.
     fn lapsed(&self, draft: &Draft) -> Result<Vec<(usize, u32)>, String> {
         let scenario = self.scenario(draft)?;
         // A run that outlasts its recording is cut off, so it does not show what happens later.
@@ -138,11 +144,13 @@ impl<'a> LaterFaults<'a> {
             let happens = trace.steps.iter().any(|step| step.intervention == Some(place));
             Some((index, later.step.filter(|_| !happens)?))
         });
+
         Ok(lapsed.collect())
     }
 }
 
-/// Returns an intervention with an event or a time from `cursor` on in place of its step number, which a change shifts.
+/// Replaces an intervention's step number, which a change would shift, with an event or a time from
+/// `cursor` on.
 fn unnumbered(run: &Run, place: usize, step: u32, cursor: u32) -> Intervention {
     let anchored = anchored_at(run.scenario(), place).interventions[place].clone();
     let is_anchored = !matches!(anchored.trigger, Trigger::Step(_));

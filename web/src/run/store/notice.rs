@@ -40,7 +40,8 @@ impl Notice {
 }
 
 impl State {
-    /// Returns a notice if the run differs from when its link was created, or lacks the linked step.
+    /// Returns a notice if the run differs from when its link was created, or lacks the linked
+    /// step.
     pub(super) fn mismatch(&self, link: &Link) -> Option<Notice> {
         let end = self.run.end();
         // The largest cursor means "the end", whatever the length of the run.
@@ -83,8 +84,8 @@ impl State {
     }
 }
 
-/// Describes the faults and transactions that an edit dropped, and the faults that have no effect. Returns `None` if
-/// there are none.
+/// Describes the faults and transactions that an edit dropped, and the faults that have no effect.
+/// Returns `None` if there are none.
 pub(super) fn without_effect(old: &Run, run: &Run, left_out: &[LeftOut]) -> Option<Notice> {
     let before = old.scenario();
     let has_lost_script = before.info().script.is_some()
@@ -92,10 +93,11 @@ pub(super) fn without_effect(old: &Run, run: &Run, left_out: &[LeftOut]) -> Opti
         && old.entry.is_none();
     let script = has_lost_script.then(|| "The store’s transactions are left out.".to_owned());
 
-    let left: Vec<_> = script.into_iter().chain(dropped(old, run, left_out)).collect();
-    let left =
-        (!left.is_empty()).then(|| left.join(" ") + " Use Undo to restore the previous run.");
-    let words: Vec<String> = left.into_iter().chain(labels::without_effect(&run.trace)).collect();
+    let losses: Vec<_> = script.into_iter().chain(dropped(old, run, left_out)).collect();
+    let losses =
+        (!losses.is_empty()).then(|| losses.join(" ") + " Use Undo to restore the previous run.");
+
+    let words: Vec<String> = losses.into_iter().chain(labels::without_effect(&run.trace)).collect();
     (!words.is_empty()).then(|| Notice::that_stays(words.join(" ")))
 }
 
@@ -113,6 +115,7 @@ fn dropped(old: &Run, run: &Run, left_out: &[LeftOut]) -> Option<String> {
     if left_out.len() > MAX_NAMED {
         names.push(format!("{} more", left_out.len() - MAX_NAMED));
     }
+
     let list = labels::with_display_names(&old.trace.setup, &names.join("; "));
     (!names.is_empty()).then(|| format!("Left out, for lack of a counterpart in this run: {list}."))
 }

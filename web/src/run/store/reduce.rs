@@ -88,6 +88,7 @@ impl State {
         if screen != self.screen {
             self.notice = None;
         }
+
         self.screen = screen;
         self.menu = None;
         self.playing &= screen.plays();

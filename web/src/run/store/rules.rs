@@ -10,7 +10,8 @@ use coordinator_learn::judge::VOTE;
 pub struct Rules {
     /// The ids of the allowed fault kinds and of vote changes. `None` allows everything.
     may: Option<Rc<[String]>>,
-    /// Whether the run is an exercise, in which the user finds the moment of a fault, and the given faults stay.
+    /// Whether the run is an exercise, in which the user finds the moment of a fault, and the given
+    /// faults stay.
     pub(crate) is_exercise: bool,
 }
 

@@ -10,9 +10,11 @@ use coordinator_core::{
 use super::{Action, Selection, State};
 
 impl State {
-    /// Returns whether an action refers to something that the run lacks. The reducer ignores such an action.
+    /// Returns whether an action refers to something that the run lacks. The reducer ignores such
+    /// an action.
     ///
-    /// The other actions are safe in any run: a cursor is clamped, and an index into a list is checked where it is used.
+    /// The other actions are safe in any run: a cursor is clamped, and an index into a list is
+    /// checked where it is used.
     pub(crate) fn is_stale(&self, action: &Action) -> bool {
         match action {
             Action::Select(target) => !self.has_target(*target),
@@ -31,7 +33,8 @@ impl State {
         }
     }
 
-    /// Clears the selection and the causal past, unless they mean the same in a run with the setup `next`.
+    /// Clears the selection and the causal past, unless they mean the same in a run with the setup
+    /// `next`.
     pub(super) fn forget_targets(&mut self, next: &Setup) {
         let setup = &self.run.trace.setup;
         let is_same = |process: ProcessId| next.named(setup.name(process)) == Some(process);

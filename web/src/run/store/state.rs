@@ -44,9 +44,11 @@ pub struct State {
     pub lineage: Lineage,
     /// Whether playback is running.
     pub playing: bool,
-    /// Whether playback goes on after the next fault, because a choice or the end of the run has stopped it.
+    /// Whether playback goes on after the next fault, because a choice or the end of the run has
+    /// stopped it.
     pub is_held: bool,
-    /// Whether the user has restarted or advanced the run, and has not reached its conclusion since.
+    /// Whether the user has restarted or advanced the run, and has not reached its conclusion
+    /// since.
     pub is_replay: bool,
     /// The changes that the user may make.
     pub rules: Rules,
@@ -92,7 +94,8 @@ impl State {
         if self.past_of.is_some() { Column::Diagram } else { self.details().column() }
     }
 
-    /// Returns whether to show the outcome: playback has stopped, and the user has seen how the run ends.
+    /// Returns whether to show the outcome: playback has stopped, and the user has seen how the run
+    /// ends.
     pub(crate) fn shows_outcome(&self) -> bool {
         !self.playing && !self.is_replay && self.furthest >= self.run.conclusion()
     }
@@ -205,7 +208,8 @@ pub struct MenuRequest {
     pub x: i32,
     /// The distance from the top edge of the window, in CSS pixels.
     pub y: i32,
-    /// Whether the target is a label that stands for several messages, so that the menu has to ask which.
+    /// Whether the target is a label that stands for several messages, so that the menu has to ask
+    /// which.
     pub is_shared: bool,
 }
 

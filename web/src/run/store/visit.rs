@@ -12,9 +12,12 @@ impl State {
     pub fn visit(&self) -> String {
         let mut history = (*self.history).clone();
         history.leave(self.run.scenario(), self.cursor);
-        let made = self.run.scenario().interventions.iter().enumerate();
-        let by_hand = made.filter(|(_, made)| self.by_hand.contains(made));
-        let by_hand = by_hand.map(|(place, _)| bounded(place)).collect();
+
+        let interventions = self.run.scenario().interventions.iter().enumerate();
+        let by_hand = interventions
+            .filter(|(_, intervention)| self.by_hand.contains(intervention))
+            .map(|(place, _)| bounded(place))
+            .collect();
         Visit { history, by_hand, furthest: self.furthest }.to_text()
     }
 
@@ -25,11 +28,13 @@ impl State {
         let Some((history, is_same)) = visit.history.resumed(run.scenario(), self.cursor) else {
             return;
         };
+
         self.history = history.into();
         if is_same {
             self.furthest = visit.furthest.clamp(self.cursor, run.end());
-            let made = |place: u16| run.scenario().interventions.get(usize::from(place)).cloned();
-            self.by_hand = Rc::new(visit.by_hand.into_iter().filter_map(made).collect());
+            let intervention_at =
+                |place: u16| run.scenario().interventions.get(usize::from(place)).cloned();
+            self.by_hand = Rc::new(visit.by_hand.into_iter().filter_map(intervention_at).collect());
         }
     }
 }

@@ -90,6 +90,7 @@ impl State {
         // Pause at the next note, so that the user can read it.
         let note = self.run.next_note(self.cursor).unwrap_or(u32::MAX);
         let pause = note.min(self.pause_at.unwrap_or(u32::MAX));
+
         self.set_cursor(self.cursor.saturating_add(steps).min(pause));
         self.playing = self.cursor != pause && self.cursor < self.run.end();
         self.is_held = self.cursor != pause && !self.playing;
@@ -101,10 +102,10 @@ impl State {
         self.is_replay &= self.cursor < self.run.conclusion();
     }
 
-    /// Searches the events of the last step for one that `has` maps to a value.
-    pub(super) fn last_event<T>(&self, has: impl Fn(&Event) -> Option<T>) -> Option<T> {
+    /// Returns the first value that `pick` finds in the events of the last step.
+    pub(super) fn last_event<T>(&self, pick: impl Fn(&Event) -> Option<T>) -> Option<T> {
         let step = self.cursor.checked_sub(1)?;
-        self.run.trace.events_of(step).iter().find_map(has)
+        self.run.trace.events_of(step).iter().find_map(pick)
     }
 
     /// Jumps from a message's send event to its end, or from anywhere else to its send event.
