@@ -1,4 +1,5 @@
-//! View models: plain data that views draw, derived from a run or a form without touching the browser.
+//! View models: plain data that views draw, derived from a run or a form without touching the
+//! browser.
 
 pub mod at_cursor;
 pub mod branches;

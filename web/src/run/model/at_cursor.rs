@@ -24,7 +24,8 @@ use coordinator_core::{
 
 use super::{markers::MarkerKind, run::Run};
 
-/// A run after `cursor` steps. Share it through an `Rc`, so that all panels reuse its cached results.
+/// A run after `cursor` steps. Share it through an `Rc`, so that all panels reuse its cached
+/// results.
 #[derive(Debug)]
 pub struct AtCursor {
     /// The run.
@@ -74,8 +75,8 @@ impl AtCursor {
         self.run.beat_at(self.cursor)
     }
 
-    /// Returns the messages in flight and those that have just ended, oldest first. A message that ended several times
-    /// appears once, with that number.
+    /// Returns the messages in flight and those that have just ended, oldest first. A message that
+    /// ended several times appears once, with that number.
     pub(crate) fn messages(&self) -> &[(MessageId, u32)] {
         self.messages.get_or_init(|| {
             let mut shown: Vec<(MessageId, u32)> = Vec::new();
@@ -109,13 +110,15 @@ impl AtCursor {
         if has_ended { message.fate } else { Fate::InFlight }
     }
 
-    /// Returns whether the picture has a message that was sent. `previous` is the last frame before the cursor.
+    /// Returns whether the picture has a message that was sent. `previous` is the last frame before
+    /// the cursor.
     fn shows(&self, message: &MessageView, previous: u32) -> bool {
         let Run { trace, timeline, .. } = &*self.run;
         match self.fate_of(message) {
             Fate::InFlight => true,
             Fate::Received(step) => {
-                // A stop omits the messages that were seen to arrive. The last one keeps them, so that they can be broken.
+                // A stop omits the messages that were seen to arrive. The last one keeps them, so
+                // that they can be broken.
                 let is_known = message.sent_in < previous
                     && timeline.is_stop(self.cursor)
                     && self.cursor < self.run.end();
@@ -186,8 +189,8 @@ impl AtCursor {
     }
 }
 
-/// Returns whether a cursor is the last frame of a store or of acceptors. That frame is about their data, so it omits the
-/// delivered messages.
+/// Returns whether a cursor is the last frame of a store or of acceptors. That frame is about their
+/// data, so it omits the delivered messages.
 fn shows_result(run: &Run, cursor: u32) -> bool {
     let setup = &run.trace.setup;
     cursor == run.end() && (Level::of(setup).is_some() || !setup.acceptors().is_empty())

@@ -14,28 +14,34 @@ use super::labels;
 pub struct BranchName {
     /// The protocol, and the title if there is one.
     pub title: String,
-    /// The faults and the votes other than YES. Empty for a library run, whose title describes them.
+    /// The faults and the votes other than YES. Empty for a library run, whose title describes
+    /// them.
     pub choices: Vec<String>,
 }
 
 impl BranchName {
     /// Names a run.
     pub fn of(scenario: &Scenario) -> Self {
-        let (info, setup) = (scenario.info(), scenario.setup());
+        let info = scenario.info();
+        let setup = scenario.setup();
         let protocol = info.variant_of(&scenario.options).name;
         if let Some(entry) = entry_of(scenario) {
             return Self { title: format!("{protocol} · {}", entry.title), choices: vec![] };
         }
+
         let title = match scenario.notes.title.as_str() {
             "" => labels::count(scenario.votes.len(), "participant", "participants"),
             title => title.into(),
         };
+
         let votes = setup.workers().into_iter().zip(&scenario.votes);
         let votes = votes.filter(|(_, vote)| **vote != WorkOutcome::Done);
         let votes = votes.map(|(id, vote)| format!("{}: {}", setup.name(id), info.outcome(*vote)));
+
         let faults = scenario.interventions.iter();
-        let faults = faults.filter(|it| it.fault.nature() != Nature::Order);
-        let faults = faults.map(|it| narrate::intervention(&setup, info, it));
+        let faults = faults.filter(|intervention| intervention.fault.nature() != Nature::Order);
+        let faults = faults.map(|intervention| narrate::intervention(&setup, info, intervention));
+
         Self { title: format!("{protocol} · {title}"), choices: votes.chain(faults).collect() }
     }
 }

@@ -20,7 +20,8 @@ pub(crate) struct Caption {
 }
 
 impl Caption {
-    /// Describes the current beat up to the cursor, or the current step if playback is paused between two stops.
+    /// Describes the current beat up to the cursor, or the current step if playback is paused
+    /// between two stops.
     pub(crate) fn of(at: &AtCursor, playing: bool) -> Self {
         let Some(beat) = at.beat() else {
             let is_shop = stake::is_shop(&at.run);
@@ -71,17 +72,22 @@ impl Term {
         let setup = Some(&trace.setup).filter(|_| trace.scenario.user_program().is_none())?;
         let role = |id: ProcessId| setup.processes[id.index()].role;
         let has_bus = !setup.with_role(Role::Bus).is_empty();
+
         match *event {
             Event::Sent {
                 from, again: true, phase: Phase::Forward | Phase::Compensation, ..
             } if role(from) == Role::Orchestrator => Some(Self::Key),
-            Event::Duplicated { message, .. } => (role(trace.messages[message.index()].from)
-                == Role::Orchestrator)
-                .then_some(Self::Key),
-            // Nothing is undone if the step has not run yet, or if its key is taken for that of the compensation.
+            Event::Duplicated { message, .. } => {
+                let sender = trace.messages[message.index()].from;
+                (role(sender) == Role::Orchestrator).then_some(Self::Key)
+            }
+            // Nothing is undone if the step has not run yet, or if its key is taken for that of the
+            // compensation.
             Event::Noted { note: Note::Settled { saga, step }, .. } => {
-                let is_applied = |it: &Event| matches!(it, Event::Noted { note, .. } if *note == Note::Applied { saga, step });
-                let mut earlier = trace.events.iter().take_while(|it| *it != event);
+                let applied = Note::Applied { saga, step };
+                let is_applied =
+                    |other: &Event| matches!(other, Event::Noted { note, .. } if *note == applied);
+                let mut earlier = trace.events.iter().take_while(|other| *other != event);
                 Some(if earlier.any(is_applied) { Self::Key } else { Self::Tombstone })
             }
             Event::Recovered { process } if has_bus && role(process) == Role::Service => {
@@ -96,11 +102,12 @@ impl Term {
 
     /// Returns the terms that first matter in some steps, in order.
     fn first_in(trace: &Trace, steps: Range<u32>) -> Vec<Self> {
-        let (mut all, mut new) = (Vec::new(), Vec::new());
+        let mut seen = Vec::new();
+        let mut new = Vec::new();
         for step in 0..steps.end {
-            for term in trace.events_of(step).iter().filter_map(|it| Self::of(trace, it)) {
-                if !all.contains(&term) {
-                    all.push(term);
+            for term in trace.events_of(step).iter().filter_map(|event| Self::of(trace, event)) {
+                if !seen.contains(&term) {
+                    seen.push(term);
                     new.extend(steps.contains(&step).then_some(term));
                 }
             }
@@ -135,6 +142,7 @@ fn last_remark(at: &AtCursor, beat: &Beat) -> String {
     if let Some(own) = beat.remark() {
         return own.into();
     }
+
     let term = Term::first_in(&at.run.trace, 0..at.cursor).pop();
     match (beat.kind(), at.run.trace.end, term) {
         (BeatKind::Round, End::Quiet, Some(term)) => term.definition().into(),
@@ -146,7 +154,8 @@ fn last_remark(at: &AtCursor, beat: &Beat) -> String {
     }
 }
 
-/// Returns the fault just before a round, if no time has passed since. Such a fault has interrupted the round.
+/// Returns the fault just before a round, if no time has passed since. Such a fault has interrupted
+/// the round.
 fn simultaneous_fault<'a>(at: &'a AtCursor, beat: &Beat) -> Option<&'a Beat> {
     let run = &at.run;
     let before = run.beat_at(beat.first_step - 1).filter(|_| beat.kind() == BeatKind::Round)?;
@@ -156,29 +165,13 @@ fn simultaneous_fault<'a>(at: &'a AtCursor, beat: &Beat) -> Option<&'a Beat> {
 
 /// Returns the most important consequence of a beat's steps before the cursor, or an empty string.
 fn remark(at: &AtCursor, beat: &Beat) -> String {
-    let (trace, now) = (&at.run.trace, &at.snapshot);
-    let events = || (beat.first_step - 1..at.cursor).flat_map(|step| trace.events_of(step));
-    let promised = events().filter_map(|event| match event {
-        Event::Changed { process, status, was: OutcomeStatus::Undecided }
-            if status.outcome_status == OutcomeStatus::InDoubt =>
-        {
-            Some(*process).filter(|id| now.processes[id.index()].in_doubt())
-        }
-        _ => None,
-    });
-    let promised = promised.collect::<ProcessSet>().intersection(trace.setup.workers());
-    let is_logged = |step| {
-        let events = trace.events_of(step);
-        events.iter().any(|it| matches!(it, Event::Wrote { forced: true, .. }))
-            && events.iter().any(|it| {
-                matches!(it, Event::Changed { process, status, was }
-                    if matches!(status.outcome_status, OutcomeStatus::Decided(_))
-                        && was.is_open() && trace.setup.leaders().contains(*process))
-            })
-    };
+    let trace = &at.run.trace;
+    let mut steps = beat.first_step - 1..at.cursor;
+    let promised = newly_in_doubt(at, steps.clone());
+
     if beat.kind() == BeatKind::Fault(FaultKind::Crash) {
         "Everything in memory is lost. Only what is on disk survives.".into()
-    } else if let Some(term) = Term::first_in(trace, beat.first_step - 1..at.cursor).pop() {
+    } else if let Some(term) = Term::first_in(trace, steps.clone()).pop() {
         term.definition().into()
     } else if let Some(fault) = simultaneous_fault(at, beat) {
         fault.caption.clone()
@@ -187,11 +180,37 @@ fn remark(at: &AtCursor, beat: &Beat) -> String {
         format!("{name} is now in doubt: it has promised to commit if told to.")
     } else if !promised.is_empty() {
         "The voters are now in doubt: they have promised to commit if told to.".into()
-    } else if (beat.first_step - 1..at.cursor).any(is_logged) {
+    } else if steps.any(|step| logs_decision(trace, step)) {
         "The outcome is on disk, so it survives a crash.".into()
     } else {
         String::new()
     }
+}
+
+/// Returns the workers that became in doubt during `steps`, and still are at the cursor.
+fn newly_in_doubt(at: &AtCursor, steps: Range<u32>) -> ProcessSet {
+    let trace = &at.run.trace;
+    let events = steps.flat_map(|step| trace.events_of(step));
+    let in_doubt = events.filter_map(|event| match event {
+        Event::Changed { process, status, was: OutcomeStatus::Undecided }
+            if status.outcome_status == OutcomeStatus::InDoubt =>
+        {
+            Some(*process).filter(|id| at.snapshot.processes[id.index()].in_doubt())
+        }
+        _ => None,
+    });
+    in_doubt.collect::<ProcessSet>().intersection(trace.setup.workers())
+}
+
+/// Returns whether a step has both a forced write and a leader's decision.
+fn logs_decision(trace: &Trace, step: u32) -> bool {
+    let events = trace.events_of(step);
+    events.iter().any(|event| matches!(event, Event::Wrote { forced: true, .. }))
+        && events.iter().any(|event| {
+            matches!(event, Event::Changed { process, status, was }
+                if matches!(status.outcome_status, OutcomeStatus::Decided(_))
+                    && was.is_open() && trace.setup.leaders().contains(*process))
+        })
 }
 
 #[cfg(test)]

@@ -1,4 +1,5 @@
-//! The cost of a commit or an abort in each protocol, measured on simulated runs under one counting convention.
+//! The cost of a commit or an abort in each protocol, measured on simulated runs under one counting
+//! convention.
 
 mod growth;
 mod headline;
@@ -23,7 +24,8 @@ use crate::routes::compare::cost::{CostSettings, Latencies, OPTIONAL, Time};
 pub(crate) use growth::Growth;
 pub(crate) use headline::headline;
 
-/// The timeout, in hops that each follow a forced write. No process waits that long in a run without faults.
+/// The timeout, in hops that each follow a forced write. No process waits that long in a run
+/// without faults.
 const TIMEOUT_HOPS: u32 = 5;
 /// The time for which processes may retry without progress, in timeouts.
 const PATIENCE_TIMEOUTS: u32 = 10;
@@ -47,8 +49,8 @@ impl Contender {
         OPTIONAL.contains(&self.variant)
     }
 
-    /// Returns whether the variant sends everything that a convention counts. Paxos Commit is modelled without
-    /// acknowledgements, so a count that includes them would favour it.
+    /// Returns whether the variant sends everything that a convention counts. Paxos Commit is
+    /// modelled without acknowledgements, so a count that includes them would favour it.
     fn is_comparable(&self, convention: Convention) -> bool {
         !(convention.counts_acknowledgements() && self.variant.ends_with("paxos-commit"))
     }
@@ -104,7 +106,8 @@ pub(crate) struct Row {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Cost {
     pub(crate) counts: Counts,
-    /// The time until the last process learns the outcome, or until the last acknowledgement if those count.
+    /// The time until the last process learns the outcome, or until the last acknowledgement if
+    /// those count.
     pub(crate) time: Time,
     /// Whether the convention's source has no formula for the messages.
     pub(crate) is_formula_ours: bool,
@@ -158,8 +161,8 @@ fn environment(latencies: Latencies) -> Environment {
 
 /// Returns the ticks until the last event that a convention waits for.
 ///
-/// A process shows its decision only once the record is written. If the convention does not count that write, the
-/// process learned the outcome when its last message arrived.
+/// A process shows its decision only once the record is written. If the convention does not count
+/// that write, the process learned the outcome when its last message arrived.
 fn duration(trace: &Trace, convention: Convention) -> u32 {
     let mut learned_at = vec![0; trace.setup.processes.len()];
     let mut end = 0;

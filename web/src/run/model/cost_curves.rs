@@ -87,8 +87,9 @@ pub struct Curve {
 /// The maximum length of a line label.
 const LONGEST_NAME: usize = 20;
 
-/// Returns a short label for each line, based on its first variant. The protocol's name alone can be ambiguous: 2PC has
-/// several lines, and two protocols are called "Saga". Labels that would be too long are empty.
+/// Returns a short label for each line, based on its first variant. The protocol's name alone can
+/// be ambiguous: 2PC has several lines, and two protocols are called "Saga". Labels that would be
+/// too long are empty.
 pub fn line_names(curves: &[Curve]) -> Vec<&'static str> {
     let begins = |curve: &Curve| curve.variant.name.split(", ").next().unwrap_or_default();
     let mut names = vec![];
@@ -96,9 +97,12 @@ pub fn line_names(curves: &[Curve]) -> Vec<&'static str> {
         if curve.line < names.len() {
             continue;
         }
+
         let begin = begins(curve);
         let is_shared = names.contains(&begin)
-            || curves.iter().any(|it| it.protocol != curve.protocol && begins(it) == begin);
+            || curves
+                .iter()
+                .any(|other| other.protocol != curve.protocol && begins(other) == begin);
         let end = curve.variant.name.rsplit(", ").next().unwrap_or_default();
         let name = if is_shared { end } else { begin };
         names.push(if name.len() > LONGEST_NAME { "" } else { name });
@@ -110,9 +114,9 @@ impl Question {
     /// Returns a curve for each built-in variant with a formula.
     pub fn curves(self) -> Vec<Curve> {
         let mut curves: Vec<Curve> = Vec::new();
-        let protocols = ProtocolId::all().filter(|it| it.info().family == self.family);
+        let protocols = ProtocolId::all().filter(|id| id.info().family == self.family);
         for (protocol, variant) in
-            protocols.flat_map(|it| it.info().variants.iter().map(move |variant| (it, variant)))
+            protocols.flat_map(|id| id.info().variants.iter().map(move |variant| (id, variant)))
         {
             let known = Convention::ALL.into_iter().any(|convention| {
                 let curve = Self { convention, ..self }.curve(protocol, variant);
@@ -123,7 +127,7 @@ impl Question {
                 let same = |other: &&Curve| {
                     other.expression.is_some() && other.published == curve.published
                 };
-                let next = curves.iter().map(|it| it.line + 1).max().unwrap_or(0);
+                let next = curves.iter().map(|other| other.line + 1).max().unwrap_or(0);
                 curve.line = curves.iter().find(same).map_or(next, |other| other.line);
                 curves.push(curve);
             }
@@ -141,7 +145,7 @@ impl Question {
     /// Returns whether any protocol has an option for the number of tolerated faults.
     pub fn asks_for_faults(self) -> bool {
         ProtocolId::all()
-            .any(|it| it.info().family == self.family && it.info().option(FAULTS).is_some())
+            .any(|id| id.info().family == self.family && id.info().option(FAULTS).is_some())
     }
 
     fn curve(self, protocol: ProtocolId, variant: &'static Variant) -> Curve {
@@ -154,14 +158,15 @@ impl Question {
         if let Some(place) = info.option(FAULTS) {
             options.set(place, self.faults);
         }
+
         let formulas: Vec<_> =
             (1..=MOST).map(|number| self.formula(protocol, options, number)).collect();
         Curve {
             protocol,
             variant,
             options,
-            expression: formulas.iter().flatten().last().map(|it| it.expression),
-            published: formulas.iter().map(|it| it.as_ref().map(|it| it.value)).collect(),
+            expression: formulas.iter().flatten().last().map(|formula| formula.expression),
+            published: formulas.iter().map(|formula| Some(formula.as_ref()?.value)).collect(),
             line: 0,
         }
     }
@@ -172,6 +177,7 @@ impl Question {
         if !(least..=greatest).contains(&number) || (info.check)(&options, number).is_err() {
             return None;
         }
+
         let costs = (info.costs)(&Case {
             options,
             participants: u32::from(number),
@@ -197,7 +203,8 @@ impl Question {
         }
     }
 
-    /// Simulates the failure-free run of a number of participants; `None` if the protocol does not take that many.
+    /// Simulates the failure-free run of a number of participants; `None` if the protocol does not
+    /// take that many.
     pub fn simulated(self, curve: &Curve, number: u8) -> Option<u32> {
         let draft = Draft { options: curve.options, ..Draft::new(curve.protocol, number) };
         Some(self.measured(&simulate(&draft.build().ok()?)))

@@ -1,7 +1,7 @@
 //! Separates the cost of reaching an outcome from the cost of closing the transaction.
 //!
-//! Paxos Commit is modelled without final acknowledgements, and its participants do not force the outcome. Only the
-//! rest of a cost is therefore comparable between commit protocols.
+//! Paxos Commit is modelled without final acknowledgements, and its participants do not force the
+//! outcome. Only the rest of a cost is therefore comparable between commit protocols.
 
 #[cfg(test)]
 mod tests;
@@ -36,7 +36,8 @@ impl Split {
     }
 }
 
-/// The messages and forced writes that a convention counts. Only commit protocols have closing parts.
+/// The messages and forced writes that a convention counts. Only commit protocols have closing
+/// parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SplitCosts {
     pub(crate) messages: Split,

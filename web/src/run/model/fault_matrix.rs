@@ -1,4 +1,5 @@
-//! The cells of the fault matrix that have been checked in this tab. The Check page shows stored results for the rest.
+//! The cells of the fault matrix that have been checked in this tab. The Check page shows stored
+//! results for the rest.
 
 use std::rc::Rc;
 
@@ -47,7 +48,8 @@ impl FaultMatrix {
         (&ROWS[number / classes], FaultClass::ALL[number % classes])
     }
 
-    /// Returns the row indices with the main protocols first. Cells keep their numbers, which saved results refer to.
+    /// Returns the row indices with the main protocols first. Cells keep their numbers, which saved
+    /// results refer to.
     pub(crate) fn display_order() -> Vec<usize> {
         const MAIN: [&str; 5] =
             ["2pc", "3pc", "paxos-commit", "saga-orchestrated", "saga-choreographed"];
@@ -102,7 +104,10 @@ impl Reducible for FaultMatrix {
                 }
                 next.running = true;
             }
-            News::Taken(place) => (next.cells[place], next.running) = (Filled::Searching(0), true),
+            News::Taken(place) => {
+                next.cells[place] = Filled::Searching(0);
+                next.running = true;
+            }
             News::Heard(place, answer) => {
                 // Saved results may refer to a cell that does not exist.
                 let Some(cell) = next.cells.get_mut(place) else { return self };

@@ -13,7 +13,8 @@ use super::{initiator::Initiators, labels, run::Run, subject::Subject};
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Headline {
     pub(crate) title: String,
-    /// The description of a library run or of a variation of one, or else the protocol, size and faults.
+    /// The description of a library run or of a variation of one, or else the protocol, size and
+    /// faults.
     pub(crate) about: String,
 }
 
@@ -77,9 +78,11 @@ pub(super) fn first_fault(run: &Run) -> Option<&Beat> {
     run.scenario().notes.title.is_empty().then_some(beat)
 }
 
-/// Replaces the short names of processes and of a saga's commands with those that the picture shows.
+/// Replaces the short names of processes and of a saga's commands with those that the picture
+/// shows.
 pub(super) fn in_display_words(run: &Run, text: &str) -> String {
-    let (setup, is_separator) = (&run.trace.setup, |it: char| !it.is_alphanumeric());
+    let setup = &run.trace.setup;
+    let is_separator = |character: char| !character.is_alphanumeric();
     let mut words = labels::with_display_names(setup, text);
     if run.scenario().info().family == ProtocolFamily::Saga {
         let translate = |piece: &str| {

@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 pub use kept::Visit;
 
 /// The maximum undo depth.
-const MOST_ENTRIES: usize = 100;
+const MAX_ENTRIES: usize = 100;
 /// The maximum number of branches, excluding those that undo can return to.
-const MOST_BRANCHES: usize = 40;
+const MAX_BRANCHES: usize = 40;
 
 /// A saved run and cursor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,7 +85,7 @@ impl History {
         let mut depth = 0;
         let mut left = branch.left;
         while let Some((parent, _)) = left
-            && depth < MOST_BRANCHES
+            && depth < MAX_BRANCHES
         {
             depth += 1;
             left = self.find(parent).and_then(|parent| parent.left);
@@ -96,9 +96,10 @@ impl History {
     /// Records the run and cursor before an edit.
     pub fn remember(&mut self, scenario: &Scenario, cursor: u32) {
         self.leave(scenario, cursor);
-        if self.past.len() == MOST_ENTRIES {
+        if self.past.len() == MAX_ENTRIES {
             self.past.remove(0);
         }
+
         let entry = self.entry(scenario, cursor);
         self.past.push(entry);
         self.future.clear();
@@ -122,14 +123,16 @@ impl History {
         Some(entry)
     }
 
-    /// Starts a branch that forks from the current one at cursor `left_at`, or a root branch if that is `None`.
+    /// Starts a branch that forks from the current one at cursor `left_at`, or a root branch if
+    /// that is `None`.
     pub fn branch(&mut self, left_at: Option<u32>, scenario: Scenario, cursor: u32) {
-        if self.branches.len() >= MOST_BRANCHES {
+        if self.branches.len() >= MAX_BRANCHES {
             let idle = self.branches.iter().position(|branch| !self.is_in_use(branch.id));
             if let Some(oldest) = idle {
                 self.branches.remove(oldest);
             }
         }
+
         self.branches.push(Branch {
             id: self.next_id,
             left: left_at.map(|cursor| (self.current, cursor)),

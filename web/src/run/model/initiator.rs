@@ -1,6 +1,7 @@
 //! The process that starts a commit, which changes the costs.
 //!
-//! A tab uses its protocol's default initiator. *Same crash in…* and a comparison keep that of the run they start from.
+//! A tab uses its protocol's default initiator. *Same crash in…* and a comparison keep that of the
+//! run they start from.
 
 use coordinator_core::protocol::Initiator;
 
@@ -15,7 +16,8 @@ pub(crate) struct Initiators {
 impl Initiators {
     /// Returns `None` unless the protocol is built in and has a choice of initiator.
     pub(crate) fn of(run: &Run) -> Option<Self> {
-        let (scenario, setup) = (run.scenario(), &run.trace.setup);
+        let scenario = run.scenario();
+        let setup = &run.trace.setup;
         let place =
             scenario.info().option("initiator").filter(|_| scenario.user_program().is_none())?;
         let name = |choice: u8| {

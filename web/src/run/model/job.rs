@@ -30,7 +30,8 @@ pub struct Job {
     pub asked: Option<Request>,
     /// The status of that request.
     pub progress: Progress,
-    /// The smaller cases that a check has answered, the smallest first. A conclusive result clears them.
+    /// The smaller cases that a check has answered, the smallest first. A conclusive result clears
+    /// them.
     pub cases: Vec<CaseReport>,
 }
 
@@ -64,8 +65,9 @@ impl Reducible for Job {
             News::Heard(Ok(Reply::Failed(why)) | Err(why)) => Progress::Failed(why),
             News::Heard(Ok(reply)) => Progress::Done(reply),
         };
+
         let is_conclusive =
-            matches!(&progress, Progress::Done(Reply::Checked(it)) if it.is_conclusive());
+            matches!(&progress, Progress::Done(Reply::Checked(checked)) if checked.is_conclusive());
         let cases = if is_conclusive { vec![] } else { self.cases.clone() };
         Self { asked, progress, cases }.into()
     }

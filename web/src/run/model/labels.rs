@@ -22,9 +22,10 @@ pub fn names(setup: &Setup, set: ProcessSet) -> String {
     set.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(", ")
 }
 
-/// Replaces each word of a generated sentence that is the short name of a process with its display name.
+/// Replaces each word of a generated sentence that is the short name of a process with its display
+/// name.
 pub(crate) fn with_display_names(setup: &Setup, sentence: &str) -> String {
-    let is_separator = |it: char| !it.is_alphanumeric();
+    let is_separator = |character: char| !character.is_alphanumeric();
     let mut renamed = String::new();
     for piece in sentence.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);
@@ -35,7 +36,8 @@ pub(crate) fn with_display_names(setup: &Setup, sentence: &str) -> String {
     renamed
 }
 
-/// Describes the faults of a run that do not happen, with display names. Returns `None` if all of them happen.
+/// Describes the faults of a run that do not happen, with display names. Returns `None` if all of
+/// them happen.
 pub(crate) fn without_effect(trace: &Trace) -> Option<String> {
     narrate::without_effect(trace).map(|sentence| with_display_names(&trace.setup, &sentence))
 }
@@ -58,7 +60,8 @@ pub fn fact(setup: &Setup, value: &FactValue) -> String {
     }
 }
 
-/// Describes a process's knowledge of the outcome. Saga services have no such label, since they do not decide.
+/// Describes a process's knowledge of the outcome. Saga services have no such label, since they do
+/// not decide.
 pub fn outcome_status(
     setup: &Setup,
     id: ProcessId,
@@ -90,7 +93,8 @@ pub const fn outcome_status_class(outcome_status: OutcomeStatus) -> &'static str
     }
 }
 
-/// Returns a message's label with its real name, which faults, goals and files use, as in `Charge · T2`.
+/// Returns a message's label with its real name, which faults, goals and files use, as in
+/// `Charge · T2`.
 pub(crate) fn message_with_name(setup: &Setup, name: &str) -> String {
     let label = setup.message_label(name);
     if label == name { name.into() } else { format!("{label} · {name}") }
@@ -108,7 +112,7 @@ pub fn planned(setup: &Setup, effect: &Planned) -> String {
         Planned::Write { name, forced: false } => {
             format!("lazily write {}", setup.record_label(name))
         }
-        Planned::Work(it) => work(*it),
+        Planned::Work(local) => work(*local),
     }
 }
 

@@ -57,7 +57,8 @@ impl MarkerKind {
         }
     }
 
-    /// Returns whether this is a decision, fault or repair, rather than an event that repeats while processes wait.
+    /// Returns whether this is a decision, fault or repair, rather than an event that repeats while
+    /// processes wait.
     pub const fn changes_the_outcome(self) -> bool {
         !matches!(self, Self::TimedOut(_) | Self::Lost)
     }
@@ -164,6 +165,7 @@ pub fn blocked_stretches(trace: &Trace) -> Vec<(u32, u32)> {
             _ => {}
         }
     }
+
     if let Some(first) = since {
         stretches.push((first, trace.len()));
     }

@@ -16,49 +16,53 @@ use crate::routes;
 /// The maximum number of repairs to offer.
 const MAX_REPAIRS: usize = 2;
 
-/// Returns the restarts and the heal that apply at a cursor, with their labels. Those that unblock a process come
-/// first.
+/// Returns the restarts and the heal that apply at a cursor, with their labels. Those that unblock
+/// a process come first.
 pub(crate) fn repairs_at(run: &Run, cursor: u32) -> Vec<(String, Fault)> {
-    let (setup, last) = (&run.trace.setup, run.trace.snapshot(cursor));
+    let setup = &run.trace.setup;
+    let last = run.trace.snapshot(cursor);
     let is_first = |id: &ProcessId| setup.on_host_of(*id).into_iter().next() == Some(*id);
     let down = setup.ids().filter(|id| !last.processes[id.index()].up).filter(is_first);
     let restart = |id| (format!("Restart {}", setup.display_name(id)), Fault::Recover(id));
     let heal = (!last.cuts.is_empty()).then(|| ("Heal the network".into(), Fault::Heal));
+
     let helpful = repairs(&run.trace, cursor);
     let (mut all, others): (Vec<_>, Vec<_>) = heal
         .into_iter()
         .chain(down.map(restart))
-        .partition(|(_, fault)| helpful.iter().any(|it| it.fault == *fault));
+        .partition(|(_, fault)| helpful.iter().any(|repair| repair.fault == *fault));
     all.extend(others);
     all.truncate(MAX_REPAIRS);
     all
 }
 
 fn faults(run: &Run) -> impl Iterator<Item = Fault> {
-    let all = run.scenario().interventions.iter().map(|it| it.fault);
-    all.filter(|it| !matches!(it.nature(), Nature::Order | Nature::Repair))
+    let all = run.scenario().interventions.iter().map(|intervention| intervention.fault);
+    all.filter(|fault| !matches!(fault.nature(), Nature::Order | Nature::Repair))
 }
 
-/// Returns the process whose crash teaches the most: the leader, or the middle service of a choreography, which has none.
+/// Returns the process whose crash teaches the most: the leader, or the middle service of a
+/// choreography, which has none.
 pub(crate) fn crash_target(setup: &Setup) -> Option<ProcessId> {
     if let Some(design) = setup.design() {
         return setup.ids().find(|id| !design.roles()[id.index()].assumes(Assumption::NoCrashes));
     }
+
     let leaders = setup.leaders().without(setup.with_role(Role::Bus));
     let middle = || setup.workers().into_iter().nth(setup.workers().len() as usize / 2);
     leaders.into_iter().next().or_else(middle)
 }
 
-/// Returns the process to crash in a run without faults, and the step at which to crash it: just before the first decision.
+/// Returns the process to crash in a run without faults, and the step at which to crash it: just
+/// before the first decision.
 pub(crate) fn first_crash(run: &Run) -> Option<(ProcessId, u32)> {
-    let decision = run.markers.iter().find(|it| matches!(it.kind, MarkerKind::Decided(..)))?;
+    let decision =
+        run.markers.iter().find(|marker| matches!(marker.kind, MarkerKind::Decided(..)))?;
     let target = crash_target(&run.trace.setup)?;
     // The last decision of a saga is too late to leave anything half done.
     let is_saga = run.scenario().info().family == ProtocolFamily::Saga;
-    faults(run)
-        .next()
-        .is_none()
-        .then_some((target, if is_saga { run.end() / 2 } else { decision.step }))
+    let step = if is_saga { run.end() / 2 } else { decision.step };
+    faults(run).next().is_none().then_some((target, step))
 }
 
 /// Returns the label of the action that plays a run's faults under the rules with this name.
@@ -78,45 +82,54 @@ pub(crate) fn label_of_fix(run: &Run, fix: &Fix) -> String {
     fix.variant().map_or_else(|| "Watch it with the fix".into(), |name| same_faults_in(run, name))
 }
 
-/// Returns another protocol's run in which every fault of this one happens, and its label. A different outcome is
-/// preferred. This is the comparison for a run that has neither a fix nor a safeguard.
+/// Returns another protocol's run in which every fault of this one happens, and its label. A
+/// different outcome is preferred. This is the comparison for a run that has neither a fix nor a
+/// safeguard.
 pub(crate) fn in_another_protocol(run: &Run) -> Option<(String, Scenario)> {
     let scenario = run.scenario();
     faults(run).next().filter(|_| scenario.user_program().is_none())?;
+
     let variants: &[&str] = match scenario.info().family {
         ProtocolFamily::AtomicCommit => &["paxos-commit", "2pc", "3pc"],
         ProtocolFamily::Saga => &["saga-orchestrated", "saga-choreographed"],
         ProtocolFamily::Transactions => &[],
     };
-    let carried = |variant: &&str| {
-        let choices =
-            as_variant(scenario, variant).filter(|it| it.protocol != scenario.protocol)?;
-        let under = Under::new(scenario, &choices).ok()?;
-        let trace = simulate(&under.scenario);
-        let fates = Side { trace: &trace, faults: &under.faults }.fates();
-        let is_kept = under.faults.iter().zip(fates).all(|(fault, fate)| {
-            fault.nature == Nature::Order || matches!(fate, FaultFate::Happens(_))
-        });
-        is_kept.then(|| (Ending::of_run(&trace), under.scenario))
-    };
+
+    let carried = |variant: &&str| carried_to(scenario, variant);
+
     let own = Ending::of_run(&run.trace);
     let (_, other) =
         variants.iter().filter_map(carried).min_by_key(|(ending, _)| *ending == own)?;
     Some((same_faults_in(run, other.info().name), other))
 }
 
+/// Returns a scenario in a variant of another protocol, and its ending, if all of its faults happen
+/// there.
+fn carried_to(scenario: &Scenario, variant: &str) -> Option<(Ending, Scenario)> {
+    let choices =
+        as_variant(scenario, variant).filter(|other| other.protocol != scenario.protocol)?;
+    let under = Under::new(scenario, &choices).ok()?;
+    let trace = simulate(&under.scenario);
+
+    let fates = Side { trace: &trace, faults: &under.faults }.fates();
+    let is_kept = under.faults.iter().zip(fates).all(|(fault, fate)| {
+        fault.nature == Nature::Order || matches!(fate, FaultFate::Happens(_))
+    });
+    is_kept.then(|| (Ending::of_run(&trace), under.scenario))
+}
+
 /// Returns the URL of the lesson about a run's protocol and kind of fault.
 pub(crate) fn lesson(run: &Run) -> Option<String> {
     let has = |is: fn(Fault) -> bool| faults(run).any(is);
-    let crash = has(|it| matches!(it, Fault::Crash(_)));
+    let crash = has(|fault| matches!(fault, Fault::Crash(_)));
     let name = match run.scenario().info().id {
         "2pc" if crash => "coordinator-failure",
         "2pc" => "two-phase-commit",
-        "3pc" | "3pc-quorum" if has(|it| matches!(it, Fault::Cut { .. })) => "partition",
+        "3pc" | "3pc-quorum" if has(|fault| matches!(fault, Fault::Cut { .. })) => "partition",
         "3pc" if crash => "unblocking",
         "3pc" | "3pc-quorum" => "three-phase-commit",
         "paxos-commit" => "paxos-commit",
-        "saga-orchestrated" if has(|it| matches!(it, Fault::Duplicate(_))) => "idempotency",
+        "saga-orchestrated" if has(|fault| matches!(fault, Fault::Duplicate(_))) => "idempotency",
         "saga-orchestrated" => "saga",
         "saga-choreographed" => "choreography",
         "kv" => "transactional-store",

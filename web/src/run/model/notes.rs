@@ -6,7 +6,8 @@ use super::run::Run;
 
 /// Returns the run's notes with the note at `cursor` set to `text`, or removed if `text` is empty.
 ///
-/// A new note is anchored to the latest event, so that it follows that event when the run is edited.
+/// A new note is anchored to the latest event, so that it follows that event when the run is
+/// edited.
 pub fn with_text_at(run: &Run, cursor: u32, text: &str) -> Notes {
     let mut notes = run.scenario().notes.clone();
     let stands_here = |note: &Note| run.trace.cursor_of(&note.trigger) == Some(cursor);
@@ -15,6 +16,7 @@ pub fn with_text_at(run: &Run, cursor: u32, text: &str) -> Notes {
         Some(place) => notes.list[place].trigger.clone(),
         None => run.trace.trigger_at(cursor),
     };
+
     notes.list.retain(|note| !stands_here(note));
     if !text.trim().is_empty() {
         notes.list.insert(place.unwrap_or(notes.list.len()), Note { trigger, text: text.into() });
@@ -22,7 +24,8 @@ pub fn with_text_at(run: &Run, cursor: u32, text: &str) -> Notes {
     notes
 }
 
-/// Returns each note's index and the cursor at which it appears. Notes whose event never occurs come first.
+/// Returns each note's index and the cursor at which it appears. Notes whose event never occurs
+/// come first.
 pub fn in_order(run: &Run) -> Vec<(usize, Option<u32>)> {
     let list = run.scenario().notes.list.iter().enumerate();
     let mut notes: Vec<_> =

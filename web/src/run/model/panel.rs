@@ -45,7 +45,8 @@ impl Panel {
         Self::ALL.into_iter().filter(fits)
     }
 
-    /// Returns the panel with `number`, or the first panel if it is unknown or unavailable for the family.
+    /// Returns the panel with `number`, or the first panel if it is unknown or unavailable for the
+    /// family.
     pub fn numbered(number: u8, family: ProtocolFamily) -> Self {
         let found = Self::of(family).find(|panel| panel.number() == number);
         found.unwrap_or(Self::Events)
@@ -123,11 +124,13 @@ impl Panel {
     }
 }
 
-/// The details that are open beside the story, as stored in [`View::panel`](coordinator_core::scenario::View::panel).
+/// The details that are open beside the story, as stored in
+/// [`View::panel`](coordinator_core::scenario::View::panel).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Details {
     pub(crate) panel: Option<Panel>,
-    /// Whether the sequence diagram is open. Only released links and stored choices have it beside a panel.
+    /// Whether the sequence diagram is open. Only released links and stored choices have it beside
+    /// a panel.
     pub(crate) diagram: bool,
 }
 

@@ -1,7 +1,8 @@
 //! Answers the preset questions of Check and of Play with a yes or a no.
 //!
-//! A question takes several searches, and each depends on the results so far. [`status`] repeats that reasoning from the
-//! start, and returns either the first search that has no result yet or the answer.
+//! A question takes several searches, and each depends on the results so far. [`status`] repeats
+//! that reasoning from the start, and returns either the first search that has no result yet or the
+//! answer.
 
 mod cases;
 #[cfg(test)]
@@ -24,7 +25,8 @@ use super::search_state::{Preset, Question};
 
 /// The memory limit of each search, in MiB. One click should not exhaust the memory of a phone.
 const MEMORY: u32 = 512;
-/// The state limit of a search that decides the answer. If it is reached, the next smaller case is tried.
+/// The state limit of a search that decides the answer. If it is reached, the next smaller case is
+/// tried.
 const STATES: &str = "500000";
 /// The state limit of a search that only looks for a simpler counterexample.
 const FEW_STATES: &str = "20000";
@@ -65,7 +67,8 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
-    /// Returns the notes on a deadlock and on the client's copy, one of each. They do not qualify the answer.
+    /// Returns the notes on a deadlock and on the client's copy, one of each. They do not qualify
+    /// the answer.
     pub(crate) fn script_advice(&self) -> Vec<NoteReport> {
         let notes = || self.evidence.iter().flat_map(|checked| &checked.notes);
         let first = |kind| notes().find(|note| note.kind == kind).cloned();
@@ -145,7 +148,8 @@ const ANY_NUMBER: Faults = faults(
     Budget { unbounded: true, ..Budget::NONE },
 );
 
-/// Single faults and their repairs. A saga counts as blocked only if it cannot finish after the repair.
+/// Single faults and their repairs. A saga counts as blocked only if it cannot finish after the
+/// repair.
 const REPAIRED: [Faults; 3] = [
     faults("one crash", Budget { crashes: 1, recoveries: 1, ..Budget::NONE }),
     faults("one partition", Budget { cuts: 1, heals: 1, ..Budget::NONE }),
@@ -181,7 +185,8 @@ pub(super) fn is_stopped(checked: &Checked) -> bool {
         || checked.notes.iter().any(|note| note.kind == NoteKind::Unfinished)
 }
 
-/// Like [`status`], but calls `result_of` for each search in turn. No result may be that of a stopped search.
+/// Like [`status`], but calls `result_of` for each search in turn. No result may be that of a
+/// stopped search.
 pub(super) fn status_of<'a>(
     question: Question,
     run: &'a Trace,
@@ -208,10 +213,14 @@ struct Attempt<'a> {
 impl Attempt<'_> {
     /// Returns the search that found a run.
     fn found(&self) -> Option<(Faults, &Checked)> {
-        self.searches.last().copied().filter(|(_, it)| it.report.result == SearchResult::Found)
+        self.searches
+            .last()
+            .copied()
+            .filter(|(_, checked)| checked.report.result == SearchResult::Found)
     }
 }
 
+/// The searches that answer one question.
 struct Inquiry<'a, 'f> {
     question: Question,
     /// The run that the question is about.
@@ -226,6 +235,7 @@ impl<'a> Inquiry<'a, '_> {
         if let Some(property) = Monitor::at(run, run.len()).broken(&run.setup) {
             return Ok(words::shown_by_run(run, Some(property)));
         }
+
         let exposing = |faults| exposing_mistakes(faults, &run.scenario);
         if !cases::is_concurrent(&run.scenario)
             && !cases::is_users_saga(&run.scenario)
@@ -233,6 +243,7 @@ impl<'a> Inquiry<'a, '_> {
         {
             return Ok(words::answer(self.question, run, Some(&self.simplified(proof)?)));
         }
+
         let [crash, partition, loss] = REPAIRED;
         // With readers that take no locks, a partition has too many states even for one shard.
         let attempt = match Promise::of(&run.setup) {
@@ -242,12 +253,14 @@ impl<'a> Inquiry<'a, '_> {
         Ok(words::answer(self.question, run, attempt.as_ref()))
     }
 
-    /// Replaces the counterexample of a failed proof, which may mix faults and slow messages, with one that has one fault.
+    /// Replaces the counterexample of a failed proof, which may mix faults and slow messages, with
+    /// one that has one fault.
     fn simplified(&mut self, proof: Attempt<'a>) -> Pending<Attempt<'a>> {
         let witness = proof.found().and_then(|(_, checked)| witness(checked));
         if witness.is_none_or(|run| words::causes(&run, true).is_empty()) {
             return Ok(proof);
         }
+
         let case = cases::all(&self.run.scenario, self.question).pop();
         let Some(case) = case else { return Ok(proof) };
         for faults in REPAIRED {
@@ -256,6 +269,7 @@ impl<'a> Inquiry<'a, '_> {
                 return Ok(Attempt { case, searches: vec![(faults, checked)] });
             }
         }
+
         Ok(proof)
     }
 
@@ -264,19 +278,23 @@ impl<'a> Inquiry<'a, '_> {
         let verdict = Verdict::at(run, run.len());
         let is_saga = run.scenario.info().family == ProtocolFamily::Saga;
         let is_blocked = if is_saga {
-            let mut violated = verdict.properties.iter().filter(|it| it.ruling == Ruling::Violated);
-            violated.any(|it| it.id == "S5")
+            let mut violated =
+                verdict.properties.iter().filter(|property| property.ruling == Ruling::Violated);
+            violated.any(|property| property.id == "S5")
         } else {
             matches!(verdict.blocking, Blocking::Blocked { bound: None, .. })
         };
+
         if is_blocked {
             return Ok(words::shown_by_run(run, None));
         }
+
         let attempt = self.attempt(if is_saga { &REPAIRED } else { &PERMANENT })?;
         Ok(words::answer(self.question, run, attempt.as_ref()))
     }
 
-    /// Searches the largest case in which every search is conclusive. Returns `None` if there is no such case.
+    /// Searches the largest case in which every search is conclusive. Returns `None` if there is no
+    /// such case.
     fn attempt(&mut self, all: &[Faults]) -> Pending<Option<Attempt<'a>>> {
         let cases = cases::all(&self.run.scenario, self.question);
         let skipped = if self.sizes == Sizes::Smallest { cases.len() - 1 } else { 0 };
@@ -298,9 +316,11 @@ impl<'a> Inquiry<'a, '_> {
         Ok(None)
     }
 
+    /// Returns the result of searching a case with these faults, up to a limit of `states`.
     fn search(&mut self, case: &Scenario, faults: Faults, states: &str) -> Pending<&'a Checked> {
         let mut options = Options::default();
         options.set("states", states).expect("the limit is a number");
+
         let settings = SearchSettings {
             budget: Budget { all_votes: !cases::is_concurrent(case), ..faults.budget },
             timing: faults.timing,
@@ -321,7 +341,8 @@ impl<'a> Inquiry<'a, '_> {
     }
 }
 
-/// Adds the faults that an enabled mistake may need: some show only if local work fails or a rival wants the same rows.
+/// Adds the faults that an enabled mistake may need: some show only if local work fails or a rival
+/// wants the same rows.
 fn exposing_mistakes(mut faults: Faults, scenario: &Scenario) -> Faults {
     if cases::has_mistake(scenario) {
         match scenario.info().family {
@@ -339,7 +360,8 @@ fn witness(checked: &Checked) -> Option<Trace> {
     Some(simulate(&link.scenario))
 }
 
-/// Returns whether a run blocks at the limit on elections or ballots, which a real implementation does not have.
+/// Returns whether a run blocks at the limit on elections or ballots, which a real implementation
+/// does not have.
 fn is_blocked_by_option(checked: &Checked) -> bool {
     checked.report.goal == Goal::Blocked
         && witness(checked).is_some_and(|run| {

@@ -1,7 +1,7 @@
 //! The user's recent runs, newest first.
 
 /// The maximum number of recent runs.
-const MOST: usize = 12;
+const MAX_RUNS: usize = 12;
 
 /// A saved run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ impl RecentRuns {
             let (code, title) = line.split_once(' ')?;
             Some(RecentRun { code: code.into(), title: title.into() })
         };
-        Self(text.lines().filter_map(run).take(MOST).collect())
+        Self(text.lines().filter_map(run).take(MAX_RUNS).collect())
     }
 
     /// Serialises the list for [`RecentRuns::from_text`].
@@ -36,7 +36,7 @@ impl RecentRuns {
     pub fn add(&mut self, run: RecentRun, replaced: Option<&str>) {
         self.0.retain(|other| other.code != run.code && Some(&*other.code) != replaced);
         self.0.insert(0, run);
-        self.0.truncate(MOST);
+        self.0.truncate(MAX_RUNS);
     }
 
     /// Removes a run.
@@ -57,9 +57,9 @@ mod tests {
     fn the_newest_is_first_and_the_oldest_goes() {
         let mut runs = RecentRuns::default();
         (0..20).for_each(|it| runs.add(run(&it.to_string()), None));
-        assert_eq!((runs.0.len(), &*runs.0[0].code), (MOST, "19"));
+        assert_eq!((runs.0.len(), &*runs.0[0].code), (MAX_RUNS, "19"));
         runs.add(run("12"), None);
-        assert_eq!((runs.0.len(), &*runs.0[0].code), (MOST, "12"));
+        assert_eq!((runs.0.len(), &*runs.0[0].code), (MAX_RUNS, "12"));
         runs.add(run("13b"), Some("13"));
         assert!(runs.0.iter().all(|it| it.code != "13"));
     }

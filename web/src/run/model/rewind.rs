@@ -8,7 +8,8 @@ use coordinator_core::{
 
 use super::{markers::MarkerKind, run::Run};
 
-/// Returns whether a fault at `cursor` would change nothing, because the run has ended and nobody waits for a repair.
+/// Returns whether a fault at `cursor` would change nothing, because the run has ended and nobody
+/// waits for a repair.
 pub(crate) fn is_settled(run: &Run, cursor: u32) -> bool {
     cursor == run.end()
         && run.trace.end == End::Quiet
@@ -16,7 +17,8 @@ pub(crate) fn is_settled(run: &Run, cursor: u32) -> bool {
         && (run.is_design() || first_decision(run).is_some())
 }
 
-/// Returns the cursor to go back to for a fault of a process or of the network, or `None` for any other fault.
+/// Returns the cursor to go back to for a fault of a process or of the network, or `None` for any
+/// other fault.
 ///
 /// That is the run's turning point, unless the last message that the fault could stop is earlier.
 pub(crate) fn moment_for(run: &Run, fault: &Fault) -> Option<u32> {
@@ -31,8 +33,10 @@ pub(crate) fn moment_for(run: &Run, fault: &Fault) -> Option<u32> {
         }
         Fault::Cut { from, to, both_ways } => {
             let is_cut = |sender, receiver| from.contains(sender) && to.contains(receiver);
-            let crosses = |it: &&MessageView| {
-                !it.local && (is_cut(it.from, it.to) || (both_ways && is_cut(it.to, it.from)))
+            let crosses = |message: &&MessageView| {
+                !message.local
+                    && (is_cut(message.from, message.to)
+                        || (both_ways && is_cut(message.to, message.from)))
             };
             delivered.filter(crosses).map(stop).collect()
         }
@@ -49,7 +53,8 @@ pub(crate) fn moment_for(run: &Run, fault: &Fault) -> Option<u32> {
     if is_down { last } else { Some(cursor) }
 }
 
-/// Returns the cursor before the first decision. A saga decides last, when nothing can be left half done.
+/// Returns the cursor before the first decision. A saga decides last, when nothing can be left half
+/// done.
 fn turning_point(run: &Run) -> u32 {
     let is_saga = run.scenario().info().family == ProtocolFamily::Saga;
     first_decision(run).filter(|_| !is_saga).unwrap_or_else(|| run.end() / 2)

@@ -55,7 +55,8 @@ pub struct Run {
     explanation: OnceCell<Explanation>,
 }
 
-/// The functions that evaluate a run's properties. They are pointers so that the first load need not link them.
+/// The functions that evaluate a run's properties. They are pointers so that the first load need
+/// not link them.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Judge {
     pub(super) verdict: fn(&Trace, u32) -> Verdict,
@@ -77,7 +78,8 @@ impl Run {
         Self::of_trace(simulate(scenario))
     }
 
-    /// Like [`Self::of`], but lengthens the scenario's patience if it would end the run before a retry that matters.
+    /// Like [`Self::of`], but lengthens the scenario's patience if it would end the run before a
+    /// retry that matters.
     pub(crate) fn played_out(scenario: &Scenario) -> Self {
         let trace = simulate(scenario);
         Self::of_trace(continued(&trace).map_or(trace, |longer| simulate(&longer)))
@@ -86,21 +88,25 @@ impl Run {
     fn of_trace(trace: Trace) -> Self {
         let trace = trace.with_shop_names();
         let entry = entry_of(&trace.scenario);
-        let (beats, markers) = (Beat::all(&trace), markers(&trace));
-        let judge = Judge { verdict: Verdict::at, consequences: consequences::at };
-        let (picture, judge) = (picture::arranger(&trace), Some(judge));
+        let beats = Beat::all(&trace);
+        let markers = markers(&trace);
+        let judge = Some(Judge { verdict: Verdict::at, consequences: consequences::at });
+        let picture = picture::arranger(&trace);
         let run = Self { picture, judge, ..Self::plain(trace, entry, beats, markers) };
 
         Self { subject: Subject::of(&run), ..run }
     }
 
-    /// Returns the first run, without linking in other protocols, the library or the evaluation of properties.
+    /// Returns the first run, without linking in other protocols, the library or the evaluation of
+    /// properties.
     pub fn first() -> Self {
         let trace = simulate_first_run().with_shop_names();
-        let (beats, markers) = (Beat::of_correct_commit(&trace), with_violation(&trace, None));
+        let beats = Beat::of_correct_commit(&trace);
+        let markers = with_violation(&trace, None);
         Self::plain(trace, Some(&FIRST), beats, markers)
     }
 
+    /// Creates a run without the parts that the first load must not link.
     fn plain(
         trace: Trace,
         entry: Option<&'static Entry>,
@@ -132,14 +138,14 @@ impl Run {
         self.scenario().capabilities()
     }
 
-    /// Returns whether the run is one of a service design, for text and links that name it. To decide what to offer, use
-    /// [`Self::capabilities`].
+    /// Returns whether the run is one of a service design, for text and links that name it. To
+    /// decide what to offer, use [`Self::capabilities`].
     pub(crate) fn is_design(&self) -> bool {
         self.scenario().design().is_some()
     }
 
-    /// Makes the explanation that of one of these properties, if the run violates any. A search calls this on the run
-    /// that it has found, before anything has read the explanation.
+    /// Makes the explanation describe one of these properties, if the run violates any. A search
+    /// calls this on the run that it has found, before anything has read the explanation.
     pub(crate) fn explain(&self, properties: &[&str]) {
         if !properties.is_empty() {
             self.explanation.get_or_init(|| Explanation::about(&self.trace, properties));
@@ -154,7 +160,7 @@ impl Run {
     /// Returns the beat that contains the last step before `cursor`.
     pub(crate) fn beat_at(&self, cursor: u32) -> Option<&Beat> {
         self.beats
-            .get(self.beats.partition_point(|it| it.last_step < cursor))
+            .get(self.beats.partition_point(|beat| beat.last_step < cursor))
             .filter(|_| cursor > 0)
     }
 
@@ -172,8 +178,8 @@ impl Run {
 
     /// Returns the cursor from which the outcome is settled: that of a violation, or else the end.
     pub(crate) fn conclusion(&self) -> u32 {
-        let violation = self.markers.iter().find(|it| it.kind == MarkerKind::Violated);
-        violation.map_or_else(|| self.end(), |it| it.step + 1)
+        let violation = self.markers.iter().find(|marker| marker.kind == MarkerKind::Violated);
+        violation.map_or_else(|| self.end(), |marker| marker.step + 1)
     }
 
     /// Returns the name of the protocol and variant.
@@ -187,8 +193,8 @@ impl Run {
         self.scenario().user_program().map_or_else(|| self.protocol(), |program| program.name())
     }
 
-    /// Returns the author's title, the library title, the name of a variation or a script, or else a summary of the size
-    /// and faults.
+    /// Returns the author's title, the library title, the name of a variation or a script, or else
+    /// a summary of the size and faults.
     pub fn title(&self) -> String {
         let title = &self.scenario().notes.title;
         if !title.is_empty() {
@@ -197,11 +203,13 @@ impl Run {
         if let Some(entry) = self.entry {
             return entry.title.into();
         }
+
         let scenario = self.scenario();
         if self.is_design() {
             return self.name().into();
         }
-        // The failures of a workflow's tasks are neither votes nor faults, so a count would mislead.
+        // The failures of a workflow's tasks are neither votes nor faults, so a count would
+        // mislead.
         if routes::lab::is_workflow(scenario) {
             return format!("A run of {}", self.name());
         }
@@ -211,20 +219,25 @@ impl Run {
 
         let faults = narrate::faults(&self.trace);
         let participants = labels::count(scenario.votes.len(), "participant", "participants");
+
         let votes = scenario.votes.iter().zip(self.trace.setup.workers());
-        let others: Vec<_> = votes.filter(|(vote, _)| **vote != WorkOutcome::Done).collect();
-        let votes = match *others {
+        let dissenting: Vec<_> = votes.filter(|(vote, _)| **vote != WorkOutcome::Done).collect();
+        let votes = match *dissenting {
             [] => String::new(),
             [(vote, id)] => {
                 let word = scenario.info().outcome(*vote);
                 format!(", {} {word}", self.trace.setup.display_name(id))
             }
-            _ => format!(", {} not {}", others.len(), scenario.info().outcome(WorkOutcome::Done)),
+            _ => {
+                format!(", {} not {}", dissenting.len(), scenario.info().outcome(WorkOutcome::Done))
+            }
         };
+
         format!("{participants}{votes}, {faults}")
     }
 
-    /// Returns the title to show above the run. Unlike [`Self::title`], it describes the first fault instead of counting them.
+    /// Returns the title to show above the run. Unlike [`Self::title`], it describes the first
+    /// fault instead of counting them.
     pub(crate) fn heading(&self) -> String {
         self.subject.as_ref().map_or_else(|| self.title(), |subject| subject.title.clone())
     }
@@ -248,7 +261,8 @@ impl Run {
     /// Returns the name for exported files, without an extension.
     pub fn file_name(&self) -> &'static str {
         let scenario = self.scenario();
-        self.entry.map_or_else(|| scenario.info().variant_of(&scenario.options).id, |it| it.id)
+        self.entry
+            .map_or_else(|| scenario.info().variant_of(&scenario.options).id, |entry| entry.id)
     }
 
     /// Returns whether the run violates a property or leaves a process blocked.
@@ -273,7 +287,7 @@ impl Run {
     /// Returns whether every one of these steps is an intervention.
     pub(crate) fn only_intervenes(&self, mut steps: Range<u32>) -> bool {
         steps.all(|step| {
-            self.trace.steps.get(step as usize).is_some_and(|it| it.intervention.is_some())
+            self.trace.steps.get(step as usize).is_some_and(|step| step.intervention.is_some())
         })
     }
 

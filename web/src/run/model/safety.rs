@@ -1,7 +1,8 @@
-//! The answers of the tab "Is it safe?", which asks both preset questions about the run on the stage.
+//! The answers of the tab "Is it safe?", which asks both preset questions about the run on the
+//! stage.
 //!
-//! No answer is stored. Each result is kept with the search that produced it, and the answers are derived from the run
-//! and those results, so an answer cannot outlive a change of protocol.
+//! No answer is stored. Each result is kept with the search that produced it, and the answers are
+//! derived from the run and those results, so an answer cannot outlive a change of protocol.
 
 #[cfg(test)]
 mod tests;
@@ -18,7 +19,8 @@ use super::{
     search_state::Question,
 };
 
-/// The maximum number of results that are kept. It must exceed the number of searches that one run needs.
+/// The maximum number of results that are kept. It must exceed the number of searches that one run
+/// needs.
 const MAX_RESULTS: usize = 128;
 
 /// The state that the tab keeps during a visit.
@@ -70,7 +72,8 @@ pub(crate) struct Report {
 pub(crate) struct Row {
     pub(crate) question: Question,
     pub(crate) progress: Progress,
-    /// The answer, which is only that of the smallest case until the progress is [`Progress::Done`].
+    /// The answer, which is only that of the smallest case until the progress is
+    /// [`Progress::Done`].
     pub(crate) answer: Option<Answer>,
 }
 
@@ -85,7 +88,8 @@ pub(crate) enum Progress {
 }
 
 impl Report {
-    /// Returns the notes on a store's script for each row. Both questions find the same deadlock, but only one shows it.
+    /// Returns the notes on a store's script for each row. Both questions find the same deadlock,
+    /// but only one shows it.
     pub(crate) fn script_advice(&self) -> [Vec<NoteReport>; 2] {
         let [first, mut second] = self.rows.each_ref().map(|row| {
             let answer = row.answer.as_ref().filter(|_| row.progress == Progress::Done);
@@ -97,7 +101,8 @@ impl Report {
 }
 
 impl Session {
-    /// Returns the run that the user came from, if `run` is a counterexample that the tab has opened.
+    /// Returns the run that the user came from, if `run` is a counterexample that the tab has
+    /// opened.
     pub(crate) fn origin_of(&self, run: &Run) -> Option<&Origin> {
         let is_example = self.examples.contains(run.scenario());
         self.origin.as_ref().filter(|origin| is_example && *origin.run != *run)
@@ -139,6 +144,7 @@ impl Session {
             }
             _ => (full, None),
         };
+
         let progress = match &self.halted {
             Some((halted, why)) if *halted == *search => Progress::Halted(why.clone()),
             _ => Progress::Searching(search),

@@ -67,9 +67,11 @@ pub struct SearchState {
     pub searched: Option<(String, SearchSettings)>,
     /// The differences in the smaller case. Empty if there is none.
     pub changes: Vec<Change>,
-    /// The smaller cases that the check has answered by itself, the smallest first. A conclusive result clears them.
+    /// The smaller cases that the check has answered by itself, the smallest first. A conclusive
+    /// result clears them.
     pub cases: Vec<CaseReport>,
-    /// The largest state count reported so far. The current count decreases whenever the check starts another search.
+    /// The largest state count reported so far. The current count decreases whenever the check
+    /// starts another search.
     pub most_states: u32,
     /// The question that the search helps to answer, if any.
     pub preset: Option<Preset>,
@@ -79,7 +81,8 @@ pub struct SearchState {
 const LONG: u32 = 300_000;
 
 impl SearchState {
-    /// Returns whether to offer a smaller case, because the search is long, was stopped or ran out of space.
+    /// Returns whether to offer a smaller case, because the search is long, was stopped or ran out
+    /// of space.
     pub fn is_too_large(&self) -> bool {
         match &self.stage {
             Stage::Running(Some(_)) => self.most_states >= LONG,
@@ -91,7 +94,8 @@ impl SearchState {
         }
     }
 
-    /// Describes the result, noting if it holds only for a smaller case. Returns `None` until the search ends.
+    /// Describes the result, noting if it holds only for a smaller case. Returns `None` until the
+    /// search ends.
     pub fn result(&self) -> Option<String> {
         let Stage::Done(Checked { report, .. }) = &self.stage else {
             return None;
@@ -101,12 +105,12 @@ impl SearchState {
         Some(format!("{}{scope}", report.sentence))
     }
 
-    /// Returns whether the result applies only to the smaller case. A run found with crashes between inputs is also
-    /// valid for the original query.
+    /// Returns whether the result applies only to the smaller case. A run found with crashes
+    /// between inputs is also valid for the original query.
     pub fn holds_for_less(&self) -> bool {
         match &self.stage {
             Stage::Done(Checked { report, .. }) => match report.result {
-                SearchResult::Found => self.changes.iter().any(|it| *it != Change::Grain),
+                SearchResult::Found => self.changes.iter().any(|change| *change != Change::Grain),
                 SearchResult::None => !self.changes.is_empty(),
                 SearchResult::Limit | SearchResult::Stopped => false,
             },
@@ -128,16 +132,20 @@ pub fn differences(changes: &[Change]) -> String {
 /// Resets the settings that an unbounded check does not support, which the forms hide.
 pub(crate) fn supported(mut settings: SearchSettings) -> SearchSettings {
     if settings.budget.unbounded {
-        // An expression may name a safety property. The checker rejects any other with an explanation.
+        // An expression may name a safety property. The checker rejects any other with an
+        // explanation.
         if !matches!(settings.goal, Goal::Expression(_)) {
             settings.goal = Goal::Safety;
         }
-        (settings.skip, settings.symmetry, settings.grain) = (0, false, Grain::Effect);
+        settings.skip = 0;
+        settings.symmetry = false;
+        settings.grain = Grain::Effect;
     }
     settings
 }
 
-/// Returns whether checks of two runs explore the same schedules, as those of a run and its counterexample do.
+/// Returns whether checks of two runs explore the same schedules, as those of a run and its
+/// counterexample do.
 pub fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettings) -> bool {
     let same_votes =
         if settings.budget.all_votes { a.votes.len() == b.votes.len() } else { a.votes == b.votes };
@@ -182,15 +190,10 @@ impl Reducible for SearchState {
             News::Reduced(link, settings, changes) => {
                 next.stage = Stage::Running(None);
                 next.searched = Some((link, settings));
-                (next.cases, next.most_states) = (vec![], 0);
-                // Merge successive changes to one setting, so that each is shown relative to the original query.
+                next.cases = vec![];
+                next.most_states = 0;
                 for change in changes {
-                    let mut again = next.changes.iter().enumerate();
-                    let again = again.find_map(|(at, known)| Some((at, change.after(known)?)));
-                    match again {
-                        Some((at, change)) => next.changes[at] = change,
-                        None => next.changes.push(change),
-                    }
+                    merge_change(&mut next.changes, change);
                 }
             }
             News::Heard(Ok(Reply::Cases(cases))) => next.cases = cases,
@@ -201,11 +204,14 @@ impl Reducible for SearchState {
                     Ok(Reply::Failed(why)) | Err(why) => Stage::Failed(why),
                     Ok(_) => Stage::Failed(Unread::Garbled.to_string()),
                 };
+
                 if let (Some(preset), Stage::Done(checked)) = (&mut next.preset, &next.stage) {
                     preset.results.push(checked.clone());
                 }
                 match &next.stage {
-                    Stage::Running(Some(it)) => next.most_states = next.most_states.max(it.states),
+                    Stage::Running(Some(figures)) => {
+                        next.most_states = next.most_states.max(figures.states)
+                    }
                     Stage::Done(checked) if checked.is_conclusive() => next.cases.clear(),
                     _ => {}
                 }
@@ -213,6 +219,16 @@ impl Reducible for SearchState {
             News::Withdrawn => next = Self::default(),
         }
         next.into()
+    }
+}
+
+/// Adds a change, or merges it with an earlier change to the same setting, so that each is shown
+/// relative to the original query.
+fn merge_change(changes: &mut Vec<Change>, change: Change) {
+    let mut known = changes.iter().enumerate();
+    match known.find_map(|(at, earlier)| Some((at, change.after(earlier)?))) {
+        Some((at, merged)) => changes[at] = merged,
+        None => changes.push(change),
     }
 }
 

@@ -113,22 +113,24 @@ pub(crate) fn is_shop(run: &Run) -> bool {
 
 /// Returns what a service's step does, if the service is one of the shop's.
 pub(crate) fn effect(run: &Run, id: ProcessId) -> Option<&'static Effect> {
-    database(run, id).map(|it| &it.step)
+    database(run, id).map(|database| &database.step)
 }
 
 fn database(run: &Run, id: ProcessId) -> Option<&'static Database> {
     let is_order = !routes::lab::is_workflow(run.scenario()) && has_usual_steps(&run.trace);
-    SHOP.iter().find(|it| it.name == run.trace.setup.display_name(id) && is_order)
+    SHOP.iter().find(|database| database.name == run.trace.setup.display_name(id) && is_order)
 }
 
 /// Returns the decision that a process has, or last had before it finished or restarted.
 pub(crate) fn decision(at: &AtCursor, id: ProcessId) -> Option<Decision> {
     let mut statuses =
-        at.run.trace.events_until(at.cursor).iter().rev().filter_map(|it| match it {
+        at.run.trace.events_until(at.cursor).iter().rev().filter_map(|event| match event {
             Event::Changed { process, status, .. } if *process == id => Some(status.outcome_status),
             _ => None,
         });
-    match statuses.find(|it| matches!(it, OutcomeStatus::Decided(_) | OutcomeStatus::InDoubt))? {
+    match statuses
+        .find(|status| matches!(status, OutcomeStatus::Decided(_) | OutcomeStatus::InDoubt))?
+    {
         OutcomeStatus::Decided(decision) => Some(decision),
         _ => None,
     }
@@ -145,11 +147,14 @@ impl Stake {
         }
     }
 
+    /// Returns the row that an atomic commit changes in one of the shop's databases.
     fn row(at: &AtCursor, id: ProcessId, place: usize, database: &Database) -> Self {
-        let ([label, before, after], view) = (database.row, &at.snapshot.processes[id.index()]);
-        let harm = at.consequences().iter().find(|it| it.process == id);
+        let [label, before, after] = database.row;
+        let view = &at.snapshot.processes[id.index()];
+        let harm = at.consequences().iter().find(|harm| harm.process == id);
         let writes = at.run.scenario().votes[place] == WorkOutcome::Done
-            && harm.is_none_or(|it| it.text != "lost its changes");
+            && harm.is_none_or(|harm| harm.text != "lost its changes");
+
         let decision = decision(at, id);
         // A crash discards a change unless the process has prepared.
         let is_pending =
@@ -163,16 +168,19 @@ impl Stake {
         Self { label: label.into(), value, is_changed }
     }
 
+    /// Returns the net effect of a service's saga steps and compensations.
     fn steps(at: &AtCursor, id: ProcessId, database: Option<&Database>) -> Option<Self> {
-        let rows = || at.sagas().iter().flat_map(|it| &it.rows).filter(|it| it.service == id);
+        let rows = || at.sagas().iter().flat_map(|saga| &saga.rows).filter(|row| row.service == id);
         let counts = |row: &Row| {
             let done = if let Forward::Done(times) = row.forward { times } else { 0 };
             let undone = if let Backward::Done(times) = row.backward { times } else { 0 };
             (u32::from(done), u32::from(undone))
         };
+
+        // A service outside the shop has no amounts, so its latest step stands for it.
         let Some(Database { step: Effect { label, amount, done, undone }, .. }) = database else {
             let row =
-                rows().rfind(|it| it.forward != Forward::Waiting).or_else(|| rows().next())?;
+                rows().rfind(|row| row.forward != Forward::Waiting).or_else(|| rows().next())?;
             let (done, undone) = counts(row);
             let value = match row.forward {
                 _ if done > undone => "applied",
@@ -186,6 +194,7 @@ impl Stake {
                 is_changed: done > undone,
             });
         };
+
         let (times, undos) = rows().map(counts).fold((0, 0), |a, b| (a.0 + b.0, a.1 + b.1));
         let value = match (times, undos) {
             _ if times > undos => format!("{} {done}", amount.of(times - undos)),
@@ -198,13 +207,14 @@ impl Stake {
     /// Returns the last writer of each key of a shard.
     fn keys(at: &AtCursor, id: ProcessId) -> Option<Self> {
         let facts = at.snapshot.processes[id.index()].status.facts.iter();
-        let keys = facts.filter(|it| !it.name.contains(' '));
+        let keys = facts.filter(|fact| !fact.name.contains(' '));
         let writes = keys.filter_map(|fact| match &fact.value {
             FactValue::Processes(by) => {
                 Some(format!("{} by {}", fact.name, labels::names(&at.run.trace.setup, *by)))
             }
             _ => None,
         });
+
         let value = writes.collect::<Vec<_>>().join(", ");
         let value = if value.is_empty() { "nothing".into() } else { value };
         at.run.scenario().user_program().is_none().then(|| Self {

@@ -1,6 +1,7 @@
 //! The title of a run that is not in the library, such as a fix or a replay under other rules.
 //!
-//! It is derived from the scenario alone. It therefore survives a reload, and an edit cannot leave a false one behind.
+//! It is derived from the scenario alone. It therefore survives a reload, and an edit cannot leave
+//! a false one behind.
 
 #[cfg(test)]
 mod tests;
@@ -36,12 +37,14 @@ const MAX_KEYS: usize = 3;
 pub(super) struct Subject {
     pub(super) title: String,
     pub(super) about: String,
-    /// Whether the title also names the run in lists, which otherwise count its participants and faults.
+    /// Whether the title also names the run in lists, which otherwise count its participants and
+    /// faults.
     pub(super) is_name: bool,
 }
 
 impl Subject {
-    /// Returns the subject of a run. Returns `None` if the run already has a name, or only its votes set it apart.
+    /// Returns the subject of a run. Returns `None` if the run already has a name, or only its
+    /// votes set it apart.
     pub(super) fn of(run: &Run) -> Option<Self> {
         if run.entry.is_some() || run.is_design() || !run.scenario().notes.title.is_empty() {
             return None;
@@ -78,7 +81,8 @@ impl Subject {
         Some(Self { title, about, is_name })
     }
 
-    /// Returns the words of the library run that differs from a store's run only in its level, order or locks.
+    /// Returns the words of the library run that differs from a store's run only in its level,
+    /// order or locks.
     fn at_another_level(run: &Run) -> Option<Self> {
         let origin = origin_of(run.scenario())?;
         let mut about = in_display_words(run, origin.watch_for);
@@ -108,7 +112,8 @@ impl Subject {
     }
 }
 
-/// Returns whether two scenarios have the same votes, and the same kinds of faults and repairs at the same processes.
+/// Returns whether two scenarios have the same votes, and the same kinds of faults and repairs at
+/// the same processes.
 fn is_alike(one: &Scenario, other: &Scenario) -> bool {
     let faults = |scenario: &Scenario| -> Vec<_> {
         let all = scenario.interventions.iter().map(|intervention| intervention.fault);
@@ -125,7 +130,8 @@ fn has_locking_reads(scenario: &Scenario) -> bool {
         .is_some_and(|workload| workload.transactions().iter().flatten().any(is_locking))
 }
 
-/// Returns the title for the script of a library run, if a store runs it with the same votes and faults.
+/// Returns the title for the script of a library run, if a store runs it with the same votes and
+/// faults.
 fn script_title(run: &Run) -> Option<String> {
     let accesses = |scenario: &Scenario| {
         let workload = Workload::of(&scenario.setup())?;
@@ -140,6 +146,7 @@ fn script_title(run: &Run) -> Option<String> {
     let is_same = |origin: Scenario| {
         is_alike(&origin, run.scenario()) && accesses(&origin).as_ref() == Some(&own)
     };
+
     let mut scripts = titles::SCRIPTS.iter();
     let (_, title) = scripts.find(|(id, _)| entry(id).map(Entry::scenario).is_some_and(is_same))?;
     Some((*title).into())
@@ -164,7 +171,8 @@ fn system(run: &Run) -> Option<String> {
     is_plain.then(|| format!("{}, with {}", scenario.info().name, participants(run)))
 }
 
-/// Describes a fault. A coordinator's crash also gets its moment, which compares it across commit protocols.
+/// Describes a fault. A coordinator's crash also gets its moment, which compares it across commit
+/// protocols.
 fn fault_title(run: &Run, beat: &Beat) -> String {
     let setup = &run.trace.setup;
     let is_commit = run.scenario().info().family == ProtocolFamily::AtomicCommit;
@@ -182,13 +190,15 @@ fn fault_title(run: &Run, beat: &Beat) -> String {
     title.unwrap_or_else(|| first_clause(beat).into())
 }
 
-/// Returns a beat's heading, or its first sentence if the heading is a mere label such as `Failure`.
+/// Returns a beat's heading, or its first sentence if the heading is a mere label such as
+/// `Failure`.
 fn first_clause(beat: &Beat) -> &str {
     let sentence = beat.caption.split(". ").next().filter(|_| beat.heading() == beat.title);
     sentence.map_or_else(|| beat.heading(), |sentence| sentence.trim_end_matches('.'))
 }
 
-/// Returns `after` if a coordinator decides in these events, and `before` if it neither decides nor announces a decision.
+/// Returns `after` if a coordinator decides in these events, and `before` if it neither decides nor
+/// announces a decision.
 fn moment(events: &[Event], coordinator: ProcessId) -> Option<&'static str> {
     let decides = |event: &Event| {
         matches!(event, Event::Changed { process, status, .. }

@@ -1,4 +1,5 @@
-//! The system that a run executes: its family of protocols, its variant and its number of participants.
+//! The system that a run executes: its family of protocols, its variant and its number of
+//! participants.
 
 use coordinator_core::{
     protocol::{Level, Variant, WorkOutcome},
@@ -55,7 +56,8 @@ impl Family {
         }
     }
 
-    /// Returns the ids of the protocols. They are not handles, which would link every protocol into the first load.
+    /// Returns the ids of the protocols. They are not handles, which would link every protocol into
+    /// the first load.
     const fn protocols(self) -> &'static [&'static str] {
         match self {
             Self::TwoPhase => &["2pc"],
@@ -93,7 +95,8 @@ pub(crate) enum Change {
 
 /// The variants of a run's family, or the levels of a store.
 pub(crate) struct Variants {
-    /// The label of each entry, and the change that selects it. An entry without one stands for the run's own options.
+    /// The label of each entry, and the change that selects it. An entry without one stands for the
+    /// run's own options.
     pub(crate) entries: Vec<(String, Option<Change>)>,
     /// The index of the run's entry.
     pub(crate) chosen: usize,
@@ -129,7 +132,8 @@ impl Variants {
     }
 }
 
-/// Returns the levels to offer, with their labels. With one shard the two snapshots behave alike, so only one is offered.
+/// Returns the levels to offer, with their labels. With one shard the two snapshots behave alike,
+/// so only one is offered.
 pub(crate) fn levels(current: Level, shards: u8) -> Vec<(Level, &'static str)> {
     let hidden =
         if current == Level::ShardSnapshot { Level::Snapshot } else { Level::ShardSnapshot };
@@ -147,7 +151,8 @@ pub(crate) fn has_mistake(scenario: &Scenario) -> bool {
     scenario.info().option("mistake").is_some_and(|place| scenario.options.get(place) != 0)
 }
 
-/// Applies a change, and keeps the faults that still have a meaning. Returns `None` if it does not apply to the run.
+/// Applies a change, and keeps the faults that still have a meaning. Returns `None` if it does not
+/// apply to the run.
 pub(crate) fn changed(run: &Run, change: Change) -> Option<Edited> {
     let scenario = run.scenario();
     let own = Family::of(scenario)?;
@@ -175,11 +180,13 @@ pub(crate) fn changed(run: &Run, change: Change) -> Option<Edited> {
             return Some(without_idle_heals(edited(scenario, resize)));
         }
     };
+
     let replace = |draft: &mut Draft| *draft = Draft { notes: scenario.notes.clone(), ..target };
     Some(without_idle_heals(edited(scenario, replace)))
 }
 
-/// Drops the heals of a run that has lost all its partitions. A heal names no process, so every edit keeps it.
+/// Drops the heals of a run that has lost all its partitions. A heal names no process, so every
+/// edit keeps it.
 fn without_idle_heals(mut edited: Edited) -> Edited {
     let all = &mut edited.draft.interventions;
     if !all.iter().any(|kept| matches!(kept.fault, Fault::Cut { .. })) {
@@ -188,7 +195,8 @@ fn without_idle_heals(mut edited: Edited) -> Edited {
     edited
 }
 
-/// Converts a run to a variant with that variant's own options, so that it costs the same however it was reached.
+/// Converts a run to a variant with that variant's own options, so that it costs the same however
+/// it was reached.
 fn in_variant(scenario: &Scenario, id: &str) -> Option<Draft> {
     let (protocol, variant) = ProtocolId::variant(id)?;
     Some(Draft { options: protocol.info().options_of(variant), ..scenario.carried_to(protocol) })

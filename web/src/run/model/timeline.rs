@@ -1,7 +1,8 @@
 //! Divides a run into the frames of playback, and decides how long each is shown.
 //!
-//! Playback stops before a message between machines is delivered, so that the user can still break it. The next frame
-//! begins with its arrival. It also stops at the end of a beat, unless only arrivals lead there.
+//! Playback stops before a message between machines is delivered, so that the user can still break
+//! it. The next frame begins with its arrival. It also stops at the end of a beat, unless only
+//! arrivals lead there.
 
 use coordinator_core::{
     event::Event,
@@ -19,7 +20,8 @@ const TRAVEL_MS: u32 = 1_100;
 const WORD_MS: u32 = 220;
 /// The time for a frame that is not the last of its beat.
 const EARLY_MS: u32 = 1_600;
-/// The maximum number of stops for messages in a beat. A crowd of unevenly timed messages would otherwise get one each.
+/// The maximum number of stops for messages in a beat. A crowd of unevenly timed messages would
+/// otherwise get one each.
 const MAX_STOPS: usize = 4;
 
 /// The frames of a run.
@@ -90,8 +92,8 @@ impl Timeline {
     }
 }
 
-/// Returns the cursors within a beat before the end of a message that no frame has shown in flight. `previous` is the
-/// last frame before the beat.
+/// Returns the cursors within a beat at which a message that no frame has shown in flight is about
+/// to end. `previous` is the last frame before the beat.
 fn stops_in_flight(trace: &Trace, beat: &Beat, previous: u32) -> Vec<u32> {
     // A store is about its data, so each statement and each commit is a single frame.
     let is_store = trace.scenario.capabilities().family() == Some(ProtocolFamily::Transactions);
@@ -115,7 +117,8 @@ fn stops_in_flight(trace: &Trace, beat: &Beat, previous: u32) -> Vec<u32> {
     stops
 }
 
-/// Returns whether the stop `last` lacks a message, or the rest of its round, which a fault has interrupted.
+/// Returns whether the stop `last` lacks a message, or the rest of its round, which a fault has
+/// interrupted.
 fn is_unshown(trace: &Trace, message: &MessageView, last: u32) -> bool {
     let next = trace.messages.get(trace.messages.partition_point(|other| other.sent_in < last));
     let is_in_round = |other: &MessageView| {

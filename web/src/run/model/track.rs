@@ -1,6 +1,7 @@
 //! Maps cursors to positions on the playback bar and the crash map.
 //!
-//! Every beat gets room for its title, so a crash of one step is visible beside fifty steps of retries.
+//! Every beat gets room for its title, so a crash of one step is visible beside fifty steps of
+//! retries.
 
 use std::ops::Range;
 
@@ -45,14 +46,16 @@ pub(crate) struct Track {
 
 impl Track {
     pub(crate) fn new(beats: &[Beat], (first, last): (u32, u32)) -> Self {
-        let (mut points, mut before) = (vec![(first, 0)], (first, 0));
-        for beat in beats.iter().filter(|it| it.last_step > first && it.first_step <= last) {
+        let mut before = (first, 0);
+        let mut points = vec![before];
+        for beat in beats.iter().filter(|beat| beat.last_step > first && beat.first_step <= last) {
             let end = beat.last_step.min(last);
             let title: u32 = bounded(beat.title.chars().count().min(MAX_TITLE) as u64);
             let weight = (BASE + (end - before.0).min(MAX_STEPS)).max(2 * title + 5);
             before = (end, before.1 + weight);
             points.push(before);
         }
+
         for (_, position) in &mut points {
             *position = scaled(*position, before.1, LENGTH);
         }
@@ -72,7 +75,7 @@ impl Track {
     /// Returns the cursor after the step that covers a position.
     pub(crate) fn cursor(&self, position: u32) -> u32 {
         let before = interpolated(self.points.iter().map(|(cursor, at)| (*at, *cursor)), position);
-        let last = self.points.last().map_or(0, |it| it.0);
+        let last = self.points.last().map_or(0, |(cursor, _)| *cursor);
         if position == 0 { before } else { (before + 1).min(last) }
     }
 
@@ -99,8 +102,8 @@ impl Track {
         }
     }
 
-    /// Chooses the titles for a bar of `pixels` that has no room for all, and returns their positions. None overlaps
-    /// another, or that of the beat that begins at the step `current`.
+    /// Chooses the titles for a bar of `pixels` that has no room for all, and returns their
+    /// positions. None overlaps another, or that of the beat that begins at the step `current`.
     pub(crate) fn outline<'a>(
         &self,
         beats: &'a [Beat],
@@ -113,24 +116,27 @@ impl Track {
             left..left + width
         };
         let is_apart = |a: &Range<u32>, b: &Range<u32>| a.end <= b.start || b.end <= a.start;
+
+        // Where there is no room for both, the violation wins, then a fault, and then the earlier
+        // beat.
+        let violation = beats.iter().filter(|beat| beat.kind() == BeatKind::Violation);
+        let faults = beats.iter().filter(|beat| matches!(beat.kind(), BeatKind::Fault(_)));
+        let milestones =
+            beats.iter().filter(|beat| beat.kind() == BeatKind::Round && beat.is_milestone());
+
         let mut chosen: Vec<(Range<u32>, &str)> = Vec::new();
-        // Where there is no room for both, the violation wins, then a fault, and then the earlier beat.
-        let violation = beats.iter().filter(|it| it.kind() == BeatKind::Violation);
-        let faults = beats.iter().filter(|it| matches!(it.kind(), BeatKind::Fault(_)));
-        for beat in violation
-            .chain(faults)
-            .chain(beats.iter().filter(|it| it.kind() == BeatKind::Round && it.is_milestone()))
-        {
+        for beat in violation.chain(faults).chain(milestones) {
             let own = extent(beat);
             let is_shown = self.width(beat) > 0 && own.end <= LENGTH;
-            let is_repeat = chosen.last().is_some_and(|it| it.1 == beat.title);
-            if is_shown && !is_repeat && chosen.iter().all(|it| is_apart(&it.0, &own)) {
+            let is_repeat = chosen.last().is_some_and(|(_, title)| *title == beat.title);
+            if is_shown && !is_repeat && chosen.iter().all(|(other, _)| is_apart(other, &own)) {
                 chosen.push((own, &beat.title));
             }
         }
-        if let Some(beat) = beats.iter().find(|it| Some(it.first_step) == current) {
+
+        if let Some(beat) = beats.iter().find(|beat| Some(beat.first_step) == current) {
             let own = extent(beat);
-            chosen.retain(|it| is_apart(&it.0, &own));
+            chosen.retain(|(other, _)| is_apart(other, &own));
         }
         chosen.into_iter().map(|(extent, title)| (extent.start, title)).collect()
     }
@@ -168,6 +174,7 @@ fn wrapped_width(text: &str, font: u32) -> u32 {
     broken.min().unwrap_or_else(|| width(text))
 }
 
+/// Converts a fraction `part / whole` to the same fraction of `length`.
 fn scaled(part: u32, whole: u32, length: u32) -> u32 {
     bounded(u64::from(part) * u64::from(length) / u64::from(whole.max(1)))
 }

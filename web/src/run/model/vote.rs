@@ -1,4 +1,5 @@
-//! The votes that the user can change: a participant's YES or NO, and whether a saga's service refuses its step.
+//! The votes that the user can change: a participant's YES or NO, and whether a saga's service
+//! refuses its step.
 
 use coordinator_core::{
     event::Event,
@@ -44,7 +45,8 @@ impl Words {
 }
 
 impl Vote {
-    /// Returns the votes of a run. A design has none, and a user's workflow has its own errors instead.
+    /// Returns the votes of a run. A design has none, and a user's workflow has its own errors
+    /// instead.
     pub(crate) fn all(run: &Run) -> impl Iterator<Item = Self> {
         let scenario = run.scenario();
         let can_refuse = run.capabilities().has_settings()

@@ -39,7 +39,8 @@ impl Growth {
         Contender::shown(settings).filter(|row| row.is_comparable(convention)).map(curve).collect()
     }
 
-    /// Returns the formula, such as `3N−1`, that gives every simulated point and also `own`, if there is one.
+    /// Returns the formula, such as `3N−1`, that gives every simulated point and also `own`, if
+    /// there is one.
     pub(crate) fn formula(&self, own: (u32, u32)) -> Option<String> {
         let signed = |(size, messages): (u32, u32)| (i64::from(size), i64::from(messages));
         let [first, .., last] = self.points.map(signed);

@@ -5,7 +5,8 @@ use std::cmp::Ordering;
 use super::{Cost, Row};
 use crate::routes::compare::cost::{CostSettings, Time};
 
-/// Compares 2PC with Paxos Commit if that is comparable, or else with the cheaper presumption, or else with 3PC.
+/// Compares 2PC with Paxos Commit if that is comparable, or else with the cheaper presumption, or
+/// else with 3PC.
 pub(crate) fn headline(settings: CostSettings, rows: &[Row]) -> String {
     let cost = |variant: &str| rows.iter().find(|row| row.contender.variant == variant)?.cost;
     let named = |(variant, name)| Some((name, cost(variant)?));

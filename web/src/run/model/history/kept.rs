@@ -7,7 +7,7 @@ use super::History;
 use crate::run::model::packed::{pack, unpack};
 
 /// The maximum serialised size, which fits a few thousand runs without long notes.
-const MOST_BYTES: usize = 500_000;
+const MAX_BYTES: usize = 500_000;
 
 /// The session state that accompanies the open run.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,11 +21,12 @@ pub struct Visit {
 }
 
 impl Visit {
-    /// Serialises the session for [`Self::of_text`], dropping the oldest history if it is too large.
+    /// Serialises the session for [`Self::of_text`], dropping the oldest history if it is too
+    /// large.
     pub fn to_text(mut self) -> String {
         loop {
             let text = pack(&self);
-            if text.len() <= MOST_BYTES || !self.history.forget_some() {
+            if text.len() <= MAX_BYTES || !self.history.forget_some() {
                 return text;
             }
         }
@@ -38,7 +39,8 @@ impl Visit {
 }
 
 impl History {
-    /// Resumes with `scenario`, also returning whether it was the open run. Returns `None` if no run was open.
+    /// Resumes with `scenario`, also returning whether it was the open run. Returns `None` if no
+    /// run was open.
     pub fn resumed(mut self, scenario: &Scenario, cursor: u32) -> Option<(Self, bool)> {
         let last = self.find(self.current)?.clone();
         let is_same = last.scenario == *scenario;
@@ -49,8 +51,8 @@ impl History {
         Some((self, is_same))
     }
 
-    /// Drops the older half of the undo stack, or else the redo stack, or else all other branches. Returns whether
-    /// anything was dropped.
+    /// Drops the older half of the undo stack, or else the redo stack, or else all other branches.
+    /// Returns whether anything was dropped.
     fn forget_some(&mut self) -> bool {
         if !self.past.is_empty() {
             self.past = self.past.split_off(self.past.len().div_ceil(2));
@@ -154,11 +156,11 @@ mod tests {
         (0..100).for_each(|seed| history.remember(&told(seed), 0));
         history.leave(&told(100), 0);
         let text = kept(&history);
-        assert!(text.len() <= MOST_BYTES, "{}", text.len());
+        assert!(text.len() <= MAX_BYTES, "{}", text.len());
         let (mut history, _) = resumed(&text, &told(100), 0).expect("it can be read");
         assert_eq!(history.undo(&told(100), 0).map(|entry| entry.scenario), Some(told(99)));
 
         (101..150).for_each(|seed| history.branch(None, told(seed), 0));
-        assert!(kept(&history).len() <= MOST_BYTES, "branches are as long as what can be undone");
+        assert!(kept(&history).len() <= MAX_BYTES, "branches are as long as what can be undone");
     }
 }

@@ -6,24 +6,31 @@ use coordinator_core::{
 
 use crate::run::model::search_state::Question;
 
-/// The option of Paxos Commit that limits the ballots. No question finishes quickly with more than one per leader.
+/// The option of Paxos Commit that limits the ballots. No question finishes quickly with more than
+/// one per leader.
 const BALLOTS: &str = "rounds";
 
-/// Returns the cases to try, the largest first. There is at least one, and none is larger than `scenario`.
+/// Returns the cases to try, the largest first. There is at least one, and none is larger than
+/// `scenario`.
 pub(super) fn all(scenario: &Scenario, question: Question) -> Vec<Scenario> {
     let mut draft = scenario.draft();
-    (draft.interventions, draft.notes.list, draft.environment.slow) = (vec![], vec![], None);
+    draft.interventions = vec![];
+    draft.notes.list = vec![];
+    draft.environment.slow = None;
     if let Some(ballots) = scenario.info().option(BALLOTS) {
         draft.options.set(ballots, 1);
     }
+
     let full = draft.votes.len();
     // A workflow has the participants that its definition names.
     let (fewest, most) = match most_participants(scenario, question).min(full) {
         _ if draft.user_program().is_some() => (full, full),
-        // Readers that take no locks allow too many orders for a quick search of two shards with a crash.
+        // Readers that take no locks allow too many orders for a quick search of two shards with a
+        // crash.
         most if Promise::of(&scenario.setup()).is_some() => (1, most),
         most => (most.min(2), most),
     };
+
     let with_size = |size| {
         let mut draft = draft.clone();
         draft.votes.truncate(size);
@@ -33,11 +40,13 @@ pub(super) fn all(scenario: &Scenario, question: Question) -> Vec<Scenario> {
     if !cases.is_empty() {
         return cases;
     }
+
     // Some options need more participants.
     vec![(most..=full).find_map(with_size).unwrap_or_else(|| scenario.clone())]
 }
 
-/// Returns the largest number of participants for which a question takes at most about four seconds natively.
+/// Returns the largest number of participants for which a question takes at most about four seconds
+/// natively.
 fn most_participants(scenario: &Scenario, question: Question) -> usize {
     let info = scenario.info();
     let is_usual = has_usual_options(scenario);
@@ -58,13 +67,14 @@ pub(super) fn has_usual_options(scenario: &Scenario) -> bool {
     scenario.options == info.options_of(info.variant_of(&scenario.options))
 }
 
-/// Returns whether several transactions or sagas may run at once. That leaves too many states for a proof, or for every
-/// combination of votes.
+/// Returns whether several transactions or sagas may run at once. That leaves too many states for a
+/// proof, or for every combination of votes.
 pub(super) fn is_concurrent(scenario: &Scenario) -> bool {
     scenario.info().family == ProtocolFamily::Transactions || option(scenario, "sagas") > 1
 }
 
-/// Returns whether the saga comes from a definition or a program. The questions do not try every error of its steps.
+/// Returns whether the saga comes from a definition or a program. The questions do not try every
+/// error of its steps.
 pub(super) fn is_users_saga(scenario: &Scenario) -> bool {
     scenario.user_program().is_some() && scenario.info().family == ProtocolFamily::Saga
 }
@@ -81,7 +91,7 @@ pub(super) fn has_mistake(scenario: &Scenario) -> bool {
 
 /// Returns the differences between one of the [cases](all) and its scenario.
 pub(super) fn changes(scenario: &Scenario, case: &Scenario) -> Vec<Change> {
-    let ballots = |it| usize::from(option(it, BALLOTS));
+    let ballots = |scenario| usize::from(option(scenario, BALLOTS));
     [
         ("participants", case.votes.len(), scenario.votes.len()),
         ("ballots per leader", ballots(case), ballots(scenario)),

@@ -48,7 +48,8 @@ pub(super) fn shown_by_run(run: &Trace, property: Option<&str>) -> Answer {
     }
 }
 
-/// Returns the answer of the searches for a question about `run`. There is no attempt if all were inconclusive.
+/// Returns the answer of the searches for a question about `run`. There is no attempt if all were
+/// inconclusive.
 pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'_>>) -> Answer {
     let Some(attempt) = attempt else {
         let advice =
@@ -58,15 +59,19 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
             ..inconclusive("a quick check cannot settle even the smallest case.")
         };
     };
-    let passed = attempt.searches.iter().filter(|(_, it)| it.report.result == SearchResult::None);
+
+    let passed =
+        attempt.searches.iter().filter(|(_, checked)| checked.report.result == SearchResult::None);
     let passed: Vec<&str> = passed.map(|(faults, _)| faults.name).collect();
-    let (scenario, mut size) = (&run.scenario, size(&attempt.case));
+    let scenario = &run.scenario;
+    let mut size = size(&attempt.case);
     if cases::limits_ballots(scenario) {
         size.push_str(" and one ballot per leader");
     }
+
     let mut answer = if let Some((faults, checked)) = attempt.found() {
         let is_slow = faults.budget.unbounded || faults.timing == Timing::Asynchronous;
-        let causes = witness(checked).map(|it| causes(&it, is_slow));
+        let causes = witness(checked).map(|run| causes(&run, is_slow));
         let property = match question {
             Question::Safety => Some(checked.report.property.as_deref().unwrap_or_default()),
             Question::Blocking => None,
@@ -87,6 +92,7 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
     } else {
         pass(question, run, &size, &listed(&passed, "or"))
     };
+
     let changes = cases::changes(scenario, &attempt.case);
     // A run that was found needs no bounds.
     if !passed.is_empty() && !changes.is_empty() {
@@ -103,12 +109,14 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
     if !passed.is_empty() && cases::is_concurrent(scenario) {
         answer.remarks.push("Only the votes of this run were searched.".into());
     }
+
     answer.smaller_case = (!changes.is_empty()).then_some(size);
-    answer.evidence = attempt.searches.iter().map(|(_, it)| (*it).clone()).collect();
+    answer.evidence = attempt.searches.iter().map(|(_, checked)| (*checked).clone()).collect();
     answer
 }
 
-/// Adds the caveats and warnings of a store's script to an answer that shows no run. A run has warnings of its own.
+/// Adds the caveats and warnings of a store's script to an answer that shows no run. A run has
+/// warnings of its own.
 pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
     let notes = answer.evidence.iter().flat_map(|checked| &checked.notes);
     let notes = notes.filter(|note| match note.kind {
@@ -125,6 +133,7 @@ pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
         answer.statement.clone_from(&caveat.sentence);
         answer.link.clone_from(&caveat.link);
     }
+
     for note in notes {
         if note.sentence != answer.statement && !answer.remarks.contains(&note.sentence) {
             answer.remarks.push(note.sentence.clone());
@@ -136,7 +145,8 @@ pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
     answer
 }
 
-/// States that the causes violate the safety property with this id, or else block. The causes may be unknown.
+/// States that the causes violate the safety property with this id, or else block. The causes may
+/// be unknown.
 fn problem(scenario: &Scenario, causes: Option<&[String]>, property: Option<&str>) -> Answer {
     let (short, verb, outcome) = match property {
         Some("AC1") => (ShortAnswer::No, "split", "split"),
@@ -173,6 +183,7 @@ fn pass(question: Question, run: &Trace, size: &str, faults: &str) -> Answer {
             "This assumes that the failure is repaired. Until then, the saga may stay half done, and it is not isolated.",
         ),
     };
+
     let defect = known_defect(question, run);
     let kind = if defect.is_some() { AnswerKind::QualifiedPass } else { AnswerKind::Pass };
     let remarks = defect.into_iter().chain([remark.to_owned()]).collect();
@@ -190,8 +201,9 @@ fn weak_pass(
 ) -> Answer {
     let statement = format!("{} allows {}.", promise.name(), promise.allowed_in_words());
     let kept = format!("With {size}, the level keeps its own promises under {faults}.");
-    let mut notes = attempt.searches.iter().flat_map(|(_, it)| &it.notes);
-    let found = notes.find(|it| it.kind == NoteKind::AllowedAnomaly);
+
+    let mut notes = attempt.searches.iter().flat_map(|(_, checked)| &checked.notes);
+    let found = notes.find(|note| note.kind == NoteKind::AllowedAnomaly);
     // The searched case may have too few shards for the anomaly that the run itself has.
     let own = || {
         let phrase = Occurrence::allowed(run, run.len()).first()?.anomaly.phrase();
@@ -200,8 +212,9 @@ fn weak_pass(
             Some(Link::new(run.scenario.clone()).to_string()),
         ))
     };
+
     let Some((sentence, link)) =
-        found.map(|it| (it.sentence.clone(), it.link.clone())).or_else(own)
+        found.map(|note| (note.sentence.clone(), note.link.clone())).or_else(own)
     else {
         let remarks = vec![
             format!("With {size}, a brief search found none of them in these transactions."),
@@ -231,21 +244,23 @@ fn known_defect(question: Question, run: &Trace) -> Option<String> {
             "However, a known implementation mistake is enabled, and this question does not expose it.".into(),
         );
     }
+
     let variant = scenario.info().variant_of(&scenario.options).id;
     let row = ROWS.iter().find(|row| row.variant == variant)?;
-    row.published.iter().any(|it| !it.safe).then(|| match question {
+    row.published.iter().any(|cell| !cell.safe).then(|| match question {
         Question::Safety => "However, the fault matrix has unsafe runs of this variant.".into(),
         Question::Blocking => "However, it is not safe, as the other question shows.".into(),
     })
 }
 
-/// Names the faults of a run, such as `two crashes`. A search under synchronous timing also schedules timeouts that are
-/// due, so timeouts count as slow messages only if `is_slow` is set.
+/// Names the faults of a run, such as `two crashes`. A search under synchronous timing also
+/// schedules timeouts that are due, so timeouts count as slow messages only if `is_slow` is set.
 pub(super) fn causes(run: &Trace, is_slow: bool) -> Vec<String> {
     let places = run.steps.iter().filter_map(|step| step.intervention);
     let kinds: Vec<FaultKind> =
         places.map(|place| run.scenario.interventions[usize::from(place)].fault.kind()).collect();
-    let faults = BUDGET_KINDS.iter().filter(|it| it.kind.info().nature == Nature::Fault);
+
+    let faults = BUDGET_KINDS.iter().filter(|info| info.kind.info().nature == Nature::Fault);
     let names = faults.filter_map(|info| {
         Some(match kinds.iter().filter(|kind| **kind == info.kind).count() {
             0 => return None,
@@ -255,7 +270,8 @@ pub(super) fn causes(run: &Trace, is_slow: bool) -> Vec<String> {
             count => format!("{count} {}", info.many),
         })
     });
-    let has_delay = kinds.iter().any(|it| matches!(it, FaultKind::Fire | FaultKind::Delay));
+
+    let has_delay = kinds.iter().any(|kind| matches!(kind, FaultKind::Fire | FaultKind::Delay));
     let is_saga = run.scenario.info().family == ProtocolFamily::Saga;
     let has_step = |outcome| is_saga && run.scenario.votes.contains(&outcome);
     let others = [
@@ -265,7 +281,9 @@ pub(super) fn causes(run: &Trace, is_slow: bool) -> Vec<String> {
         (has_step(WorkOutcome::Failed), "a step that always fails"),
         (is_slow && has_delay, "slow messages"),
     ];
-    names.chain(others.into_iter().filter(|(is_so, _)| *is_so).map(|(_, it)| it.into())).collect()
+    names
+        .chain(others.into_iter().filter(|(is_so, _)| *is_so).map(|(_, name)| name.into()))
+        .collect()
 }
 
 /// Returns the size of a case, such as `3 participants`.
@@ -287,9 +305,9 @@ fn subject(scenario: &Scenario) -> String {
         ProtocolFamily::AtomicCommit => {
             let variant = info.variant_of(&scenario.options);
             let name = short_name(variant.name);
-            let first = info.variants.iter().find(|it| short_name(it.name) == name);
-            let is_plain =
-                first.is_some_and(|it| it.id == variant.id) && cases::has_usual_options(scenario);
+            let first = info.variants.iter().find(|other| short_name(other.name) == name);
+            let is_plain = first.is_some_and(|other| other.id == variant.id)
+                && cases::has_usual_options(scenario);
             if is_plain { name.into() } else { format!("this variant of {name}") }
         }
     }

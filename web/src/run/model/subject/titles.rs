@@ -3,8 +3,9 @@
 /// The id of a library run, and the title of its variations.
 type Title = (&'static str, &'static str);
 
-/// The titles of fixes, by protocol. Each states the right rule where its library run states the wrong one. A fix that
-/// is itself in the library needs none, and two runs with the same fix share one.
+/// The titles of fixes, by protocol. Each states the right rule where its library run states the
+/// wrong one. A fix that is itself in the library needs none, and two runs with the same fix share
+/// one.
 pub(super) const FIXES: &[(&str, &[Title])] = &[
     ("2pc", TWO_PHASE),
     ("3pc", THREE_PHASE),
@@ -52,7 +53,8 @@ const STORES: &[Title] = &[
     ("kv-early-release", "Locks are kept until the decision"),
 ];
 
-/// The titles for the scripts of stores that have no order of statements. They hold at every level and in every order.
+/// The titles for the scripts of stores that have no order of statements. They hold at every level
+/// and in every order.
 pub(super) const SCRIPTS: &[Title] = &[
     ("checkout-2pc", "Checkout with two-phase commit"),
     ("checkout-2pc-last-item", "Two customers and one item, with two-phase commit"),
