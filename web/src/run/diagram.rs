@@ -96,6 +96,7 @@ impl Rect {
         if dx == 0 && dy == 0 {
             return center;
         }
+
         let scale = |half: i32, distance: i32| {
             if distance == 0 { f64::INFINITY } else { f64::from(half) / f64::from(distance.abs()) }
         };

@@ -9,7 +9,7 @@ pub const PLOT: Rect = Rect { x: 72, y: 20, size: Size { width: 412, height: 380
 /// The height reserved for a line label.
 const LABEL: i32 = 24;
 /// The maximum number of intervals on an axis.
-const MOST_TICKS: u32 = 5;
+const MAX_TICKS: u32 = 5;
 
 /// Two axes that begin at zero.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,7 +84,7 @@ fn tick(greatest: u32) -> u32 {
     let mut decade = 1_u32;
     loop {
         for step in [1, 2, 5].map(|factor| decade.saturating_mul(factor)) {
-            if greatest / step <= MOST_TICKS {
+            if greatest / step <= MAX_TICKS {
                 return step;
             }
         }
@@ -101,12 +101,16 @@ pub fn spread(heights: &[i32]) -> Vec<i32> {
 pub(crate) fn spread_above(heights: &[i32], bottom: i32, gap: i32) -> Vec<i32> {
     let mut order: Vec<usize> = (0..heights.len()).collect();
     order.sort_by_key(|place| heights[*place]);
+
+    // Push overlapping labels down.
     let mut spread = heights.to_vec();
     let mut free = i32::MIN;
     for place in &order {
         spread[*place] = spread[*place].max(free);
         free = spread[*place] + gap;
     }
+
+    // Push back up those that have passed the bottom.
     let mut lowest = bottom;
     for place in order.iter().rev() {
         spread[*place] = spread[*place].min(lowest);

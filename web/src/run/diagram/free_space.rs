@@ -2,7 +2,8 @@
 
 use super::{Point, Rect, Size, links::Way, nodes::StageLayout, route::Route};
 
-/// How far a label moves sideways and vertically per attempt, and the number of attempts in each direction.
+/// How far a label moves sideways and vertically per attempt, and the number of attempts in each
+/// direction.
 const STRIDE: (i32, i32) = (14, 6);
 const REACH: i32 = 12;
 
@@ -25,12 +26,14 @@ impl FreeSpace {
         let nearest = |spots: &mut dyn Iterator<Item = Point>, to: Point| {
             spots.filter(is_free).min_by_key(|at| (at.x - to.x).abs() + (at.y - to.y).abs())
         };
+
         let middle = way.middle();
         let mut along = (0..=25).map(|nth| way.from.towards(way.to, nth * 4));
         let mut beside = (-REACH..=REACH).flat_map(|x| {
             (-REACH..=REACH)
                 .map(move |y| Point { x: middle.x + x * STRIDE.0, y: middle.y + y * STRIDE.1 })
         });
+
         let at = Some(wanted)
             .filter(is_free)
             .or_else(|| nearest(&mut along, wanted))
@@ -41,11 +44,13 @@ impl FreeSpace {
 
     /// Reserves a box near `wanted`, on `route` if possible, and returns its centre.
     ///
-    /// A label never leaves a route with corners, because it would seem to belong to one of the routes beside it.
+    /// A label never leaves a route with corners, because it would seem to belong to one of the
+    /// routes beside it.
     pub(crate) fn reserve_on(&mut self, size: Size, wanted: Point, route: Route) -> Option<Point> {
         if !route.is_bundled() {
             return self.reserve(size, wanted, Way { from: route.rest(20), to: route.rest(85) });
         }
+
         let along =
             route.legs().flat_map(|leg| (0..=20).map(move |nth| leg.from.towards(leg.to, nth * 5)));
         let at = along

@@ -50,13 +50,14 @@ impl Severed {
 /// The number of participants above which only the active links between them are drawn.
 const MESH: usize = 12;
 
-/// Returns the links to draw: from leaders to all processes, and between processes that communicate. In large runs,
-/// standby leaders get no links of their own.
+/// Returns the links to draw: from leaders to all processes, and between processes that
+/// communicate. In large runs, standby leaders get no links of their own.
 pub fn links(trace: &Trace) -> Vec<Pair> {
     let setup = &trace.setup;
     let leaders = setup.leaders();
     let few = setup.processes.len() <= MESH;
-    let talks = |who| trace.messages.iter().any(|it| it.from == who || it.to == who);
+    let talks = |who| trace.messages.iter().any(|message| message.from == who || message.to == who);
+
     let mut pairs = Vec::new();
     let mut link = |a, b| {
         let pair = Pair::of(a, b);
@@ -64,7 +65,8 @@ pub fn links(trace: &Trace) -> Vec<Pair> {
             pairs.insert(place, pair);
         }
     };
-    for leader in leaders.into_iter().filter(|it| few || leaders.len() == 1 || talks(*it)) {
+
+    for leader in leaders.into_iter().filter(|leader| few || leaders.len() == 1 || talks(*leader)) {
         for id in setup.ids().filter(|id| *id != leader) {
             link(leader, id);
         }
@@ -102,26 +104,31 @@ impl Way {
         Self { from: by(self.from), to: by(self.to) }
     }
 
-    /// Returns the control point of a curve around `card` if the segment crosses it. A straight line would look like
-    /// two links to that card.
+    /// Returns the control point of a curve around `card` if the segment crosses it. A straight
+    /// line would look like two links to that card.
     pub fn around(self, card: Rect) -> Option<Point> {
         /// The clearance between the curve and the card, in pixels.
         const MARGIN: f64 = 10.0;
         /// A curve reaches only halfway to its control point, and less away from its midpoint.
         const DRAWN: f64 = 2.5;
+
         let apart = |a: Point, b: Point| (f64::from(b.x - a.x), f64::from(b.y - a.y));
-        let ((dx, dy), (cx, cy)) = (apart(self.from, self.to), apart(self.from, card.center()));
-        let whole = f64::hypot(dx, dy).max(1.0);
-        let (dx, dy) = (dx / whole, dy / whole);
-        let (along, beside) = (cx * dx + cy * dy, cy * dx - cx * dy);
+        let (dx, dy) = apart(self.from, self.to);
+        let (cx, cy) = apart(self.from, card.center());
+        let length = f64::hypot(dx, dy).max(1.0);
+        let (dx, dy) = (dx / length, dy / length);
+        let along = cx * dx + cy * dy;
+        let beside = cy * dx - cx * dy;
+
         let (width, height) = (f64::from(card.size.width), f64::from(card.size.height));
         let inside = f64::midpoint(width * dy.abs(), height * dx.abs()) - beside.abs();
-        if !(0.0..whole).contains(&along) || inside <= 0.0 {
+        if !(0.0..length).contains(&along) || inside <= 0.0 {
             return None;
         }
-        let by = (inside + MARGIN) * if beside > 0.0 { -DRAWN } else { DRAWN };
+
+        let offset = (inside + MARGIN) * if beside > 0.0 { -DRAWN } else { DRAWN };
         let middle = self.middle();
-        Some(Point { x: middle.x - round(dy * by), y: middle.y + round(dx * by) })
+        Some(Point { x: middle.x - round(dy * offset), y: middle.y + round(dx * offset) })
     }
 
     /// Returns whether the segment comes closer to `card` than `gap`.
@@ -129,9 +136,10 @@ impl Way {
         let (dx, dy) = (self.to.x - self.from.x, self.to.y - self.from.y);
         let size = Size { width: dx.abs(), height: dy.abs() };
         let bounds = Rect { x: self.from.x.min(self.to.x), y: self.from.y.min(self.to.y), size };
+
         // Both sides are distances from the line, multiplied by twice the segment's length.
-        let (x, y) =
-            (card.x + card.right() - 2 * self.from.x, card.y + card.bottom() - 2 * self.from.y);
+        let x = card.x + card.right() - 2 * self.from.x;
+        let y = card.y + card.bottom() - 2 * self.from.y;
         let reach =
             (card.size.width + 2 * gap) * dy.abs() + (card.size.height + 2 * gap) * dx.abs();
         bounds.closer_than(card, gap) && (y * dx - x * dy).abs() < reach
@@ -153,7 +161,8 @@ pub const fn reach(fate: Fate) -> i32 {
     }
 }
 
-/// Returns a straight path that is offset to one side of a link. Duplicates are offset slightly further.
+/// Returns a straight path that is offset to one side of a link. Duplicates are offset slightly
+/// further.
 #[deprecated(note = "the network view draws messages on their link")]
 pub fn flight_way(layout: &StageLayout, from: ProcessId, to: ProcessId, copy: bool) -> Way {
     let way = Way::between(layout.card(from), layout.card(to));

@@ -1,7 +1,8 @@
 //! Positions the processes in the network view.
 //!
-//! A small run has a row for each role, with the largest cards that fit. In a larger one, participants form one to
-//! three rings around the leaders and acceptors, or a grid that grows downwards.
+//! A small run has a row for each role, with the largest cards that fit. In a larger one,
+//! participants form one to three rings around the leaders and acceptors, or a grid that grows
+//! downwards.
 
 mod by_role;
 mod plan;
@@ -81,7 +82,8 @@ pub struct StageLayout {
 
 /// The candidate heights of the network view.
 const LADDER: [i32; 8] = [220, 250, 280, 320, 360, 420, 500, 600];
-/// Frames below this height do not grow with their content. `narrow.css` gives growing frames a larger initial height.
+/// Frames below this height do not grow with their content. `narrow.css` gives growing frames a
+/// larger initial height.
 const LOW: i32 = 270;
 /// The outer margin.
 const MARGIN: i32 = 14;
@@ -96,6 +98,7 @@ impl StageLayout {
         if let Some(rows) = by_role::layout(setup, room) {
             return rows;
         }
+
         let plan = Plan::new(setup, room);
         for density in Density::SMALL {
             for (rings, pitch) in [(1, 0), (2, 170), (2, 110), (3, 150), (3, 110)] {
@@ -104,9 +107,11 @@ impl StageLayout {
                 }
             }
         }
+
         let (boxes, height) = plan.grid();
         let below = ((room.height - height) / 2).max(0);
-        let boxes: Vec<_> = boxes.into_iter().map(|it| Rect { y: it.y + below, ..it }).collect();
+        let boxes: Vec<_> =
+            boxes.into_iter().map(|spot| Rect { y: spot.y + below, ..spot }).collect();
         let height = height.max(room.height);
         plan.finish(setup, Density::Micro, &boxes, Size { width: room.width, height })
     }
@@ -124,26 +129,29 @@ impl StageLayout {
                 layout.density <= enough && layout.size.height <= *height
             })
         };
-        let fits = Density::SMALL.into_iter().filter(|it| *it >= enough).find_map(readable);
+
+        let fits =
+            Density::SMALL.into_iter().filter(|density| *density >= enough).find_map(readable);
         fits.unwrap_or_else(|| Self::new(setup, Size { width, height: LADDER[0] }).size.height)
     }
 
-    /// Returns the minimum legible height within `room`. If the frame is too low to grow, or `whole` forbids scrolling,
-    /// returns the frame's height instead, provided that smaller cards fit in it.
+    /// Returns the minimum legible height within `room`. If the frame is too low to grow, or
+    /// `whole` forbids scrolling, returns the frame's height instead, provided that smaller cards
+    /// fit in it.
     pub fn least_height_in(setup: &Setup, room: Size, whole: bool) -> i32 {
-        let well = Self::least_height(setup, room.width);
-        let is_low = room.height < well.min(LOW);
+        let legible = Self::least_height(setup, room.width);
+        let is_low = room.height < legible.min(LOW);
         if (whole || is_low) && Self::new(setup, room).size.height <= room.height {
             room.height
         } else {
-            well
+            legible
         }
     }
 
     /// Returns whether the cards form at most three rows.
     pub(crate) fn is_in_rows(&self) -> bool {
         let is_first =
-            |(nth, card): &(usize, &Rect)| self.cards[..*nth].iter().all(|it| it.y != card.y);
+            |(nth, card): &(usize, &Rect)| self.cards[..*nth].iter().all(|other| other.y != card.y);
         self.cards.iter().enumerate().filter(is_first).count() <= 3
     }
 

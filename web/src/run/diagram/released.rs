@@ -1,4 +1,5 @@
-//! Aliases for the parts of the sequence diagram that earlier releases laid out here, and that the core now lays out.
+//! Aliases for the parts of the sequence diagram that earlier releases laid out here, and that the
+//! core now lays out.
 #![allow(missing_docs, reason = "the items are documented where they are defined")]
 
 use coordinator_core::export::{Diagram, Stroke};

@@ -9,7 +9,8 @@ use super::{
     round,
 };
 
-/// The least distance between two cards of one row at which a label fits on a straight line between them.
+/// The least distance between two cards of one row at which a label fits on a straight line between
+/// them.
 const STRAIGHT: i32 = 110;
 /// The greatest number of corners of a route.
 const CORNERS: usize = 5;
@@ -43,7 +44,8 @@ impl Route {
         Self::curve(from, from.towards(to, 50), to)
     }
 
-    /// Returns a line through up to five corners, which may share its trunk with others. Its last leg is its own.
+    /// Returns a line through up to five corners, which may share its trunk with others. Its last
+    /// leg is its own.
     pub(crate) fn through(from: Point, corners: &[Point], to: Point) -> Self {
         let mut route = Self::straight(from, to);
         for (slot, corner) in route.corners.iter_mut().zip(corners) {
@@ -67,14 +69,16 @@ impl Route {
         let (a, b) = (layout.card(from), layout.card(to));
         let way = Way::between(a, b);
         let direct = Self::straight(way.from, way.to);
-        let mut others = layout.cards.iter().filter(|it| **it != a && **it != b);
+
+        let mut others = layout.cards.iter().filter(|card| **card != a && **card != b);
         if !layout.is_in_rows() {
             // With many processes, curves would only add clutter.
             let is_few = layout.cards.len() <= 12 && layout.density != Density::Micro;
-            let around = others.find_map(|it| way.around(*it).filter(|_| is_few));
+            let around = others.find_map(|card| way.around(*card).filter(|_| is_few));
             return around.map_or(direct, |control| Self::curve(way.from, control, way.to));
         }
-        let is_clear = others.all(|it| !way.passes(*it, CLEARANCE));
+
+        let is_clear = others.all(|card| !way.passes(*card, CLEARANCE));
         match a.y.cmp(&b.y) {
             _ if is_clear && (a.y != b.y || (way.to.x - way.from.x).abs() >= STRAIGHT) => direct,
             std::cmp::Ordering::Equal => Self::arc(layout, a, b),
@@ -85,51 +89,60 @@ impl Route {
 
     /// Returns an arc above two cards of one row, or below them if it is the top row.
     fn arc(layout: &StageLayout, a: Rect, b: Rect) -> Self {
-        let above = layout.cards.iter().map(|it| it.bottom()).filter(|y| *y < a.y).max();
+        let above = layout.cards.iter().map(|card| card.bottom()).filter(|y| *y < a.y).max();
         let inwards = (b.x - a.x).signum() * a.size.width / 5;
         let (y, rise) = above.map_or_else(|| (a.bottom(), -40), |above| (a.y, a.y - above));
-        let (from, to) =
-            (Point { x: a.center().x + inwards, y }, Point { x: b.center().x - inwards, y });
+        let from = Point { x: a.center().x + inwards, y };
+        let to = Point { x: b.center().x - inwards, y };
+
         let rise = rise.min(40 + (to.x - from.x).abs() / 5);
         Self::curve(from, Point { x: from.x.midpoint(to.x), y: y - rise }, to)
     }
 
-    /// Returns a line from the bottom of one card to the top of a lower one. It crosses a row between them in the
-    /// nearest gap, where each direction and each of two neighbouring upper cards has a lane.
+    /// Returns a line from the bottom of one card to the top of a lower one. It crosses a row
+    /// between them in the nearest gap, where each direction and each of two neighbouring upper
+    /// cards has a lane.
     fn descent(layout: &StageLayout, upper: Rect, lower: Rect, direction: i32) -> Self {
         let from = Point { x: upper.center().x, y: upper.bottom() };
         let to = Point { x: lower.center().x, y: lower.y };
-        let row = layout.cards.iter().filter(|it| it.y > upper.y && it.y < lower.y);
+        let row = layout.cards.iter().filter(|card| card.y > upper.y && card.y < lower.y);
         let Some(first) = row.clone().next() else { return Self::straight(from, to) };
+
         let after = |card: &Rect| {
-            let next = row.clone().map(|it| it.x).filter(|x| *x > card.x).min();
+            let next = row.clone().map(|other| other.x).filter(|x| *x > card.x).min();
             (card.right(), next.unwrap_or(layout.size.width))
         };
         let gaps = row.clone().map(after);
-        let gaps = gaps.chain(row.clone().map(|it| it.x).min().map(|x| (0, x)));
+        let gaps = gaps.chain(row.clone().map(|card| card.x).min().map(|x| (0, x)));
+
         let lane = |(left, right): (i32, i32)| {
-            let before = layout.cards.iter().filter(|it| it.y == upper.y && it.x < upper.x);
+            let before = layout.cards.iter().filter(|card| card.y == upper.y && card.x < upper.x);
             let nth = direction + if before.count() % 2 == 0 { 0 } else { 2 };
             let margin = ((right - left) / 5).min(2 * CLEARANCE);
             let step = margin.min(6);
             let last = right - margin - 3 * step;
             from.x.midpoint(to.x).min(last).max(left + margin) + nth * step
         };
+
         let detour = |x: &i32| (x - from.x).abs() + (x - to.x).abs();
         let x = gaps.map(lane).min_by_key(detour).unwrap_or(to.x);
         let corners = [first.y - CLEARANCE, first.bottom() + CLEARANCE].map(|y| Point { x, y });
         Self::through(from, &corners, to)
     }
 
-    /// Returns the route shifted to the right of its direction of travel. One with corners already has its own lane.
+    /// Returns the route shifted to the right of its direction of travel. One with corners already
+    /// has its own lane.
     pub(crate) fn aside(self, pixels: i32) -> Self {
         if self.is_bundled() {
             return self;
         }
+
         let moved = Way { from: self.from, to: self.to }.aside(pixels).from;
-        let by =
-            |it: Point| Point { x: it.x + moved.x - self.from.x, y: it.y + moved.y - self.from.y };
-        Self::curve(moved, by(self.control), by(self.to))
+        let shift = |point: Point| Point {
+            x: point.x + moved.x - self.from.x,
+            y: point.y + moved.y - self.from.y,
+        };
+        Self::curve(moved, shift(self.control), shift(self.to))
     }
 
     pub(crate) fn is_curved(self) -> bool {
@@ -143,8 +156,8 @@ impl Route {
         self.count > 0
     }
 
-    /// Returns the first `percent` of the route. A route with corners loses only a part of its last leg, because a
-    /// line that ended on a shared trunk would not show its receiver.
+    /// Returns the first `percent` of the route. A route with corners loses only a part of its last
+    /// leg, because a line that ended on a shared trunk would not show its receiver.
     pub(crate) const fn until(self, percent: i32) -> Self {
         if self.is_bundled() {
             return Self { to: self.control.towards(self.to, percent), ..self };
@@ -154,7 +167,8 @@ impl Route {
         Self::curve(self.from, control, to)
     }
 
-    /// Returns the point at which a label rests: `percent` of the way, or on its own leg if the route has corners.
+    /// Returns the point at which a label rests: `percent` of the way, or on its own leg if the
+    /// route has corners.
     pub(crate) fn rest(self, percent: i32) -> Point {
         match self.legs().nth(self.own_leg) {
             Some(leg) if self.is_bundled() => leg.middle(),
@@ -172,6 +186,7 @@ impl Route {
     pub(crate) fn path(self) -> String {
         let curve =
             |control: Point, to: Point| format!("Q{} {} {} {}", control.x, control.y, to.x, to.y);
+
         let mut path = format!("M{} {}", self.from.x, self.from.y);
         for (before, after) in self.legs().zip(self.legs().skip(1)) {
             let near = |end: Point| {
@@ -186,8 +201,8 @@ impl Route {
 
     /// Returns an arrowhead of this length at the end of the route, as an SVG path.
     pub(crate) fn head(self, length: i32) -> String {
-        let (dx, dy) =
-            (f64::from(self.to.x - self.control.x), f64::from(self.to.y - self.control.y));
+        let dx = f64::from(self.to.x - self.control.x);
+        let dy = f64::from(self.to.y - self.control.y);
         let scale = f64::from(length) / f64::hypot(dx, dy).max(1.0);
         let (x, y) = (round(dx * scale), round(dy * scale));
         format!("M{} {}l{} {} {} {}z", self.to.x, self.to.y, -x - y / 2, x / 2 - y, y, -x)

@@ -1,4 +1,5 @@
-//! The core's layout of the sequence diagram, divided into chunks so that only part of a long run is rendered.
+//! The core's layout of the sequence diagram, divided into chunks so that only part of a long run
+//! is rendered.
 
 use core::ops::Range;
 use std::rc::Rc;

@@ -12,10 +12,11 @@ use super::{
 /// The number of chords that stand in for a curve.
 const CHORDS: i32 = 5;
 
-/// Returns the sides into which a stroke divides the machines, the smaller one first, or `None` if it crosses no wire.
+/// Returns the sides into which a stroke divides the machines, the smaller one first, or `None` if
+/// it crosses no wire.
 ///
-/// Around a single leader, the stroke cuts off the processes whose wires to the leader it crosses. In any other network
-/// it is extended to a line through the whole picture.
+/// Around a single leader, the stroke cuts off the processes whose wires to the leader it crosses.
+/// In any other network it is extended to a line through the whole picture.
 pub(crate) fn sides(
     setup: &Setup,
     layout: &StageLayout,
@@ -39,7 +40,8 @@ pub(crate) fn sides(
         .or_else(|| divide(setup, setup.ids().filter(is_beyond).collect()))
 }
 
-/// Returns the machines whose first process is in `chosen` and the others, unless one side would be empty.
+/// Returns the machines whose first process is in `chosen` and the others, unless one side would be
+/// empty.
 fn divide(setup: &Setup, chosen: ProcessSet) -> Option<[ProcessSet; 2]> {
     let is_chosen = |id: &ProcessId| {
         setup.on_host_of(*id).into_iter().take(1).all(|first| chosen.contains(first))

@@ -5,7 +5,7 @@ use coordinator_core::{export::Diagram, trace::Trace};
 use super::{Size, round};
 
 /// The maximum number of strokes of one kind. Longer runs show a subset.
-const MOST_STROKES: usize = 300;
+const MAX_STROKES: usize = 300;
 /// The kinds of strokes that a thumbnail shows, from back to front.
 const KINDS: [&str; 9] =
     ["lane", "doubt", "blocked", "down", "message", "lost", "crash", "commit", "abort"];
@@ -14,20 +14,23 @@ const KINDS: [&str; 9] =
 pub fn thumbnail(trace: &Trace, size: Size) -> Vec<(&'static str, String)> {
     let diagram = Diagram::new(trace, 0, 0, 100);
     let strokes = diagram.strokes();
-    // The first stroke is the top lane. The axis above it and the results to its right are left out.
+
+    // The first stroke is the top lane. The axis above it and the results to its right are left
+    // out.
     let (right, top) = strokes.first().map_or((1, 0), |lane| lane.to);
-    let (width, height) = (right + 8, diagram.height() - top + 16);
+    let width = right + 8;
+    let height = diagram.height() - top + 16;
     let at = |(x, y): (i32, i32)| {
-        let part = |it, whole, room| round(f64::from(it) * f64::from(room) / f64::from(whole));
+        let part =
+            |length, whole, room| round(f64::from(length) * f64::from(room) / f64::from(whole));
         format!("{} {}", part(x, width, size.width), part(y - top + 20, height, size.height))
     };
+
     let path = |kind| {
-        let these: Vec<_> = strokes.iter().filter(|it| it.kind == kind).collect();
-        let shown = these.iter().step_by(these.len() / MOST_STROKES + 1);
-        (
-            kind,
-            shown.map(|it| format!("M{}L{}", at(it.from), at(it.to))).collect::<Vec<_>>().concat(),
-        )
+        let these: Vec<_> = strokes.iter().filter(|stroke| stroke.kind == kind).collect();
+        let shown = these.iter().step_by(these.len() / MAX_STROKES + 1);
+        let lines = shown.map(|stroke| format!("M{}L{}", at(stroke.from), at(stroke.to)));
+        (kind, lines.collect::<Vec<_>>().concat())
     };
     KINDS.map(path).into()
 }

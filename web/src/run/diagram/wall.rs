@@ -12,6 +12,7 @@ pub(crate) fn sides(setup: &Setup, snapshot: &Snapshot) -> Vec<ProcessSet> {
     if snapshot.cuts.is_empty() {
         return vec![setup.ids().collect()];
     }
+
     let mut sides: Vec<ProcessSet> = Vec::new();
     for id in setup.ids() {
         let reaches = |other| {
@@ -34,13 +35,14 @@ pub(crate) fn sides(setup: &Setup, snapshot: &Snapshot) -> Vec<ProcessSet> {
 
 /// Returns the segments of the wall between the sides.
 ///
-/// In a layout of rows, each card has a cell, and the wall runs between the cells of different sides. In any other
-/// layout it encloses each card that is not on the largest side.
+/// In a layout of rows, each card has a cell, and the wall runs between the cells of different
+/// sides. In any other layout it encloses each card that is not on the largest side.
 pub(crate) fn wall(layout: &StageLayout, sides: &[ProcessSet]) -> Vec<Way> {
     if layout.is_in_rows() {
         return between_cells(layout, sides);
     }
-    let largest = sides.iter().max_by_key(|it| it.len()).copied().unwrap_or_default();
+
+    let largest = sides.iter().max_by_key(|side| side.len()).copied().unwrap_or_default();
     let mut walls = Vec::new();
     for (_, card) in (0..).zip(&layout.cards).filter(|(id, _)| !largest.contains(ProcessId(*id))) {
         let (x, y, right, bottom) = (card.x - 3, card.y - 3, card.right() + 3, card.bottom() + 3);
@@ -56,16 +58,17 @@ const fn line(x: i32, y: i32, to_x: i32, to_y: i32) -> Way {
 
 /// Returns the wall between the cells of different sides, in a layout with any number of rows.
 pub(crate) fn between_cells(layout: &StageLayout, sides: &[ProcessSet]) -> Vec<Way> {
-    let side = |id: ProcessId| sides.iter().position(|it| it.contains(id));
+    let side = |id: ProcessId| sides.iter().position(|side| side.contains(id));
     let cards = || (0..).map(ProcessId).zip(layout.cards.iter().copied());
+
     let mut walls = Vec::new();
     for (a, [left, top, right, bottom]) in cards().map(|(id, card)| (id, cell(layout, card))) {
         for (_, card) in cards().filter(|(b, _)| side(a) != side(*b)) {
-            let other = cell(layout, card);
-            let (from, to) = (left.max(other[0]), right.min(other[2]));
-            if other[1] == top && other[0] == right {
+            let [other_left, other_top, other_right, _] = cell(layout, card);
+            let (from, to) = (left.max(other_left), right.min(other_right));
+            if other_top == top && other_left == right {
                 walls.push(line(right, top, right, bottom));
-            } else if other[1] == bottom && from < to {
+            } else if other_top == bottom && from < to {
                 walls.push(line(from, bottom, to, bottom));
             }
         }
@@ -73,15 +76,19 @@ pub(crate) fn between_cells(layout: &StageLayout, sides: &[ProcessSet]) -> Vec<W
     walls
 }
 
-/// Returns the left, top, right and bottom edges of the area that is nearer to a card than to its neighbours.
+/// Returns the left, top, right and bottom edges of the area that is nearer to a card than to its
+/// neighbours.
 fn cell(layout: &StageLayout, card: Rect) -> [i32; 4] {
-    let (all, size) = (layout.cards.iter(), layout.size);
-    let row = all.clone().filter(|it| it.y == card.y);
-    let left = row.clone().map(|it| it.right()).filter(|x| *x <= card.x).max();
-    let right = row.map(|it| it.x).filter(|x| *x >= card.right()).min();
-    let above = all.clone().map(|it| it.bottom()).filter(|y| *y <= card.y).max();
-    let below = all.map(|it| it.y).filter(|y| *y >= card.bottom()).min();
-    // Below the middle of the gap, a corner of the wall is clear of the links that fan out from the leader.
+    let size = layout.size;
+    let all = layout.cards.iter();
+    let row = all.clone().filter(|other| other.y == card.y);
+    let left = row.clone().map(|other| other.right()).filter(|x| *x <= card.x).max();
+    let right = row.map(|other| other.x).filter(|x| *x >= card.right()).min();
+    let above = all.clone().map(|other| other.bottom()).filter(|y| *y <= card.y).max();
+    let below = all.map(|other| other.y).filter(|y| *y >= card.bottom()).min();
+
+    // Below the middle of the gap, a corner of the wall is clear of the links that fan out from the
+    // leader.
     let between = |upper: i32, lower: i32| upper + (lower - upper) * 5 / 8;
     [
         left.map_or(8, |x| x.midpoint(card.x)),

@@ -8,7 +8,8 @@ use coordinator_core::{
 use super::{CAPTION, Density, PADDING, StageLayout};
 use crate::run::diagram::{Rect, Size};
 
-/// The maximum number of cards in a row. Beyond it, the arrows of a broadcast are too close to label.
+/// The maximum number of cards in a row. Beyond it, the arrows of a broadcast are too close to
+/// label.
 const MAX_COLUMNS: i32 = 8;
 /// The least space beside the rows and below the last.
 const MARGIN: i32 = 8;
@@ -57,17 +58,20 @@ fn scales() -> impl Iterator<Item = Scale> {
 
 /// Returns the layout with the largest cards that fit, or `None` if the run is too large for rows.
 ///
-/// Processes that share a machine are stacked in a column of their own, so that one frame can enclose them.
+/// Processes that share a machine are stacked in a column of their own, so that one frame can
+/// enclose them.
 pub(super) fn layout(setup: &Setup, room: Size) -> Option<StageLayout> {
     let rows = Rows::new(setup);
     scales().find_map(|scale| rows.layout(room, scale))
 }
 
+/// The processes of a run, assigned to rows.
 struct Rows {
     /// The row of each process.
     row_of: Vec<usize>,
     /// The processes of each row that have a machine of their own.
     alone: Vec<Vec<ProcessId>>,
+    /// The machines that several processes share.
     shared: Vec<ProcessSet>,
 }
 
@@ -80,8 +84,10 @@ impl Rows {
             Role::Acceptor => leaders,
             _ => leaders + acceptors,
         };
-        let row_of: Vec<_> = setup.processes.iter().map(|it| row(it.role)).collect();
-        let (mut shared, mut alone) = (Vec::new(), vec![vec![]; leaders + acceptors + 1]);
+        let row_of: Vec<_> = setup.processes.iter().map(|process| row(process.role)).collect();
+
+        let mut shared = Vec::new();
+        let mut alone = vec![vec![]; leaders + acceptors + 1];
         for id in setup.ids() {
             let machine = setup.on_host_of(id);
             if machine.len() == 1 {
@@ -93,7 +99,8 @@ impl Rows {
         Self { row_of, alone, shared }
     }
 
-    /// Returns the number of columns that stacks take from a row. Rows below every stack have the full width.
+    /// Returns the number of columns that stacks take from a row. Rows below every stack have the
+    /// full width.
     fn indent(&self, row: usize) -> i32 {
         let is_reached =
             self.shared.iter().copied().flatten().any(|id| self.row_of[id.index()] >= row);
@@ -101,10 +108,13 @@ impl Rows {
     }
 
     fn layout(&self, room: Size, scale: Scale) -> Option<StageLayout> {
-        let (last, Scale { density, font, widths, heights, .. }) = (self.alone.len() - 1, scale);
+        let Scale { density, font, widths, heights, .. } = scale;
+        let last = self.alone.len() - 1;
         let lengths =
             (0..=last).map(|row| self.indent(row) + bounded::<i32>(self.alone[row].len()));
-        let (columns, gaps) = (lengths.max()?.max(1), bounded::<i32>(last).max(1));
+        let columns = lengths.max()?.max(1);
+        let gaps = bounded::<i32>(last).max(1);
+
         let pitch = ((room.width - MARGIN) / columns).min(widths.1 * 7 / 4);
         let between = if self.shared.is_empty() { 6 } else { PADDING + 4 };
         let width = (pitch - between.max(pitch / 14)).min(widths.1);
@@ -115,6 +125,7 @@ impl Rows {
         if columns > MAX_COLUMNS || width < widths.0 || spare < needed * gaps {
             return None;
         }
+
         let gap = (spare / gaps).min(font * 11);
         let left = (room.width - pitch * columns) / 2;
         let top = above + (spare - gap * bounded::<i32>(last)) / 2;
@@ -123,20 +134,26 @@ impl Rows {
             y: top + bounded::<i32>(row) * (heights.0 + gap),
             size: Size { width, height: if row == last { heights.1 } else { heights.0 } },
         };
-        let (mut cards, mut machines) = (vec![Rect::default(); self.row_of.len()], Vec::new());
+
+        let mut cards = vec![Rect::default(); self.row_of.len()];
+        let mut machines = Vec::new();
         for (column, machine) in (0..).zip(&self.shared) {
-            let (mut first, mut lowest) = (i32::MAX, Rect::default());
+            let mut first = i32::MAX;
+            let mut lowest = Rect::default();
             for id in *machine {
                 let spot = card(column * pitch + pitch / 2, self.row_of[id.index()], width);
                 if cards.contains(&spot) {
                     return None;
                 }
                 cards[id.index()] = spot;
-                (first, lowest) =
-                    (first.min(spot.y), if spot.y > lowest.y { spot } else { lowest });
+                first = first.min(spot.y);
+                if spot.y > lowest.y {
+                    lowest = spot;
+                }
             }
             machines.push(frame(first, lowest));
         }
+
         for (row, ids) in self.alone.iter().enumerate() {
             let slot = (columns - self.indent(row)) * pitch / bounded::<i32>(ids.len()).max(1);
             // A leader's card also names its role, so it takes more of the room that it has.
@@ -150,6 +167,7 @@ impl Rows {
                     card(self.indent(row) * pitch + slot * nth + slot / 2, row, wide);
             }
         }
+
         Some(StageLayout { size: room, density, font, cards, machines })
     }
 }

@@ -30,8 +30,11 @@ impl Plan {
                 None => machines.push(vec![id]),
             }
         }
+
         let role = |id: &ProcessId| setup.processes[id.index()].role;
-        let (mut hubs, mut acceptors, mut around) = (vec![], vec![], vec![]);
+        let mut hubs = Vec::new();
+        let mut acceptors = Vec::new();
+        let mut around = Vec::new();
         for (place, machine) in machines.iter().enumerate() {
             if machine.iter().any(|id| role(id).leads()) {
                 hubs.push(place);
@@ -44,13 +47,14 @@ impl Plan {
         Self { machines, hubs, acceptors, around, room }
     }
 
-    /// Places the participants on rings, given their number and their spacing as a percentage of a card.
+    /// Places the participants on rings, given their number and their spacing as a percentage of a
+    /// card.
     pub(super) fn place(&self, density: Density, rings: u8, pitch: i32) -> Option<Vec<Rect>> {
         self.rings(density, rings, pitch).filter(|boxes| self.fits(density, boxes))
     }
 
-    /// Returns the gap between machines, and the gap inside the ring. A low view shrinks the latter before it shrinks
-    /// the cards.
+    /// Returns the gap between machines, and the gap inside the ring. A low view shrinks the latter
+    /// before it shrinks the cards.
     const fn gaps(&self, density: Density) -> (i32, i32) {
         let (gap, clearing) = density.gaps();
         (gap, if self.room.height < LADDER[0] { clearing * 2 / 3 } else { clearing })
@@ -91,14 +95,16 @@ impl Plan {
         let wide = self.greatest(places, density).width + gap;
         let fit: usize = bounded(((usable + gap) / wide).max(1));
         let rows = places.len().div_ceil(fit).max(1);
+
         let mut bottom = top;
         for row in places.chunks(places.len().div_ceil(rows).max(1)) {
-            let sizes: Vec<Size> = row.iter().map(|it| self.machine(*it, density)).collect();
+            let sizes: Vec<Size> = row.iter().map(|place| self.machine(*place, density)).collect();
             let height = sizes.iter().map(|size| size.height).max().unwrap_or(0);
             let gaps = gap * bounded::<i32>(row.len() - 1);
             let taken = sizes.iter().map(|size| size.width).sum::<i32>() + gaps;
             let mut x = (self.room.width - taken) / 2;
             let y = if bottom == top { top } else { bottom + self.gaps(density).0 + 2 };
+
             for (place, size) in row.iter().zip(sizes) {
                 boxes[*place] = Rect { x, y: y + (height - size.height) / 2, size };
                 x += size.width + gap;
@@ -124,6 +130,7 @@ impl Plan {
         let middle = Point { x: self.room.width / 2, y: self.room.height / 2 };
         let height = self.middle(density, 0, &mut boxes);
         self.middle(density, middle.y - height / 2, &mut boxes);
+
         let card = self.greatest(&self.around, density);
         let outer = (
             f64::from((self.room.width - card.width) / 2 - MARGIN),
@@ -132,6 +139,7 @@ impl Plan {
         if outer.0 <= 0.0 || outer.1 <= 0.0 {
             return None;
         }
+
         let gap = self.gaps(density).0 + 2;
         let inset =
             (f64::from(card.width * pitch / 100 + gap), f64::from(card.height * pitch / 100 + gap));
@@ -139,7 +147,8 @@ impl Plan {
             let nth = f64::from(ring);
             (outer.0 - nth * inset.0, outer.1 - nth * inset.1)
         };
-        let mut left = self.around.clone();
+
+        let mut unplaced = self.around.clone();
         let total: f64 = (0..rings).map(|ring| perimeter(radii(ring))).sum();
         for ring in 0..rings {
             let (width, height) = radii(ring);
@@ -147,13 +156,14 @@ impl Plan {
                 return None;
             }
             let share = if ring + 1 == rings {
-                left.len()
+                unplaced.len()
             } else {
                 let part = perimeter((width, height)) / total;
                 let all = f64::from(bounded::<u32>(self.around.len()));
-                bounded::<usize>(round(all * part)).min(left.len())
+                bounded::<usize>(round(all * part)).min(unplaced.len())
             };
-            let here: Vec<usize> = left.drain(..share).collect();
+
+            let here: Vec<usize> = unplaced.drain(..share).collect();
             let spots = around(middle, (width, height), here.len(), ring % 2 == 1);
             for (place, spot) in here.into_iter().zip(spots) {
                 boxes[place] = Rect::around(spot, self.machine(place, density));
@@ -162,11 +172,13 @@ impl Plan {
         Some(boxes)
     }
 
-    /// Places the smallest cards in rows, with the leaders and acceptors in between. Also returns the height.
+    /// Places the smallest cards in rows, with the leaders and acceptors in between. Also returns
+    /// the height.
     pub(super) fn grid(&self) -> (Vec<Rect>, i32) {
         const CLEARING: i32 = 40;
         let density = Density::Micro;
         let gap = self.gaps(density).0 + 2;
+
         let mut boxes = vec![Rect::default(); self.machines.len()];
         let (above, below) = self.around.split_at(self.around.len().div_ceil(2));
         let mut bottom = self.rows(above, density, gap, MARGIN, &mut boxes);
@@ -179,6 +191,7 @@ impl Plan {
         (boxes, bottom + MARGIN)
     }
 
+    /// Returns whether every machine is inside the room and far enough from the others.
     fn fits(&self, density: Density, boxes: &[Rect]) -> bool {
         let (gap, clearing) = self.gaps(density);
         let inside = |spot: &Rect| {
@@ -187,16 +200,19 @@ impl Plan {
                 && spot.right() <= self.room.width - MARGIN / 2
                 && spot.bottom() <= self.room.height - MARGIN / 2
         };
+
         let outside: Vec<bool> =
             (0..boxes.len()).map(|place| self.around.contains(&place)).collect();
         let apart = |one: usize, other: usize| {
             let across = outside[one] != outside[other];
             !boxes[one].closer_than(boxes[other], if across { clearing } else { gap })
         };
+
         boxes.iter().all(inside)
             && (0..boxes.len()).all(|one| (0..one).all(|other| apart(one, other)))
     }
 
+    /// Converts the boxes of the machines to a layout, with a card for each process.
     pub(super) fn finish(
         &self,
         setup: &Setup,
@@ -207,11 +223,13 @@ impl Plan {
         let mut cards = vec![Rect::default(); setup.processes.len()];
         let mut frames = Vec::new();
         let card = density.card();
+
         for (machine, spot) in self.machines.iter().zip(boxes) {
             if let [only] = machine.as_slice() {
                 cards[only.index()] = *spot;
                 continue;
             }
+
             frames.push(*spot);
             for (process, nth) in machine.iter().zip(0..) {
                 cards[process.index()] = Rect {
@@ -240,9 +258,11 @@ fn around(middle: Point, radii: (f64, f64), count: usize, shifted: bool) -> Vec<
     const SAMPLES: usize = 720;
     // The cosine and the sine of the angle from one sample to the next.
     const TURN: (f64, f64) = (0.999_961_923_064_171_3, 0.008_726_535_498_373_935);
+
     // A superellipse: rounder than a rectangle, with more room in its corners than an ellipse.
     let (mut cos, mut sin) = (0.0, -1.0);
-    let (mut spots, mut lengths) = (Vec::new(), Vec::new());
+    let mut spots = Vec::new();
+    let mut lengths = Vec::new();
     let mut whole = 0.0;
     for _ in 0..=SAMPLES {
         let (x, y) = (bend(cos) * radii.0, bend(sin) * radii.1);
@@ -253,6 +273,7 @@ fn around(middle: Point, radii: (f64, f64), count: usize, shifted: bool) -> Vec<
         lengths.push(whole);
         (cos, sin) = (cos * TURN.0 - sin * TURN.1, sin * TURN.0 + cos * TURN.1);
     }
+
     let count: u32 = bounded(count);
     let first = if shifted { 0.0 } else { 0.5 };
     (0..count)
