@@ -1,6 +1,7 @@
 //! The pictures that protocols have of their own, as plain data for the network view.
 //!
-//! Only [`Run::of`] refers to [`arranger`], so no picture and none of their styles are in the first load.
+//! Only [`Run::of`] refers to [`arranger`], so no picture and none of their styles are in the first
+//! load.
 
 mod design;
 mod part;
@@ -29,7 +30,8 @@ pub(crate) struct Room {
     pub(crate) whole: bool,
 }
 
-/// Arranges the picture of a run in a room. Returns `None` if the plain view of cards suits the room better.
+/// Arranges the picture of a run in a room. Returns `None` if the plain view of cards suits the
+/// room better.
 pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 
 /// Returns the function that arranges the picture of a run, if its protocol has one.
@@ -62,7 +64,8 @@ pub(crate) trait Picture {
     /// Returns the CSS class of the network view, and the style sheets that it needs.
     fn style(&self) -> (&'static str, &'static [&'static str]);
 
-    /// Returns the positions of the cards. If the layout is taller than the room, the view grows or scrolls.
+    /// Returns the positions of the cards. If the layout is taller than the room, the view grows or
+    /// scrolls.
     fn layout(&self) -> &StageLayout;
 
     /// Returns what the picture shows at a cursor.

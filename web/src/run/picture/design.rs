@@ -1,4 +1,5 @@
-//! The picture of a service design: a card with the values of each role, and the messages that were never sent.
+//! The picture of a service design: a card with the values of each role, and the messages that were
+//! never sent.
 
 use coordinator_core::{
     event::Event, num::bounded, protocol::ProcessId, story::design_story, trace::DesignRun,
@@ -36,38 +37,21 @@ struct Needs {
     has_loop: bool,
 }
 
-/// Arranges the largest cards that fit, preferably with room for labels between them, or else the lowest picture.
+/// Arranges the largest cards that fit, preferably with room for labels between them, or else the
+/// lowest picture.
 pub(super) fn arrange(run: &Run, Room { size, .. }: Room) -> Option<Box<dyn Picture>> {
     let (design, states) = run.scenario().design().zip(run.trace.design_run())?;
     let unsent = design_story(&run.trace)?.unsent;
-    let width = |text: &str| text_width(text, 10);
-    let rows = design.roles().iter().enumerate().map(|(role, it)| {
-        let row = |(nth, it): (usize, &Variable)| {
-            let values =
-                (0..=run.end()).map(|at| width(&format!("{:#}", states.values(at)[role][nth])));
-            (
-                width(&it.name) + if it.is_memory { 48 } else { 0 },
-                values.max().unwrap_or(0) * 11 / 10,
-            )
-        };
-        it.variables.iter().enumerate().map(row).collect()
-    });
-    let sent = run.trace.messages.iter().map(|it| (width(&it.name), it.from == it.to));
-    let messages = sent.chain(
-        unsent
-            .iter()
-            .map(|it| (width(&design.label(&it.message)), receiver(design, it) == it.role)),
-    );
-    let (label, has_loop) = messages.fold((0, false), |all, it| (all.0.max(it.0), all.1 || it.1));
-    let name = design.roles().iter().map(|it| text_width(&it.name, 12)).max()?;
-    let needs = &Needs { rows: rows.collect(), name, label, has_loop };
-    let scales = (12..=17).rev().map(|it| (it, true)).chain((11..=14).rev().map(|it| (it, false)));
-    let all = scales.flat_map(|scale| {
+    let needs = &Needs::of(run, design, states, &unsent)?;
+
+    let spaced = (12..=17).rev().map(|font| (font, true));
+    let close = (11..=14).rev().map(|font| (font, false));
+    let all = spaced.chain(close).flat_map(|scale| {
         (1..=bounded(needs.rows.len()))
             .rev()
             .filter_map(move |columns| needs.grid(size, scale, columns))
     });
-    Some(Box::new(Roles { layout: all.min_by_key(|it| it.size.height)?, unsent }))
+    Some(Box::new(Roles { layout: all.min_by_key(|layout| layout.size.height)?, unsent }))
 }
 
 fn receiver(design: &Design, unsent: &Unsent) -> usize {
@@ -75,18 +59,53 @@ fn receiver(design: &Design, unsent: &Unsent) -> usize {
 }
 
 impl Needs {
-    /// Returns a grid of cards, unless they would be too narrow. The style sheet uses the same measures.
+    /// Measures the names, values and labels of a whole run. Returns `None` if the design has no
+    /// roles.
+    fn of(run: &Run, design: &Design, states: &DesignRun, unsent: &[Unsent]) -> Option<Self> {
+        let width = |text: &str| text_width(text, 10);
+        let row = |role: usize, nth: usize, variable: &Variable| {
+            let name = width(&variable.name) + if variable.is_memory { 48 } else { 0 };
+            let values =
+                (0..=run.end()).map(|at| width(&format!("{:#}", states.values(at)[role][nth])));
+            (name, values.max().unwrap_or(0) * 11 / 10)
+        };
+        let rows = design.roles().iter().enumerate().map(|(place, role)| {
+            let variables = role.variables.iter().enumerate();
+            variables.map(|(nth, variable)| row(place, nth, variable)).collect()
+        });
+
+        let sent = run
+            .trace
+            .messages
+            .iter()
+            .map(|message| (width(&message.name), message.from == message.to));
+        let unsent = unsent.iter().map(|unsent| {
+            (width(&design.label(&unsent.message)), receiver(design, unsent) == unsent.role)
+        });
+        let (label, has_loop) =
+            sent.chain(unsent).fold((0, false), |(widest, has_loop), (label, is_loop)| {
+                (widest.max(label), has_loop || is_loop)
+            });
+
+        let name = design.roles().iter().map(|role| text_width(&role.name, 12)).max()?;
+        Some(Self { rows: rows.collect(), name, label, has_loop })
+    }
+
+    /// Returns a grid of cards, unless they would be too narrow. The style sheet uses the same
+    /// measures.
     fn grid(
         &self,
         room: Size,
         (font, is_spaced): (i32, bool),
         columns: i32,
     ) -> Option<StageLayout> {
-        let (em, count) = (|it| tenths(font, it), bounded::<i32>(self.rows.len()));
+        let em = |size| tenths(font, size);
+        let count = bounded::<i32>(self.rows.len());
         let gap = if is_spaced { em(self.label + 50).max(112) } else { 14 };
         let width = ((room.width - 16 + gap) / columns - gap).min(em(170));
         let inner = ((width - 4) * 10 / font - 14).max(1);
-        let widest = self.rows.iter().flatten().fold(self.name, |most, it| most.max(it.0));
+        let widest = self.rows.iter().flatten().fold(self.name, |most, (name, _)| most.max(*name));
+
         // In one column, messages would have to pass the cards between their ends.
         if columns == 1 && count > 2 && font > 11 {
             return None;
@@ -94,6 +113,7 @@ impl Needs {
         if columns > 1 && inner < widest.clamp(if is_spaced { 96 } else { 78 }, 130) {
             return None;
         }
+
         let row = |&(name, value): &(i32, i32)| {
             let below = if name + value + 6 <= inner {
                 0
@@ -103,7 +123,9 @@ impl Needs {
             18 + 12 * below
         };
         let height = |rows: &Vec<_>| em(36 + rows.iter().map(row).sum::<i32>()) + 6;
-        let (mut cards, mut bottom) = (Vec::new(), 0);
+
+        let mut cards = Vec::new();
+        let mut bottom = 0;
         let gap = ((room.width - 16 - columns * width) / columns).clamp(gap, gap.max(em(140)));
         for roles in self.rows.chunks(bounded(columns)) {
             let y = match bottom {
@@ -120,6 +142,7 @@ impl Needs {
             );
             bottom = y + tallest;
         }
+
         bottom += if columns == count && (count > 2 || !is_spaced) { LANE } else { 6 };
         for card in &mut cards {
             card.y += (room.height - bottom).max(0) / 2;
@@ -139,16 +162,20 @@ impl Picture for Roles {
     }
 
     fn draw(&self, at: &AtCursor) -> Drawing {
-        let (trace, mut drawing) = (&at.run.trace, Drawing::default());
+        let trace = &at.run.trace;
+        let mut drawing = Drawing::default();
         let Some((design, states)) = trace.setup.design().zip(trace.design_run()) else {
             return drawing;
         };
         drawing.cards = trace.setup.ids().map(|id| (id, card(at, design, states, id))).collect();
-        let (mut space, font) = (FreeSpace::new(&self.layout), self.layout.font);
-        for unsent in self.unsent.iter().filter(|it| it.act <= at.cursor as usize) {
+
+        let font = self.layout.font;
+        let mut space = FreeSpace::new(&self.layout);
+        for unsent in self.unsent.iter().filter(|unsent| unsent.act <= at.cursor as usize) {
             let [from, to] =
-                [unsent.role, receiver(design, unsent)].map(|it| ProcessId(bounded(it)));
-            let (route, name) = (self.route(from, to), design.label(&unsent.message));
+                [unsent.role, receiver(design, unsent)].map(|role| ProcessId(bounded(role)));
+            let route = self.route(from, to);
+            let name = design.label(&unsent.message);
             let size =
                 Size { width: text_width(&name, font).max(5 * font) + font, height: 3 * font };
             drawing.paths.push(("design-missing", route.path()));
@@ -167,6 +194,7 @@ impl Picture for Roles {
         if from != to {
             return Route::between(&self.layout, from, to);
         }
+
         let card = self.layout.card(from);
         let point = |eighths: i32, rise: i32| Point {
             x: card.x + card.size.width * eighths / 8,
@@ -177,29 +205,37 @@ impl Picture for Roles {
 }
 
 fn card(at: &AtCursor, design: &Design, states: &DesignRun, id: ProcessId) -> Card {
-    let (role, cursor) = (id.index(), at.cursor);
-    let (variables, values) = (&design.roles()[role].variables, &states.values(cursor)[role]);
+    let role = id.index();
+    let cursor = at.cursor;
+    let variables = &design.roles()[role].variables;
+    let values = &states.values(cursor)[role];
+
     // A rule stays broken, but a value that has changed since then is not what broke it.
     let is_wrong = |nth: usize| {
         let readers =
-            design.rules().iter().enumerate().filter(|(_, it)| it.reads.contains(&(role, nth)));
+            design.rules().iter().enumerate().filter(|(_, rule)| rule.reads.contains(&(role, nth)));
         let mut moments = readers.filter_map(|(rule, _)| states.broken_at(rule));
-        moments.any(|it| it <= cursor && states.values(it)[role][nth] == values[nth])
+        moments.any(|moment| moment <= cursor && states.values(moment)[role][nth] == values[nth])
     };
-    let row = |(nth, it): (usize, &Variable)| {
-        let memory = it
+
+    let row = |(nth, variable): (usize, &Variable)| {
+        let memory = variable
             .is_memory
             .then(|| Part::text("design-memory", "memory").hint("A crash resets this value."));
-        let name =
-            Part { children: memory.into_iter().collect(), ..Part::text("design-name", &it.name) };
+        let name = Part {
+            children: memory.into_iter().collect(),
+            ..Part::text("design-name", &variable.name)
+        };
         let value = Part::text("design-value", format!("{:#}", values[nth]))
             .with(if is_wrong(nth) { "is-wrong" } else { "" });
-        Part::group("design-row", [name, value]).hint(format!("{} = {}", it.name, values[nth]))
+        Part::group("design-row", [name, value])
+            .hint(format!("{} = {}", variable.name, values[nth]))
     };
-    let running = states.running(cursor).iter().map(|it| &design.handlers()[it.handler]);
+
+    let running = states.running(cursor).iter().map(|running| &design.handlers()[running.handler]);
     let has_restarted =
         at.run.trace.events_until(cursor).contains(&Event::Recovered { process: id });
-    let state = match running.filter(|it| it.role == role).collect::<Vec<_>>()[..] {
+    let state = match running.filter(|handler| handler.role == role).collect::<Vec<_>>()[..] {
         _ if !at.snapshot.processes[role].up => (Tone::Down, "Crashed".into()),
         _ if (0..values.len()).any(is_wrong) => (Tone::Wrong, "Rule broken".into()),
         [] => (Tone::Idle, if has_restarted { "Restarted, idle" } else { "Idle" }.into()),

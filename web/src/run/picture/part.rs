@@ -10,7 +10,8 @@ pub(crate) struct Part {
     pub(crate) text: String,
     /// A tooltip that explains a term, or gives a name in full.
     pub(crate) hint: Option<String>,
-    /// The position within the card, or within the network view for a panel. Without one, the style sheet places it.
+    /// The position within the card, or within the network view for a panel. Without one, the style
+    /// sheet places it.
     pub(crate) place: Option<Rect>,
     pub(crate) children: Vec<Self>,
 }

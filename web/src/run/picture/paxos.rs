@@ -1,4 +1,5 @@
-//! The picture of Paxos Commit: the leaders, a table of the votes that each acceptor holds, and the participants.
+//! The picture of Paxos Commit: the leaders, a table of the votes that each acceptor holds, and the
+//! participants.
 
 mod layout;
 mod routes;
@@ -57,6 +58,7 @@ impl Picture for Paxos {
         };
         let layout = &self.layout;
         let table = Table { at, votes: &votes, layout };
+
         let mut cards = Vec::new();
         for leader in votes.leaders() {
             cards.push(self.card(leader.id, "leader", states::leader(at, leader), Vec::new()));
@@ -65,6 +67,7 @@ impl Picture for Paxos {
             let state = states::acceptor(at, *id, acceptor, layout.scale.promises > 0);
             cards.push(self.card(*id, "acceptor", state, table.row(*id, acceptor)));
         }
+
         let paths = vec![("vote-stem", self.stems())];
         Drawing { cards, panels: table.panels(), paths, taken: vec![layout.table] }
     }
@@ -73,7 +76,8 @@ impl Picture for Paxos {
         routes::route(&self.layout, &self.setup, from, to)
     }
 
-    /// Treats each acceptor as its whole row, and the row of chosen values as a part of the last one.
+    /// Treats each acceptor as its whole row, and the row of chosen values as a part of the last
+    /// one.
     fn wall(&self, sides: &[ProcessSet]) -> Vec<Way> {
         let Layout { stage, table, chosen, .. } = &self.layout;
         let mut rows = stage.clone();
@@ -88,7 +92,8 @@ impl Picture for Paxos {
 }
 
 impl Paxos {
-    /// Returns a card with a state in words. The smallest cards have only an icon, so its body repeats the words.
+    /// Returns a card with a state in words. The smallest cards have only an icon, so its body
+    /// repeats the words.
     fn card(
         &self,
         id: ProcessId,
@@ -106,11 +111,11 @@ impl Paxos {
     /// Returns the lines that join each column to its participant, as an SVG path.
     fn stems(&self) -> String {
         let Layout { stage, table, columns, .. } = &self.layout;
-        let own = columns.iter().filter(|it| it.participants.len() == 1);
+        let own = columns.iter().filter(|column| column.participants.len() == 1);
         let stem = |id| {
             let (x, y) = (stage.card(id).center().x, stage.card(id).y);
             Route::straight(Point { x, y: table.bottom() }, Point { x, y }).path()
         };
-        own.flat_map(|it| it.participants).map(stem).collect()
+        own.flat_map(|column| column.participants).map(stem).collect()
     }
 }

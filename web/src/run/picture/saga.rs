@@ -1,4 +1,5 @@
-//! The pictures of sagas: an orchestrator's plan above its services, or a chain of services with nobody above them.
+//! The pictures of sagas: an orchestrator's plan above its services, or a chain of services with
+//! nobody above them.
 
 mod chain;
 mod choreography;
@@ -30,11 +31,15 @@ pub(super) fn arranger(trace: &Trace) -> Option<Arranger> {
     if leaders.is_empty() || services.is_empty() || !setup.ids().all(has_a_part) {
         return None;
     }
+
     if !setup.with_role(Role::Bus).is_empty() {
         return Some(choreography::arrange);
     }
-    let is_star =
-        trace.messages.iter().all(|it| leaders.contains(it.from) != leaders.contains(it.to));
+
+    let is_star = trace
+        .messages
+        .iter()
+        .all(|message| leaders.contains(message.from) != leaders.contains(message.to));
     is_star.then_some(orchestration::arrange)
 }
 
@@ -72,7 +77,8 @@ impl Detail {
     }
 }
 
-/// Returns whether the cursor is at the end of a run that was not cut off, so that nothing more will happen.
+/// Returns whether the cursor is at the end of a run that was not cut off, so that nothing more
+/// will happen.
 fn is_over(at: &AtCursor) -> bool {
     at.cursor == at.run.end() && at.run.trace.end != End::StepLimit
 }
@@ -80,7 +86,7 @@ fn is_over(at: &AtCursor) -> bool {
 /// Returns whether the network view shows a message between two processes.
 fn is_busy(at: &AtCursor, a: ProcessId, b: ProcessId) -> bool {
     let mut shown = at.messages().iter().map(|(id, _)| &at.run.trace.messages[id.index()]);
-    shown.any(|it| [(a, b), (b, a)].contains(&(it.from, it.to)))
+    shown.any(|message| [(a, b), (b, a)].contains(&(message.from, message.to)))
 }
 
 /// Adds a panel that the labels of messages must not cover.

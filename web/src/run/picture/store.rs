@@ -1,4 +1,5 @@
-//! The picture of a store: each client's statements with their results, and each shard's rows with their versions and locks.
+//! The picture of a store: each client's statements with their results, and each shard's rows with
+//! their versions and locks.
 
 mod client;
 mod facts;
@@ -25,7 +26,8 @@ use facts::Facts;
 use layout::{Cards, Layout, Scale};
 use sheet::{Detail, Extent, Sheet};
 
-/// The greatest number of cursors at which the cards are measured, apart from the first and the last.
+/// The greatest number of cursors at which the cards are measured, apart from the first and the
+/// last.
 const MAX_SAMPLES: usize = 150;
 
 struct Store {
@@ -39,24 +41,28 @@ pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
 
 /// Returns the layout with the most detail that fits.
 fn layout(trace: &Trace, room: Room) -> Option<Layout> {
-    let (setup, samples) = (&trace.setup, samples(trace)?);
+    let setup = &trace.setup;
+    let samples = samples(trace)?;
     let clients = setup.with_role(Role::Client);
     let others = setup.ids().filter(|id| !clients.union(setup.workers()).contains(*id));
     let servers: Vec<_> = setup.workers().into_iter().chain(others).collect();
-    let lanes = samples.iter().map(|it| waits::waiters(&it.history.waits()).len()).max()?;
-    let (mut measured, mut extents) = (None, Vec::new());
+    let lanes = samples.iter().map(|facts| waits::waiters(&facts.history.waits()).len()).max()?;
+
+    let mut measured = None;
+    let mut extents = Vec::new();
     let mut lowest: Option<Layout> = None;
     for scale in Scale::all() {
         if measured.replace(scale.detail) != Some(scale.detail) {
             extents = setup.ids().map(|id| extent(&samples, id, scale.detail)).collect();
         }
+
         let cards = Cards { extents: &extents, clients, servers: &servers, lanes: bounded(lanes) };
         let Some(layout) = Layout::new(&cards, room.size, scale) else { continue };
         let height = layout.stage.size.height;
         if height <= room.size.height {
             return Some(layout);
         }
-        lowest = lowest.filter(|it| it.stage.size.height <= height).or(Some(layout));
+        lowest = lowest.filter(|lowest| lowest.stage.size.height <= height).or(Some(layout));
     }
     lowest.filter(|_| !room.whole)
 }
@@ -112,6 +118,7 @@ impl Picture for Store {
         let Some(facts) = Facts::at(&at.run.trace, at.cursor) else { return drawing };
         let breach = at.failed_verdict().filter(|_| facts.anomalies.is_empty());
         let (wronged, harm) = breach.and_then(facts::breach).unwrap_or_default();
+
         for id in at.run.trace.setup.ids() {
             let mut sheet = sheet(&facts, id, self.layout.scale.detail);
             if wronged.contains(id) && sheet.state.0 != Tone::Down {
@@ -119,6 +126,7 @@ impl Picture for Store {
             }
             drawing.cards.push((id, self.card(id, sheet)));
         }
+
         waits::draw(&mut drawing, &facts, &self.layout);
         drawing
     }
@@ -140,9 +148,11 @@ impl Picture for Store {
 impl Store {
     /// Puts each block in the place that the layout has reserved for it.
     fn card(&self, id: ProcessId, Sheet { state, blocks }: Sheet) -> Card {
-        let (Scale { detail, font, .. }, size) =
-            (self.layout.scale, self.layout.stage.card(id).size);
-        let (mut y, mut body) = (detail.head(font), Vec::new());
+        let Scale { detail, font, .. } = self.layout.scale;
+        let size = self.layout.stage.card(id).size;
+
+        let mut y = detail.head(font);
+        let mut body = Vec::new();
         for (block, height) in blocks.iter().zip(&self.layout.blocks[id.index()]) {
             let part = block.part().at(rect(0, y, size.width - 4, *height));
             y += height;

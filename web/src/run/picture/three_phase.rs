@@ -1,4 +1,5 @@
-//! The picture of three-phase commit: the plain cards, each with a tag that says whether it has had PRE-COMMIT.
+//! The picture of three-phase commit: the plain cards, each with a tag that says whether it has had
+//! PRE-COMMIT.
 
 use coordinator_core::{
     analysis::pre_commits::{self, PreCommit},
@@ -30,6 +31,7 @@ pub(super) fn arrange(run: &Run, Room { size, whole }: Room) -> Option<Box<dyn P
     let height = above.height.max(StageLayout::least_height_in(setup, above, whole));
     let mut layout = StageLayout::new(setup, Size { height, ..size });
     layout.size.height += reserved;
+
     let suits = layout.is_in_rows() && layout.density <= Density::Compact;
     if !suits || (whole && layout.size.height > size.height) {
         return None;
@@ -54,7 +56,8 @@ impl Picture for ThreePhase {
             let Some(place) = self.place(at, id) else { continue };
             // The box stays reserved, so that no label moves when a tag appears.
             drawing.taken.push(place);
-            let tag = self.tag(at, id, progress).map(|it| it.hint(MEANING));
+
+            let tag = self.tag(at, id, progress).map(|tag| tag.hint(MEANING));
             let class = if place.y < self.layout.card(id).bottom() {
                 "phase-tag is-beside"
             } else {
@@ -70,23 +73,28 @@ impl ThreePhase {
     /// Returns the box of a tag, which is below a participant and beside the coordinator.
     fn place(&self, at: &AtCursor, id: ProcessId) -> Option<Rect> {
         let StageLayout { size, font, .. } = self.layout;
-        let (card, height) = (self.layout.card(id), font * 3 / 2);
+        let card = self.layout.card(id);
+        let height = font * 3 / 2;
         if at.run.trace.setup.workers().contains(id) {
             let height = height.min(size.height - card.bottom() - 3);
             return Some(Rect { y: card.bottom() + 3, size: Size { height, ..card.size }, ..card });
         }
+
         let x = card.right() + 8;
         let width = (size.width - x).min(font * 12);
         (width >= BESIDE).then_some(Rect { x, y: card.y + font, size: Size { width, height } })
     }
 
-    /// Returns the tag of a process. PRE-COMMIT is called missing only once the process has stopped waiting for it.
+    /// Returns the tag of a process. PRE-COMMIT is called missing only once the process has stopped
+    /// waiting for it.
     fn tag(&self, at: &AtCursor, id: ProcessId, progress: PreCommit) -> Option<Part> {
-        let (setup, view) = (&at.run.trace.setup, &at.snapshot.processes[id.index()]);
+        let setup = &at.run.trace.setup;
+        let view = &at.snapshot.processes[id.index()];
         let has_decided = matches!(view.status.outcome_status, OutcomeStatus::Decided(_));
         let is_over = has_decided || !view.up || at.blocked().contains(id);
         let has_no_vote = at.run.scenario().votes.contains(&WorkOutcome::Refused);
         let is_roomy = self.layout.density == Density::Full;
+
         let (class, words) = match progress {
             PreCommit::Accepted(from) if is_roomy && !setup.leaders().contains(from) => {
                 ("is-had", format!("PRE-COMMIT from {}", setup.display_name(from)))
@@ -97,7 +105,8 @@ impl ThreePhase {
             PreCommit::Received if is_over && is_roomy => {
                 ("is-missing", "Did not accept PRE-COMMIT".into())
             }
-            // Without a fault, only a NO vote keeps PRE-COMMIT away, and the vote is the reason to show.
+            // Without a fault, only a NO vote keeps PRE-COMMIT away, and the vote is the reason to
+            // show.
             PreCommit::Missing if at.run.scenario().is_undisturbed() && has_no_vote => return None,
             PreCommit::Missing | PreCommit::Received if is_over => {
                 ("is-missing", "No PRE-COMMIT".into())

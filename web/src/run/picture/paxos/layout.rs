@@ -15,7 +15,8 @@ use crate::run::{
 
 /// A room below this height does not grow with its content.
 const LOW: i32 = 270;
-/// The width from which a room has the table's optional parts, and longer words in the rows' headings.
+/// The width from which a room has the table's optional parts, and longer words in the rows'
+/// headings.
 const WIDE: i32 = 640;
 /// The space above the leaders and below the participants.
 const MARGIN: i32 = 4;
@@ -138,21 +139,25 @@ impl Scale {
 }
 
 impl Layout {
-    /// Returns the layout with the largest cards that fit. It prefers a column for each participant.
+    /// Returns the layout with the largest cards that fit. It prefers a column for each
+    /// participant.
     pub(super) fn new(setup: &Setup, Room { size, whole }: Room) -> Option<Self> {
         let small = |density, font| Scale::small(density, font, size);
         let full = (12..=17).rev().map(Scale::full);
         let compact = (11..=14).rev().map(|font| small(Density::Compact, font));
         let [dense, micro] = [Density::Dense, Density::Micro].map(|density| small(density, 11));
-        let mut scales: Vec<_> = full.chain(compact).chain([dense]).map(|it| (it, false)).collect();
+        let mut scales: Vec<_> =
+            full.chain(compact).chain([dense]).map(|scale| (scale, false)).collect();
         scales.extend([(dense, true), (micro, true)]);
+
         let fitting =
             |(scale, is_summed): &(Scale, bool)| Self::at(setup, size, *scale, *is_summed);
-        let fits = |it: &Self| it.stage.size.height <= size.height;
+        let fits = |layout: &Self| layout.stage.size.height <= size.height;
         let may_grow = !whole && size.height >= LOW;
         let has_columns = fitting(&(dense, false)).is_some();
         // One column for all saves width, not height.
         scales.retain(|(_, is_summed)| *is_summed != has_columns);
+
         if !may_grow {
             let low = Scale::low(size);
             let low_micro = Scale {
@@ -164,16 +169,20 @@ impl Layout {
             };
             scales.extend([(low, false), (low_micro, true)]);
         }
+
         let mut layouts = scales.iter().filter_map(fitting);
         layouts.clone().find(fits).or_else(|| layouts.next_back().filter(|_| may_grow))
     }
 
-    /// Returns the layout at one scale, which may be taller than the room, or `None` if the room is too narrow.
+    /// Returns the layout at one scale, which may be taller than the room, or `None` if the room is
+    /// too narrow.
     fn at(setup: &Setup, room: Size, scale: Scale, is_summed: bool) -> Option<Self> {
         let Scale { font, side, heading, promises, widths, gutter, .. } = scale;
-        let (participants, acceptors) = (setup.workers(), setup.with_role(Role::Acceptor));
-        let (count, rows) =
-            (bounded::<i32>(participants.len()), bounded::<i32>(acceptors.len()) + 1);
+        let participants = setup.workers();
+        let acceptors = setup.with_role(Role::Acceptor);
+        let count = bounded::<i32>(participants.len());
+        let rows = bounded::<i32>(acceptors.len()) + 1;
+
         let free = room.width - 2 * side - heading - promises;
         // A few columns leave the table wide enough for both leaders.
         let pitch = (free / count).min((widths.1 + gutter).max(font * 30 / count));
@@ -181,10 +190,13 @@ impl Layout {
         if is_narrow {
             return None;
         }
+
         let votes = if is_summed { free } else { pitch * count };
         let width = heading + votes + promises;
         let across = if is_summed { (width / (widths.0 + gutter)).min(count) } else { count };
-        let (lines, line) = ((count + across - 1) / across, scale.participant + gutter);
+        let lines = (count + across - 1) / across;
+        let line = scale.participant + gutter;
+
         let top = MARGIN + if scale.density == Density::Micro { 0 } else { font / 2 };
         let fixed = top + scale.leader + scale.header + lines * line - gutter + 2 * MARGIN;
         let spare = (room.height - fixed - scale.gaps.0 - scale.gaps.1 - rows * scale.row).max(0);
@@ -192,6 +204,7 @@ impl Layout {
         let spare = spare - (row - scale.row) * rows;
         let wider = (spare / 2).min(font);
         let top = top + spare / 2 - wider;
+
         let table = rect(
             (room.width - width) / 2,
             top + scale.leader + scale.gaps.0 + wider,
@@ -199,6 +212,7 @@ impl Layout {
             scale.header + rows * row,
         );
         let below = table.bottom() + scale.gaps.1 + wider;
+
         let mut cards = vec![Rect::default(); setup.processes.len()];
         for (id, card) in setup.leaders().into_iter().zip(leaders(table, top, scale)) {
             cards[id.index()] = card;
@@ -206,6 +220,7 @@ impl Layout {
         for (nth, id) in (0..).zip(acceptors) {
             cards[id.index()] = rect(table.x, table.y + scale.header + nth * row, heading, row);
         }
+
         let (left, pitch) =
             if is_summed { (table.x, width / across) } else { (table.x + heading, pitch) };
         let card = (pitch - gutter).min(widths.1);
@@ -213,9 +228,10 @@ impl Layout {
             let x = left + nth % across * pitch + (pitch - card) / 2;
             cards[id.index()] = rect(x, below + nth / across * line, card, scale.participant);
         }
+
         let height = room.height.max(below + lines * line - gutter + 2 * MARGIN);
-        let (size, density) = (Size { height, ..room }, scale.density);
-        let stage = StageLayout { size, density, font, cards, machines: Vec::new() };
+        let size = Size { height, ..room };
+        let stage = StageLayout { size, density: scale.density, font, cards, machines: Vec::new() };
         let all = Some(rect(table.x + heading, 0, votes - gutter, 0)).filter(|_| is_summed);
         let chosen = rect(table.x, table.bottom() - row, width, row);
         Some(Self {
@@ -236,8 +252,10 @@ impl Layout {
 
 /// Returns the cards of the two leaders, each above its half of the table.
 fn leaders(table: Rect, y: i32, scale: Scale) -> [Rect; 2] {
-    let (font, whole) = (scale.font, table.size.width);
-    // The gap has room for the label of a message between them, unless that would squeeze their text.
+    let font = scale.font;
+    let whole = table.size.width;
+    // The gap has room for the label of a message between them, unless that would squeeze their
+    // text.
     let gap = (whole / 8).min(font * 7);
     let width = ((whole - gap) / 2).min(font * 18);
     let middle = table.center().x;

@@ -1,8 +1,8 @@
 //! Routes the messages of Paxos Commit around the table of votes.
 //!
-//! Each leader has its own side of the table, with a lane for each direction and each role that it talks to. Lines
-//! that share a lane therefore have the same sender or the same receiver. A vote rises from its participant's card to
-//! its cell.
+//! Each leader has its own side of the table, with a lane for each direction and each role that it
+//! talks to. Lines that share a lane therefore have the same sender or the same receiver. A vote
+//! rises from its participant's card to its cell.
 
 use coordinator_core::protocol::{ProcessId, Role, Setup};
 
@@ -27,6 +27,7 @@ pub(super) fn route(layout: &Layout, setup: &Setup, from: ProcessId, to: Process
             _ => None,
         }
     };
+
     let reply = || outward(to, from, true).map(Route::reversed);
     outward(from, to, false).or_else(reply).unwrap_or_else(|| {
         let (start, end) = (layout.stage.card(from), layout.stage.card(to));
@@ -43,9 +44,12 @@ const fn side(layout: &Layout, leader: Rect) -> i32 {
     if leader.center().x < layout.table.center().x { -1 } else { 1 }
 }
 
-/// Returns the start of a leader's lane, and its two corners above the table. Lane 0 is the outermost of four.
+/// Returns the start of a leader's lane, and its two corners above the table. Lane 0 is the
+/// outermost of four.
 const fn trunk(layout: &Layout, leader: Rect, lane: i32) -> [Point; 3] {
-    let (table, side, step) = (layout.table, side(layout, leader), layout.scale.lane);
+    let table = layout.table;
+    let side = side(layout, leader);
+    let step = layout.scale.lane;
     let x = leader.center().x + side * (3 - 2 * lane) * step;
     let y = i32::midpoint(leader.bottom(), table.y) + (2 * lane - 3) * step / 2;
     let edge = if side < 0 { table.x } else { table.right() };
@@ -63,9 +67,11 @@ fn to_acceptor(layout: &Layout, leader: Rect, row: Rect, direction: i32) -> Rout
 
 fn to_participant(layout: &Layout, leader: Rect, card: Rect, direction: i32) -> Route {
     let [from, first, second] = trunk(layout, leader, direction);
-    let (side, step) = (side(layout, leader), layout.scale.lane);
+    let side = side(layout, leader);
+    let step = layout.scale.lane;
     let lane = side + 1 + direction;
     let y = layout.table.bottom() + step * (4 - lane) + 1;
+
     if is_in_first_line(layout, card) {
         let x = if card.size.width > VOTE_SWITCH + 14 * step {
             card.x + VOTE_SWITCH + 2 * lane * step
@@ -74,30 +80,35 @@ fn to_participant(layout: &Layout, leader: Rect, card: Rect, direction: i32) -> 
         };
         return Route::through(from, &[first, second, at(second.x, y), at(x, y)], at(x, card.y));
     }
+
     let (x, end) = (card.x - layout.scale.gutter / 2, card.center().y);
     Route::through(from, &[first, second, at(second.x, y), at(x, y), at(x, end)], at(card.x, end))
 }
 
 fn to_cell(layout: &Layout, participant: ProcessId, row: Rect, direction: i32) -> Option<Route> {
-    let column = *layout.columns.iter().find(|it| it.participants.contains(participant))?;
-    let (card, scale) = (layout.stage.card(participant), layout.scale);
+    let column = *layout.columns.iter().find(|column| column.participants.contains(participant))?;
+    let card = layout.stage.card(participant);
+    let scale = layout.scale;
     let x = column.x - scale.inset * 2 / 3 + direction * scale.lane;
     let y = row.center().y + direction * row.size.height / 5;
     let (last, to) = (at(x, y), at(column.x, y));
+
     if column.participants.len() == 1 {
         // It starts inside the card, whose corner is round.
         return Some(Route::through(at(x, card.y + 4), &[last], to));
     }
+
     let bus = layout.table.bottom() + scale.lane * (5 + direction) + 1;
     if is_in_first_line(layout, card) {
         let start = at(card.x + 6, card.y);
         return Some(Route::through(start, &[at(start.x, bus), at(x, bus), last], to));
     }
-    let (start, gutter) = (at(card.x, card.y + 8), card.x - scale.gutter / 2);
+    let start = at(card.x, card.y + 8);
+    let gutter = card.x - scale.gutter / 2;
     Some(Route::through(start, &[at(gutter, start.y), at(gutter, bus), at(x, bus), last], to))
 }
 
 /// Returns whether no other card is between a participant's card and the table.
 fn is_in_first_line(layout: &Layout, card: Rect) -> bool {
-    !layout.stage.cards.iter().any(|it| (layout.table.bottom()..card.y).contains(&it.y))
+    !layout.stage.cards.iter().any(|other| (layout.table.bottom()..card.y).contains(&other.y))
 }

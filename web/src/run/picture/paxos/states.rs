@@ -12,6 +12,7 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader) -> (Tone, String) {
     let ballot = leader.ballot.unwrap_or(0);
     let tone =
         |decision| if decision == Decision::Commit { Tone::Committed } else { Tone::Aborted };
+
     if !at.snapshot.processes[leader.id.index()].up {
         let words = match leader.activity {
             Activity::Decided(decision) => format!("Decided to {}, crashed", decision.name()),
@@ -21,6 +22,7 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader) -> (Tone, String) {
         };
         return (Tone::Down, words);
     }
+
     let is_first = at.run.trace.setup.leaders().into_iter().next() == Some(leader.id);
     match leader.activity {
         Activity::Collecting => (Tone::Active, "Leader, waiting for votes".into()),
@@ -56,16 +58,21 @@ pub(super) fn acceptor(
     acceptor: &Acceptor,
     is_wide: bool,
 ) -> (Tone, String) {
-    let (setup, now) = (&at.run.trace.setup, &at.snapshot);
+    let setup = &at.run.trace.setup;
+    let now = &at.snapshot;
     let words = |long: String, short: &str| if is_wide { long } else { short.into() };
     let is_cut = |other: &ProcessId| {
         let is_linked = now.connected(id, *other) && now.connected(*other, id);
         !is_linked && !setup.share_host(id, *other)
     };
     let unreached: ProcessSet = setup.leaders().into_iter().filter(is_cut).collect();
-    let mate =
-        setup.on_host_of(id).into_iter().find(|it| *it != id).map(|it| setup.display_name(it));
+    let mate = setup
+        .on_host_of(id)
+        .into_iter()
+        .find(|other| *other != id)
+        .map(|other| setup.display_name(other));
     let has_lost = acceptor.lost_log || acceptor.lost_unsaved;
+
     if !now.processes[id.index()].up {
         let long = match mate {
             _ if has_lost => "Crashed, lost its votes".into(),

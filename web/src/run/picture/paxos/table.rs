@@ -41,17 +41,21 @@ struct Entry {
 impl Table<'_> {
     /// Returns the cells of an acceptor's row, placed relative to its card.
     pub(super) fn row(&self, id: ProcessId, acceptor: &Acceptor) -> Vec<Part> {
-        let (layout, card) = (self.layout, self.layout.stage.card(id));
-        let within = |it: Rect| Rect { x: it.x - card.x, y: it.y - card.y, ..it };
+        let layout = self.layout;
+        let card = layout.stage.card(id);
+        let within = |place: Rect| Rect { x: place.x - card.x, y: place.y - card.y, ..place };
+
         // The band makes the whole row select the acceptor.
         let band = rect(0, 0, layout.table.size.width, card.size.height);
         let mut parts = vec![Part::text("vote-band", "").at(band)];
+
         for column in &layout.columns {
             let is_brief = layout.scale.is_low()
                 && (column.width < WIDE_CELL || column.participants.len() > 1);
             let cell = self.cell(*column, |participant| self.held(acceptor, participant, is_brief));
             parts.push(cell.hint(BALLOT).at(within(layout.cell(card, *column))));
         }
+
         if layout.scale.promises > 0 {
             let promise = match acceptor.promised.max(acceptor.broken_promise.unwrap_or(0)) {
                 0 => "–".into(),
@@ -71,6 +75,7 @@ impl Table<'_> {
         let mut panels = vec![Part::text("vote-table", "").at(*table)];
         let heading =
             rect(table.x, chosen.y, columns[0].x - scale.inset - table.x, chosen.size.height);
+
         if scale.header > 0 {
             let line = |x, width| rect(x, table.y + 3, width, scale.header - 3);
             panels.push(
@@ -87,7 +92,9 @@ impl Table<'_> {
             let promises = self.promises(line(0, 0));
             panels.push(Part::text("vote-header", "Promised").hint(PROMISE).at(promises));
         }
-        let (needed, all) = (self.votes.quorum(), self.votes.acceptors().len());
+
+        let needed = self.votes.quorum();
+        let all = self.votes.acceptors().len();
         let rule = format!(
             "by {needed} of {all}{}",
             if scale.promises > 0 { " in one ballot" } else { "" }
@@ -96,6 +103,7 @@ impl Table<'_> {
             "vote-title",
             [Part::text("node-name", "Chosen"), Part::text("node-state", rule)],
         );
+
         let cells = columns.iter().map(|column| {
             let cell = self.layout.cell(*chosen, *column);
             let place = Rect { x: cell.x - chosen.x, y: cell.y - chosen.y, ..cell };
@@ -123,6 +131,7 @@ impl Table<'_> {
                 None => groups.push((entry, ProcessSet::one(id))),
             }
         }
+
         let setup = &self.at.run.trace.setup;
         let part = |(Entry { class, value, remark }, ids): (Entry, ProcessSet)| {
             let value = match ids.len() {
@@ -141,11 +150,13 @@ impl Table<'_> {
         Part::group("vote-cell", groups.into_iter().map(part))
     }
 
-    /// Describes an acceptor's vote for a participant. It is filled once a majority has accepted it in its ballot.
+    /// Describes an acceptor's vote for a participant. It is filled once a majority has accepted it
+    /// in its ballot.
     fn held(&self, acceptor: &Acceptor, participant: ProcessId, is_brief: bool) -> Entry {
         let Some((vote, custody)) = acceptor.vote(participant) else {
             return Entry { class: "is-empty", value: "no vote".into(), remark: String::new() };
         };
+
         let ballot = || format!("{}{}", if is_brief { "b" } else { "ballot " }, vote.ballot);
         let (class, remark) = match custody {
             Custody::Received => ("is-pending", "not stored".into()),
@@ -162,9 +173,14 @@ impl Table<'_> {
     fn chosen(&self, participant: ProcessId, is_wide: bool) -> Entry {
         let words = |long: String, short: &str| if is_wide { long } else { short.into() };
         let stored = || {
-            let held = self.votes.acceptors().iter().filter_map(|(_, it)| it.vote(participant));
+            let held = self
+                .votes
+                .acceptors()
+                .iter()
+                .filter_map(|(_, acceptor)| acceptor.vote(participant));
             held.filter(|(_, custody)| *custody == Custody::Stored).map(|(vote, _)| vote)
         };
+
         let (class, value, remark) = match *self.votes.chosen(participant) {
             [] if stored().count() > 0 => ("is-empty", "no majority".into(), String::new()),
             [] if self.votes.cast_by(participant) == Some(false) => {
@@ -181,8 +197,8 @@ impl Table<'_> {
             }
             [vote] => {
                 // The ballot is named only if the cells above no longer show the majority.
-                let shown = stored().filter(|it| {
-                    it.is_yes == vote.is_yes && self.votes.has_quorum(participant, *it)
+                let shown = stored().filter(|other| {
+                    other.is_yes == vote.is_yes && self.votes.has_quorum(participant, *other)
                 });
                 let is_evident = shown.count() >= self.votes.quorum();
                 let remark =
@@ -204,7 +220,8 @@ impl Table<'_> {
     }
 }
 
-/// Returns the word for a value. Only a participant votes NO; a leader proposes Abort in place of a missing vote.
+/// Returns the word for a value. Only a participant votes NO; a leader proposes Abort in place of a
+/// missing vote.
 const fn word(vote: Vote) -> &'static str {
     match (vote.is_yes, vote.ballot) {
         (true, _) => "YES",

@@ -1,4 +1,5 @@
-//! Builds the content of a choreography's picture: the events that each service heard and published, and the order's events.
+//! Builds the content of a choreography's picture: the events that each service heard and
+//! published, and the order's events.
 
 use coordinator_core::{
     analysis::saga_progress::{Choreography, Delivery, Forward, SagaEvent, SagaState},
@@ -15,13 +16,14 @@ use crate::run::{
     picture::{Card, Part, Tone},
 };
 
+/// A choreography at one cursor.
 pub(super) struct Chain<'a> {
     at: &'a AtCursor,
     pub(super) story: Choreography,
 }
 
-/// Returns the CSS classes of an event's arrow and its head, and the words under it. An event that is on its way has
-/// none, because the network view draws the message.
+/// Returns the CSS classes of an event's arrow and its head, and the words under it. An event that
+/// is on its way has none, because the network view draws the message.
 pub(super) fn remark(event: &SagaEvent) -> Option<((&'static str, &'static str), String)> {
     let class = match event.delivery {
         Delivery::Delivered if event.is_forward => ("saga-arrow is-done", "saga-tip is-done"),
@@ -30,6 +32,7 @@ pub(super) fn remark(event: &SagaEvent) -> Option<((&'static str, &'static str),
         Delivery::Forgotten => ("saga-arrow is-missing", "saga-tip is-missing"),
         _ => return None,
     };
+
     let words = match (event.delivery, event.sends, event.arrivals) {
         (Delivery::Forgotten, 0, _) if event.is_published => "sent to others".into(),
         (Delivery::Forgotten, 0, _) => "never sent".into(),
@@ -49,12 +52,12 @@ impl<'a> Chain<'a> {
 
     /// Returns the last event from one process to another.
     pub(super) fn latest(&self, from: ProcessId, to: ProcessId) -> Option<&SagaEvent> {
-        self.story.events.iter().rfind(|it| (it.source, it.target) == (from, to))
+        self.story.events.iter().rfind(|event| (event.source, event.target) == (from, to))
     }
 
     /// Returns the events at which the chain is broken for good.
     fn forgotten(&self) -> impl Iterator<Item = &SagaEvent> {
-        self.story.events.iter().filter(|it| it.delivery == Delivery::Forgotten)
+        self.story.events.iter().filter(|event| event.delivery == Delivery::Forgotten)
     }
 
     /// Returns the name of what starts the saga, once the first service has begun.
@@ -65,28 +68,25 @@ impl<'a> Chain<'a> {
     }
 
     pub(super) fn bus(&self, id: ProcessId, detail: Detail) -> Card {
-        let ending = match self.at.sagas().first().map(|it| it.state) {
+        let ending = match self.at.sagas().first().map(|saga| saga.state) {
             Some(SagaState::Ended(Decision::Commit)) => "completed",
             Some(SagaState::Ended(Decision::Abort)) => "compensated",
             _ if is_over(self.at) => "none recorded",
             _ => "none yet",
         };
+
         let task = match detail {
             Detail::Full if self.story.is_through_bus => "Passes events on, and records the ending",
             Detail::Full => "Records the ending",
             _ => "Ending",
         };
-        let state = if self.at.snapshot.processes[id.index()].up {
-            (
-                Tone::Idle,
-                if detail == Detail::Full {
-                    format!("{task} ({ending})")
-                } else {
-                    format!("{task}: {ending}")
-                },
-            )
-        } else {
+
+        let state = if !self.at.snapshot.processes[id.index()].up {
             (Tone::Down, "Crashed".into())
+        } else if detail == Detail::Full {
+            (Tone::Idle, format!("{task} ({ending})"))
+        } else {
+            (Tone::Idle, format!("{task}: {ending}"))
         };
         Card {
             class: if self.story.is_through_bus { "saga-bus" } else { "saga-bus is-log" },
@@ -96,18 +96,19 @@ impl<'a> Chain<'a> {
     }
 
     pub(super) fn service(&self, id: ProcessId, service: &Service<'_>) -> Card {
-        let (is_up, is_tiny) =
-            (self.at.snapshot.processes[id.index()].up, service.detail == Detail::Tiny);
-        let has_forgotten = self.forgotten().any(|it| it.source == id);
+        let is_up = self.at.snapshot.processes[id.index()].up;
+        let is_tiny = service.detail == Detail::Tiny;
+        let has_forgotten = self.forgotten().any(|event| event.source == id);
         let state = match () {
             () if is_up && has_forgotten => {
                 Some((Tone::Wrong, if is_tiny { "Forgot" } else { "Forgot its event" }.into()))
             }
-            () if is_up && self.forgotten().any(|it| it.target == id) => {
+            () if is_up && self.forgotten().any(|event| event.target == id) => {
                 Some((Tone::InDoubt, if is_tiny { "Waits" } else { "Waits forever" }.into()))
             }
             () => service.state(),
         };
+
         let mark = |row: Part| if has_forgotten { row.with("has-forgotten") } else { row };
         let mut body: Vec<_> = service.data(None).into_iter().map(mark).collect();
         if service.detail <= Detail::Compact {
@@ -127,13 +128,17 @@ impl<'a> Chain<'a> {
 
     fn heard(&self, id: ProcessId) -> Vec<Part> {
         let is_first = self.at.run.trace.setup.workers().into_iter().next() == Some(id);
-        let heard =
-            self.story.events.iter().filter(|it| it.heard_by.contains(id)).map(|it| &*it.label);
+        let heard = self
+            .story
+            .events
+            .iter()
+            .filter(|event| event.heard_by.contains(id))
+            .map(|event| &*event.label);
         self.start()
             .filter(|_| is_first)
             .into_iter()
             .chain(heard)
-            .map(|it| Part::text("saga-heard", it))
+            .map(|label| Part::text("saga-heard", label))
             .collect()
     }
 
@@ -146,17 +151,18 @@ impl<'a> Chain<'a> {
             )),
             _ => None,
         };
-        self.story.events.iter().filter(|it| it.source == id).filter_map(chip).collect()
+        self.story.events.iter().filter(|event| event.source == id).filter_map(chip).collect()
     }
 
     fn outbox(&self, id: ProcessId, detail: Detail) -> Part {
-        let value = match self.story.events.iter().find(|it| it.source == id && it.is_in_outbox) {
-            Some(event) if detail == Detail::Full => {
-                Part::text("saga-chip is-waiting", &event.label)
-            }
-            Some(_) => Part::text("saga-chip is-waiting", "1 event"),
-            None => none("empty"),
-        };
+        let value =
+            match self.story.events.iter().find(|event| event.source == id && event.is_in_outbox) {
+                Some(event) if detail == Detail::Full => {
+                    Part::text("saga-chip is-waiting", &event.label)
+                }
+                Some(_) => Part::text("saga-chip is-waiting", "1 event"),
+                None => none("empty"),
+            };
         row("Outbox", [value])
             .hint("An outbox saves an event with its change, and resends it until it is confirmed.")
     }
@@ -183,10 +189,15 @@ impl<'a> Chain<'a> {
                 _ => chip(if event.is_forward { "is-done" } else { "is-undone" }, label.clone()),
             }
         });
+
         let never = if self.forgotten().next().is_some() { ": never happens" } else { "" };
         let ahead = self.story.ahead.iter().map(|label| chip("is-idle", format!("{label}{never}")));
-        let events =
-            self.start().map(|it| chip("is-done", it.into())).into_iter().chain(past).chain(ahead);
+        let events = self
+            .start()
+            .map(|name| chip("is-done", name.into()))
+            .into_iter()
+            .chain(past)
+            .chain(ahead);
         let title = if stake::is_shop(&self.at.run) {
             "The order’s events"
         } else {

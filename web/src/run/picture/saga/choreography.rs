@@ -1,4 +1,5 @@
-//! The picture of a choreography: a chain of services, with the bus or the order log as a pipe below them.
+//! The picture of a choreography: a chain of services, with the bus or the order log as a pipe
+//! below them.
 
 use coordinator_core::{
     analysis::saga_progress::{self, Delivery, SagaEvent},
@@ -47,6 +48,7 @@ struct Scale {
 pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
     let end =
         saga_progress::Choreography::at(&run.trace, run.end(), &run.trace.snapshot(run.end()))?;
+
     let kinds = [
         (Detail::Full, true, true),
         (Detail::Full, true, false),
@@ -57,6 +59,7 @@ pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
         (Detail::Brief, false, true),
         (Detail::Brief, false, false),
     ];
+
     let mut scales = kinds.into_iter().flat_map(|(detail, is_spaced, has_list)| {
         detail.fonts().map(move |font| Scale { detail, font, is_spaced, has_list })
     });
@@ -64,6 +67,7 @@ pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
     Some(Box::new(row.unwrap_or_else(|| in_a_grid(run, room.size))))
 }
 
+/// Places the services in one row. Returns `None` if they do not fit at this scale.
 fn in_a_row(
     run: &Run,
     end: &saga_progress::Choreography,
@@ -71,13 +75,15 @@ fn in_a_row(
     scale: Scale,
 ) -> Option<Choreography> {
     let Scale { detail, font, is_spaced, has_list } = scale;
-    let (em, count) = (|it| tenths(font, it), bounded::<i32>(run.trace.setup.workers().len()));
+    let em = |size| tenths(font, size);
+    let count = bounded::<i32>(run.trace.setup.workers().len());
     let outbox = i32::from(end.has_outbox);
     let (least, most, height) = match detail {
         Detail::Full => (135, 160, 41 + 30 + 21 + 34 + 21 * outbox),
         Detail::Compact => (100, 140, 36 + 28 + 17 + 32 + 18 * outbox),
         _ => (60, 140, 70),
     };
+
     let margin = em(if detail == Detail::Full { 12 } else { 3 });
     let between = em(if is_spaced { 74 } else { 4 });
     let width = ((room.width - 2 * margin + between) / count - between).min(em(most));
@@ -85,16 +91,21 @@ fn in_a_row(
         .min(width + between.max(em(30)) * 3 / 2);
     let span = pitch * (count - 1) + width;
     let wide = span.max(em(320).min(room.width - 2 * margin));
+
     // Each event in the list takes about this much room, including a remark on a few of them.
     let events = bounded::<i32>(end.events.len() + end.ahead.len()) + 2;
     let lines = events * em(88) / wide.max(1) + 1;
     let list = if has_list { em(36 + 21 * lines) } else { 0 };
+
     let above = if is_spaced { em(20) } else { ARC + em(LABEL) + 2 };
-    let (height, below, pipe) = (em(height) + 4, above.max(em(34)) + 4, em(24).max(26));
+    let height = em(height) + 4;
+    let below = above.max(em(34)) + 4;
+    let pipe = em(24).max(26);
     let spare = room.height - above - height - below - pipe - list - 4;
     if width < em(least) || spare < 0 || (has_list && lines > 3) {
         return None;
     }
+
     let wider = (spare / 2).min(em(16));
     let y = above + (spare - wider) / 2;
     let services = (0..).map(|nth| Rect {
@@ -112,6 +123,7 @@ fn in_a_row(
         size: Size { width: wide, height: list - em(10) },
         ..bus
     });
+
     Some(Choreography {
         is_spaced,
         list,
@@ -119,9 +131,11 @@ fn in_a_row(
     })
 }
 
+/// Places the smallest cards in a grid, which may be taller than the room.
 fn in_a_grid(run: &Run, room: Size) -> Choreography {
     const PIPE: i32 = 26;
     const GAP: i32 = 30;
+
     let taken = GAP + PIPE + 2 * GUTTER;
     let grid = Grid::new(
         bounded(run.trace.setup.workers().len()),
@@ -129,6 +143,7 @@ fn in_a_grid(run: &Run, room: Size) -> Choreography {
     );
     let size = Size { height: room.height.max(taken + grid.height), ..room };
     let top = GUTTER + (size.height - taken - grid.height) / 2;
+
     let bus = Rect {
         x: 2,
         y: top + grid.height + GAP,
@@ -163,22 +178,32 @@ impl Choreography {
     }
 
     fn to_bus(&self, service: ProcessId) -> Route {
-        let (card, y) = (self.layout.card(service), self.layout.card(self.bus).y);
+        let card = self.layout.card(service);
+        let y = self.layout.card(self.bus).y;
         let from = Point { x: card.center().x, y: card.bottom() };
-        if !self.layout.cards.iter().any(|it| it.x == card.x && it.y > card.y && it.y < y) {
+        if !self
+            .layout
+            .cards
+            .iter()
+            .any(|other| other.x == card.x && other.y > card.y && other.y < y)
+        {
             return Route::straight(from, Point { y, ..from });
         }
+
         let turn = Point { x: card.x - GUTTER / 2, y: from.y + GUTTER / 2 };
         Route::through(from, &[Point { y: turn.y, ..from }, turn], Point { y, ..turn })
     }
 
-    /// Returns the route between two services: above the chain if it leads forwards, and otherwise below.
+    /// Returns the route between two services: above the chain if it leads forwards, and otherwise
+    /// below.
     fn along(&self, from: ProcessId, to: ProcessId) -> Route {
-        let (a, b, is_forward) = (self.layout.card(from), self.layout.card(to), from < to);
+        let (a, b) = (self.layout.card(from), self.layout.card(to));
+        let is_forward = from < to;
         let is_next = from.0.abs_diff(to.0) == 1;
         if is_next && self.detail == Detail::Tiny {
             return Route::straight(a.edge_towards(b.center()), b.edge_towards(a.center()));
         }
+
         if is_next && self.is_spaced {
             let inset = tenths(self.layout.font, 30);
             let (x, y, to_x) = if is_forward {
@@ -188,13 +213,14 @@ impl Choreography {
             };
             return Route::straight(Point { x, y }, Point { x: to_x, y });
         }
+
         let inwards = (b.x - a.x).signum() * a.size.width / 6;
         let edge = |card: Rect, x| Point {
             x: card.center().x + x,
             y: if is_forward { card.y } else { card.bottom() },
         };
-        let (start, end, outwards) =
-            (edge(a, inwards), edge(b, -inwards), if is_forward { -1 } else { 1 });
+        let (start, end) = (edge(a, inwards), edge(b, -inwards));
+        let outwards = if is_forward { -1 } else { 1 };
         if is_next {
             return Route::curve(
                 start,
@@ -202,9 +228,10 @@ impl Choreography {
                 end,
             );
         }
+
         let lane = outwards * if self.detail == Detail::Tiny { GUTTER / 2 } else { ARC + 4 };
-        let (first, last) =
-            (Point { y: start.y + lane, ..start }, Point { y: end.y + lane, ..end });
+        let first = Point { y: start.y + lane, ..start };
+        let last = Point { y: end.y + lane, ..end };
         if a.y == b.y {
             return Route::through(start, &[first, last], end);
         }
@@ -214,23 +241,28 @@ impl Choreography {
 
     /// Draws the arrow of an event that has arrived, or has failed to.
     fn arrow(&self, at: &AtCursor, event: &SagaEvent, is_relayed: bool, drawing: &mut Drawing) {
-        let Some((class, remark)) = chain::remark(event) else { return };
-        let (route, font) = (self.route(event.source, event.target), self.layout.font);
+        let Some(((line, tip), remark)) = chain::remark(event) else { return };
+        let route = self.route(event.source, event.target);
+        let font = self.layout.font;
         let head = route.head(if self.detail == Detail::Tiny { 7 } else { tenths(font, 7) });
-        drawing.paths.push((class.0, route.path()));
-        drawing.paths.push((class.1, head));
+        drawing.paths.push((line, route.path()));
+        drawing.paths.push((tip, head));
+
         let is_shown = event.delivery != Delivery::Forgotten
             && !is_over(at)
             && is_busy(at, event.source, event.target);
         if self.detail == Detail::Tiny || is_shown {
             return;
         }
-        let (middle, height) = (route.until(50).to, tenths(font, LABEL));
+
+        let middle = route.until(50).to;
+        let height = tenths(font, LABEL);
         let width = text_width(&event.label, tenths(font, 8).max(10));
         let is_narrow = self.layout.card(event.source).size.width < tenths(font, 90);
         let (center, size) = match () {
             () if event.target == self.bus && !self.is_spaced => return,
-            // Over narrow cards the labels would overlap, so only that of an event that is stuck remains.
+            // Over narrow cards the labels would overlap, so only that of an event that is stuck
+            // remains.
             () if is_narrow && event.delivery == Delivery::Delivered => return,
             () if event.target == self.bus => {
                 // The arrows of the first service's other events are to its right.
@@ -249,17 +281,19 @@ impl Choreography {
                 Size { width, height },
             ),
         };
-        add_panel(drawing, label(event, remark).with(class.0).at(Rect::around(center, size)));
+        add_panel(drawing, label(event, remark).with(line).at(Rect::around(center, size)));
     }
 
-    /// Draws an event between two services as one arrow down to the bus, and another up to its receiver.
+    /// Draws an event between two services as one arrow down to the bus, and another up to its
+    /// receiver.
     fn relay(&self, chain: &Chain<'_>, event: &SagaEvent, drawing: &mut Drawing) {
         let Some(((line, tip), remark)) = chain::remark(event) else { return };
         let source = self.layout.card(event.source);
         let target = self.layout.card(event.target);
         let bus = self.layout.card(self.bus).y;
 
-        // The legs of a forward event are nearer to each other, so that those of a backward one fit around them.
+        // The legs of a forward event are nearer to each other, so that those of a backward one fit
+        // around them.
         let share = if event.source < event.target { 3 } else { 6 };
         let inwards = (target.x - source.x).signum() * source.size.width / share;
         let start = Point { x: source.center().x + inwards, y: source.bottom() };
@@ -272,7 +306,8 @@ impl Choreography {
             drawing.paths.push((tip, leg.head(tenths(self.layout.font, 7))));
         }
 
-        // There is room for one label between two neighbours, and a compensation is the later event.
+        // There is room for one label between two neighbours, and a compensation is the later
+        // event.
         let is_next = event.source.0.abs_diff(event.target.0) == 1;
         let is_answered =
             event.source < event.target && chain.latest(event.target, event.source).is_some();
@@ -307,12 +342,13 @@ impl Picture for Choreography {
         let services = at.run.trace.setup.workers();
         // A grid has no room for two arrows for each event.
         let is_relayed = chain.story.is_through_bus && self.detail != Detail::Tiny;
+
         drawing.cards.push((self.bus, chain.bus(self.bus, self.detail)));
         for id in services {
-            drawing
-                .cards
-                .push((id, chain.service(id, &Service::new(at, id, self.detail, &self.layout))));
-            let next = Some(ProcessId(id.0 + 1)).filter(|it| services.contains(*it));
+            let service = Service::new(at, id, self.detail, &self.layout);
+            drawing.cards.push((id, chain.service(id, &service)));
+
+            let next = Some(ProcessId(id.0 + 1)).filter(|next| services.contains(*next));
             let to_bus = (next.is_none() || chain.story.is_through_bus).then_some(self.bus);
             let ends = next.filter(|_| !is_relayed).into_iter().chain(to_bus);
             let is_free = |to: &ProcessId| chain.latest(id, *to).and_then(chain::remark).is_none();
@@ -320,15 +356,17 @@ impl Picture for Choreography {
                 .paths
                 .extend(ends.filter(is_free).map(|to| ("saga-track", self.route(id, to).path())));
         }
-        for event in
-            chain.story.events.iter().filter(|it| chain.latest(it.source, it.target) == Some(it))
-        {
+
+        let is_latest =
+            |event: &&SagaEvent| chain.latest(event.source, event.target) == Some(*event);
+        for event in chain.story.events.iter().filter(is_latest) {
             if is_relayed && event.target != self.bus {
                 self.relay(&chain, event, &mut drawing);
             } else {
                 self.arrow(at, event, is_relayed, &mut drawing);
             }
         }
+
         if let Some(place) = self.list {
             add_panel(&mut drawing, chain.list().at(place));
         }

@@ -36,12 +36,15 @@ impl Grid {
             let left = (room.width - width * columns + width - card.width) / 2;
             Self { card, columns, pitch, left, height: rows * pitch.height - gutter }
         };
-        let mut grids =
-            CARDS.into_iter().flat_map(|card| [2 * GUTTER, GUTTER].map(|it| with(card, it)));
-        grids.find(|it| it.height <= room.height).unwrap_or_else(|| with(CARDS[2], GUTTER))
+
+        let mut grids = CARDS
+            .into_iter()
+            .flat_map(|card| [2 * GUTTER, GUTTER].map(|gutter| with(card, gutter)));
+        grids.find(|grid| grid.height <= room.height).unwrap_or_else(|| with(CARDS[2], GUTTER))
     }
 
-    /// Returns a card of a grid that starts at `top`. If the grid `winds`, every second row runs from right to left.
+    /// Returns a card of a grid that starts at `top`. If the grid `winds`, every second row runs
+    /// from right to left.
     pub(super) fn card(&self, nth: usize, top: i32, winds: bool) -> Rect {
         let nth: i32 = bounded(nth);
         let (row, place) = (nth / self.columns, nth % self.columns);

@@ -43,11 +43,13 @@ pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
         services: bounded(setup.workers().len()),
         rows: bounded(Service::most_rows(run)),
     };
+
     let details = [Detail::Full, Detail::Compact, Detail::Brief].into_iter();
     let mut scales = details.flat_map(|detail| detail.fonts().map(move |font| (detail, font)));
     let picture = scales
         .find_map(|(detail, font)| in_a_row(run, &needs, room.size, detail, font))
         .unwrap_or_else(|| in_a_grid(run, &needs, room.size));
+
     let fits = picture.layout.size.height <= room.size.height;
     (fits || !room.whole).then(|| Box::new(picture) as _)
 }
@@ -62,6 +64,7 @@ fn leader_height(needs: &Needs, detail: Detail, font: i32) -> i32 {
     tenths(font, head + if detail == Detail::Full { 54 } else { 56 }) + 4
 }
 
+/// Places the services in one row. Returns `None` if they do not fit at this scale.
 fn in_a_row(
     run: &Run,
     needs: &Needs,
@@ -69,12 +72,13 @@ fn in_a_row(
     detail: Detail,
     font: i32,
 ) -> Option<Orchestration> {
-    let em = |it| tenths(font, it);
+    let em = |size| tenths(font, size);
     let (least, most, between, gaps) = if detail == Detail::Full {
         (135, 140 + 40 * needs.leaders, 14, (52, 76))
     } else {
         (60, 140, 4, (36, 90))
     };
+
     let pitch = ((room.width - em(between)) / needs.services).min(em(most + 30));
     let width = (pitch - em(between)).min(em(most));
     let is_narrow = width < em(90);
@@ -83,17 +87,22 @@ fn in_a_row(
         Detail::Compact => 44 + 14 * needs.rows + 48,
         _ => 44 + 14 * needs.rows.min(2) + if is_narrow { 24 } else { 0 },
     });
-    let (upper, margin) = (leader_height(needs, detail, font), em(9));
+
+    let upper = leader_height(needs, detail, font);
+    let margin = em(9);
     let spare = room.height - upper - height - 2 * margin;
     if width < em(least) || spare < em(gaps.0) || (is_narrow && detail == Detail::Compact) {
         return None;
     }
+
     let legend = if detail == Detail::Full && spare >= em(gaps.0 + 26) { em(26) } else { 0 };
     let gap = (spare - legend).min(em(gaps.1));
     let top = margin + (spare - legend - gap) / 2;
-    let (span, y) = (pitch * (needs.services - 1) + width, top + upper + gap);
+    let span = pitch * (needs.services - 1) + width;
+    let y = top + upper + gap;
     let left = (room.width - span) / 2;
     let services = (0..).map(|nth| Rect { x: left + nth * pitch, y, size: Size { width, height } });
+
     // An orchestrator has room for its state even above a single service.
     let above = span.max((em(240) * needs.leaders).min(room.width - 2 * em(between)));
     let above =
@@ -106,12 +115,14 @@ fn in_a_row(
     Some(Orchestration { legend, ..Orchestration::new(run, room, (detail, font), above, services) })
 }
 
+/// Places the smallest cards in a grid, which may be taller than the room.
 fn in_a_grid(run: &Run, needs: &Needs, room: Size) -> Orchestration {
     const FONT: i32 = 11;
     const GAP: i32 = 36;
     let upper = leader_height(needs, Detail::Tiny, FONT);
     let taken = upper + GAP + 2 * GUTTER;
     let grid = Grid::new(bounded(needs.services), Size { height: room.height - taken, ..room });
+
     let size = Size { height: room.height.max(taken + grid.height), ..room };
     let top = GUTTER + (size.height - taken - grid.height) / 2;
     let above = Rect { x: 4, y: top, size: Size { width: room.width - 8, height: upper } };
@@ -131,6 +142,7 @@ impl Orchestration {
         let setup = &run.trace.setup;
         let leaders: Vec<_> = setup.leaders().into_iter().collect();
         let mut cards = vec![Rect::default(); setup.processes.len()];
+
         let between = if detail == Detail::Full { font } else { 6 };
         let pitch = (above.size.width + between) / bounded::<i32>(leaders.len());
         for (nth, id) in (0..).zip(&leaders) {
@@ -140,21 +152,24 @@ impl Orchestration {
         for (id, card) in setup.workers().into_iter().zip(services) {
             cards[id.index()] = card;
         }
+
         let layout =
             StageLayout { size, density: detail.density(), font, cards, machines: Vec::new() };
         Self { layout, detail, leaders, legend: None }
     }
 
     fn services(&self) -> impl Iterator<Item = ProcessId> {
-        (0..bounded(self.layout.cards.len())).map(ProcessId).filter(|it| !self.leaders.contains(it))
+        (0..bounded(self.layout.cards.len())).map(ProcessId).filter(|id| !self.leaders.contains(id))
     }
 
+    /// Returns the route from an orchestrator down to a service.
     fn descent(&self, leader: ProcessId, service: ProcessId) -> Route {
         let (upper, lower) = (self.layout.card(leader), self.layout.card(service));
         let under =
             |x: i32| Point { x: x.max(upper.x + 8).min(upper.right() - 8), y: upper.bottom() };
         let to = Point { x: lower.center().x, y: lower.y };
-        let first_row = self.services().next().map_or(lower.y, |it| self.layout.card(it).y);
+        let first_row = self.services().next().map_or(lower.y, |id| self.layout.card(id).y);
+
         if lower.y > first_row {
             let (x, y) = (lower.x - GUTTER / 2, lower.y - GUTTER / 2);
             let corners =
@@ -164,7 +179,9 @@ impl Orchestration {
         if self.leaders.len() == 1 {
             return Route::straight(under(to.x), to);
         }
-        // Each line starts under its step in the plan, and ends on its orchestrator's side of the service.
+
+        // Each line starts under its step in the plan, and ends on its orchestrator's side of the
+        // service.
         let from = under(upper.x + upper.size.width * to.x / self.layout.size.width.max(1));
         let side = if self.leaders.first() == Some(&leader) { -1 } else { 1 };
         Route::straight(from, Point { x: to.x + side * lower.size.width / 5, ..to })
@@ -178,16 +195,19 @@ impl Orchestration {
         service: ProcessId,
         drawing: &mut Drawing,
     ) {
-        let (font, card) = (self.layout.font, self.layout.card(service));
+        let font = self.layout.font;
+        let card = self.layout.card(service);
         let gap = card.y - self.layout.card(plan.leader()).bottom();
-        let (small, most) = (tenths(font, 8).max(11), card.size.width);
+        let small = tenths(font, 8).max(11);
         let mut lines = plan.traffic(service);
-        lines.retain(|it| text_width(&it.text, small) + 8 <= most);
+        lines.retain(|line| text_width(&line.text, small) + 8 <= card.size.width);
+
         // The last picture keeps the label above a message, because it explains the ending.
         let message = if is_busy(at, plan.leader(), service) { 2 * font + 4 } else { 0 };
         lines.truncate(bounded(((gap - 14 - message) / (small + 4)).max(0)));
-        let widest = lines.iter().map(|it| text_width(&it.text, small)).max();
+        let widest = lines.iter().map(|line| text_width(&line.text, small)).max();
         let Some(width) = widest.filter(|_| message == 0 || is_over(at)) else { return };
+
         let size =
             Size { width: width + 22, height: bounded::<i32>(lines.len()) * (small + 4) + 6 };
         let middle = self.descent(plan.leader(), service).until(50).to;
@@ -207,7 +227,10 @@ impl Picture for Orchestration {
     }
 
     fn draw(&self, at: &AtCursor) -> Drawing {
-        let (trace, font, mut drawing) = (&at.run.trace, self.layout.font, Drawing::default());
+        let trace = &at.run.trace;
+        let font = self.layout.font;
+        let mut drawing = Drawing::default();
+
         for saga in at.sagas() {
             let plan = Plan::new(at, saga);
             let room = plan::Room {
@@ -219,21 +242,24 @@ impl Picture for Orchestration {
                 self.services().for_each(|id| self.label_link(at, &plan, id, &mut drawing));
             }
         }
-        let (stock, mut states) = (Stock::at(trace, at.cursor, at.sagas()), None);
+
+        let stock = Stock::at(trace, at.cursor, at.sagas());
+        let mut states = None;
         for id in self.services() {
             let keys = saga_progress::keys(trace, at.cursor, &at.snapshot, id);
             if let Some(keys) = &keys {
-                states.get_or_insert_with(Vec::new).extend(keys.iter().map(|it| it.state));
+                states.get_or_insert_with(Vec::new).extend(keys.iter().map(|key| key.state));
             }
             let service = Service::new(at, id, self.detail, &self.layout);
             drawing.cards.push((id, service.orchestrated(keys.as_deref(), stock.as_ref())));
         }
+
         // At the end of the run, the remark below the caption explains the term.
         if let Some((place, states)) = self.legend.zip(states).filter(|_| at.cursor < at.run.end())
         {
-            let is_buried =
-                |it: &KeyState| matches!(it, KeyState::Tombstone | KeyState::NoTombstone);
-            let text = if states.iter().any(is_buried) {
+            let is_tombstone =
+                |state: &KeyState| matches!(state, KeyState::Tombstone | KeyState::NoTombstone);
+            let text = if states.iter().any(is_tombstone) {
                 "A tombstone is a key that makes a service refuse a step that was cancelled."
             } else {
                 "A saved key lets a service recognise a request that it has already handled."

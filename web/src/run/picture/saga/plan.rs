@@ -38,13 +38,16 @@ pub(super) struct Room {
     pub(super) width: i32,
 }
 
+/// An orchestrator's plan at one cursor.
 pub(super) struct Plan<'a> {
     at: &'a AtCursor,
     saga: &'a SagaProgress,
     steps: Vec<PlanStep>,
-    /// Whether the replies are those that the orchestrator has received, rather than what the services did.
+    /// Whether the replies are those that the orchestrator has received, rather than what the
+    /// services did.
     is_built_in: bool,
-    /// Whether the run has ended with a restarted orchestrator that does nothing about its unfinished saga.
+    /// Whether the run has ended with a restarted orchestrator that does nothing about its
+    /// unfinished saga.
     is_stalled: bool,
 }
 
@@ -68,8 +71,10 @@ impl<'a> Plan<'a> {
         let slots: usize = bounded(((room.width - 10) / least).max(1));
         let is_list = count > slots && count <= 3;
         let shown = if count <= slots || is_list { count } else { (slots - 1).clamp(1, 5) };
-        let latest = self.steps.iter().position(|it| it.forward.is_latest || it.backward.is_latest);
+        let latest =
+            self.steps.iter().position(|step| step.forward.is_latest || step.backward.is_latest);
         let first = latest.unwrap_or(0).saturating_sub(shown / 2).min(count - shown);
+
         let width = if is_list { 0 } else { room.width / bounded::<i32>(shown.max(1)) };
         let more = |hidden: usize, side: &str| {
             (hidden > 0).then(|| Part::text("saga-more", format!("{hidden} {side}")))
@@ -79,6 +84,7 @@ impl<'a> Plan<'a> {
             .into_iter()
             .chain(steps)
             .chain(more(count - first - shown, "later"));
+
         let mut body =
             vec![Part::group(if is_list { "saga-plan is-list" } else { "saga-plan" }, steps)];
         if room.detail != Detail::Tiny
@@ -94,7 +100,7 @@ impl<'a> Plan<'a> {
     /// Returns the state of an orchestrator that is mistaken about its saga.
     fn state(&self, room: Room) -> Option<(Tone, String)> {
         let view = &self.at.snapshot.processes[self.leader().index()];
-        let is_harmed = self.at.consequences().iter().any(|it| it.property != "ISO");
+        let is_harmed = self.at.consequences().iter().any(|harm| harm.property != "ISO");
         let is_alone = self.at.sagas().len() == 1 && self.is_built_in && view.up;
         let (tone, state) = match view.status.outcome_status {
             _ if self.is_stalled && view.log.is_empty() => (Tone::Wrong, "forgot the order"),
@@ -116,16 +122,18 @@ impl<'a> Plan<'a> {
         let is_wide = width >= WIDE_STEP;
         let PlanStep { forward, backward, .. } = &self.steps[nth];
         let (mut class, mark, mut remark) = self.progress(forward, is_wide);
-        let is_next = self.steps[..nth].iter().all(|it| it.forward.reply == Some(Reply::Done));
+        let is_next = self.steps[..nth].iter().all(|step| step.forward.reply == Some(Reply::Done));
         if self.is_stalled && is_next && forward.attempts == 0 {
             (class, remark) = ("is-missing", "never sent".into());
         }
+
         let undo = self.compensation(nth, is_wide);
         if backward.reply == Some(Reply::Done)
             && self.saga.state != SagaState::Ended(Decision::Commit)
         {
             class = "is-undone";
         }
+
         let name = forward.label.as_deref().unwrap_or_default();
         let mut lines = vec![Part::text("saga-step-name", format!("{mark}{name}")).hint(name)];
         // A step in a list has one line, for the latest news.
@@ -164,17 +172,19 @@ impl<'a> Plan<'a> {
 
     /// Returns whether the run ends without a compensation that a step needs.
     fn is_left_in_effect(&self, nth: usize) -> bool {
-        let (forward, row) = (&self.steps[nth].forward, &self.saga.rows[nth]);
+        let forward = &self.steps[nth].forward;
+        let row = &self.saga.rows[nth];
         let is_left = is_over(self.at)
             && self.saga.state == SagaState::Ended(Decision::Abort)
             && forward.attempts > 0
             && forward.reply != Some(Reply::Refused)
             && (self.is_built_in || forward.reply == Some(Reply::Done))
-            && self.at.consequences().iter().any(|it| it.process == row.service);
+            && self.at.consequences().iter().any(|harm| harm.process == row.service);
         is_left || (self.is_stalled && self.steps[nth].needs_compensation)
     }
 
-    /// Returns whether compensations have names. Otherwise they have only a number until they are sent.
+    /// Returns whether compensations have names. Otherwise they have only a number until they are
+    /// sent.
     fn names_compensations(&self) -> bool {
         if self.is_built_in {
             stake::is_shop(&self.at.run)
@@ -183,12 +193,15 @@ impl<'a> Plan<'a> {
         }
     }
 
+    /// Returns the line about the compensation of a step.
     fn compensation(&self, nth: usize, is_wide: bool) -> Part {
-        let (PlanStep { forward, backward, .. }, row) = (&self.steps[nth], &self.saga.rows[nth]);
+        let PlanStep { forward, backward, .. } = &self.steps[nth];
+        let row = &self.saga.rows[nth];
         let line =
             |class: &str, text: String| Part::text("saga-step-undo", &text).with(class).hint(text);
         let either = |wide: String, narrow: String| if is_wide { wide } else { narrow };
         let Some(name) = backward.label.as_deref() else { return line("", "no undo".into()) };
+
         let is_left = self.is_left_in_effect(nth);
         let sent = times(name, backward.attempts);
         let is_named = self.names_compensations();
@@ -216,7 +229,8 @@ impl<'a> Plan<'a> {
                 line("is-done", times("undone", backward.attempts))
             }
             (_, Some(Reply::Done)) => {
-                // The orchestrator does not know whether a step without a reply had anything to undo.
+                // The orchestrator does not know whether a step without a reply had anything to
+                // undo.
                 let done = if forward.reply == Some(Reply::Done) { "undone" } else { "cancelled" };
                 line("is-done", either(format!("{done} by {name}"), done.into()))
             }
@@ -240,16 +254,20 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// Returns a line for each command to a service that was retried, and for each kind of fault on its link.
+    /// Returns a line for each command to a service that was retried, and for each kind of fault on
+    /// its link.
     pub(super) fn traffic(&self, service: ProcessId) -> Vec<Part> {
-        let (trace, cursor) = (&self.at.run.trace, self.at.cursor);
+        let trace = &self.at.run.trace;
+        let cursor = self.at.cursor;
+
         let steps =
             self.steps.iter().zip(&self.saga.rows).filter(|(_, row)| row.service == service);
         let requests = steps.flat_map(|(step, _)| [&step.forward, &step.backward]);
         let retried = requests
-            .filter(|it| it.attempts > 1)
-            .filter_map(|it| Some(times(it.label.as_ref()?, it.attempts)));
-        let mut lines: Vec<_> = retried.map(|it| Part::text("", format!("↓ {it}"))).collect();
+            .filter(|request| request.attempts > 1)
+            .filter_map(|request| Some(times(request.label.as_ref()?, request.attempts)));
+        let mut lines: Vec<_> = retried.map(|label| Part::text("", format!("↓ {label}"))).collect();
+
         let mut faults: Vec<(String, u32)> = Vec::new();
         for event in trace.events_until(cursor) {
             let (message, what) = match event {
@@ -268,11 +286,12 @@ impl<'a> Plan<'a> {
                 }
                 _ => continue,
             };
-            match faults.iter_mut().find(|it| it.0 == text) {
+            match faults.iter_mut().find(|(known, _)| *known == text) {
                 Some((_, count)) => *count += 1,
                 None => faults.push((text, 1)),
             }
         }
+
         lines
             .extend(faults.iter().map(|(text, count)| Part::text("is-fault", times(text, *count))));
         lines.dedup();

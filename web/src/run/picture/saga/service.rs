@@ -29,6 +29,7 @@ const COUNTS: usize = 4;
 /// The effect of a step outside the shop.
 const PLAIN: (&str, &str) = ("applied", "undone");
 
+/// A service at one cursor.
 pub(super) struct Service<'a> {
     at: &'a AtCursor,
     id: ProcessId,
@@ -55,10 +56,10 @@ pub(super) fn log(at: &AtCursor, id: ProcessId) -> Part {
     let older = (log.len() > 1).then(|| none(&format!("+{}", log.len() - 1)));
     let latest = log.last().map_or_else(
         || none("empty"),
-        |it| {
-            let label = at.run.trace.setup.record_label(&it.name);
+        |record| {
+            let label = at.run.trace.setup.record_label(&record.name);
             Part::text("saga-chip", &*label)
-                .with(if it.stable { "" } else { "is-pending" })
+                .with(if record.stable { "" } else { "is-pending" })
                 .hint(label)
         },
     );
@@ -68,7 +69,7 @@ pub(super) fn log(at: &AtCursor, id: ProcessId) -> Part {
 /// Returns the badge of a process that is up again after a crash.
 pub(super) fn restarts(at: &AtCursor, id: ProcessId) -> Option<Part> {
     let events = at.run.trace.events_until(at.cursor).iter();
-    let count = events.filter(|it| **it == Event::Recovered { process: id }).count();
+    let count = events.filter(|event| **event == Event::Recovered { process: id }).count();
     (count > 0 && at.snapshot.processes[id.index()].up)
         .then(|| Part::text("node-note saga-restarted", times("restarted", bounded(count))))
 }
@@ -95,7 +96,8 @@ impl<'a> Service<'a> {
     /// Returns the greatest number of rows of data that a service of the run has.
     pub(super) fn most_rows(run: &Run) -> usize {
         let sagas = saga_progress::at(&run.trace, 0);
-        let steps = |id| sagas.iter().flat_map(|it| &it.rows).filter(|it| it.service == id).count();
+        let steps =
+            |id| sagas.iter().flat_map(|saga| &saga.rows).filter(|row| row.service == id).count();
         let most = run.trace.setup.workers().into_iter().map(steps).max().unwrap_or(0);
         let stock = Stock::at(&run.trace, 0, &sagas).map_or(0, |_| sagas.len());
         most.clamp(1, STEPS) + stock
@@ -110,31 +112,37 @@ impl<'a> Service<'a> {
     }
 
     fn harm(&self) -> Option<&str> {
-        self.at.consequences().iter().find(|it| it.process == self.id).map(|it| &*it.text)
+        self.at.consequences().iter().find(|harm| harm.process == self.id).map(|harm| &*harm.text)
     }
 
-    /// Returns the card of an orchestrated service. Without `keys`, a program's service shows its log.
+    /// Returns the card of an orchestrated service. Without `keys`, a program's service shows its
+    /// log.
     pub(super) fn orchestrated(&self, keys: Option<&[Key]>, stock: Option<&Stock>) -> Card {
-        let stock = stock.filter(|it| it.service == self.id);
-        let mut body = stock.map(|it| self.stock(it)).unwrap_or_default();
+        let stock = stock.filter(|stock| stock.service == self.id);
+        let mut body = stock.map(|stock| self.stock(stock)).unwrap_or_default();
         body.extend(self.data(stock));
-        // A brief card has two rows. If the count is right, a customer who was turned away matters more.
-        let is_right =
-            |it: &&Stock| it.counts.last().is_some_and(|now| i64::from(*now) == it.expected);
+
+        // A brief card has two rows. If the count is right, a customer who was turned away matters
+        // more.
+        let is_right = |stock: &&Stock| {
+            stock.counts.last().is_some_and(|now| i64::from(*now) == stock.expected)
+        };
         let turned_away = stock
             .filter(is_right)
-            .and_then(|it| it.sold_out.first())
-            .map(|it| 2 + usize::from(*it));
+            .and_then(|stock| stock.sold_out.first())
+            .map(|saga| 2 + usize::from(*saga));
         if let Some(place) =
-            turned_away.filter(|it| self.detail == Detail::Brief && *it < body.len())
+            turned_away.filter(|place| self.detail == Detail::Brief && *place < body.len())
         {
             body.swap(1, place);
         }
+
         match keys {
             _ if self.detail > Detail::Compact => body.truncate(2),
             Some(keys) => body.push(row("Saved keys", self.key_chips(keys)).with("is-tall")),
             None => body.push(log(self.at, self.id).with("is-tall")),
         }
+
         let is_unfinished = |(saga, row): (u8, &Row)| {
             let (done, undone) = counts(row);
             done > undone
@@ -170,17 +178,18 @@ impl<'a> Service<'a> {
             return (self.is_narrow && self.detail == Detail::Tiny)
                 .then(|| (Tone::Wrong, "Wrong".into()));
         }
+
         // The author of a program knows its states by their own names.
         let is_own = self.at.run.capabilities().has_source();
-        let (done, undone) = self.effect.map_or(PLAIN, |it| (it.done, it.undone));
+        let (done, undone) = self.effect.map_or(PLAIN, |effect| (effect.done, effect.undone));
         let any = |test: fn(&Row) -> bool| self.steps().any(|(_, row)| test(row));
         let (tone, state) = match () {
             () if !view.up || self.at.blocked().contains(self.id) => return None,
             () if !view.work.is_empty() => (Tone::Active, "working"),
-            () if any(|it| counts(it).0 > counts(it).1) => (Tone::Committed, done),
-            () if any(|it| counts(it).1 > 0) => (Tone::Aborted, undone),
-            () if any(|it| it.forward == Forward::Refused) => (Tone::Aborted, "refused"),
-            () if any(|it| it.backward == Backward::Nothing) => {
+            () if any(|row| counts(row).0 > counts(row).1) => (Tone::Committed, done),
+            () if any(|row| counts(row).1 > 0) => (Tone::Aborted, undone),
+            () if any(|row| row.forward == Forward::Refused) => (Tone::Aborted, "refused"),
+            () if any(|row| row.backward == Backward::Nothing) => {
                 (Tone::Aborted, if self.is_narrow { "skipped" } else { "nothing to undo" })
             }
             () => (Tone::Idle, "idle"),
@@ -203,15 +212,17 @@ impl<'a> Service<'a> {
                 (counts(row).0 <= counts(row).1, row.forward == Forward::Waiting)
             });
         }
+
         let line = |(saga, step): (u8, &Row)| {
-            let is_sold_out = stock.is_some_and(|it| it.sold_out.contains(&saga));
+            let is_sold_out = stock.is_some_and(|stock| stock.sold_out.contains(&saga));
             let value = if is_sold_out { "sold out".into() } else { self.value(step) };
-            let value =
-                Part::text("saga-value", value).with(if is_sold_out && self.harm().is_some() {
-                    "is-wrong"
-                } else {
-                    self.class(saga, step)
-                });
+            let class = if is_sold_out && self.harm().is_some() {
+                "is-wrong"
+            } else {
+                self.class(saga, step)
+            };
+            let value = Part::text("saga-value", value).with(class);
+
             match self.effect {
                 _ if is_shared && self.detail == Detail::Full => {
                     row(&format!("Customer {}", saga + 1), [value])
@@ -219,7 +230,7 @@ impl<'a> Service<'a> {
                 _ if is_shared => row(&format!("{}:", saga + 1), [value]),
                 _ if self.detail != Detail::Full && is_single => row("", [value]).with("is-plain"),
                 _ if is_workflow => row(&step.name, [value]).with("is-named").hint(&*step.name),
-                effect => row(effect.map_or("Effect", |it| it.label), [value]),
+                effect => row(effect.map_or("Effect", |effect| effect.label), [value]),
             }
         };
         steps.into_iter().take(STEPS).map(line).collect()
@@ -257,8 +268,8 @@ impl<'a> Service<'a> {
 
     fn class(&self, saga: u8, step: &Row) -> &'static str {
         let (done, undone) = counts(step);
-        // The latest outcome may hide the harm: a saga can change its outcome, or not have one yet. Interference
-        // between customers harms the stock instead of a step.
+        // The latest outcome may hide the harm: a saga can change its outcome, or not have one yet.
+        // Interference between customers harms the stock instead of a step.
         let is_harmed = |harm: &Consequence| harm.process == self.id && harm.property != "ISO";
         let is_only_suspect = self.at.consequences().iter().any(is_harmed)
             && (done, undone) != (0, 0)
@@ -276,20 +287,17 @@ impl<'a> Service<'a> {
 
     /// Returns the rows for the stock, and with several customers for what it should be.
     fn stock(&self, stock: &Stock) -> Vec<Part> {
-        let (Some((now, before)), is_full) =
-            (stock.counts.split_last(), self.detail == Detail::Full)
-        else {
-            return Vec::new();
-        };
+        let Some((now, before)) = stock.counts.split_last() else { return Vec::new() };
+        let is_full = self.detail == Detail::Full;
+
         let is_wrong = i64::from(*now) != stock.expected;
         let kept = &before[before.len().saturating_sub(COUNTS - 1)..];
         let arrow = if is_full { " → " } else { "→" };
-        let history: String = kept.iter().flat_map(|it| [it.to_string(), arrow.into()]).collect();
-        let count = Part::text("saga-value is-count", now.to_string()).with(if is_wrong {
-            "is-wrong"
-        } else {
-            ""
-        });
+        let history: String =
+            kept.iter().flat_map(|count| [count.to_string(), arrow.into()]).collect();
+        let class = if is_wrong { "is-wrong" } else { "" };
+        let count = Part::text("saga-value is-count", now.to_string()).with(class);
+
         let mut rows = vec![row(
             if is_full { "In stock" } else { "Stock" },
             [Part::text("saga-history", history.trim_end()), count],

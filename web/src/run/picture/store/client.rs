@@ -1,4 +1,5 @@
-//! The card of a client: its statements with their results, its snapshot, and the total that it saw.
+//! The card of a client: its statements with their results, its snapshot, and the total that it
+//! saw.
 
 use coordinator_core::{
     analysis::{
@@ -27,10 +28,12 @@ struct Client<'a> {
 
 /// Returns the card of a transaction's client.
 pub(super) fn sheet(facts: &Facts<'_>, transaction: &Transaction, detail: Detail) -> Sheet {
-    let (client, all) = (Client { facts, transaction, detail }, &transaction.statements);
+    let client = Client { facts, transaction, detail };
+    let all = &transaction.statements;
     let count = if let Detail::Tiny(most) = detail { most.min(all.len()) } else { all.len() };
-    let begun = all.iter().filter(|it| it.number.is_some()).count();
+    let begun = all.iter().filter(|statement| statement.number.is_some()).count();
     let first = begun.saturating_sub(count);
+
     let mut blocks: Vec<_> = (first..first + count).map(|nth| client.statement(nth)).collect();
     blocks.extend([client.snapshot(), client.summary()]);
     Sheet { state: client.state(), blocks }
@@ -39,12 +42,13 @@ pub(super) fn sheet(facts: &Facts<'_>, transaction: &Transaction, detail: Detail
 impl Client<'_> {
     fn state(&self) -> (Tone, String) {
         let Transaction { client, statements, outcome, .. } = self.transaction;
-        let current = statements.iter().rfind(|it| it.number.is_some());
-        let is_dirty = statements.iter().any(|it| self.dirty_read(it).is_some());
+        let current = statements.iter().rfind(|statement| statement.number.is_some());
+        let is_dirty = statements.iter().any(|statement| self.dirty_read(statement).is_some());
         let is_refused = matches!(
             self.transaction.failure(),
             Some((_, Failure::WaitDie | Failure::ConcurrentUpdate))
         );
+
         let (tone, words) = match (outcome, current) {
             (Some(Decision::Abort), _) if is_refused => (Tone::Aborted, "Refused"),
             (Some(Decision::Abort), _) => (Tone::Aborted, "Aborted"),
@@ -63,7 +67,7 @@ impl Client<'_> {
 
     /// Returns the first anomaly of a kind in which this client is the reader.
     fn suffered(&self, anomaly: Anomaly) -> Option<&Occurrence> {
-        self.facts.all(anomaly).find(|it| it.reader == self.transaction.client)
+        self.facts.all(anomaly).find(|occurrence| occurrence.reader == self.transaction.client)
     }
 
     fn statement(&self, nth: usize) -> Block {
@@ -86,14 +90,16 @@ impl Client<'_> {
             },
             _ => ("is-sent", "…".into(), None),
         };
+
         let (label, formula) = self.label(nth);
         let number =
             self.facts.number(statement).map(|number| number.to_string()).unwrap_or_default();
         let mut lines = vec![Line::entry(class, label, result).after(number)];
         let is_stopped = matches!(statement.state, State::Waiting(_) | State::Failed(_));
         let formula = formula.filter(|_| self.detail == Detail::Full && !is_stopped);
-        lines.extend(formula.map(|it| Line::note("is-formula", it)));
-        lines.extend(note.filter(|_| !self.detail.is_tiny()).map(|it| Line::note(class, it)));
+        lines.extend(formula.map(|formula| Line::note("is-formula", formula)));
+        lines.extend(note.filter(|_| !self.detail.is_tiny()).map(|note| Line::note(class, note)));
+
         let class = match (statement.state, class) {
             (State::Sent | State::Executed, _) => "is-statement is-current",
             (State::Waiting(_), _) => "is-statement is-held",
@@ -106,7 +112,7 @@ impl Client<'_> {
     /// Returns the words of a statement, and those for a second line.
     fn label(&self, nth: usize) -> (String, Option<String>) {
         let statement = &self.transaction.statements[nth];
-        let Some(key) = statement.key.map(|it| self.facts.key(it)) else {
+        let Some(key) = statement.key.map(|key| self.facts.key(key)) else {
             return ("Commit".into(), None);
         };
         let write = if statement.is_update { "Update" } else { "Write" };
@@ -126,14 +132,17 @@ impl Client<'_> {
         }
     }
 
-    /// Returns the formula of a write, with the values that it used once it is sent. A constant has none.
+    /// Returns the formula of a write, with the values that it used once it is sent. A constant has
+    /// none.
     fn formula(&self, nth: usize) -> Option<String> {
-        let (workload, inputs) =
-            (&self.facts.history.workload, &self.transaction.statements[nth].inputs);
+        let workload = &self.facts.history.workload;
+        let inputs = &self.transaction.statements[nth].inputs;
         let formula =
             workload.transactions()[self.transaction.client.index()].get(nth)?.formula()?;
-        let (keys, input) = (formula.inputs(), |key| inputs.iter().find(|it| it.0 == key));
-        let value = |key| input(key).map_or(0, |it| it.1);
+
+        let keys = formula.inputs();
+        let input = |key| inputs.iter().find(|(known, _)| *known == key);
+        let value = |key| input(key).map_or(0, |(_, value)| *value);
         let is_known = keys.iter().all(|key| input(*key).is_some());
         let values = is_known.then_some::<&dyn Fn(u8) -> i64>(&value);
         (!keys.is_empty()).then(|| workload.formula_text(formula, values))
@@ -145,7 +154,7 @@ impl Client<'_> {
         Some(match failure {
             Failure::WaitDie => "an older client came first".into(),
             Failure::ConcurrentUpdate => {
-                let writer = self.concurrent_writer(statement).map(|it| facts.name(it));
+                let writer = self.concurrent_writer(statement).map(|id| facts.name(id));
                 format!("changed by {}", writer.unwrap_or("another client"))
             }
             Failure::Deadlock => "timed out in a deadlock".into(),
@@ -156,25 +165,31 @@ impl Client<'_> {
         })
     }
 
-    /// Returns the first transaction that committed a write of a statement's key after this one's snapshot.
+    /// Returns the first transaction that committed a write of a statement's key after this one's
+    /// snapshot.
     fn concurrent_writer(&self, statement: &Statement) -> Option<ProcessId> {
         let row = self.facts.history.row(statement.key?)?;
         successor(row, self.seen(row)?.writer)?.writer
     }
 
-    /// Returns the CSS class and the words for a finished statement that took part in an anomaly or has become stale.
+    /// Returns the CSS class and the words for a finished statement that took part in an anomaly or
+    /// has become stale.
     fn remark(&self, nth: usize) -> Option<(&'static str, String)> {
-        let (facts, me) = (self.facts, self.transaction.client);
+        let facts = self.facts;
+        let me = self.transaction.client;
         let statement = &self.transaction.statements[nth];
         let row = facts.history.row(statement.key?)?;
+
         if statement.verb == Verb::Write && self.dirty_read(statement).is_none() {
             if statement.condition_held == Some(false) {
                 return Some(("", "unchanged".into()));
             }
-            let mut lost = facts.all(Anomaly::LostUpdate).filter(|it| it.reader == me);
-            if let Some(lost) = lost.find(|it| it.key == row.key) {
+
+            let mut lost = facts.all(Anomaly::LostUpdate).filter(|update| update.reader == me);
+            if let Some(lost) = lost.find(|update| update.key == row.key) {
                 return Some(("is-wrong", format!("overwrites {}", facts.name(lost.writer))));
             }
+
             let missed_by = |skew: &Occurrence| {
                 let own = (me, statement.key);
                 let other = (own == (skew.writer, Some(skew.key))).then_some(skew.reader);
@@ -183,22 +198,28 @@ impl Client<'_> {
             let other = facts.all(Anomaly::WriteSkew).find_map(missed_by)?;
             return Some(("is-wrong", format!("not seen by {}", facts.name(other))));
         }
+
         if let Some(dirty) = self.dirty_read(statement) {
             let is_undone = row.version(Some(dirty.writer))?.state == VersionState::Undone;
             let words = if is_undone { "rolled back by" } else { "uncommitted, from" };
             return Some(("is-wrong", format!("{words} {}", facts.name(dirty.writer))));
         }
-        let newer = successor(row, statement.read_from).filter(|it| it.writer != Some(me))?;
-        let missed = |it: &Occurrence| {
-            let is_mutual = it.anomaly == Anomaly::WriteSkew && it.other_key == statement.key;
-            (it.reader, it.key) == (me, row.key) || (is_mutual && it.writer == me)
+
+        let newer =
+            successor(row, statement.read_from).filter(|version| version.writer != Some(me))?;
+        let missed = |found: &Occurrence| {
+            let is_mutual = found.anomaly == Anomaly::WriteSkew && found.other_key == statement.key;
+            (found.reader, found.key) == (me, row.key) || (is_mutual && found.writer == me)
         };
-        // Once the transaction has ended, a newer version matters only if it caused harm or the failure.
+
+        // Once the transaction has ended, a newer version matters only if it caused harm or the
+        // failure.
         let matters = match self.transaction.outcome {
             None => true,
             Some(Decision::Commit) => facts.anomalies.iter().any(missed),
             Some(Decision::Abort) => self.has_lost_race(row.key),
         };
+
         let commits = facts.commit_step(me).zip(newer.writer.and_then(|by| facts.commit_step(by)));
         let change =
             if commits.is_some_and(|(own, other)| own < other) { "later" } else { "stale:" };
@@ -209,21 +230,28 @@ impl Client<'_> {
     /// Returns whether the transaction failed because another had updated this key.
     fn has_lost_race(&self, key: u8) -> bool {
         let failure = self.transaction.failure();
-        failure.is_some_and(|(it, why)| it.key == Some(key) && why == Failure::ConcurrentUpdate)
+        failure.is_some_and(|(statement, why)| {
+            statement.key == Some(key) && why == Failure::ConcurrentUpdate
+        })
     }
 
     /// Returns the anomaly of a finished read that returned an uncommitted value.
     fn dirty_read(&self, statement: &Statement) -> Option<&Occurrence> {
         let read = (self.transaction.client, statement.key?, statement.read_from?);
         let mut all = self.facts.all(Anomaly::DirtyRead);
-        all.find(|it| (it.reader, it.key, it.writer) == read && statement.state == State::Done)
+        all.find(|dirty| {
+            (dirty.reader, dirty.key, dirty.writer) == read && statement.state == State::Done
+        })
     }
 
     /// Returns the version of a row in the transaction's snapshot, if it has one of that shard.
     fn seen<'a>(&self, row: &'a Row) -> Option<&'a Version> {
         let mut snapshots = self.transaction.snapshots.iter();
-        let snapshot = snapshots.find(|it| it.shard.is_none_or(|shard| shard == row.shard))?;
-        row.versions.iter().rfind(|it| it.writer.is_none_or(|by| snapshot.includes.contains(by)))
+        let snapshot =
+            snapshots.find(|snapshot| snapshot.shard.is_none_or(|shard| shard == row.shard))?;
+        row.versions
+            .iter()
+            .rfind(|version| version.writer.is_none_or(|by| snapshot.includes.contains(by)))
     }
 
     /// Returns the transaction's first statement on a key, if that is a finished read.
@@ -239,8 +267,10 @@ impl Client<'_> {
         if !has_snapshots || self.detail != Detail::Full {
             return Block::default();
         }
-        let is_used =
-            |row: &&Row| self.transaction.statements.iter().any(|it| it.key == Some(row.key));
+
+        let is_used = |row: &&Row| {
+            self.transaction.statements.iter().any(|statement| statement.key == Some(row.key))
+        };
         let value = |row: &Row| {
             let seen = self.seen(row)?.value;
             let read = self.first_read(row.key).filter(|read| read.value != seen);
@@ -249,19 +279,25 @@ impl Client<'_> {
             });
             Some(format!("{}\u{a0}{}{mismatch}", facts.key(row.key), facts.value(row.key, seen)))
         };
+
         let values: Vec<_> = facts.history.rows.iter().filter(is_used).filter_map(value).collect();
         let text = if values.is_empty() { "not taken".into() } else { values.join(", ") };
         Block { class: "", lines: vec![Line::note("", format!("Snapshot: {text}"))] }
     }
 
-    /// Returns a key of a read skew, the sum of both reads, and the sum that every serial order gives instead.
+    /// Returns a key of a read skew, the sum of both reads, and the sum that every serial order
+    /// gives instead.
     fn total(&self) -> Option<(u8, i64, i64)> {
         let skew = self.suffered(Anomaly::ReadSkew)?;
-        let (all, other) =
-            (&self.transaction.statements, skew.other_key.filter(|it| *it != skew.key)?);
-        let read = |key| all.iter().position(|it| it.key == Some(key) && it.verb != Verb::Write);
+        let all = &self.transaction.statements;
+        let other = skew.other_key.filter(|key| *key != skew.key)?;
+        let read = |key| {
+            all.iter()
+                .position(|statement| statement.key == Some(key) && statement.verb != Verb::Write)
+        };
         let (first, second) = (read(skew.key)?, read(other)?);
         let seen = all[first].value?.checked_add(all[second].value?)?;
+
         let expected = self.facts.expected(seen, |run| {
             let values = run.values.get(self.transaction.client.index())?;
             values.get(first)?.checked_add(*values.get(second)?)
@@ -269,7 +305,8 @@ impl Client<'_> {
         Some((skew.key, seen, expected))
     }
 
-    /// Returns the total that a client saw, if it only reads two accounts and every serial order keeps their total.
+    /// Returns the total that a client saw, if it only reads two accounts and every serial order
+    /// keeps their total.
     fn kept_total(&self) -> Option<Block> {
         let [first, second, _commit] = &self.transaction.statements[..] else { return None };
         let account = |read: &Statement| {
@@ -293,7 +330,7 @@ impl Client<'_> {
         let Some((key, seen, expected)) = self.total() else {
             return self.kept_total().unwrap_or_default();
         };
-        let value = |it| self.facts.value(key, Some(it));
+        let value = |amount| self.facts.value(key, Some(amount));
         let lines = vec![
             Line::entry("is-wrong", "Total seen", value(seen)),
             Line::entry("", "Should be", value(expected)),
@@ -304,6 +341,6 @@ impl Client<'_> {
 
 /// Returns the committed version that replaced the one of `writer`.
 fn successor(row: &Row, writer: Option<ProcessId>) -> Option<&Version> {
-    let mut later = row.versions.iter().skip_while(|it| it.writer != writer).skip(1);
-    later.find(|it| it.state == VersionState::Committed)
+    let mut later = row.versions.iter().skip_while(|version| version.writer != writer).skip(1);
+    later.find(|version| version.state == VersionState::Committed)
 }

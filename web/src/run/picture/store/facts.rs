@@ -55,7 +55,7 @@ impl<'a> Facts<'a> {
 
     /// Returns the anomalies of one kind so far.
     pub(super) fn all(&self, anomaly: Anomaly) -> impl Iterator<Item = &Occurrence> {
-        self.anomalies.iter().filter(move |it| it.anomaly == anomaly)
+        self.anomalies.iter().filter(move |occurrence| occurrence.anomaly == anomaly)
     }
 
     /// Returns the index of the step in which a client decided to commit, if it has.
@@ -64,9 +64,11 @@ impl<'a> Facts<'a> {
         commit.executed_in.filter(|_| self.history.committed().contains(client))
     }
 
-    /// Returns a statement's position in the order in which the statements took effect or failed, once it has.
+    /// Returns a statement's position in the order in which the statements took effect or failed,
+    /// once it has.
     ///
-    /// The order in which they were sent would let a delayed read come before the write whose value it returns.
+    /// The order in which they were sent would let a delayed read come before the write whose value
+    /// it returns.
     pub(super) fn number(&self, statement: &Statement) -> Option<usize> {
         let moment = |of: &Statement| of.executed_in.or(of.ended_in).zip(of.number);
         let own = moment(statement)?;
@@ -75,16 +77,18 @@ impl<'a> Facts<'a> {
     }
 
     pub(super) fn is_deadlocked(&self, client: ProcessId) -> bool {
-        self.history.deadlock().iter().any(|it| it.waiter == client)
+        self.history.deadlock().iter().any(|wait| wait.waiter == client)
     }
 
-    /// Returns whether a row's shard has learned of every commit that changes it. Until then its value is not wrong.
+    /// Returns whether a row's shard has learned of every commit that changes it. Until then its
+    /// value is not wrong.
     pub(super) fn is_settled(&self, row: &Row) -> bool {
-        let mut open = row.versions.iter().filter(|it| is_open(it.state));
-        !open.any(|it| it.writer.is_some_and(|by| self.history.committed().contains(by)))
+        let mut open = row.versions.iter().filter(|version| is_open(version.state));
+        !open.any(|version| version.writer.is_some_and(|by| self.history.committed().contains(by)))
     }
 
-    /// Returns the value of a quantity in the serial orders, if they agree on it and it differs from `actual`.
+    /// Returns the value of a quantity in the serial orders, if they agree on it and it differs
+    /// from `actual`.
     pub(super) fn expected(
         &self,
         actual: i64,
@@ -92,7 +96,7 @@ impl<'a> Facts<'a> {
     ) -> Option<i64> {
         let mut all = self.serial_runs.iter().map(quantity);
         let first = all.next()??;
-        (first != actual && all.all(|it| it == Some(first))).then_some(first)
+        (first != actual && all.all(|other| other == Some(first))).then_some(first)
     }
 }
 
@@ -101,12 +105,14 @@ pub(super) const fn is_open(state: VersionState) -> bool {
     matches!(state, VersionState::Uncommitted | VersionState::Prepared)
 }
 
-/// Returns the processes that a violation concerns, and their state in words. The violation need not be a named anomaly.
+/// Returns the processes that a violation concerns, and their state in words. The violation need
+/// not be a named anomaly.
 pub(super) fn breach(verdict: &Verdict) -> Option<(ProcessSet, &'static str)> {
-    let mut violated = verdict.properties.iter().filter(|it| it.ruling == Ruling::Violated);
-    violated.find_map(|it| match &it.reason {
+    let mut violated =
+        verdict.properties.iter().filter(|property| property.ruling == Ruling::Violated);
+    violated.find_map(|property| match &property.reason {
         Reason::Transactions(TransactionReason::Cycle(cycle)) => {
-            Some((cycle.iter().map(|it| it.before).collect(), "No serial order fits"))
+            Some((cycle.iter().map(|edge| edge.before).collect(), "No serial order fits"))
         }
         Reason::Transactions(TransactionReason::Diverged { commit, abort, .. }) => {
             Some(([commit.0, abort.0].into_iter().collect(), "Disagrees"))

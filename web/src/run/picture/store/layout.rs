@@ -20,7 +20,8 @@ use crate::run::{
 /// The space at the left and right edges.
 const MARGIN: i32 = 4;
 
-/// The arrangement of the cards. In both, the clients form one row, above which the waits are drawn.
+/// The arrangement of the cards. In both, the clients form one row, above which the waits are
+/// drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shape {
     /// A column of shards between two clients, or beside one.
@@ -45,7 +46,8 @@ impl Scale {
             Shape::{Columns, Rows},
         };
         let groups = [
-            // The text about a fault needs room. Smaller type is better than cards that change their places.
+            // The text about a fault needs room. Smaller type is better than cards that change
+            // their places.
             (Full, Columns, 11..=17),
             (Full, Rows(1), 11..=17),
             (Full, Rows(2), 11..=14),
@@ -92,9 +94,11 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    /// Returns the layout at one scale, which may be taller than the room, or `None` if the room is too narrow.
+    /// Returns the layout at one scale, which may be taller than the room, or `None` if the room is
+    /// too narrow.
     pub(super) fn new(cards: &Cards<'_>, room: Size, scale: Scale) -> Option<Self> {
-        let (count, font) = (cards.extents.len(), scale.font);
+        let count = cards.extents.len();
+        let font = scale.font;
         let stage = StageLayout {
             size: room,
             density: Density::Full,
@@ -104,6 +108,7 @@ impl Layout {
         };
         let blocks = vec![Vec::new(); count];
         let mut layout = Self { stage, scale, blocks, clients: cards.clients, top: 0 };
+
         // The margins have room for the tags on a card's edges.
         let margin = tenths(font, 7);
         let above = margin + cards.lanes * scale.lane() + cards.lanes.min(1) * font / 2;
@@ -112,6 +117,7 @@ impl Layout {
             Shape::Columns => layout.place_columns(cards)?,
             Shape::Rows(rows) => layout.place_rows(cards, rows, free)?,
         };
+
         layout.top = above + (free - height).max(0) / 2;
         for card in &mut layout.stage.cards {
             card.y += layout.top;
@@ -122,10 +128,12 @@ impl Layout {
 
     /// Places a card, and returns its height.
     fn place(&mut self, cards: &Cards<'_>, id: ProcessId, at: Point, width: i32) -> Option<i32> {
-        let (Scale { detail, font, .. }, extent) = (self.scale, &cards.extents[id.index()]);
+        let Scale { detail, font, .. } = self.scale;
+        let extent = &cards.extents[id.index()];
         if width < extent.width(detail, font) {
             return None;
         }
+
         let blocks = extent.heights(detail, font, width);
         let height = detail.head(font) + blocks.iter().sum::<i32>() + 4;
         self.stage.cards[id.index()] = rect(at.x, at.y, width, height);
@@ -135,17 +143,21 @@ impl Layout {
 
     /// Places the cards in columns, and returns their height.
     fn place_columns(&mut self, cards: &Cards<'_>) -> Option<i32> {
-        let gaps = Some(bounded::<i32>(cards.clients.len())).filter(|it| *it <= 2)?;
-        let (font, room) = (self.scale.font, self.stage.size.width - 2 * MARGIN - self.scale.font);
+        let gaps = Some(bounded::<i32>(cards.clients.len())).filter(|clients| *clients <= 2)?;
+        let font = self.scale.font;
+        let room = self.stage.size.width - 2 * MARGIN - font;
         // A gap has room for the label of a message.
         let width = ((room - gaps * tenths(font, 68)) / (gaps + 1)).min(font * 19);
         let pitch = width + ((room - (gaps + 1) * width) / gaps).min(font * 11);
         let left = (self.stage.size.width - gaps * pitch - width) / 2;
+
         let mut y = 0;
         for id in cards.servers {
             y += self.place(cards, *id, Point { x: left + pitch, y }, width)? + font;
         }
-        let (column, mut tallest) = (y - font, 0);
+
+        let column = y - font;
+        let mut tallest = 0;
         for (nth, id) in (0..).zip(cards.clients) {
             let at = Point { x: left + 2 * nth * pitch, y: 0 };
             tallest = tallest.max(self.place(cards, id, at, width)?);
@@ -156,7 +168,8 @@ impl Layout {
         Some(column.max(tallest))
     }
 
-    /// Places the cards in rows, and returns their height. The gap below the clients takes some of the `free` height.
+    /// Places the cards in rows, and returns their height. The gap below the clients takes some of
+    /// the `free` height.
     fn place_rows(&mut self, cards: &Cards<'_>, rows: i32, free: i32) -> Option<i32> {
         let font = self.scale.font;
         let clients: Vec<_> = cards.clients.into_iter().collect();
@@ -165,7 +178,9 @@ impl Layout {
         for row in cards.servers.chunks(cards.servers.len().div_ceil(bounded(rows))) {
             y += self.place_row(cards, row, y)? + 2 * font;
         }
-        let (height, least) = (y - 2 * font, if self.scale.detail.is_tiny() { 28 } else { 38 });
+
+        let height = y - 2 * font;
+        let least = if self.scale.detail.is_tiny() { 28 } else { 38 };
         let gap = (free - height).clamp(tenths(font, least), font * 6);
         for id in cards.servers {
             self.stage.cards[id.index()].y += gap;
@@ -175,18 +190,22 @@ impl Layout {
 
     /// Places a centred row of cards of one width, and returns its height.
     fn place_row(&mut self, cards: &Cards<'_>, row: &[ProcessId], y: i32) -> Option<i32> {
-        let (font, room) = (self.scale.font, self.stage.size.width);
+        let font = self.scale.font;
+        let room = self.stage.size.width;
         let count = bounded::<i32>(row.len());
         let width = ((room - 2 * MARGIN - (count - 1) * 8) / count).min(font * 19);
         let pitch =
             width + ((room - 2 * MARGIN - count * width) / (count - 1).max(1)).min(font * 4);
         let left = (room - (count - 1) * pitch - width) / 2;
+
         let mut tallest = 0;
         for (nth, id) in (0..).zip(row) {
             let at = Point { x: left + nth * pitch, y };
             tallest = tallest.max(self.place(cards, *id, at, width)?);
         }
-        // A line that leaves a shorter card would pass under its neighbour, and none leaves the bottom of the last row.
+
+        // A line that leaves a shorter card would pass under its neighbour, and none leaves the
+        // bottom of the last row.
         let is_last = row.last() == cards.servers.last();
         for id in row.iter().filter(|_| !is_last || self.scale.shape != Shape::Rows(1)) {
             self.stage.cards[id.index()].size.height = tallest;
@@ -205,11 +224,13 @@ impl Layout {
             };
             return Route::straight(end(a, b), end(b, a));
         }
+
         if is_in_columns {
             return self.detour(a, b);
         }
+
         let (upper, lower) = (a.y.min(b.y), a.y.max(b.y));
-        if a.y == b.y || self.stage.cards.iter().any(|it| it.y > upper && it.y < lower) {
+        if a.y == b.y || self.stage.cards.iter().any(|card| card.y > upper && card.y < lower) {
             return Route::between(&self.stage, from, to);
         }
         let end = |own: Rect, other: Rect| Point {
@@ -219,7 +240,8 @@ impl Layout {
         Route::straight(end(a, b), end(b, a))
     }
 
-    /// Returns a line around the column of shards: beside it between two of them, and above it between the clients.
+    /// Returns a line around the column of shards: beside it between two of them, and above it
+    /// between the clients.
     fn detour(&self, a: Rect, b: Rect) -> Route {
         let (from, to) = (a.center(), b.center());
         let through =
@@ -238,18 +260,20 @@ impl Layout {
         if self.scale.shape != Shape::Columns {
             return wall::between_cells(&self.stage, sides);
         }
+
         // With the axes swapped, the columns are rows.
-        let swap = |it: &Rect| rect(it.y, it.x, it.size.height, it.size.width);
+        let swap = |card: &Rect| rect(card.y, card.x, card.size.height, card.size.width);
         let size = Size { width: self.stage.size.height, height: self.stage.size.width };
         let cards = self.stage.cards.iter().map(swap).collect();
         let rows = StageLayout { size, cards, ..self.stage.clone() };
-        let back = |it: Point| Point { x: it.y, y: it.x };
+        let back = |point: Point| Point { x: point.y, y: point.x };
         let walls = wall::between_cells(&rows, sides).into_iter();
-        walls.map(|it| Way { from: back(it.from), to: back(it.to) }).collect()
+        walls.map(|way| Way { from: back(way.from), to: back(way.to) }).collect()
     }
 }
 
-/// Returns the point on one side of a card at which a line leaves for another card, given the ends of both sides.
+/// Returns the point on one side of a card at which a line leaves for another card, given the ends
+/// of both sides.
 ///
 /// It is the middle of the part where they face each other, so that the line is level if it can be.
 fn facing(own: (i32, i32), other: (i32, i32)) -> i32 {

@@ -36,18 +36,20 @@ pub(super) fn timestamps(detail: Detail) -> Sheet {
 
 impl Shard<'_> {
     fn rows(&self) -> impl Iterator<Item = &Row> {
-        self.facts.history.rows.iter().filter(|it| it.shard == self.id)
+        self.facts.history.rows.iter().filter(|row| row.shard == self.id)
     }
 
     fn state(&self) -> (Tone, String) {
         let status = &self.facts.snapshot.processes[self.id.index()].status;
         let (tone, words) = match (self.skewed(), self.total()) {
-            _ if self.rows().any(|it| self.overwriters(it).next().is_some()) => {
+            _ if self.rows().any(|row| self.overwriters(row).next().is_some()) => {
                 (Tone::Wrong, "Lost an update")
             }
             (_, Some((_, ..0, 0..))) => (Tone::Wrong, "Overdrawn"),
             (Some(_), _) => (Tone::Wrong, "Write skew"),
-            _ if self.rows().any(|it| self.expected(it).is_some()) => (Tone::Wrong, "Wrong value"),
+            _ if self.rows().any(|row| self.expected(row).is_some()) => {
+                (Tone::Wrong, "Wrong value")
+            }
             _ if self.facts.blocked.contains(self.id) => (Tone::Blocked, "Blocked, in doubt"),
             _ if status.outcome_status == OutcomeStatus::InDoubt => (Tone::InDoubt, "In doubt"),
             _ if self.rows().next().is_none() => (Tone::Idle, "No rows"),
@@ -58,48 +60,56 @@ impl Shard<'_> {
 
     /// Returns the transactions that have overwritten an update of a row.
     fn overwriters(&self, row: &Row) -> impl Iterator<Item = ProcessId> {
-        let lost = self.facts.all(Anomaly::LostUpdate).filter(|it| it.key == row.key);
+        let lost = self.facts.all(Anomaly::LostUpdate).filter(|update| update.key == row.key);
         let is_committed = |by: &ProcessId| {
-            row.version(Some(*by)).is_some_and(|it| it.state == VersionState::Committed)
+            row.version(Some(*by)).is_some_and(|version| version.state == VersionState::Committed)
         };
-        lost.map(|it| it.reader).filter(is_committed)
+        lost.map(|update| update.reader).filter(is_committed)
     }
 
     /// Returns the values that the serial orders give a row, if its own is none of them.
     fn expected(&self, row: &Row) -> Option<String> {
         let actual = row.current().value.filter(|_| self.facts.is_settled(row))?;
         let values = self.facts.history.serial_values(row.key);
-        let words = values.iter().take(2).map(|it| self.facts.value(row.key, Some(*it)));
+        let words = values.iter().take(2).map(|value| self.facts.value(row.key, Some(*value)));
         let more = if values.len() > 2 { "…" } else { "" };
         let is_wrong = !values.is_empty() && !values.contains(&actual);
         is_wrong.then(|| listed(&words.collect::<Vec<_>>(), "or") + more)
     }
 
     fn row(&self, row: &Row) -> Block {
-        let (facts, expected) = (self.facts, self.expected(row));
+        let facts = self.facts;
+        let expected = self.expected(row);
         let is_wrong = expected.is_some() || self.overwriters(row).next().is_some();
         let value = facts.value(row.key, row.current().value);
         let class = if is_wrong { "is-wrong" } else { "" };
+
         let mut lines = vec![Line::entry(class, facts.key(row.key), value)];
-        lines.extend(expected.map(|it| Line::entry("", "Should be", it)));
+        lines.extend(expected.map(|values| Line::entry("", "Should be", values)));
         if !self.detail.is_tiny() {
             lines.extend(self.lock(row));
-            let is_shown = |it: &&Version| self.detail == Detail::Full || is_open(it.state);
-            lines.extend(row.versions.iter().filter(is_shown).map(|it| self.version(row, it)));
+            let is_shown =
+                |version: &&Version| self.detail == Detail::Full || is_open(version.state);
+            lines.extend(
+                row.versions.iter().filter(is_shown).map(|version| self.version(row, version)),
+            );
         }
         Block { class: "is-row", lines }
     }
 
     /// Describes a row's lock. Users' stores do not report theirs.
     fn lock(&self, row: &Row) -> Vec<Line> {
-        let (facts, level) = (self.facts, Level::of(&self.facts.trace.setup));
+        let facts = self.facts;
+        let level = Level::of(&facts.trace.setup);
+
         let mut lines = Vec::new();
         if !row.holders.is_empty() {
             let kind = if row.is_exclusive { "Locked" } else { "Read-locked" };
             lines.push(Line::note("is-lock", format!("{kind} by {}", facts.names(row.holders))));
-        } else if level.is_some_and(|it| it != Level::NoIsolation) {
+        } else if level.is_some_and(|level| level != Level::NoIsolation) {
             lines.push(Line::note("", "Not locked"));
         }
+
         let waiters: ProcessSet = row.waiters.iter().copied().collect();
         if !waiters.is_empty() {
             let verb = if waiters.len() == 1 { "waits" } else { "wait" };
@@ -117,26 +127,31 @@ impl Shard<'_> {
             _ if version == row.current() => "",
             _ => "is-old",
         };
-        let text = version.writer.map_or_else(
-            || "at the start".into(),
-            |writer| {
-                let remark = match version.state {
-                    VersionState::Undone => Some("undone".into()),
-                    VersionState::Uncommitted => Some("uncommitted".into()),
-                    VersionState::Prepared => Some("in doubt".into()),
-                    _ => self.source(row, writer).map(|it| format!("from {it}")),
-                };
-                let by = format!("by {}", facts.name(writer));
-                remark.map_or_else(|| by.clone(), |it| format!("{by}, {it}"))
-            },
-        );
+
+        let text = version
+            .writer
+            .map_or_else(|| "at the start".into(), |writer| self.origin(row, version, writer));
         Line::note(class, text).after(facts.value(row.key, version.value))
+    }
+
+    /// Names the writer of a version, with the version's state or the value from which it was
+    /// computed.
+    fn origin(&self, row: &Row, version: &Version, writer: ProcessId) -> String {
+        let remark = match version.state {
+            VersionState::Undone => Some("undone".into()),
+            VersionState::Uncommitted => Some("uncommitted".into()),
+            VersionState::Prepared => Some("in doubt".into()),
+            _ => self.source(row, writer).map(|value| format!("from {value}")),
+        };
+        let by = format!("by {}", self.facts.name(writer));
+        remark.map_or_else(|| by.clone(), |remark| format!("{by}, {remark}"))
     }
 
     /// Returns the value of a row from which a transaction computed its write.
     fn source(&self, row: &Row, writer: ProcessId) -> Option<String> {
         let mut statements = self.facts.history.transaction(writer)?.statements.iter();
-        let write = statements.find(|it| it.verb == Verb::Write && it.key == Some(row.key))?;
+        let write = statements
+            .find(|statement| statement.verb == Verb::Write && statement.key == Some(row.key))?;
         let (_, value) = write.inputs.iter().find(|(key, _)| *key == row.key)?;
         Some(self.facts.value(row.key, Some(*value)))
     }
@@ -145,14 +160,15 @@ impl Shard<'_> {
     fn skewed(&self) -> Option<[&Row; 2]> {
         let history = &self.facts.history;
         let mut all = (self.facts.all(Anomaly::WriteSkew))
-            .filter_map(|it| Some([history.row(it.key)?, history.row(it.other_key?)?]));
+            .filter_map(|skew| Some([history.row(skew.key)?, history.row(skew.other_key?)?]));
         all.find(|rows| {
-            rows.iter().any(|it| it.shard == self.id)
-                && rows.iter().all(|it| self.facts.is_settled(it))
+            rows.iter().any(|row| row.shard == self.id)
+                && rows.iter().all(|row| self.facts.is_settled(row))
         })
     }
 
-    /// Returns a key of a write skew, the sum of both rows, and the sum that every serial order gives instead.
+    /// Returns a key of a write skew, the sum of both rows, and the sum that every serial order
+    /// gives instead.
     fn total(&self) -> Option<(u8, i64, i64)> {
         let [first, second] = self.skewed()?;
         let actual = first.current().value?.checked_add(second.current().value?)?;
@@ -181,7 +197,7 @@ impl Shard<'_> {
         let Some((key, actual, expected)) = self.total() else {
             return self.checked_total().unwrap_or_default();
         };
-        let value = |it| self.facts.value(key, Some(it));
+        let value = |amount| self.facts.value(key, Some(amount));
         let lines = vec![
             Line::entry("is-wrong", "Total of both", value(actual)),
             Line::entry("", "Should be", value(expected)),

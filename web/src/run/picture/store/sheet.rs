@@ -1,11 +1,13 @@
-//! The content of a card as blocks of lines, and the space that it needs. The style sheet uses the same measures.
+//! The content of a card as blocks of lines, and the space that it needs. The style sheet uses the
+//! same measures.
 
 use crate::run::{
     diagram::text_width,
     picture::{Part, Tone, tenths},
 };
 
-/// The width above which a line shortens its label rather than widen its card, in tenths of the font size.
+/// The width above which a line shortens its label rather than widen its card, in tenths of the
+/// font size.
 const WIDEST: i32 = 165;
 
 /// The level of detail of the cards.
@@ -97,25 +99,31 @@ impl Line {
         if self.value.is_some() {
             return tenths(font, 14);
         }
+
         let small = (font * 85 / 100).max(10);
         let is_plain = matches!(self.class, "" | "is-formula");
         let measure = |word: &str| text_width(word, small) * if is_plain { 10 } else { 11 } / 10;
-        let prefix = self.prefix.as_ref().map_or(0, |it| text_width(it, font + 1) + font);
+        let prefix = self.prefix.as_ref().map_or(0, |prefix| text_width(prefix, font + 1) + font);
         let indent = if self.class == "is-formula" { tenths(font, 13) } else { prefix };
-        let (width, mut lines, mut used) = ((width - indent).max(font), 1, 0);
+
+        let width = (width - indent).max(font);
+        let mut lines = 1;
+        let mut used = 0;
         for word in self.text.split(' ').map(measure) {
             if used > 0 && used + word > width {
-                (lines, used) = (lines + 1, 0);
+                lines += 1;
+                used = 0;
             }
             lines += word / width;
             used += word % width + measure(" ");
         }
+
         // A version's value has a border and a margin.
         lines * tenths(font, 12) + if self.prefix.is_some() { 4 } else { 0 }
     }
 
     fn part(&self) -> Part {
-        let prefix = self.prefix.iter().map(|it| Part::text("store-prefix", it));
+        let prefix = self.prefix.iter().map(|prefix| Part::text("store-prefix", prefix));
         let text = Part::text("store-text", &self.text);
         let Some(value) = &self.value else {
             return Part::group("store-note", prefix.chain([text])).with(self.class);
@@ -131,7 +139,8 @@ impl Block {
     }
 }
 
-/// Every content that a card has during a run. Each block gets room for its largest, so that nothing moves.
+/// Every content that a card has during a run. Each block gets room for its largest, so that
+/// nothing moves.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Extent {
     /// The words in the heading.
@@ -144,6 +153,7 @@ impl Extent {
         if !self.headings.contains(&state.1) {
             self.headings.push(state.1);
         }
+
         self.blocks.resize(blocks.len(), Vec::new());
         for (known, block) in self.blocks.iter_mut().zip(blocks) {
             if !known.contains(&block) {
@@ -154,8 +164,14 @@ impl Extent {
 
     /// Returns the least width of the card. The smallest cards shorten their labels instead.
     pub(super) fn width(&self, detail: Detail, font: i32) -> i32 {
-        let lines = self.blocks.iter().flatten().flat_map(|it| &it.lines).map(|it| it.width(font));
-        let widest = lines.chain(self.headings.iter().map(|it| text_width(it, font))).max();
+        let lines = self
+            .blocks
+            .iter()
+            .flatten()
+            .flat_map(|block| &block.lines)
+            .map(|line| line.width(font));
+        let widest =
+            lines.chain(self.headings.iter().map(|heading| text_width(heading, font))).max();
         let whole = widest.unwrap_or(0).max(font * 7) + detail.padding(font).0 + 4;
         whole.min(tenths(font, if detail.is_tiny() { 56 } else { WIDEST }))
     }
@@ -164,7 +180,7 @@ impl Extent {
     pub(super) fn heights(&self, detail: Detail, font: i32, width: i32) -> Vec<i32> {
         let (across, down) = detail.padding(font);
         let height = |block: &Block| {
-            let lines = block.lines.iter().map(|it| it.height(font, width - across - 4));
+            let lines = block.lines.iter().map(|line| line.height(font, width - across - 4));
             if block.lines.is_empty() { 0 } else { lines.sum::<i32>() + down + 1 }
         };
         self.blocks.iter().map(|all| all.iter().map(height).max().unwrap_or(0)).collect()
