@@ -1,4 +1,5 @@
-//! The state of a run and the data derived from it. This layer is pure and is tested without a browser.
+//! The state of a run and the data derived from it. This layer is pure and is tested without a
+//! browser.
 
 pub(crate) mod challenge;
 pub mod diagram;

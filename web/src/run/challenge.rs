@@ -1,7 +1,7 @@
 //! Play's challenges: goals that the user tries to reach by breaking a run.
 //!
-//! Learn's grader judges a run, and the model checker says whether a goal can be reached at all. A challenge stores
-//! neither result.
+//! Learn's grader judges a run, and the model checker says whether a goal can be reached at all. A
+//! challenge stores neither result.
 
 mod list;
 mod setup;
@@ -112,7 +112,8 @@ impl Challenge {
         !matches!(self.breach(scenario), Some(Breach::Protocol | Breach::Participants))
     }
 
-    /// Returns the fault-free run. It keeps the size of `current`, unless that lacks a process that the hint names.
+    /// Returns the fault-free run. It keeps the size of `current`, unless that lacks a process that
+    /// the hint names.
     pub(crate) fn start(&self, current: &Scenario) -> Scenario {
         let setup = self.setup();
         if Family::of(&setup) == Some(Family::Isolation) || current.votes.len() < setup.votes.len()
@@ -193,7 +194,8 @@ impl Challenge {
 }
 
 impl Track {
-    /// Returns the challenges to list beside a scenario. If that makes a challenge's mistake, the list has the mistake too.
+    /// Returns the challenges to list beside a scenario. If that makes a challenge's mistake, the
+    /// list has the mistake too.
     pub(crate) fn listed(&'static self, scenario: &Scenario) -> [&'static Challenge; COUNT] {
         self.challenges.each_ref().map(|challenge| {
             let mistaken = challenge.mistake.map(|(_, mistaken)| mistaken);
@@ -201,7 +203,8 @@ impl Track {
         })
     }
 
-    /// Returns whether `challenge` needs a fresh run, because this one breaks its rules or has already reached a goal.
+    /// Returns whether `challenge` needs a fresh run, because this one breaks its rules or has
+    /// already reached a goal.
     pub(crate) fn needs_start(&self, challenge: &Challenge, run: &Run) -> bool {
         challenge.breach(run.scenario()).is_some()
             || self.challenges.iter().any(|other| other.is_reached_in(run))

@@ -27,14 +27,17 @@ const PARTICIPANTS: u8 = 3;
 /// The length at which a setting is truncated in a warning.
 const MAX_QUOTED: usize = 40;
 
-/// Parses a URL. On Check, the name of a protocol or variant stands for its default run with all votes searched.
+/// Parses a URL. On Check, the name of a protocol or variant stands for its default run with all
+/// votes searched.
 pub fn route(received: &str) -> Route {
     let route = Route::parse(received);
     let name = routes::played_run(&route.run).unwrap_or(&route.run);
-    // Some variants share their name with a library run, and links to those runs must keep their meaning.
+    // Some variants share their name with a library run, and links to those runs must keep their
+    // meaning.
     if !route.screen.has_query() || entry(name).is_some() {
         return route;
     }
+
     match default_run(name) {
         Some(run) => Route { run: Link::new(run).to_string(), ..route }.with_all_votes(),
         None => route,
@@ -46,6 +49,7 @@ fn default_run(name: &str) -> Option<Scenario> {
         Some((protocol, variant)) => (protocol, protocol.info().options_of(variant)),
         None => ProtocolId::named(name).map(|protocol| (protocol, protocol.info().defaults()))?,
     };
+
     let (least, greatest) = protocol.info().participants;
     Draft { options, ..Draft::new(protocol, PARTICIPANTS.clamp(least, greatest)) }.build().ok()
 }
@@ -55,14 +59,16 @@ pub fn open(address: &str, received: &str) -> Opening {
     if let Some(page) = other_page(address) {
         return Opening::Page(page);
     }
+
     let route = route(received);
     let mut state = match routes::link::parse(&route.run) {
         Ok(link) => State::new(&link),
         Err(error) => {
-            let problem = Some(unread(received, &error));
+            let problem = Some(unreadable_link(received, &error));
             State { problem, ..State::first_run() }
         }
     };
+
     state.screen = route.screen;
     state.settings = route.settings().unwrap_or(state.settings);
     state.options = Options::of_query(&route.query);
@@ -73,6 +79,7 @@ pub fn open(address: &str, received: &str) -> Opening {
         && state.screen.plays()
         && state.problem.is_none()
         && state.cursor < state.run.end();
+
     if let Some(warning) = warning(&route) {
         state.notice = Some(Notice::that_stays(warning));
     }
@@ -87,10 +94,12 @@ pub fn actions(received: &str) -> Vec<Action> {
         Action::Open { link, .. } => misfit(received, &route, &link.scenario),
         _ => None,
     };
+
     let options = Action::SetOptions(Options::of_query(&route.query));
     let asked = route.settings().map(|settings| [Action::Ask(settings), options]);
     let opened = [Action::Go(route.screen), opened];
-    let warning = warning(&route).map(|it| Action::Complain(it.into()));
+
+    let warning = warning(&route).map(|warning| Action::Complain(warning.into()));
     let remarks = warning.into_iter().chain(problem.map(Action::CannotOpen));
     asked.into_iter().flatten().chain(opened).chain(remarks).collect()
 }
@@ -99,7 +108,7 @@ pub fn actions(received: &str) -> Vec<Action> {
 pub fn action(received: &str, play: bool) -> Action {
     match routes::link::parse(&route(received).run) {
         Ok(link) => Action::Open { play: play && link.cursor.is_none(), link: Box::new(link) },
-        Err(error) => Action::CannotOpen(unread(received, &error)),
+        Err(error) => Action::CannotOpen(unreadable_link(received, &error)),
     }
 }
 
@@ -112,6 +121,7 @@ fn warning(route: &Route) -> Option<String> {
             .is_err_and(|error| !matches!(error.why, WrongSetting::OutOfBounds(..)));
         is_wrong && !is_option && route.screen == Screen::Check
     };
+
     let Some(word) = route.query.split('&').find(is_unreadable) else {
         return overridden_setting(&route.query);
     };
@@ -123,7 +133,7 @@ fn warning(route: &Route) -> Option<String> {
 }
 
 /// Returns the error for a URL that does not contain a valid run.
-fn unread(received: &str, error: &LinkError) -> Problem {
+fn unreadable_link(received: &str, error: &LinkError) -> Problem {
     let why = match error {
         LinkError::Protocol(id) if id == "lab" || id == "program" => {
             "this link contains a program, so it must be opened in the Lab".into()

@@ -1,4 +1,5 @@
-//! The fault-free runs of the challenges. They are not text scenarios, whose parser would add the code for designs to Play.
+//! The fault-free runs of the challenges. They are not text scenarios, whose parser would add the
+//! code for designs to Play.
 
 use coordinator_core::{
     num::bounded,
