@@ -1,4 +1,5 @@
-//! Hooks that connect the state to timers, the URL, the keyboard, media queries, storage and the worker.
+//! Hooks that connect the state to timers, the URL, the keyboard, media queries, storage and the
+//! worker.
 //!
 //! Hooks observe the state and dispatch actions. They contain no simulation logic.
 

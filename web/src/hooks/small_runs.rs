@@ -1,4 +1,5 @@
-//! Computes the crash maps and safeguards of small runs in the page, which then need not download the worker.
+//! Computes the crash maps and safeguards of small runs in the page, which then need not download
+//! the worker.
 //!
 //! Each function awaits `pause` between replays, and gives up if that returns `false`.
 
@@ -16,7 +17,8 @@ use crate::run::model::run::Run;
 
 /// The number of steps up to which a run is small.
 const MAX_STEPS: u32 = 300;
-/// The work of a replay that takes about 10 ms. A fault can make a small run much longer, and the worker then takes over.
+/// The work of a replay that takes about 10 ms. A fault can make a small run much longer, and the
+/// worker then takes over.
 const MAX_REPLAY_WORK: u64 = 100_000;
 
 /// The reason that a result was not computed in the page.
@@ -27,7 +29,8 @@ pub(super) enum Unfinished {
     Cancelled,
 }
 
-/// Returns whether a run is worth trying in the page. A user's program never is, because one of its steps can take long.
+/// Returns whether a run is worth trying in the page. A user's program never is, because one of its
+/// steps can take long.
 pub(super) fn is_small(run: &Run) -> bool {
     run.end() <= MAX_STEPS && run.scenario().user_program().is_none()
 }

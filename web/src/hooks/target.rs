@@ -1,4 +1,5 @@
-//! Tags elements with the process, message or link they show, so that one listener can serve a whole drawing.
+//! Tags elements with the process, message or link they show, so that one listener can serve a
+//! whole drawing.
 
 use coordinator_core::{
     event::MessageId,
@@ -57,11 +58,14 @@ pub fn name(trace: &Trace, target: Selection) -> String {
             format!("Process {}, {}", setup.display_name(process), setup.role_name(process))
         }
         Selection::Message(message) => match trace.messages.get(message.index()) {
-            Some(it) => {
-                let label = setup.message_label(&it.name);
-                let real =
-                    if *label == *it.name { String::new() } else { format!(" ({})", it.name) };
-                let (from, to) = (setup.display_name(it.from), setup.display_name(it.to));
+            Some(message) => {
+                let label = setup.message_label(&message.name);
+                let real = if *label == *message.name {
+                    String::new()
+                } else {
+                    format!(" ({})", message.name)
+                };
+                let (from, to) = (setup.display_name(message.from), setup.display_name(message.to));
                 format!("Message {label}{real} from {from} to {to}")
             }
             None => "Message".into(),

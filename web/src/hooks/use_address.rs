@@ -18,8 +18,8 @@ use crate::{
     },
 };
 
-/// The minimum interval between URL updates while scrubbing. Browsers reject more than about 100 history updates in ten
-/// seconds.
+/// The minimum interval between URL updates while scrubbing. Browsers reject more than about 100
+/// history updates in ten seconds.
 const REST_MS: u32 = 250;
 /// The minimum interval during playback, since an update takes about half a frame.
 const REST_PLAYING_MS: u32 = 1_000;
@@ -45,32 +45,37 @@ pub fn beside(address: &str) -> String {
     format!("{folder}{address}")
 }
 
-/// Synchronises the URL and the state in both directions. `opened` is the URL that produced the initial state.
+/// Synchronises the URL and the state in both directions. `opened` is the URL that produced the
+/// initial state.
 #[hook]
 pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     let dispatcher = state.dispatcher();
     let writer = use_memo((), |()| Writer::new(opened));
-    let hearer = writer.clone();
+
+    let listener = writer.clone();
     let open = use_callback((), move |(): (), ()| {
         if let Some(other) = routes::other_page(&page::fragment()) {
             return page::go_on_to(&other);
         }
-        hearer.seen.replace(page::fragment());
+
+        listener.seen.replace(page::fragment());
         let received = received();
         if !received.is_empty() {
             // A throttled write holds the old state, and its timer can fire before the next render.
-            hearer.wanted.take();
+            listener.wanted.take();
             for action in opening::actions(&received) {
                 dispatcher.dispatch(action);
             }
         }
     });
-    let hear = use_callback((), move |(): (), ()| {
+
+    let on_change = use_callback((), move |(): (), ()| {
         if !routes::link::awaits_designs(&received()) {
             return open.emit(());
         }
 
-        // While the code loads, the URL counts as unhandled, so it is not overwritten. A later URL cancels this one.
+        // While the code loads, the URL counts as unhandled, so it is not overwritten. A later URL
+        // cancels this one.
         let open = open.clone();
         let fragment = page::fragment();
         spawn_local(async move {
@@ -80,8 +85,9 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
             }
         });
     });
-    let heard = hear.reform(|_: Event| ());
-    use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", heard);
+
+    let on_hash_change = on_change.reform(|_: Event| ());
+    use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", on_hash_change);
 
     let shown = (
         state.run.clone(),
@@ -94,16 +100,18 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
         let writer = writer.clone();
         use_effect_with(shown, move |_| writer.write(&state));
     }
+
     use_effect_with((), move |()| {
         // The URL may have changed before this chunk loaded and attached its listener.
         if writer.is_outrun() {
-            hear.emit(());
+            on_change.emit(());
         }
         move || writer.stop()
     });
 }
 
-/// Resolves the first URL of a visit like [`opening::open`], after loading the code that its run needs.
+/// Resolves the first URL of a visit like [`opening::open`], after loading the code that its run
+/// needs.
 pub fn open_first(address: String, received: String) -> Pin<Box<dyn Future<Output = Opening>>> {
     Box::pin(async move {
         if routes::other_page(&address).is_none() && routes::link::awaits_designs(&received) {
@@ -117,8 +125,11 @@ pub fn open_first(address: String, received: String) -> Pin<Box<dyn Future<Outpu
 struct Writer {
     /// The URL last written or read.
     seen: RefCell<String>,
+    /// The state at the last write.
     written: RefCell<Option<Written>>,
+    /// The state to write when the throttle interval ends.
     wanted: RefCell<Option<UseReducerHandle<State>>>,
+    /// The timer of the throttle interval.
     rest: RefCell<Option<Timeout>>,
 }
 
@@ -152,12 +163,14 @@ impl Writer {
     }
 
     fn write(self: &Rc<Self>, state: &UseReducerHandle<State>) {
-        // Leave an invalid URL in place until its error is dismissed, so that the user can inspect it. Also do not
-        // overwrite a URL that the browser has navigated to but that has not been opened yet.
+        // Leave an invalid URL in place until its error is dismissed, so that the user can inspect
+        // it. Also do not overwrite a URL that the browser has navigated to but that has not been
+        // opened yet.
         if state.problem.is_some() || self.is_outrun() {
             self.wanted.take();
             return;
         }
+
         let State { screen, playing, opened, .. } = **state;
         let now = Written { run: state.run.clone(), screen, playing, opened };
         let before = self.written.borrow().clone();
@@ -165,10 +178,12 @@ impl Writer {
             self.wanted.replace(Some(state.clone()));
             return;
         }
+
         write(state, before.is_some_and(|before| before.opened != now.opened));
         self.seen.replace(page::fragment());
         self.wanted.take();
         self.written.replace(Some(now));
+
         let writer = self.clone();
         let rest = if playing { REST_PLAYING_MS } else { REST_MS };
         self.rest.replace(Some(Timeout::new(rest, move || {
@@ -180,22 +195,25 @@ impl Writer {
     }
 }
 
-/// Updates the URL. Only a new screen or a newly opened run adds a history entry, so that Back does not go through
-/// every step.
+/// Updates the URL. Only a new screen or a newly opened run adds a history entry, so that Back does
+/// not go through every step.
 fn write(state: &State, opened: bool) {
     let address = whole_address(state);
     let shown = received();
     let route = opening::route(&shown);
-    // If the URL already contains the run, the run was opened from it and needs no new history entry.
+    // If the URL already contains the run, the run was opened from it and needs no new history
+    // entry.
     let holds = |link: &str| {
         routes::link::parse(link).is_ok_and(|link| link.scenario == *state.run.scenario())
     };
     let new_place = route.screen != state.screen || (opened && !holds(&route.run));
+
     if new_place && !shown.is_empty() {
         page::push_address(&address);
     } else {
         page::write_address(&address);
     }
+
     storage::keep_in_tab(LAST_RUN, &routes::Route::parse(&page::decoded_fragment()).run);
 }
 

@@ -11,9 +11,9 @@ const READ_MS: u32 = 8_000;
 /// Dismisses a temporary notice after a delay.
 #[hook]
 pub fn use_auto_dismiss(notice: Option<&Notice>, dispatch: &Dispatch) {
-    let passing = notice.filter(|it| !it.stays).map(|it| it.words.clone());
+    let temporary = notice.filter(|notice| !notice.stays).map(|notice| notice.words.clone());
     let dispatch = dispatch.clone();
-    use_effect_with(passing, move |words| {
+    use_effect_with(temporary, move |words| {
         let timer = words
             .clone()
             .map(|words| Timeout::new(READ_MS, move || dispatch.dispatch(Action::Forget(words))));

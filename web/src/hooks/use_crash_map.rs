@@ -29,7 +29,8 @@ pub(crate) struct MapQuery {
     pub(crate) run: Rc<Run>,
     pub(crate) process: ProcessId,
     pub(crate) restart: bool,
-    /// If the map moves a crash, the run that has it. [`Self::run`] is then the same run without the crash.
+    /// If the map moves a crash, the run that has it. [`Self::run`] is then the same run without
+    /// the crash.
     pub(crate) moved: Option<Moved>,
 }
 
@@ -90,15 +91,19 @@ fn parse(json: &str) -> MapResult {
     serde_json::from_str(json).map(Rc::new).map_err(|error| error.to_string())
 }
 
-/// Returns the source for runs that the worker can replay. The worker starts with the first request.
+/// Returns the source for runs that the worker can replay. The worker starts with the first
+/// request.
 #[hook]
 pub(crate) fn use_worker_maps() -> MapSource {
-    let (worker, last_steps) = (use_mut_ref(WorkerHandle::default), use_mut_ref(|| 0));
+    let worker = use_mut_ref(WorkerHandle::default);
+    let last_steps = use_mut_ref(|| 0);
+
     use_callback((), move |(query, done): (MapQuery, Callback<MapResult>), ()| {
         // The worker cannot be interrupted, so one that is busy with a long run's map is replaced.
         if last_steps.replace(query.run.end()) > LONG_RUN && !worker.borrow().is_idle() {
             worker.take();
         }
+
         let worker = worker.borrow().clone();
         worker.ask(&query.request(), done.reform(read));
     })
@@ -107,15 +112,17 @@ pub(crate) fn use_worker_maps() -> MapSource {
 /// The number of steps above which a map takes longer than starting a new worker.
 const LONG_RUN: u32 = 150;
 
-/// Rejects a map whose steps are not those of the run. A user's program can forge the runner's replies.
+/// Rejects a map whose steps are not those of the run. A user's program can forge the runner's
+/// replies.
 fn checked(map: Rc<CrashMap>, run: &Run) -> MapResult {
     let is_valid = (1..=run.end().max(1)).contains(&map.stride)
-        && map.moments.iter().all(|it| (1..=run.end()).contains(&it.step))
+        && map.moments.iter().all(|moment| (1..=run.end()).contains(&moment.step))
         && map.moments.is_sorted_by(|a, b| a.step + map.stride <= b.step);
     if is_valid { Ok(map) } else { Err("the reply does not fit this run".into()) }
 }
 
-/// Returns the result for `query`, or `None` until it arrives. `source` is asked only if the page cannot compute the map.
+/// Returns the result for `query`, or `None` until it arrives. `source` is asked only if the page
+/// cannot compute the map.
 #[hook]
 pub(crate) fn use_crash_map(query: &MapQuery, source: &MapSource) -> Option<MapResult> {
     let answer = use_state(|| None::<(MapQuery, MapResult)>);
@@ -140,6 +147,7 @@ pub(crate) fn use_crash_map(query: &MapQuery, source: &MapSource) -> Option<MapR
         }
         move || drop(interest)
     });
+
     answer.as_ref().filter(|(asked, _)| asked == query).map(|(_, result)| result.clone())
 }
 

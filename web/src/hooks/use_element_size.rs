@@ -40,6 +40,7 @@ fn watch(element: &Element, setter: UseStateSetter<Size>) -> Option<Watch> {
         }
     };
     measure();
+
     let closure = Closure::<dyn FnMut()>::new(measure);
     let observer = ResizeObserver::new(closure.as_ref().unchecked_ref()).ok()?;
     observer.observe(element);

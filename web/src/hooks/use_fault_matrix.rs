@@ -43,9 +43,11 @@ impl FaultMatrixHandle {
         let cells = &self.table.cells;
         let is_full = self.table.done() == cells.len();
         let is_left = |place: &usize| is_full || !matches!(cells[*place], Filled::Done(_));
+
         let width = FaultClass::ALL.len();
         let rows = FaultMatrix::display_order().into_iter();
         let places = rows.flat_map(|row| row * width..(row + 1) * width);
+
         self.table.dispatch(News::Begun);
         self.fill(places.filter(is_left).map(request).collect());
     }
@@ -57,14 +59,14 @@ impl FaultMatrixHandle {
 
     fn fill(&self, cells: VecDeque<(usize, Request)>) {
         let dispatcher = self.table.dispatcher();
-        let heard = Callback::from(move |news| {
+        let on_news = Callback::from(move |news| {
             dispatcher.dispatch(match news {
                 PoolNews::Taken(place) => News::Taken(place),
                 PoolNews::Heard(place, answer) => News::Heard(place, answer),
                 PoolNews::Ended => News::Ended,
             });
         });
-        self.pool.start(cells, heard);
+        self.pool.start(cells, on_news);
     }
 
     /// Stops the workers, keeping the finished cells.
@@ -77,6 +79,7 @@ impl FaultMatrixHandle {
 /// Builds the request for the cell at index `place`.
 fn request(place: usize) -> (usize, Request) {
     let (row, class) = FaultMatrix::place(place);
-    let (variant, class) = (row.variant.into(), class.id().into());
+    let variant = row.variant.into();
+    let class = class.id().into();
     (place, Request::Cell { variant, class, memory: MEMORY_OF_A_CELL })
 }

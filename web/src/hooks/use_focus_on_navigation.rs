@@ -4,8 +4,8 @@ use yew::prelude::*;
 
 use crate::{platform::focus, run::store::State};
 
-/// Focuses a new screen or an import error once it is rendered. Retries when `loaded` changes, since both may be loaded
-/// lazily.
+/// Focuses a new screen or an import error once it is rendered. Retries when `loaded` changes,
+/// since both may be loaded lazily.
 #[hook]
 pub fn use_focus_on_navigation(state: &State, loaded: impl Copy + PartialEq + 'static) {
     use_focus_on_screen(state.screen, loaded);

@@ -15,7 +15,7 @@ use crate::{
 /// The duration of a long press.
 const LONG_PRESS_MS: u32 = 500;
 /// The maximum movement during a long press, in CSS pixels.
-const STRAY: i32 = 9;
+const MAX_DRIFT: i32 = 9;
 
 /// The event handlers that open menus on a drawing's elements.
 #[derive(Clone)]
@@ -50,6 +50,7 @@ impl Gestures {
 #[hook]
 pub fn use_gestures(dispatch: &Dispatch) -> Gestures {
     let press = use_mut_ref(Press::default);
+
     let context_menu = {
         let (dispatch, press) = (dispatch.clone(), press.clone());
         Callback::from(move |event: MouseEvent| {
@@ -58,6 +59,7 @@ pub fn use_gestures(dispatch: &Dispatch) -> Gestures {
             };
             event.prevent_default();
             press.borrow_mut().timer = None;
+
             // An event from the context-menu key has no coordinates.
             let request = match (event.client_x(), event.client_y()) {
                 (0, 0) => at_element(hit, &element),
@@ -66,29 +68,34 @@ pub fn use_gestures(dispatch: &Dispatch) -> Gestures {
             dispatch.dispatch(Action::OpenMenu(request));
         })
     };
+
     let down = {
         let (dispatch, press) = (dispatch.clone(), press.clone());
-        Callback::from(move |event: PointerEvent| rest(&event, &dispatch, &press))
+        Callback::from(move |event: PointerEvent| begin_press(&event, &dispatch, &press))
     };
+
     let moved = {
         let press = press.clone();
         Callback::from(move |event: PointerEvent| {
             let mut press = press.borrow_mut();
             let (x, y) = press.at;
-            if (event.client_x() - x).abs() > STRAY || (event.client_y() - y).abs() > STRAY {
+            if (event.client_x() - x).abs() > MAX_DRIFT || (event.client_y() - y).abs() > MAX_DRIFT
+            {
                 press.timer = None;
             }
         })
     };
+
     let up = {
         let press = press.clone();
         Callback::from(move |_: PointerEvent| press.borrow_mut().timer = None)
     };
+
     Gestures { context_menu, down, moved, up, press }
 }
 
 /// Starts timing a long press.
-fn rest(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Press>>) {
+fn begin_press(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Press>>) {
     press.borrow_mut().done = false;
     if event.pointer_type() == "mouse" {
         return;
@@ -96,12 +103,15 @@ fn rest(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Press>>) {
     let Some((hit, _)) = target::of(event) else {
         return;
     };
+
     let (x, y) = (event.client_x(), event.client_y());
-    let (dispatch, later) = (dispatch.clone(), press.clone());
+    let dispatch = dispatch.clone();
+    let later = press.clone();
     let timer = Timeout::new(LONG_PRESS_MS, move || {
         later.borrow_mut().done = true;
         dispatch.dispatch(Action::OpenMenu(MenuRequest::new(hit, x, y)));
     });
+
     let mut press = press.borrow_mut();
     press.at = (x, y);
     press.timer = Some(timer);

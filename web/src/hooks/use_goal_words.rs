@@ -9,30 +9,34 @@ use crate::platform::worker::{Answer, WorkerHandle};
 /// A description of a goal expression, or an error message.
 pub type GoalWords = Result<AttrValue, AttrValue>;
 
-/// Returns the description of a goal expression, or `None` for a named goal or until the worker replies.
+/// Returns the description of a goal expression, or `None` for a named goal or until the worker
+/// replies.
 #[hook]
 pub fn use_goal_words(
     worker: &WorkerHandle,
     link: &str,
     settings: &SearchSettings,
 ) -> Option<GoalWords> {
-    let heard = use_state(|| None::<((String, SearchSettings), GoalWords)>);
+    let latest = use_state(|| None::<((String, SearchSettings), GoalWords)>);
     let asked = (link.to_owned(), settings.clone());
     let is_expression = matches!(settings.goal, Goal::Expression(_));
+
     {
-        let (worker, heard) = (worker.clone(), heard.clone());
+        let worker = worker.clone();
+        let latest = latest.clone();
         use_effect_with(asked.clone(), move |asked| {
             if is_expression {
                 let (link, settings) = asked.clone();
                 let of = asked.clone();
                 let answered = Callback::from(move |answer: Answer| {
-                    heard.set(Some((of.clone(), words(answer))));
+                    latest.set(Some((of.clone(), words(answer))));
                 });
                 worker.ask(&Request::Goal { link, settings }, answered);
             }
         });
     }
-    let current = heard.as_ref().filter(|(of, _)| is_expression && *of == asked);
+
+    let current = latest.as_ref().filter(|(of, _)| is_expression && *of == asked);
     current.map(|(_, words)| words.clone())
 }
 

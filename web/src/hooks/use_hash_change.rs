@@ -11,7 +11,8 @@ use yew::prelude::*;
 use super::use_listener::use_listener;
 use crate::platform::page;
 
-/// Calls `changed` with the new fragment on every change after the first render. Only that render's callback is used.
+/// Calls `changed` with the new fragment on every change after the first render. Only that render's
+/// callback is used.
 ///
 /// The page must make its own changes to the URL through the returned writer.
 #[hook]
@@ -22,8 +23,9 @@ pub fn use_hash_change(changed: impl Fn(String) + 'static) -> UrlWriter {
         seen.navigations.set(seen.navigations.get().wrapping_add(1));
         changed(page::fragment());
     });
-    let heard = use_callback(changed.clone(), |_: Event, changed| changed.emit(()));
-    use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", heard);
+    let on_hash_change = use_callback(changed.clone(), |_: Event, changed| changed.emit(()));
+    use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", on_hash_change);
+
     let writer = UrlWriter { seen: seen.clone(), navigations: seen.navigations.get() };
     use_effect_with((), move |()| {
         // On a slow device, the fragment can change before the listener is attached.
@@ -49,10 +51,11 @@ impl Seen {
     }
 }
 
-/// Writes the URL on behalf of one render, unless there is a navigation that the render does not reflect.
+/// Writes the URL on behalf of one render, unless there is a navigation that the render does not
+/// reflect.
 ///
-/// The browser changes the URL before it fires `hashchange`, and Yew renders later still. An effect or timer that runs
-/// in between would overwrite the new URL with the old state.
+/// The browser changes the URL before it fires `hashchange`, and Yew renders later still. An effect
+/// or timer that runs in between would overwrite the new URL with the old state.
 #[derive(Clone)]
 pub struct UrlWriter {
     seen: Rc<Seen>,

@@ -17,7 +17,8 @@ use crate::{
 /// The worker of the current job, if any, and the ticket of its request.
 type WorkerSlot = RefCell<Option<(WorkerHandle, Ticket)>>;
 
-/// A runner for one job at a time. Each job gets a new worker, because workers never release memory.
+/// A runner for one job at a time. Each job gets a new worker, because workers never release
+/// memory.
 #[derive(Clone, Default)]
 pub struct LongJob(Rc<WorkerSlot>);
 
@@ -50,7 +51,8 @@ impl LongJob {
         drop(self.0.take());
     }
 
-    /// Asks the job to stop and reply with its partial result. Returns `false`, and discards it, if it has not started.
+    /// Asks the job to stop and reply with its partial result. Returns `false`, and discards it, if
+    /// it has not started.
     pub fn stop(&self) -> bool {
         let has_started =
             self.0.borrow().as_ref().is_none_or(|(worker, ticket)| worker.stop(*ticket));

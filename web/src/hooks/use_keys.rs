@@ -18,7 +18,7 @@ pub const HELP_DIALOG: &str = "help";
 #[hook]
 pub fn use_keys(screen: Screen, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
-    let heard = use_callback(screen, move |event: Event, screen| {
+    let on_key = use_callback(screen, move |event: Event, screen| {
         let Some(event) = event.dyn_ref::<KeyboardEvent>() else {
             return;
         };
@@ -27,25 +27,27 @@ pub fn use_keys(screen: Screen, dispatch: &Dispatch) {
         if !is_ours(event, focus) || *screen == Screen::Present {
             return;
         }
+
         if event.key() == "?" {
             event.prevent_default();
             dialog::open(HELP_DIALOG);
         } else if let Some(action) =
-            action(event, focus).filter(|it| *screen == Screen::Play || is_everywhere(it))
+            action(event, focus).filter(|action| *screen == Screen::Play || is_everywhere(action))
         {
             event.prevent_default();
             dispatch.dispatch(action);
         }
     });
+
     let document = || web_sys::window().and_then(|window| window.document()).map(EventTarget::from);
-    use_listener(document, "keydown", heard);
+    use_listener(document, "keydown", on_key);
 }
 
 /// Installs page-wide playback shortcuts, which are active while `heeded` is true.
 #[hook]
 pub fn use_run_keys(heeded: bool, dispatch: &Dispatch) {
-    let tools = (heeded, dispatch.clone());
-    let heard = use_callback(tools, |event: Event, (heeded, dispatch)| {
+    let dependencies = (heeded, dispatch.clone());
+    let on_key = use_callback(dependencies, |event: Event, (heeded, dispatch)| {
         if *heeded
             && let Some(event) = event.dyn_ref::<KeyboardEvent>()
             && let Some(action) = action_of(event)
@@ -54,7 +56,7 @@ pub fn use_run_keys(heeded: bool, dispatch: &Dispatch) {
             dispatch.dispatch(action);
         }
     });
-    use_listener(|| web_sys::window()?.document().map(EventTarget::from), "keydown", heard);
+    use_listener(|| web_sys::window()?.document().map(EventTarget::from), "keydown", on_key);
 }
 
 /// Returns the action for a key, unless the focused element handles that key.
@@ -111,6 +113,7 @@ impl Focus {
                 _ => Self::Typing,
             };
         }
+
         let is = |selector: &str| element.closest(selector).ok().flatten().is_some();
         if is("textarea, [contenteditable]") {
             Self::Typing
@@ -138,18 +141,19 @@ fn action(event: &KeyboardEvent, focus: Focus) -> Option<Action> {
         let undo = command && !event.alt_key() && key.eq_ignore_ascii_case("z");
         return undo.then(|| if event.shift_key() { Action::Redo } else { Action::Undo });
     }
-    let free = focus != Focus::Arrows;
+
+    let has_arrows = focus != Focus::Arrows;
     Some(match (key.as_str(), event.shift_key()) {
         (" ", _) if focus == Focus::Page => Action::TogglePlay,
         (".", _) => Action::TogglePlay,
-        ("ArrowLeft", true) if free => Action::StepBack,
-        ("ArrowRight", true) if free => Action::StepOn,
-        ("ArrowLeft", false) if free => Action::PrevPhase,
-        ("ArrowRight", false) if free => Action::NextPhase,
+        ("ArrowLeft", true) if has_arrows => Action::StepBack,
+        ("ArrowRight", true) if has_arrows => Action::StepOn,
+        ("ArrowLeft", false) if has_arrows => Action::PrevPhase,
+        ("ArrowRight", false) if has_arrows => Action::NextPhase,
         ("m", false) => Action::NextMarker,
         ("M", true) => Action::PrevMarker,
-        ("Home", _) if free => Action::Home,
-        ("End", _) if free => Action::End,
+        ("Home", _) if has_arrows => Action::Home,
+        ("End", _) if has_arrows => Action::End,
         ("[", _) => Action::Slower,
         ("]", _) => Action::Faster,
         ("p", false) => Action::NextPhase,

@@ -9,14 +9,14 @@ use yew::prelude::*;
 pub fn use_listener(
     target: impl Fn() -> Option<EventTarget> + 'static,
     name: &'static str,
-    heard: Callback<Event>,
+    on_event: Callback<Event>,
 ) {
-    use_effect_with(heard, move |heard| {
-        let heard = heard.clone();
+    use_effect_with(on_event, move |on_event| {
+        let on_event = on_event.clone();
         let options = EventListenerOptions::enable_prevent_default();
         let listener = target().map(|target| {
             EventListener::new_with_options(&target, name, options, move |event| {
-                heard.emit(event.clone());
+                on_event.emit(event.clone());
             })
         });
         move || drop(listener)

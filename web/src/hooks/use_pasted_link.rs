@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use crate::routes;
 
-/// Calls `open` with the fragment of a pasted link. Text fields receive the paste as usual, except that a field marked
-/// `data-opens-links` opens Lab links.
+/// Calls `open` with the fragment of a pasted link. Text fields receive the paste as usual, except
+/// that a field marked `data-opens-links` opens Lab links.
 #[hook]
 pub(crate) fn use_pasted_link(open: impl Fn(&str) + 'static) {
     use_effect_with((), |()| {
@@ -29,17 +29,19 @@ pub(crate) fn use_pasted_link(open: impl Fn(&str) + 'static) {
 fn pasted_fragment(event: &Event) -> Option<String> {
     let text = event.dyn_ref::<ClipboardEvent>()?.clipboard_data()?.get_data("text/plain").ok()?;
     let fragment = routes::pasted_fragment(&text)?;
+
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let fields = "input:not([type=range]), textarea, [contenteditable]";
-    let field = target.and_then(|it| it.closest(fields).ok().flatten());
+    let field = target.and_then(|target| target.closest(fields).ok().flatten());
     field
-        .is_none_or(|it| {
-            it.has_attribute("data-opens-links") && routes::lab::url_of(&fragment).is_some()
+        .is_none_or(|field| {
+            field.has_attribute("data-opens-links") && routes::lab::url_of(&fragment).is_some()
         })
         .then_some(fragment)
 }
 
-/// Navigates to the page of this site that opens a fragment. The host of the pasted link is never used.
+/// Navigates to the page of this site that opens a fragment. The host of the pasted link is never
+/// used.
 pub(crate) fn follow(fragment: &str) {
     let url = routes::lab::url_of(fragment).or_else(|| routes::other_page(fragment));
     let url = url.unwrap_or_else(|| format!("{}{fragment}", routes::PLAY_PAGE));

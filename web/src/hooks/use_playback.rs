@@ -14,6 +14,7 @@ pub fn use_playback(state: &State, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
     let paused_at = use_mut_ref(|| None);
     let watched = (state.playing, state.cursor, state.speed_percent(), state.run.clone());
+
     use_effect_with(watched, move |(playing, cursor, speed, run)| {
         let here = (run.digest, *cursor);
         let resumes = paused_at.replace((!playing).then_some(here)) == Some(here);

@@ -5,15 +5,16 @@ use yew::prelude::*;
 
 use super::use_listener::use_listener;
 
-/// Returns whether the popover `id` is open. The caller must include the popover in its first render, or opening it is
-/// never detected.
+/// Returns whether the popover `id` is open. The caller must include the popover in its first
+/// render, or opening it is never detected.
 #[hook]
 pub fn use_popover_open(id: &'static str) -> bool {
     let opened = use_state_eq(|| false);
     let popover = move || web_sys::window()?.document()?.get_element_by_id(id);
     let setter = opened.setter();
     let toggled = use_callback((), move |_: Event, ()| {
-        setter.set(popover().is_some_and(|it| it.matches(":popover-open").unwrap_or(true)));
+        setter
+            .set(popover().is_some_and(|element| element.matches(":popover-open").unwrap_or(true)));
     });
     use_listener(move || popover().map(EventTarget::from), "toggle", toggled);
     *opened

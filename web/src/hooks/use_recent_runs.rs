@@ -26,8 +26,8 @@ pub fn keep(runs: &RecentRuns) {
     storage::keep(KEY, &runs.to_text());
 }
 
-/// Saves the open run, unless it is a library run. `line` identifies a series of edits, of which only the latest is
-/// kept. Nothing is saved while `line` is `None`.
+/// Saves the open run, unless it is a library run. `line` identifies a series of edits, of which
+/// only the latest is kept. Nothing is saved while `line` is `None`.
 #[hook]
 pub fn use_recent_runs(run: &Rc<Run>, line: Option<(u32, u32)>) {
     // The series of edits and the link code of the last run that this hook saved.
@@ -39,6 +39,7 @@ pub fn use_recent_runs(run: &Rc<Run>, line: Option<(u32, u32)>) {
         if runs.0.iter().any(|other| other.code == code) {
             return;
         }
+
         let replaced = last.take().filter(|(of, _)| *of == line).map(|(_, code)| code);
         let title = headline::one_line(run);
         runs.add(RecentRun { code: code.clone(), title }, replaced.as_deref());

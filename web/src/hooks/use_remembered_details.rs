@@ -10,18 +10,20 @@ use crate::{
     },
 };
 
-/// Opens the details saved under `key` unless the link names its own, and saves each later change of `panel`.
+/// Opens the details saved under `key` unless the link names its own, and saves each later change
+/// of `panel`.
 ///
-/// Details that start a search stay closed, because an idle visit must load no worker. So do the settings, which
-/// would hide the story and its tab.
+/// Details that start a search stay closed, because an idle visit must load no worker. So do the
+/// settings, which would hide the story and its tab.
 #[hook]
 pub(crate) fn use_remembered_details(key: &'static str, panel: u8, dispatch: &Dispatch) {
-    let (is_first, dispatch) = (use_mut_ref(|| true), dispatch.clone());
+    let is_first = use_mut_ref(|| true);
+    let dispatch = dispatch.clone();
     use_effect_with(panel, move |panel| {
         if !is_first.replace(false) {
             storage::keep(key, &panel.to_string());
         } else if *panel == 0
-            && let Some(saved) = storage::read(key).and_then(|it| it.parse().ok())
+            && let Some(saved) = storage::read(key).and_then(|text| text.parse().ok())
             && !Details::starts_search(saved)
             && saved != Panel::Setup.number()
         {

@@ -1,6 +1,7 @@
 //! Finds the safeguard of a run: in the page if the run is small, and otherwise in a worker.
 //!
-//! The answer is kept outside the components, because it is requested when a run opens and shown when the run ends.
+//! The answer is kept outside the components, because it is requested when a run opens and shown
+//! when the run ends.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -33,7 +34,8 @@ pub(crate) enum Search {
 #[derive(Default)]
 struct Searches {
     worker: WorkerHandle,
-    /// Whether the worker is searching. It cannot be interrupted, so only the latest request waits for it.
+    /// Whether the worker is searching. It cannot be interrupted, so only the latest request waits
+    /// for it.
     is_busy: bool,
     /// The search for the run that was asked about last.
     latest: Option<(Scenario, Search)>,
@@ -74,7 +76,8 @@ impl Searches {
         self.store(run, found)
     }
 
-    /// Stores an answer, unless another run was asked about since. Returns the components that wait for it.
+    /// Stores an answer, unless another run was asked about since. Returns the components that wait
+    /// for it.
     fn store(&mut self, run: &Scenario, found: Option<Safeguard>) -> Vec<UseForceUpdateHandle> {
         let Some((_, search)) = self.latest.as_mut().filter(|(asked, _)| asked == run) else {
             return Vec::new();
@@ -84,27 +87,32 @@ impl Searches {
     }
 }
 
-/// Makes a fix the safeguard of the run that it leads to, even if a search would prefer another or find none.
+/// Makes a fix the safeguard of the run that it leads to, even if a search would prefer another or
+/// find none.
 pub(crate) fn remember(fix: &Fix) {
     // A run without an outcome was not saved.
     let has_outcome = story::Ending::of_run(&simulate(fix.scenario())) != story::Ending::Undecided;
     let fixed = fix
         .safeguard()
         .filter(|_| has_outcome)
-        .map(|it| (fix.scenario().clone(), it.clone().into()));
-    SEARCHES.with_borrow_mut(|it| it.fixed = fixed);
+        .map(|safeguard| (fix.scenario().clone(), safeguard.clone().into()));
+    SEARCHES.with_borrow_mut(|searches| searches.fixed = fixed);
 }
 
-/// Returns the state of the search for a run's safeguard, and starts it if necessary. Without `is_wanted`, there is none.
+/// Returns the state of the search for a run's safeguard, and starts it if necessary. Without
+/// `is_wanted`, there is none.
 #[hook]
 pub(crate) fn use_safeguard(run: &Rc<Run>, is_wanted: bool) -> Search {
     let update = use_force_update();
     let may_apply = use_memo((run.clone(), is_wanted), |(run, is_wanted)| {
         *is_wanted && story::Safeguard::may_apply(&run.trace)
     });
-    let known = SEARCHES.with_borrow(|it| it.about(run.scenario())).filter(|_| is_wanted);
+
+    let known =
+        SEARCHES.with_borrow(|searches| searches.about(run.scenario())).filter(|_| is_wanted);
     let search =
         known.unwrap_or_else(|| if *may_apply { Search::Pending } else { Search::Ended(None) });
+
     use_effect_with((run.clone(), search == Search::Pending), move |(run, is_pending)| {
         if *is_pending {
             await_answer(run, update);
@@ -113,6 +121,7 @@ pub(crate) fn use_safeguard(run: &Rc<Run>, is_wanted: bool) -> Search {
     search
 }
 
+/// Calls `update` when the search for a run's safeguard ends, and starts that search if necessary.
 fn await_answer(run: &Rc<Run>, update: UseForceUpdateHandle) {
     match SEARCHES.with_borrow(|searches| searches.about(run.scenario())) {
         Some(Search::Ended(_)) => update.force_update(),
@@ -156,16 +165,19 @@ async fn search_in_page(run: Rc<Run>) {
     }
 }
 
+/// Asks the worker about the latest run, if that run is waiting and the worker is free.
 fn search_latest() {
     let Some(run) = SEARCHES.with_borrow_mut(Searches::begin) else { return };
-    let (worker, request) =
-        (SEARCHES.with_borrow(|it| it.worker.clone()), safeguard::request(&run));
+    let worker = SEARCHES.with_borrow(|searches| searches.worker.clone());
+    let request = safeguard::request(&run);
+
     let answered = move |answer: Answer| {
         let found = answer.ok().as_ref().and_then(safeguard::of_reply);
-        let waiting = SEARCHES.with_borrow_mut(|it| it.end(&run, found));
+        let waiting = SEARCHES.with_borrow_mut(|searches| searches.end(&run, found));
         waiting.iter().for_each(UseForceUpdateHandle::force_update);
         search_latest();
     };
+
     worker.ask(&request, answered.into());
 }
 

@@ -13,7 +13,8 @@ use crate::run::model::{
 };
 
 thread_local! {
-    /// The session while the tab is closed. State in the root component would add its code to the first load.
+    /// The session while the tab is closed. State in the root component would add its code to the
+    /// first load.
     static KEPT: RefCell<Session> = RefCell::default();
 }
 
@@ -25,7 +26,8 @@ pub(crate) struct Safety {
     pub(crate) states: u32,
 }
 
-/// Asks both preset questions about `run`. A search ends as soon as no answer needs it, or the component is removed.
+/// Asks both preset questions about `run`. A search ends as soon as no answer needs it, or the
+/// component is removed.
 #[hook]
 pub(crate) fn use_safety(run: &Rc<Run>) -> Safety {
     let session = use_reducer_eq(|| KEPT.with_borrow(Session::clone));
@@ -36,7 +38,8 @@ pub(crate) fn use_safety(run: &Rc<Run>) -> Safety {
 
     let report = use_memo(((*session).clone(), run.clone()), |(session, run)| session.report(run));
     let states = use_state_eq(|| 0);
-    let (updates, counter) = (session.dispatcher(), states.setter());
+    let updates = session.dispatcher();
+    let counter = states.setter();
     use_effect_with(report.next.clone(), move |next| {
         counter.set(0);
         let job = next.clone().map(|search| start(search, updates, counter));

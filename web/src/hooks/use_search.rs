@@ -30,7 +30,8 @@ impl SearchHandle {
         self.begin(News::Asked(link, settings), &request);
     }
 
-    /// Cancels any search in progress and asks a preset question. The page then starts each of its searches.
+    /// Cancels any search in progress and asks a preset question. The page then starts each of its
+    /// searches.
     pub(crate) fn start_preset(&self, preset: Preset) {
         self.job.cancel();
         self.state.dispatch(News::Preset(preset));
@@ -45,11 +46,11 @@ impl SearchHandle {
     pub fn reduce(&self, case: SmallerCase) {
         if let Some((_, settings)) = self.state.searched.clone() {
             let SmallerCase { link, grain, changes } = case;
-            self.go_on(link, SearchSettings { grain, skip: 0, ..settings }, changes);
+            self.start_reduced(link, SearchSettings { grain, skip: 0, ..settings }, changes);
         }
     }
 
-    fn go_on(&self, link: String, settings: SearchSettings, changes: Vec<Change>) {
+    fn start_reduced(&self, link: String, settings: SearchSettings, changes: Vec<Change>) {
         let request = Request::Check { link: link.clone(), settings: settings.clone() };
         self.begin(News::Reduced(link, settings, changes), &request);
     }
@@ -57,8 +58,8 @@ impl SearchHandle {
     fn begin(&self, news: News, request: &Request) {
         let dispatcher = self.state.dispatcher();
         dispatcher.dispatch(news);
-        let heard = Callback::from(move |answer| dispatcher.dispatch(News::Heard(answer)));
-        self.job.start(request, heard);
+        let on_answer = Callback::from(move |answer| dispatcher.dispatch(News::Heard(answer)));
+        self.job.start(request, on_answer);
     }
 
     /// Searches for a run whose last fault occurs at a different point than in those found so far.
@@ -66,12 +67,13 @@ impl SearchHandle {
         let Some((link, settings)) = self.state.searched.clone() else {
             return;
         };
+
         let skip = settings.skip.saturating_add(1).min(SearchSettings::MOST_SKIPPED);
         let settings = SearchSettings { skip, ..settings };
         if self.state.changes.is_empty() {
             self.start(link, settings);
         } else {
-            self.go_on(link, settings, vec![]);
+            self.start_reduced(link, settings, vec![]);
         }
     }
 

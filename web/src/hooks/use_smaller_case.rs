@@ -9,26 +9,29 @@ use crate::{
     run::model::search_state::SearchState,
 };
 
-/// Returns a smaller case, or `None` if the search is not too large, no smaller case exists, or the worker has not
-/// replied yet.
+/// Returns a smaller case, or `None` if the search is not too large, no smaller case exists, or the
+/// worker has not replied yet.
 #[hook]
 pub fn use_smaller_case(worker: &WorkerHandle, search: &SearchState) -> Option<SmallerCase> {
-    let heard = use_state(|| None::<((String, SearchSettings), SmallerCase)>);
+    let latest = use_state(|| None::<((String, SearchSettings), SmallerCase)>);
     let searched = search.searched.clone().filter(|_| search.is_too_large());
+
     {
-        let (worker, heard) = (worker.clone(), heard.setter());
+        let worker = worker.clone();
+        let latest = latest.setter();
         use_effect_with(searched.clone(), move |searched| {
             if let Some((link, settings)) = searched.clone() {
                 let of = (link.clone(), settings.clone());
                 let answered = Callback::from(move |answer: Answer| {
                     if let Ok(Reply::SmallerCase(Some(case))) = answer {
-                        heard.set(Some((of.clone(), case)));
+                        latest.set(Some((of.clone(), case)));
                     }
                 });
                 worker.ask(&Request::SmallerCase { link, settings }, answered);
             }
         });
     }
-    let current = heard.as_ref().filter(|(of, _)| Some(of) == searched.as_ref());
+
+    let current = latest.as_ref().filter(|(of, _)| Some(of) == searched.as_ref());
     current.map(|(_, case)| case.clone())
 }

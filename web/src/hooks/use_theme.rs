@@ -7,7 +7,8 @@ pub use crate::routes::theme::Theme;
 
 const KEY: &str = "coordinator-theme";
 
-/// Returns the theme and a callback that selects the next one. The choice is saved if storage is available.
+/// Returns the theme and a callback that selects the next one. The choice is saved if storage is
+/// available.
 #[hook]
 pub fn use_theme() -> (Theme, Callback<()>) {
     let theme = use_state_eq(stored);
