@@ -74,6 +74,7 @@ pub(crate) fn view(props: CheckProps) -> Html {
     if state.screen == Screen::Table || state.run.capabilities().can_search().is_ok() {
         return html! { <Check ..props /> };
     }
+
     html! {
         <div class="app">
             { top_bar(state, *theme, on_theme, worker) }
@@ -92,10 +93,12 @@ pub fn Check(props: &CheckProps) -> Html {
     let dispatch = Dispatch::from(state.dispatcher());
     let is_table = state.screen == Screen::Table;
     let settings = supported(state.settings.clone().fitting(state.run.scenario().info()));
+
     let smaller = use_smaller_case(worker, &check.state);
     let code = use_memo(state.run.clone(), |run| code_of(run.scenario()));
     let status = use_preset(check);
     let advanced_open = use_advanced_open(&settings, state.options);
+
     // Start belongs to the advanced settings. A preset question needs the bar only for Stop.
     let has_bar = *advanced_open
         || match status.as_deref() {
@@ -104,16 +107,20 @@ pub fn Check(props: &CheckProps) -> Html {
         };
     let is_searching = matches!(status.as_deref(), Some(Status::Searching(_)))
         || matches!(check.state.stage, Stage::Running(_));
-    // A button that starts another search disappears when that search begins, and Stop disappears with the bar.
+
+    // A button that starts another search disappears when that search begins, and Stop disappears
+    // with the bar.
     let result = use_node_ref();
     use_focus_rescued(&result, (check.state.searched.clone(), !has_bar && status.is_some()));
+
     let words = match &status {
-        _ if is_table => filled(table),
+        _ if is_table => table_progress(table),
         Some(status) => announcement(status),
         None => said(&check.state),
     };
     let words =
         state.notice.iter().fold(words, |words, notice| format!("{} {words}", notice.words));
+
     html! {
         <div class="app">
             <style>{ STYLE }</style>
@@ -174,9 +181,11 @@ fn kinds(state: &UseReducerHandle<State>) -> Html {
 
 /// Returns whether the last search matches the form, ignoring requests for another run.
 fn is_current(check: &SearchHandle, state: &State, now: &SearchSettings) -> bool {
-    let (asked, run) = (check.state.asked.as_ref(), state.run.scenario());
+    let asked = check.state.asked.as_ref();
+    let run = state.run.scenario();
     // A counterexample stays valid, but a pass applies only to the run that was checked.
-    let covers_run = matches!(&check.state.stage, Stage::Done(it) if it.report.link.is_none() && !it.properties.is_empty());
+    let covers_run = matches!(&check.state.stage, Stage::Done(checked) if checked.report.link.is_none() && !checked.properties.is_empty());
+
     asked.is_some_and(|(link, settings)| {
         let (link, options) = split_options(link);
         SearchSettings { skip: now.skip, ..settings.clone() } == *now
@@ -202,8 +211,9 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
         let check = check.clone();
         Callback::from(move |_| check.stop())
     };
-    let outcome_status = &check.state.stage;
-    let so_far = match outcome_status {
+
+    let stage = &check.state.stage;
+    let so_far = match stage {
         Stage::Running(Some(figures)) if figures.states > 0 => {
             format!("{} states in the current search", labels::grouped(figures.states.into()))
         }
@@ -216,42 +226,46 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
             format!("Advanced search of {}: looks for {}.", variant.name, settings.goal.name())
         }
     };
-    bar(matches!(outcome_status, Stage::Running(_)), "Start", start, stop, so_far)
+
+    bar(matches!(stage, Stage::Running(_)), "Start", start, stop, so_far)
 }
 
 fn table_bar(table: &FaultMatrixHandle) -> Html {
     let (start, stop) = (table.clone(), table.clone());
-    let (done, all) = (table.table.done(), table.table.cells.len());
-    let begin = match done {
+    let done = table.table.done();
+    let all = table.table.cells.len();
+    let start_label = match done {
         0 => "Check all",
         _ if done < all => "Check the rest",
         _ => "Check again",
     };
+
     bar(
         table.table.running,
-        begin,
+        start_label,
         Callback::from(move |_| start.start()),
         Callback::from(move |_| stop.stop()),
-        filled(table),
+        table_progress(table),
     )
 }
 
-fn filled(table: &FaultMatrixHandle) -> String {
+fn table_progress(table: &FaultMatrixHandle) -> String {
     match (table.table.done(), table.table.cells.len()) {
         (0, all) if !table.table.running => format!("All {all} results were computed in advance."),
         (done, all) => format!("{done} of {all} cells checked in this tab."),
     }
 }
 
-/// Renders the bottom bar with the progress. A single button starts and stops the search, so that it retains the focus.
+/// Renders the bottom bar with the progress. A single button starts and stops the search, so that
+/// it retains the focus.
 fn bar(
     running: bool,
-    begin: &'static str,
+    start_label: &'static str,
     start: Callback<MouseEvent>,
     stop: Callback<MouseEvent>,
     words: String,
 ) -> Html {
-    let (name, onclick) = if running { ("Stop", stop) } else { (begin, start) };
+    let (name, onclick) = if running { ("Stop", stop) } else { (start_label, start) };
     html! {
         <section class="check-bar" aria-label="Search">
             <button type="button" class={if running { "stop" } else { "primary" }} {onclick}>

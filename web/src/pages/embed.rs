@@ -1,4 +1,5 @@
-//! A read-only run for embedding in another page. It is a separate module with no worker, storage or menus.
+//! A read-only run for embedding in another page. It is a separate module with no worker, storage
+//! or menus.
 
 pub mod state;
 
@@ -51,7 +52,7 @@ pub(crate) fn EmbedPage(props: &EmbedPageProps) -> Html {
     let address = use_address();
     let root = use_node_ref();
     let size = use_element_size(&root, || Size { width: 0, height: 0 });
-    use_effect_with(size.height, |height| tell_height(*height));
+    use_effect_with(size.height, |height| post_height(*height));
 
     let body = match address {
         Some(address) if routes::compare::matches(&address) => props.comparison.emit(address),
@@ -119,17 +120,21 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
     let act = use_callback((), move |action: Action, ()| dispatcher.dispatch(action));
     let dispatch = Dispatch::Pane(act);
     let state = &*shown.state;
-    let (run, cursor) = (&state.run, state.cursor);
+    let run = &state.run;
+    let cursor = state.cursor;
+
     use_playback(state, &dispatch);
     use_effect_with(theme, |theme| use_theme::apply(*theme));
     use_run_keys(true, &dispatch);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+
     let is_named = run.entry.is_some() || run.is_design() || !run.scenario().notes.title.is_empty();
     let protocol = if routes::lab::is_recording(run.scenario()) {
         Some(format!("{} (recorded): ", run.name()))
     } else {
         (!is_named).then(|| format!("{}: ", run.name()))
     };
+
     html! {
         <>
             <header class="embed-head">
@@ -163,13 +168,15 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
 }
 
 /// Posts the frame's height to the parent page, if there is one.
-fn tell_height(height: i32) {
+fn post_height(height: i32) {
     let message = Object::new();
     for (name, value) in [("type", HEIGHT_MESSAGE.into()), ("height", JsValue::from(height))] {
         // Setting a property of a plain object cannot fail.
         let _ = Reflect::set(&message, &name.into(), &value);
     }
-    let around = web_sys::window().and_then(|window| window.parent().ok().flatten());
-    // The height is not secret, so any origin may receive it. A parent that does not listen keeps its own height.
-    let _ = around.map(|around| around.post_message(&message, "*"));
+
+    let parent = web_sys::window().and_then(|window| window.parent().ok().flatten());
+    // The height is not secret, so any origin may receive it. A parent that does not listen keeps
+    // its own height.
+    let _ = parent.map(|parent| parent.post_message(&message, "*"));
 }

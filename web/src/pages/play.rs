@@ -64,21 +64,21 @@ pub fn Play(props: &PlayProps) -> Html {
         state.details().diagram.then_some("has-diagram"),
         state.shows_outcome().then_some("has-outcome")
     );
-    let skip = |_| _ = focus::give_first(".fault-buttons button");
+    let skip_to_faults = |_| _ = focus::give_first(".fault-buttons button");
 
     html! {
         <div class="app">
             <nav class="skip" aria-label="Shortcuts">
-                <button type="button" onclick={skip}>{ "Skip to the fault buttons" }</button>
+                <button type="button" onclick={skip_to_faults}>{ "Skip to the fault buttons" }</button>
             </nav>
             { top_bar(state, *theme, on_theme, worker) }
             <main {class} tabindex="-1">
-                { system(state, &dispatch) }
+                { system_row(state, &dispatch) }
                 { stage(state, &at, is_wide, &dispatch) }
                 <div class="play-side">
                     { side_column(state, &at, is_wide, &dispatch, worker) }
-                    if let Some(said) = &state.notice {
-                        { notice(&said.words, &dispatch) }
+                    if let Some(shown) = &state.notice {
+                        { notice(&shown.words, &dispatch) }
                     }
                     { footer() }
                 </div>
@@ -93,35 +93,39 @@ pub fn Play(props: &PlayProps) -> Html {
 }
 
 /// Renders the row that chooses the system or an example, and opens the other settings.
-fn system(state: &State, dispatch: &Dispatch) -> Html {
+fn system_row(state: &State, dispatch: &Dispatch) -> Html {
     let run = &state.run;
     let is_open = state.column() == Column::Settings;
     let details = if is_open { Details::default() } else { Column::Settings.details() };
 
-    // The settings take the focus from the button that opens them, which Safari does not focus itself.
-    let toggle = dispatch.on_click(Action::ShowPanel(details.number())).reform(|event| {
+    // The settings take the focus from the button that opens them, which Safari does not focus
+    // itself.
+    let toggle_settings = dispatch.on_click(Action::ShowPanel(details.number())).reform(|event| {
         focus::give_first(".more-settings");
         event
     });
-    let edit = dispatch.on_click(Action::ShowPanel(Panel::Setup.number())).reform(|event| {
-        _ = focus::give_first("#script") || focus::give_first(".edit-transactions");
-        event
-    });
+    let edit_transactions =
+        dispatch.on_click(Action::ShowPanel(Panel::Setup.number())).reform(|event| {
+            _ = focus::give_first("#script") || focus::give_first(".edit-transactions");
+            event
+        });
+
     html! {
         <div class="system-row">
             <SystemRow run={run.clone()} acts={state.acts} playing={state.playing} dispatch={dispatch.clone()} />
             if Family::of(run.scenario()) == Some(Family::Isolation) {
-                <button type="button" class="edit-transactions" onclick={edit}>{ "Edit transactions" }</button>
+                <button type="button" class="edit-transactions" onclick={edit_transactions}>{ "Edit transactions" }</button>
             }
             <Picker run={run.clone()} view={state.view} dispatch={dispatch.clone()} />
-            <button type="button" class="more-settings" aria-label="More settings" aria-expanded={is_open.to_string()} onclick={toggle}>
+            <button type="button" class="more-settings" aria-label="More settings" aria-expanded={is_open.to_string()} onclick={toggle_settings}>
                 { "More" }<span>{ " settings" }</span>
             </button>
         </div>
     }
 }
 
-/// Renders the picture between the faults and the counters. The narrow layout has the conclusion under the picture.
+/// Renders the picture between the faults and the counters. The narrow layout has the conclusion
+/// under the picture.
 fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -> Html {
     let run = &state.run;
     let family = Family::of(run.scenario());

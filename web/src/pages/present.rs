@@ -26,8 +26,10 @@ pub struct PresentProps {
 #[component]
 pub fn Present(props: &PresentProps) -> Html {
     let state = &props.state;
-    let (run, cursor) = (&state.run, state.cursor);
+    let run = &state.run;
+    let cursor = state.cursor;
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+
     let is_over = cursor == run.end();
     let anomaly = is_over.then(|| anomaly(run)).flatten();
 
@@ -51,7 +53,8 @@ pub fn Present(props: &PresentProps) -> Html {
     }
 }
 
-/// Renders the name of a store's anomaly, if the run has one. It replaces the last caption, which would repeat the outcome.
+/// Renders the name of a store's anomaly, if the run has one. It replaces the last caption, which
+/// would repeat the outcome.
 fn anomaly(run: &Run) -> Option<Html> {
     let explanation = run.explanation();
     let allowed = explanation.allowed.as_deref().unwrap_or_default();

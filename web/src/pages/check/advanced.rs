@@ -4,7 +4,8 @@ use coordinator_core::{explore::SearchSettings, job::Options};
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Returns whether the advanced settings are shown. They open when a URL or the user changes one of them.
+/// Returns whether the advanced settings are shown. They open when a URL or the user changes one of
+/// them.
 #[hook]
 pub(super) fn use_advanced_open(
     settings: &SearchSettings,

@@ -1,4 +1,5 @@
-//! States what a weak isolation level promises, and offers a search for each anomaly that it allows.
+//! States what a weak isolation level promises, and offers a search for each anomaly that it
+//! allows.
 
 use coordinator_core::{
     analysis::verdict::{Anomaly, Promise},
@@ -14,7 +15,8 @@ use crate::{
     run::store::{Action, Dispatch, State},
 };
 
-/// Renders the promise and the searches, or nothing if the run's protocol promises every property of its family.
+/// Renders the promise and the searches, or nothing if the run's protocol promises every property
+/// of its family.
 pub(super) fn allowed(state: &State, search: &SearchHandle, dispatch: &Dispatch) -> Html {
     let Some(promise) = Promise::of(&state.run.trace.setup) else { return html! {} };
     let button = |anomaly: Anomaly| {

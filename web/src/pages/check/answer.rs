@@ -25,16 +25,18 @@ use crate::{
     },
 };
 
-/// Runs the searches of the current preset question, and returns its status. Returns `None` if there is no question, or
-/// if a search has failed.
+/// Runs the searches of the current preset question, and returns its status. Returns `None` if
+/// there is no question, or if a search has failed.
 #[hook]
 pub(super) fn use_preset(search: &SearchHandle) -> Option<Rc<Status>> {
-    let status = use_memo(search.state.preset.clone(), |it| it.as_ref().map(status).map(Rc::new));
+    let status =
+        use_memo(search.state.preset.clone(), |preset| preset.as_ref().map(status).map(Rc::new));
     let next = match (status.as_deref(), &search.state.stage) {
         (Some(Status::Searching(next)), Stage::Idle | Stage::Done(_)) => Some(next.clone()),
         _ => None,
     };
     let has_failed = matches!(search.state.stage, Stage::Failed(_));
+
     let search = search.clone();
     use_effect_with(next, move |next| {
         if let Some(next) = next {
@@ -48,7 +50,7 @@ pub(super) fn use_preset(search: &SearchHandle) -> Option<Rc<Status>> {
 pub(super) fn announcement(status: &Status) -> String {
     match status {
         Status::Searching(_) => "Searching.".into(),
-        Status::Answered(it) => format!("{} {}", it.headline(), it.remarks.join(" ")),
+        Status::Answered(answer) => format!("{} {}", answer.headline(), answer.remarks.join(" ")),
     }
 }
 
@@ -71,18 +73,19 @@ pub(super) fn preset_outcome(
                         <p>{ format!("Now checking {}.", search.description) }</p>
                     </>
                 },
-                Status::Answered(it) => answered(it, preset.question, applies(it, scenario, current), dispatch),
+                Status::Answered(answer) => answered(answer, preset.question, applies(answer, scenario, current), dispatch),
             } }
         </>
     }
 }
 
-/// Returns whether an answer about `asked` is also about `current`. A pass covers only the run that was checked.
+/// Returns whether an answer about `asked` is also about `current`. A pass covers only the run that
+/// was checked.
 fn applies(answer: &Answer, asked: &Scenario, current: &Scenario) -> bool {
     let is_example = |link: &String| {
         (asked.protocol, &asked.options, &asked.script, &asked.program)
             == (current.protocol, &current.options, &current.script, &current.program)
-            || crate::routes::link::parse(link).is_ok_and(|it| it.scenario == *current)
+            || crate::routes::link::parse(link).is_ok_and(|link| link.scenario == *current)
     };
     asked == current || answer.link.as_ref().is_some_and(is_example)
 }
@@ -95,6 +98,7 @@ fn answered(found: &Answer, question: Question, is_current: bool, dispatch: &Dis
         _ => UNSETTLED,
     };
     let runs = runs(dispatch);
+
     html! {
         <>
             { answer(class, shape, &found.headline()) }

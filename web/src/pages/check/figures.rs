@@ -5,7 +5,8 @@ use yew::prelude::*;
 
 use crate::run::model::labels::grouped;
 
-/// Renders the statistics of the current search. There is no rate, because a check may restart its search.
+/// Renders the statistics of the current search. There is no rate, because a check may restart its
+/// search.
 pub(crate) fn figures(figures: &Figures) -> Html {
     let Figures { states, transitions, depth, frontier, bytes, .. } = *figures;
     // A monotonic proof has no depth, and a complete search has no queue.

@@ -32,7 +32,8 @@ use crate::{
     },
 };
 
-/// Switches to the first variant of `protocol`, discarding the previous options. A new script starts on one shard.
+/// Switches to the first variant of `protocol`, discarding the previous options. A new script
+/// starts on one shard.
 fn in_first_variant(draft: &Draft, protocol: ProtocolId) -> Draft {
     let mut carried = draft.carried_to(protocol);
     if protocol.info().script.is_some() && draft.info().script.is_none() {
@@ -69,12 +70,14 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
     let (wrong, say) = use_wrong((run.clone(), Some(settings.clone())));
     let words = use_goal_words(worker, code, settings);
     let choices = Choices::new(run, (wrong.clone(), say.clone()), dispatch);
+
     let is_unbounded = settings.budget.unbounded;
     let is_offered =
         |goal: &Goal| !is_unbounded || matches!(goal, Goal::Safety | Goal::Expression(_));
     let goals = Goal::offered(run.scenario().info()).into_iter().filter(is_offered).collect();
     let settings = settings.clone();
     let ask = Asking { settings, goals, dispatch: dispatch.clone(), wrong, say };
+
     html! {
         <form class="setup" onsubmit={|event: SubmitEvent| event.prevent_default()}>
             <section>
@@ -84,7 +87,7 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
             </section>
             <Advanced open={props.advanced_open.clone()}>
                 <section>{ searched_votes(&ask, &choices) }</section>
-                { sought(&ask, words, props.options) }
+                { query_section(&ask, words, props.options) }
                 { faults(&ask) }
                 if !is_unbounded {
                     { schedules(&ask) }
@@ -98,6 +101,7 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
     }
 }
 
+/// The settings that the form edits, and the means to change them or report invalid input.
 struct Asking {
     settings: SearchSettings,
     /// The named goals that apply to the protocol.
@@ -118,6 +122,12 @@ impl Asking {
         })
     }
 
+    /// Returns the error of the control `id`, if its input is invalid.
+    fn error_at(&self, id: &str) -> Option<AttrValue> {
+        let wrong = self.wrong.as_ref().filter(|wrong| wrong.control == id);
+        wrong.map(|wrong| wrong.why.clone())
+    }
+
     /// Renders a number field with a label and description.
     fn number(
         &self,
@@ -135,7 +145,8 @@ impl Asking {
                 typed: None,
             })),
         });
-        let error = self.wrong.as_ref().filter(|it| it.control == id).map(|it| it.why.clone());
+
+        let error = self.error_at(id);
         field((id, name), about, error, number_field(id, value, bounds, onchange))
     }
 
@@ -154,25 +165,28 @@ impl Asking {
         html! { <SelectField {id} {choices} {chosen} {onchange} /> }
     }
 
-    /// Renders a checkbox. Its glossary link is separate, so that clicking the label only toggles it.
+    /// Renders a checkbox. Its glossary link is separate, so that clicking the label only toggles
+    /// it.
     fn tick(
         &self,
         (id, words): (&'static str, impl Into<AttrValue>),
-        behind: Html,
-        is_so: bool,
+        hint: Html,
+        is_checked: bool,
         change: impl Fn(&mut SearchSettings, bool) + 'static,
     ) -> Html {
         let onchange = self.edit(change).reform(|event: Event| {
-            let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+            let input =
+                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
             input.is_some_and(|input| input.checked())
         });
+
         html! {
             <div class="tick">
                 <label for={id}>
-                    <input type="checkbox" {id} checked={is_so} {onchange} />
+                    <input type="checkbox" {id} checked={is_checked} {onchange} />
                     <span>{ Into::<AttrValue>::into(words) }</span>
                 </label>
-                <small>{ behind }</small>
+                <small>{ hint }</small>
             </div>
         }
     }
@@ -185,7 +199,7 @@ fn searched_votes(ask: &Asking, choices: &Choices) -> Html {
     html! {
         <>
             { field(("votes", "Votes"), "The votes that the search tries (for a saga, the step results)", None,
-                ask.choice("votes", all_votes, scopes, |settings, it| settings.budget.all_votes = it)) }
+                ask.choice("votes", all_votes, scopes, |settings, all_votes| settings.budget.all_votes = all_votes)) }
             if !all_votes {
                 { votes(choices) }
             }
@@ -205,6 +219,7 @@ fn goals(ask: &Asking) -> Html {
     let expression =
         (!ask.settings.budget.unbounded || place.is_none()).then(|| "an expression".into());
     let choices: Vec<AttrValue> = names.chain(expression).collect();
+
     let onchange = ask.edit(move |settings, place: usize| {
         let first = || Goal::of_text(FIRST_EXPRESSION);
         settings.goal = goals.get(place).cloned().unwrap_or_else(first);
@@ -218,28 +233,32 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
         goal @ Goal::Expression(text) if !ask.goals.contains(goal) => text,
         _ => return html! {},
     };
+
     let onchange = ask.edit(|settings, text: String| settings.goal = Goal::of_text(&text));
-    let (said, error) = match words {
+    let (description, error) = match words {
         None => (None, None),
-        Some(Ok(said)) => (Some(said), None),
+        Some(Ok(description)) => (Some(description), None),
         Some(Err(why)) => (None, Some(labels::sentence(&why).into())),
     };
     let control = text_field("expression", text.to_string().into(), &onchange);
+
     html! {
         <>
             { field(("expression", "Expression"),
                 "Combine conditions using and, or, not and parentheses. Example: blocked(p1) and up(C)",
                 error, control) }
-            if let Some(said) = said {
-                <p class="about">{ format!("Looks for a state in which {said}.") }</p>
+            if let Some(description) = description {
+                <p class="about">{ format!("Looks for a state in which {description}.") }</p>
             }
         </>
     }
 }
 
-fn sought(ask: &Asking, words: Option<GoalWords>, options: Options) -> Html {
-    // This page checks no programs. An option that a URL has set is shown anyway, so that it can be cleared.
-    let is_offered = |it: &&SearchOption| it.id != "refusals" || options.get(it).is_some();
+fn query_section(ask: &Asking, words: Option<GoalWords>, options: Options) -> Html {
+    // This page checks no programs. An option that a URL has set is shown anyway, so that it can be
+    // cleared.
+    let is_offered =
+        |option: &&SearchOption| option.id != "refusals" || options.get(option).is_some();
     html! {
         <section>
             <h2>{ term("goal", "Query") }</h2>
@@ -261,24 +280,22 @@ fn named_option(ask: &Asking, options: Options, option: &'static SearchOption) -
     let SearchOption { id, name, about, .. } = *option;
     let (dispatch, say) = (ask.dispatch.clone(), ask.say.clone());
     let onchange = Callback::from(move |event: Event| {
-        let (mut options, text) =
-            (options, event.target_unchecked_into::<HtmlInputElement>().value());
+        let text = event.target_unchecked_into::<HtmlInputElement>().value();
+        let mut options = options;
         let why =
             options.set(id, &text).err().map(|error| labels::sentence(&error.why.to_string()));
         say.emit(why.map(|why| Wrong { control: id.into(), why: why.into(), typed: None }));
         dispatch.dispatch(Action::SetOptions(options));
     });
-    let value = options.get(option).map(|it| it.to_string()).unwrap_or_default();
-    let error = ask.wrong.as_ref().filter(|it| it.control == id).map(|it| it.why.clone());
-    field(
-        (id, name),
-        about,
-        error,
-        html! { <input type="number" {id} inputmode="numeric" min="0" {value} {onchange} /> },
-    )
+
+    let value = options.get(option).map(|value| value.to_string()).unwrap_or_default();
+    let input =
+        html! { <input type="number" {id} inputmode="numeric" min="0" {value} {onchange} /> };
+    field((id, name), about, ask.error_at(id), input)
 }
 
-/// Returns the kinds of fault that are shown by default, which an unbounded check always includes, and the others.
+/// Returns the kinds of fault that are shown by default, which an unbounded check always includes,
+/// and the others.
 fn usual_and_rare() -> (Vec<BudgetInfo>, Vec<BudgetInfo>) {
     let included = Budget { unbounded: true, ..Budget::NONE }.with_counts();
     BUDGET_KINDS.iter().partition(|info| included.count(info.kind) > 0)
@@ -286,12 +303,13 @@ fn usual_and_rare() -> (Vec<BudgetInfo>, Vec<BudgetInfo>) {
 
 fn faults(ask: &Asking) -> Html {
     let is_unbounded = ask.settings.budget.unbounded;
-    let set_unbounded = |settings: &mut SearchSettings, is_so| {
-        settings.budget.unbounded = is_so;
-        if is_so {
+    let set_unbounded = |settings: &mut SearchSettings, is_checked| {
+        settings.budget.unbounded = is_checked;
+        if is_checked {
             settings.goal = Goal::Safety;
         }
     };
+
     html! {
         <section>
             <h2>{ term("fault-budget", "Fault budget") }</h2>
@@ -301,17 +319,19 @@ fn faults(ask: &Asking) -> Html {
     }
 }
 
-/// Renders the faults of an unbounded check, in which each of the less common kinds is either unlimited or absent.
+/// Renders the faults of an unbounded check, in which each of the less common kinds is either
+/// unlimited or absent.
 fn unbounded_faults(ask: &Asking) -> Html {
     let budget = &ask.settings.budget;
     let kind = |&info: &BudgetInfo| {
         let words = (info.id, format!("Any number of {}", info.many));
-        ask.tick(words, html! {}, budget.count(info.kind) > 0, move |settings, is_so| {
+        ask.tick(words, html! {}, budget.count(info.kind) > 0, move |settings, is_checked| {
             if let Some(count) = settings.budget.count_mut(info.kind) {
-                *count = is_so.into();
+                *count = is_checked.into();
             }
         })
     };
+
     let rare = usual_and_rare().1;
     html! {
         <>
@@ -331,17 +351,14 @@ fn counted_faults(ask: &Asking) -> Html {
     let count = |&info: &BudgetInfo| {
         let value = ask.settings.budget.count(info.kind);
         let words = (info.id, labels::capitalized(info.many), info.about);
-        ask.number(
-            words,
-            value.into(),
-            (0, SearchSettings::MOST_FAULTS.into()),
-            move |settings, number| {
-                if let Some(count) = settings.budget.count_mut(info.kind) {
-                    *count = bounded(number);
-                }
-            },
-        )
+        let bounds = (0, SearchSettings::MOST_FAULTS.into());
+        ask.number(words, value.into(), bounds, move |settings, number| {
+            if let Some(count) = settings.budget.count_mut(info.kind) {
+                *count = bounded(number);
+            }
+        })
     };
+
     let (usual, rare) = usual_and_rare();
     html! {
         <>
@@ -351,10 +368,10 @@ fn counted_faults(ask: &Asking) -> Html {
                 <div class="counts">{ for rare.iter().map(&count) }</div>
                 { ask.tick(("partial-cuts", "Partial partitions"),
                     html! { <>{ term("network-partition", "partitions") }{ " may be one-way, and may overlap" }</> },
-                    ask.settings.budget.partial_cuts, |settings, is_so| settings.budget.partial_cuts = is_so) }
+                    ask.settings.budget.partial_cuts, |settings, is_checked| settings.budget.partial_cuts = is_checked) }
             </details>
             { ask.tick(("total-failure", "All processes may be down at once"), term("total-failure", "total failure"),
-                ask.settings.budget.total_failure, |settings, is_so| settings.budget.total_failure = is_so) }
+                ask.settings.budget.total_failure, |settings, is_checked| settings.budget.total_failure = is_checked) }
         </>
     }
 }
@@ -371,11 +388,12 @@ fn schedules(ask: &Asking) -> Html {
         (Some(3), "3"),
         (Some(4), "4"),
     ];
+
     html! {
         <section>
             <h2>{ term("schedule", "Schedules") }</h2>
             { field(("timing", "Timing"), "When timers may fire", None,
-                ask.choice("timing", timing, timings, |settings, it| settings.timing = it)) }
+                ask.choice("timing", timing, timings, |settings, timing| settings.timing = timing)) }
             <p class="about">
                 { match timing {
                     Timing::Synchronous => {
@@ -389,15 +407,15 @@ fn schedules(ask: &Asking) -> Html {
                 } }
             </p>
             { field(("timeouts", "Timeouts"), "How many timers may fire", None,
-                ask.choice("timeouts", budget.timeouts, timeouts, |settings, it| {
-                    settings.budget.timeouts = it;
+                ask.choice("timeouts", budget.timeouts, timeouts, |settings, timeouts| {
+                    settings.budget.timeouts = timeouts;
                 })) }
             { field(("grain", "Crash granularity"), "The points at which a process may crash", None,
-                ask.choice("grain", grain, grains, |settings, it| settings.grain = it)) }
+                ask.choice("grain", grain, grains, |settings, grain| settings.grain = grain)) }
             { ask.tick(("symmetry", "Symmetry reduction"),
                 html! { <>{ term("symmetry-reduction", "treats identical participants as interchangeable") }
                     { "; unavailable when checking for blocking" }</> }, symmetry,
-                |settings, is_so| settings.symmetry = is_so) }
+                |settings, is_checked| settings.symmetry = is_checked) }
         </section>
     }
 }

@@ -35,8 +35,8 @@ use crate::{
     },
 };
 
-/// Renders the progress or result of a search. `is_current` is whether the form still matches it, and `smaller` is the
-/// alternative to offer if it takes too long.
+/// Renders the progress or result of a search. `is_current` is whether the form still matches it,
+/// and `smaller` is the alternative to offer if it takes too long.
 pub(crate) fn outcome(
     search: &SearchHandle,
     run: &Run,
@@ -44,7 +44,9 @@ pub(crate) fn outcome(
     smaller: Option<&SmallerCase>,
     dispatch: &Dispatch,
 ) -> Html {
-    let is_safety = search.state.asked.as_ref().is_some_and(|it| it.1.goal == Goal::Safety);
+    let is_safety =
+        search.state.asked.as_ref().is_some_and(|(_, settings)| settings.goal == Goal::Safety);
+
     match &search.state.stage {
         Stage::Idle => idle(),
         Stage::Running(so_far) => html! {
@@ -104,7 +106,7 @@ pub(crate) fn said(search: &SearchState) -> String {
         Stage::Failed(why) => labels::sentence(why),
         Stage::Done(checked) => {
             let result = search.result().unwrap_or_default();
-            let case = case.map(|it| format!(" {it}")).unwrap_or_default();
+            let case = case.map(|case| format!(" {case}")).unwrap_or_default();
             let more = if search.is_too_large() { " You can try a smaller case." } else { "" };
             format!("{result} {}{case}{more}", checked.report.covered)
         }
@@ -149,6 +151,7 @@ fn done(
     dispatch: &Dispatch,
 ) -> Html {
     let report = &checked.report;
+
     let skips = search.state.searched.as_ref().is_some_and(|(_, settings)| settings.skip > 0);
     let is_partial = search.state.holds_for_less() || (skips && report.link.is_none());
     let defect = is_current.then(|| undetected_defect(run, checked)).flatten();
@@ -160,8 +163,10 @@ fn done(
     let is_settled =
         is_current && !is_partial && !is_weak_pass && !is_qualified && defect.is_none();
     let (class, shape) = if is_settled { headline_style(report) } else { UNSETTLED };
+
     let runs = runs(dispatch);
     let table = verdict_table(checked, &runs);
+
     html! {
         <>
             { answer(class, shape, &report.sentence) }
@@ -185,7 +190,8 @@ fn done(
     }
 }
 
-/// Renders the notes of a result. The caveat in the headline, and the script on one database, each have a button.
+/// Renders the notes of a result. The caveat in the headline, and the script on one database, each
+/// have a button.
 fn notes(checked: &Checked, dispatch: &Dispatch) -> Html {
     let is_headline = |note: &NoteReport| note.sentence == checked.report.sentence;
     let (featured, others): (Vec<_>, Vec<_>) = (checked.notes.iter().cloned())
@@ -208,7 +214,8 @@ fn notes(checked: &Checked, dispatch: &Dispatch) -> Html {
     html! { <>{ for featured.iter().filter_map(offer) }{ check_notes(&others, &runs(dispatch)) }</> }
 }
 
-/// Describes a known defect that lies outside the bounds of a passing search, which must then not look like a pass.
+/// Describes a known defect that lies outside the bounds of a passing search, which must then not
+/// look like a pass.
 fn undetected_defect(run: &Run, checked: &Checked) -> Option<String> {
     let report = &checked.report;
     let is_about_blocking = report.goal == Goal::Blocked;
@@ -217,6 +224,7 @@ fn undetected_defect(run: &Run, checked: &Checked) -> Option<String> {
     {
         return None;
     }
+
     let verdict = Verdict::at(&run.trace, run.end());
     if is_about_blocking {
         if matches!(verdict.blocking, Blocking::Blocked { .. }) {
@@ -229,12 +237,14 @@ fn undetected_defect(run: &Run, checked: &Checked) -> Option<String> {
             "The current run violates “{title}”, which this check does not look for."
         ));
     }
+
     if let Some(property) = verdict.violated() {
         let title = property.title();
         return Some(format!(
             "The current run violates “{title}”, but that run is outside the bounds of this check."
         ));
     }
+
     let scenario = run.scenario();
     (scenario.options.get(scenario.info().option("mistake")?) != 0).then(|| {
         "A known implementation mistake is enabled, but this check found no violation.".into()
@@ -246,6 +256,7 @@ fn scope(search: &SearchState) -> Html {
     if search.changes.is_empty() {
         return html! {};
     }
+
     let words = match &search.stage {
         Stage::Done(_) if search.holds_for_less() => "This result applies only to a smaller case",
         Stage::Done(_) => "Searched a smaller case",

@@ -13,7 +13,8 @@ use crate::{
     },
 };
 
-/// Renders the questions. They set their own bounds, and neither read nor change the advanced settings.
+/// Renders the questions. They set their own bounds, and neither read nor change the advanced
+/// settings.
 pub(super) fn questions(state: &State, search: &SearchHandle) -> Html {
     let button = |question: Question, description: &'static str| {
         let (run, search) = (state.run.clone(), search.clone());

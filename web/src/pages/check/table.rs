@@ -44,6 +44,7 @@ pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
             focus::show_first(".truth .chosen");
         }
     });
+
     let close = {
         let setter = chosen.setter();
         Callback::from(move |()| {
@@ -51,20 +52,23 @@ pub(crate) fn TruthTable(props: &TruthTableProps) -> Html {
             setter.set(None);
         })
     };
+
     let cell = |place: usize| {
-        let (setter, is_chosen) = (chosen.setter(), *chosen == Some(place));
+        let setter = chosen.setter();
+        let is_chosen = *chosen == Some(place);
         let toggle = Callback::from(move |_: MouseEvent| setter.set((!is_chosen).then_some(place)));
         cell(&matrix.table, place, is_chosen, toggle)
     };
-    let row = |at: usize| {
+    let row = |index: usize| {
         let classes = FaultClass::ALL.len();
         html! {
-            <tr key={at}>
-                <th scope="row">{ term(of_variant(ROWS[at].variant), name(&ROWS[at])) }<code>{ ROWS[at].variant }</code></th>
-                { for (at * classes..(at + 1) * classes).map(cell) }
+            <tr key={index}>
+                <th scope="row">{ term(of_variant(ROWS[index].variant), name(&ROWS[index])) }<code>{ ROWS[index].variant }</code></th>
+                { for (index * classes..(index + 1) * classes).map(cell) }
             </tr>
         }
     };
+
     html! {
         <>
             { introduction() }
@@ -117,7 +121,7 @@ fn of_address() -> Option<usize> {
 fn place_of(cell: &str) -> Option<usize> {
     let (variant, class) = cell.split_once('.')?;
     let row = ROWS.iter().position(|row| row.variant.eq_ignore_ascii_case(variant))?;
-    let column = FaultClass::ALL.iter().position(|it| it.id().eq_ignore_ascii_case(class))?;
+    let column = FaultClass::ALL.iter().position(|known| known.id().eq_ignore_ascii_case(class))?;
     Some(row * FaultClass::ALL.len() + column)
 }
 
@@ -154,6 +158,7 @@ fn legend() -> Html {
             "the search reached a limit (≠ marks a result that differs from the published one)",
         ),
     ];
+
     html! {
         <ul class="legend">
             for (class, shape, sign, words) in signs {

@@ -26,8 +26,8 @@ use crate::{
     },
 };
 
-/// Renders the run found, with its explanation, faults and events. The verdict `table` precedes the events, which would
-/// otherwise push it off a small screen.
+/// Renders the run found, with its explanation, faults and events. The verdict `table` precedes the
+/// events, which would otherwise push it off a small screen.
 pub(super) fn witness(
     search: &SearchHandle,
     checked: &Checked,
@@ -37,20 +37,23 @@ pub(super) fn witness(
 ) -> Html {
     let found = &checked.report;
     // An unbounded check cannot skip a counterexample.
-    let is_unbounded = search.state.searched.as_ref().is_some_and(|it| it.1.budget.unbounded);
+    let is_unbounded =
+        search.state.searched.as_ref().is_some_and(|(_, settings)| settings.budget.unbounded);
     let another = (!found.faults.is_empty() && !is_unbounded).then(|| {
         let search = search.clone();
         Callback::from(move |_: MouseEvent| search.another())
     });
+
     let (order, faults): (Vec<&String>, Vec<&String>) =
-        found.faults.iter().partition(|it| found.ordering.contains(it));
-    let listed = |these: &[&String], name: &'static str| {
+        found.faults.iter().partition(|fault| found.ordering.contains(fault));
+    let listed = |items: &[&String], name: &'static str| {
         html! {
             <ol class="found-faults" aria-label={name}>
-                { for these.iter().map(|it| html! { <li>{ *it }</li> }) }
+                { for items.iter().map(|fault| html! { <li>{ *fault }</li> }) }
             </ol>
         }
     };
+
     html! {
         <div class="found-run">
             <div class="found-words">
@@ -126,7 +129,9 @@ fn FoundCause(props: &FoundCauseProps) -> Html {
         Some(Rc::new(run))
     });
     let Some(run) = (*found).clone() else { return html! {} };
-    let (scenario, dispatch) = (run.scenario().clone(), props.dispatch.clone());
+
+    let scenario = run.scenario().clone();
+    let dispatch = props.dispatch.clone();
     let open = Callback::from(move |action| {
         if let Action::Seek(cursor) = action {
             open_at(&scenario, cursor, &dispatch);
@@ -142,16 +147,19 @@ fn FoundEvents(props: &FoundEventsProps) -> Html {
         let link = crate::routes::link::parse(link).ok()?;
         Some((Rc::new(Run::of(&link.scenario)), link.cursor))
     });
+
     let cursor = use_state_eq(|| None::<u32>);
     {
         // Reset the cursor, because the same step number is a different event in another run.
         let cursor = cursor.setter();
         use_effect_with(props.link.clone(), move |_| cursor.set(None));
     }
+
     let Some((run, shown)) = &*found else {
         return html! {};
     };
     let at = cursor.unwrap_or_else(|| shown.unwrap_or_else(|| after_last_fault(run)));
+
     let open = {
         let (scenario, dispatch) = (run.scenario().clone(), props.dispatch.clone());
         Callback::from(move |cursor| open_at(&scenario, cursor, &dispatch))
@@ -165,12 +173,14 @@ fn FoundEvents(props: &FoundEventsProps) -> Html {
             _ => {}
         })
     };
+
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
         if event.key() == "Enter" {
             event.prevent_default();
             open.emit(at);
         }
     });
+
     html! {
         <section class="found-events" {onkeydown}>
             <h3>{ "Events in this run" }</h3>
@@ -198,10 +208,11 @@ fn open_at(scenario: &Scenario, cursor: u32, dispatch: &Dispatch) {
 
 /// Returns a callback that copies a run's link and shows a notice.
 fn copy_link(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
-    let (address, dispatch) = (use_address::of_link(link), dispatch.clone());
+    let address = use_address::of_link(link);
+    let dispatch = dispatch.clone();
     Callback::from(move |_| {
         let dispatch = dispatch.clone();
-        let told = Callback::from(move |copied| {
+        let on_copied = Callback::from(move |copied| {
             let words = if copied {
                 "Copied a link to this run."
             } else {
@@ -209,7 +220,7 @@ fn copy_link(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
             };
             dispatch.dispatch(Action::Say(words.into()));
         });
-        clipboard::copy(&address, told);
+        clipboard::copy(&address, on_copied);
     })
 }
 

@@ -29,13 +29,13 @@ pub(super) struct HeadlineProps {
     pub(super) run: Rc<Run>,
 }
 
-/// Renders what the run is about.
+/// Renders the run's title and description.
 #[component]
 pub(super) fn Headline(HeadlineProps { run }: &HeadlineProps) -> Html {
     let headline::Headline { title, about } = headline::Headline::of(run);
     let class = classes!(
         "play-title",
-        is_first(run).then_some("is-first"),
+        is_home_run(run).then_some("is-first"),
         (title.len() > LONG_TITLE).then_some("is-long")
     );
 
@@ -47,7 +47,8 @@ pub(super) fn Headline(HeadlineProps { run }: &HeadlineProps) -> Html {
     }
 }
 
-/// Renders the beats so far. In the wide layout, the conclusion replaces them once the user has seen the end.
+/// Renders the beats so far. In the wide layout, the conclusion replaces them once the user has
+/// seen the end.
 pub(super) fn story(state: &State, is_wide: bool, dispatch: &Dispatch) -> Html {
     if is_wide && state.shows_outcome() {
         return conclusion(state, is_wide, dispatch);
@@ -80,13 +81,13 @@ pub(super) fn challenges(state: &State, is_wide: bool, dispatch: &Dispatch) -> H
 /// Renders the link to the course, if the run is that of the home page.
 pub(super) fn start_course(run: &Run) -> Html {
     html! {
-        if is_first(run) {
+        if is_home_run(run) {
             <a class="start-course" href={routes::learn::page("tasks", "two-phase-commit")}>{ "Start the course" }</a>
         }
     }
 }
 
-fn is_first(run: &Run) -> bool {
+fn is_home_run(run: &Run) -> bool {
     run.entry.is_some_and(|entry| entry.id == FIRST.id)
 }
 
@@ -120,6 +121,7 @@ fn Beats(BeatsProps { run, told, dispatch }: &BeatsProps) -> Html {
             </li>
         }
     };
+
     html! {
         <div class="beats-so-far">
             <ol aria-label="The story so far" start={(first + 1).to_string()}>

@@ -43,6 +43,7 @@ pub(super) fn Tabs(TabsProps { chosen, dispatch }: &TabsProps) -> Html {
             on_key.emit(column);
         }
     };
+
     // A click must not move the focus, so that the arrow keys still step through the run.
     let onmousedown = |event: MouseEvent| event.prevent_default();
 

@@ -32,7 +32,9 @@ pub(super) fn cell(
     onclick: Callback<MouseEvent>,
 ) -> Html {
     let (row, class) = FaultMatrix::place(place);
-    let (filled, report) = (&table.cells[place], report(table, place));
+    let filled = &table.cells[place];
+    let report = report(table, place);
+
     let pending =
         |class, shape, words: &'static str| Sign { class, shape, short: words.into(), words };
     let (sign, source) = match (filled, &report) {
@@ -42,19 +44,22 @@ pub(super) fn cell(
         (Filled::Done(_), Some(report)) => (sign(report), "; checked in this tab"),
         (Filled::Not, Some(report)) => (sign(report), "; computed in advance"),
     };
-    let is_odd = report.is_some_and(|it| !it.as_published);
+
+    let is_odd = report.is_some_and(|report| !report.as_published);
     let has_exception = class.exception(row).is_some();
     let odd = if is_odd { ", differs from the published result" } else { "" };
     let exception = if has_exception { "; has an exception" } else { "" };
     let label =
         format!("{}{odd}: {} under {}{source}{exception}", sign.words, row.variant, class.name());
+
     let marks = [
         (is_odd, "≠"),
         (has_exception, EXCEPTION),
         (matches!(filled, Filled::Done(_)), CHECKED_HERE),
     ];
     let marks: Vec<&str> =
-        marks.into_iter().filter_map(|(is_so, it)| is_so.then_some(it)).collect();
+        marks.into_iter().filter_map(|(applies, mark)| applies.then_some(mark)).collect();
+
     html! {
         <td key={place} class={is_chosen.then_some("chosen")}>
             <button type="button" class={classes!("sign", sign.class)} {onclick}

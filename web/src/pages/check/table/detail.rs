@@ -28,7 +28,8 @@ pub(super) fn detail(
 ) -> Html {
     let (row, class) = FaultMatrix::place(place);
     let report = report(&matrix.table, place);
-    let words = report.as_ref().map_or("not checked", |it| sign(it).words);
+    let words = report.as_ref().map_or("not checked", |report| sign(report).words);
+
     let is_busy = matrix.table.running;
     let rerun = {
         let matrix = matrix.clone();
@@ -46,11 +47,12 @@ pub(super) fn detail(
             }
         })
     };
+
     html! {
         <section class="table-detail" aria-label="Selected cell" tabindex="-1" {onkeydown}>
             <h2>{ format!("{} under {}: {words}", name(row), class.name()) }</h2>
             <div class="actions">
-                if let Some(link) = report.as_ref().and_then(|it| it.link.as_ref()) {
+                if let Some(link) = report.as_ref().and_then(|report| report.link.as_ref()) {
                     <button type="button" class="primary" onclick={open_in_play(link, dispatch)}>{ "Open in Play" }</button>
                 }
                 // A disabled button would lose the focus.
@@ -58,14 +60,14 @@ pub(super) fn detail(
                 <button type="button" onclick={close.reform(|_| ())}>{ "Close" }</button>
             </div>
             <div class="cell-facts">
-                if let Some(why) = report.as_ref().and_then(|it| it.why.as_ref()) {
+                if let Some(why) = report.as_ref().and_then(|report| report.why.as_ref()) {
                     <p><b>{ "Example run: " }</b>{ why }</p>
                 }
                 if let Some(exception) = class.exception(row) {
                     <p><b>{ format!("{EXCEPTION} Exception: ") }</b>{ exception }</p>
                 }
                 <p><b>{ "Fault class: " }</b>{ class.about() }</p>
-                if let Some(bounds) = report.as_ref().and_then(|it| bounds(it, place)) {
+                if let Some(bounds) = report.as_ref().and_then(|report| bounds(report, place)) {
                     <p><b>{ "Bounds: " }</b>{ bounds }</p>
                 }
                 <p class="covered">{ source(&matrix.table.cells[place], report.as_ref()) }</p>
@@ -87,7 +89,7 @@ fn bounds(report: &CellReport, place: usize) -> Option<String> {
 
 /// Describes where the result comes from, or the progress of its check.
 fn source(filled: &Filled, report: Option<&CellReport>) -> String {
-    let states = labels::grouped(report.map_or(0, |it| it.states));
+    let states = labels::grouped(report.map_or(0, |report| report.states));
     match filled {
         Filled::Not => format!("Computed in advance from {states} states."),
         Filled::Searching(states) => {
