@@ -1,6 +1,6 @@
 //! Views that pages are built from. A typical widget takes an `Rc` of the run, a
-//! cursor and a [`crate::run::store::Dispatch`], and renders again only when one of them changes. Its style
-//! sheet lies beside it.
+//! cursor and a [`crate::run::store::Dispatch`], and renders again only when one of them changes.
+//! Its style sheet lies beside it.
 
 pub mod causal_past;
 pub(crate) mod challenges;

@@ -65,6 +65,7 @@ fn Words(props: &WordsProps) -> Html {
             focus::show_first(".causal-past");
         }
     });
+
     let close = {
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::ShowPast(None)))
@@ -84,25 +85,34 @@ pub fn over(of: &PastOf) -> Callback<Sheet, Html> {
     Callback::from(move |sheet: Sheet| layer(&of, &sheet))
 }
 
-/// Renders the overlay. It dims what the process cannot know, and highlights the messages that inform it.
+/// Renders the overlay. It dims what the process cannot know, and highlights the messages that
+/// inform it.
 pub fn layer(of: &PastOf, sheet: &Sheet) -> Html {
-    let (diagram, trace, past) = (&sheet.picture.diagram, &of.run.trace, of.past());
+    let diagram = &sheet.picture.diagram;
+    let trace = &of.run.trace;
+    let past = of.past();
     let now = diagram.x(of.cursor);
-    let (mut beyond, mut cut) = (vec![diagram.pending(of.cursor)], vec![]);
+
+    let mut beyond = vec![diagram.pending(of.cursor)];
+    let mut cut = vec![];
     for (id, until) in trace.setup.ids().zip(&past.until) {
-        let (lane, end) = (diagram.lane(id), (diagram.front(id, *until) + 2).min(now));
+        let lane = diagram.lane(id);
         let (top, bottom) = (lane.start, lane.end);
+        let end = (diagram.front(id, *until) + 2).min(now);
         cut.push(format!("M{end} {top}V{bottom}"));
         if id != of.process {
             beyond.push(format!("M{end} {top}H{now}V{bottom}H{end}z"));
         }
     }
-    let (window, message) = (window_of(&sheet.chunks), |id: MessageId| &trace.messages[id.index()]);
+
+    let window = window_of(&sheet.chunks);
+    let message = |id: MessageId| &trace.messages[id.index()];
     let received = diagram.messages(&window, |id| past.has_received(message(id)));
     let unknown = diagram.messages(&window, |id| {
-        let it = message(id);
-        it.sent_in < of.cursor && !past.contains(it.from, it.sent_in)
+        let sent = message(id);
+        sent.sent_in < of.cursor && !past.contains(sent.from, sent.sent_in)
     });
+
     let (beyond, cut) = (beyond.concat(), cut.concat());
     let markup = format!(
         r#"<path class="st-veil" d="{beyond}"/><g class="st-unknown">{unknown}</g>

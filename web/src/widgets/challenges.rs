@@ -56,6 +56,7 @@ pub(crate) fn Challenges(props: &ChallengesProps) -> Html {
 
     // The list stays mounted beside the other tabs, so that a solution is ticked there too.
     let is_covered = props.is_wide && props.state.column() != Column::Story;
+
     html! {
         <section ref={root} class="challenges" aria-label="Challenges" tabindex="-1" hidden={is_covered}>
             <style>{ STYLE }</style>
@@ -125,7 +126,8 @@ impl ListModel {
         !is_wide || (state.shows_outcome() && !is_uneventful())
     }
 
-    /// Returns whether a violation and its fix get the whole column, because the user has not taken up a challenge.
+    /// Returns whether a violation and its fix get the whole column, because the user has not taken
+    /// up a challenge.
     fn is_displaced(&self) -> bool {
         let ChallengesProps { state, is_wide, .. } = &self.page;
         *is_wide

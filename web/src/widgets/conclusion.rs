@@ -43,7 +43,8 @@ pub(crate) struct Look {
 }
 
 impl Look {
-    /// Returns the look of a run's own outcome. A store without locks can have an anomaly and still commit.
+    /// Returns the look of a run's own outcome. A store without locks can have an anomaly and still
+    /// commit.
     pub(crate) fn of_run(run: &Run) -> Self {
         let Explanation { result, anomaly, .. } = run.explanation();
         let is_anomaly = anomaly.is_some() && *result != Ending::Violated;
@@ -53,18 +54,18 @@ impl Look {
 
     pub(crate) fn of(run: &Run, ending: Ending) -> Self {
         let info = run.scenario().info();
-        let saga = info.family.info().has_steps;
+        let is_saga = info.family.info().has_steps;
         let (class, word, verb, sign) = match ending {
             Ending::Committed => (
                 "commit",
                 info.past_tense(Decision::Commit),
-                if saga { "Would complete" } else { "Would commit" },
+                if is_saga { "Would complete" } else { "Would commit" },
                 "✓",
             ),
             Ending::Aborted => (
                 "abort",
                 info.past_tense(Decision::Abort),
-                if saga { "Would roll back" } else { "Would abort" },
+                if is_saga { "Would roll back" } else { "Would abort" },
                 "–",
             ),
             Ending::Blocked => ("blocked", "blocked", "Would block", "!"),
@@ -123,9 +124,11 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let retry = use_memo((run.clone(), *offer == Offer::Everything), |(run, is_wanted)| {
         is_wanted.then(|| Retry::of(&run.trace)).flatten()
     });
+
     let search = use_safeguard(run, *offer == Offer::Everything);
     let (fix, safeguard) = match &search {
-        // A fixed run can still be blocked. It then shows what the fix saved, rather than another fix.
+        // A fixed run can still be blocked. It then shows what the fix saved, rather than another
+        // fix.
         Search::Ended(Some(safeguard)) => (None, Some(safeguard)),
         // The fix for a store without locks is one of the alternatives.
         _ => ((*fix).as_ref().filter(|_| alternatives.is_none()), None),
@@ -139,13 +142,15 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let word = explanation.anomaly_label().unwrap_or_else(|| labels::capitalized(word));
     let tag = html! { <span class={classes!("tag", class)}>{ word }</span> };
     let terms = Terms::new(run, *offer == Offer::Fix);
+
     let (asides, events): (Vec<_>, Vec<_>) =
-        explanation.cause.iter().partition(|it| it.is_counterfactual());
+        explanation.cause.iter().partition(|cause| cause.is_counterfactual());
     // One replay is enough to think about, and that of a mistake's fix says more.
     let has_levels = explanation.anomaly.is_some() && alternatives.is_some();
     let asides =
-        asides.into_iter().filter(|_| !has_levels && fix.is_none_or(|it| it.variant().is_some()));
-    let causes: Html = events.into_iter().map(|it| cause(it, props, &terms)).collect();
+        asides.into_iter().filter(|_| !has_levels && fix.is_none_or(|fix| fix.variant().is_some()));
+
+    let causes: Html = events.into_iter().map(|event| cause(event, props, &terms)).collect();
     let reasons = html! {
         <>
             <ol>{ causes }</ol>
@@ -165,6 +170,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
             }
         </>
     };
+
     let is_pending = search == Search::Pending;
     let class = classes!(
         "conclusion",
@@ -173,6 +179,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
         brief.then_some("is-brief"),
         is_pending.then_some("is-pending")
     );
+
     let outcome = with_whole_amounts(&explanation.outcome);
     let actions =
         actions::actions(props, fix, safeguard, (*alternatives).as_ref(), (*retry).as_ref());
@@ -214,11 +221,13 @@ fn fix_section(
     fix: &Fix,
     terms: &Terms,
 ) -> Html {
-    // Blocking is the known price of 2PC rather than a wrong rule. Its button already names the alternative.
+    // Blocking is the known price of 2PC rather than a wrong rule. Its button already names the
+    // alternative.
     let is_2pc = run.scenario().info().id == "2pc";
     if is_2pc && fix.variant().is_some() && run.explanation().result == Ending::Blocked {
         return html! {};
     }
+
     html! {
         <div class="conclusion-fix">
             <b>{ fix.variant().map_or_else(|| "The fix".into(), |name| format!("The fix: {name}")) }</b>
@@ -252,11 +261,13 @@ struct OutcomeProps {
 
 #[component]
 fn Outcome(OutcomeProps { run }: &OutcomeProps) -> Html {
-    let (explanation, fix) = (run.explanation(), use_fix(run, true));
+    let explanation = run.explanation();
+    let fix = use_fix(run, true);
+
     html! {
         <>
             <p class={classes!("tag", "ending", Look::of_run(run).class)}>{ with_whole_amounts(&explanation.outcome) }</p>
-            if let Some(fix) = (*fix).as_ref().filter(|it| it.variant().is_none()) {
+            if let Some(fix) = (*fix).as_ref().filter(|fix| fix.variant().is_none()) {
                 <style>{ STYLE }</style>
                 { rules(fix.wrong.clone().into(), fix.right.clone().into()) }
             }
@@ -269,7 +280,9 @@ fn cause(cause: &Cause, props: &ConclusionProps, terms: &Terms) -> Html {
     // The player hides step numbers by default, so only the accessible name has one.
     let label = line.is_none().then(|| format!("Show step {}", cause.step));
     let place = line.as_ref().map_or_else(|| "Show".into(), |(line, _)| format!("Line {line}"));
-    let (dispatch, step) = (props.dispatch.clone(), cause.step);
+
+    let dispatch = props.dispatch.clone();
+    let step = cause.step;
     let onclick = move |_| {
         dispatch.dispatch(Action::Seek(step));
         show_picture();
@@ -277,6 +290,7 @@ fn cause(cause: &Cause, props: &ConclusionProps, terms: &Terms) -> Html {
             on_line.emit(*line);
         }
     };
+
     let sentence = terms.explained(&cause.sentence);
     html! {
         <li>

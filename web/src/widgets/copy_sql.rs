@@ -16,7 +16,8 @@ pub(crate) struct CopySqlProps {
     pub(crate) run: Rc<Run>,
 }
 
-/// Renders the button, or nothing if PostgreSQL cannot repeat the run. The Share dialog then gives the reason.
+/// Renders the button, or nothing if PostgreSQL cannot repeat the run. The Share dialog then gives
+/// the reason.
 #[component]
 pub(crate) fn CopySql(CopySqlProps { run }: &CopySqlProps) -> Html {
     let sql = use_memo(run.clone(), |run| export::sql(&run.trace));

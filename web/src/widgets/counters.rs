@@ -34,7 +34,8 @@ pub struct CountersProps {
     /// Whether to omit the delays and the forced writes.
     #[prop_or_default]
     pub only_messages: bool,
-    /// Whether to show the final acknowledgements and the participants' records of the outcome apart.
+    /// Whether to show the final acknowledgements and the participants' records of the outcome
+    /// apart.
     #[prop_or_default]
     pub is_split: bool,
 }
@@ -62,6 +63,7 @@ pub fn Counters(props: &CountersProps) -> Html {
             </div>
         }
     };
+
     html! {
         <dl class="live-counters">
             { counter(Measure::Messages, "Messages", Some(now.messages), &totals.messages) }
@@ -80,7 +82,8 @@ pub fn Counters(props: &CountersProps) -> Html {
 pub(crate) struct StageCountersProps {
     pub(crate) at: Rc<AtCursor>,
     pub(crate) convention: Convention,
-    /// The functions that simulate the run without its faults. The first run has none, and needs none.
+    /// The functions that simulate the run without its faults. The first run has none, and needs
+    /// none.
     pub(crate) acts: Option<&'static Acts>,
 }
 
@@ -106,13 +109,15 @@ pub(crate) fn StageCounters(
         html! { <Defined label={label.to_owned()}>{ definition }</Defined> }
     };
     let addend = |measure, label: &str| html! { <span class="addend">{ " + " }{ defined(measure, label) }</span> };
+
     let counter = |measure,
                    [one, many]: [&'static str; 2],
                    now: Option<Split>,
                    total: fn(&Totals) -> &Total| {
         let leading = now.map(|now| now.leading);
         let usual = fault_free.map(total);
-        // The closing part is there from the first step, so that the row does not move when it starts to count.
+        // The closing part is there from the first step, so that the row does not move when it
+        // starts to count.
         let closes = usual.into_iter().chain([total(&totals)]).any(|end| end.value.closing > 0);
         html! {
             <li>
@@ -128,6 +133,7 @@ pub(crate) fn StageCounters(
             </li>
         }
     };
+
     html! {
         <>
             <ul class="stage-counters" aria-label="Counters">
@@ -152,7 +158,8 @@ fn note(run: &Run) -> Option<String> {
     initiators.differ().then(|| initiators.sentence())
 }
 
-/// Shows the number of messages so far, for a window whose counters are out of view. Screen readers read the counters.
+/// Shows the number of messages so far, for a window whose counters are out of view. Screen readers
+/// read the counters.
 #[component]
 pub(crate) fn MessageCount(CountersProps { at, convention, .. }: &CountersProps) -> Html {
     let totals = use_totals(&at.run, *convention);

@@ -71,37 +71,48 @@ enum Choice {
     Add(ProcessId, bool),
 }
 
-/// Renders the choice of a process and its map. The map of a run with one crash moves that crash, unless the user asks for another.
+/// Renders the choice of a process and its map. The map of a run with one crash moves that crash,
+/// unless the user asks for another.
 #[component]
 pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
-    let (added, chosen) = (use_state_eq(|| None::<(String, bool)>), use_state(|| None::<Chosen>));
+    let added = use_state_eq(|| None::<(String, bool)>);
+    let chosen = use_state(|| None::<Chosen>);
     // The run for which the user last chose to add a crash.
     let adding_to = use_state_eq(|| None::<Rc<Run>>);
-    let (run, has_worker) = (&props.run, props.source.is_none());
+
+    let run = &props.run;
+    let has_worker = props.source.is_none();
     let moving = use_memo((run.clone(), has_worker), |(run, has_worker)| {
         has_worker.then(|| MapQuery::moving(run)).flatten()
     });
+
     let setup = &run.trace.setup;
     let named = added.as_ref().and_then(|(name, restart)| Some((setup.named(name)?, *restart)));
     let target = crash_target(setup).unwrap_or(ProcessId(0));
     let (process, restart) = named.unwrap_or_else(|| (target, run.capabilities().needs_restarts()));
     let moves = (*moving).as_ref().filter(|_| adding_to.as_ref() != Some(run));
-    // While a moment plays, the map stays that of the original run, so that the user can try its other moments.
-    let playing =
-        chosen.as_ref().filter(|it| is_same_run(&it.scenario, run.scenario()) || it.before == *run);
-    let (choice, query) = match (moves, playing.map(|it| &it.query)) {
+
+    // While a moment plays, the map stays that of the original run, so that the user can try its
+    // other moments.
+    let playing = chosen
+        .as_ref()
+        .filter(|moment| is_same_run(&moment.scenario, run.scenario()) || moment.before == *run);
+    let (choice, query) = match (moves, playing.map(|moment| &moment.query)) {
         (Some(own), Some(kept)) if kept.process == own.process => (Choice::Move, kept.clone()),
         (Some(own), _) => (Choice::Move, own.clone()),
         (None, kept) => {
-            let kept = kept.filter(|it| it.process == process && it.moved.is_none());
-            let base = kept.map_or(run, |it| &it.run).clone();
+            let kept = kept.filter(|query| query.process == process && query.moved.is_none());
+            let base = kept.map_or(run, |query| &query.run).clone();
             (Choice::Add(process, restart), MapQuery::adding(base, process, restart))
         }
     };
+
     let worker = use_worker_maps();
     let result = use_crash_map(&query, props.source.as_ref().unwrap_or(&worker));
-    let marked = playing.filter(|it| it.query == query && it.before != *run).map(|it| it.step);
-    let marked = marked.or_else(|| query.moved.as_ref().map(|it| it.crash.step()));
+    let marked = playing
+        .filter(|moment| moment.query == query && moment.before != *run)
+        .map(|moment| moment.step);
+    let marked = marked.or_else(|| query.moved.as_ref().map(|moved| moved.crash.step()));
 
     let (shown, set_added, set_adding_to) = (run.clone(), added.setter(), adding_to.setter());
     let set_chosen = chosen.setter();
@@ -115,6 +126,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
             }
         }
     });
+
     let on_play = play_moment(props, query.clone(), chosen.setter());
     html! {
         <>
@@ -132,11 +144,13 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
 
 fn choices(run: &Run, may_move: bool, chosen: Choice, on_choose: &Callback<Choice>) -> Html {
     let setup = &run.trace.setup;
-    let added =
-        [false, true].into_iter().flat_map(|it| setup.ids().map(move |id| Choice::Add(id, it)));
+    let added = [false, true]
+        .into_iter()
+        .flat_map(|restart| setup.ids().map(move |id| Choice::Add(id, restart)));
     let needs_restarts = run.capabilities().needs_restarts();
     let added = added.filter(|choice| !needs_restarts || matches!(choice, Choice::Add(_, true)));
     let all: Vec<_> = may_move.then_some(Choice::Move).into_iter().chain(added).collect();
+
     let label = |choice: &Choice| match *choice {
         Choice::Move => MOVE.into(),
         Choice::Add(id, restart) => format!(
@@ -147,13 +161,15 @@ fn choices(run: &Run, may_move: bool, chosen: Choice, on_choose: &Callback<Choic
         .into(),
     };
     let choices: Vec<AttrValue> = all.iter().map(label).collect();
-    let chosen = all.iter().position(|it| *it == chosen).unwrap_or(0);
+    let chosen = all.iter().position(|choice| *choice == chosen).unwrap_or(0);
+
     let on_choose = on_choose.clone();
     let onchange = move |place: usize| {
         if let Some(choice) = all.get(place) {
             on_choose.emit(*choice);
         }
     };
+
     html! {
         <>
             <label class="visually-hidden" for="crash-map-process">{ "Process of the crash map" }</label>
@@ -175,6 +191,7 @@ fn play_moment(
             let scenario = continued(&simulate(&scenario)).unwrap_or(scenario);
             let has_lost_faults = count_faults(&scenario) < count_faults(&asked);
             let link = Link { cursor: Some(step + 1), ..Link::new(scenario.clone()) };
+
             chosen.set(Some(Chosen {
                 query: query.clone(),
                 step,
@@ -190,25 +207,32 @@ fn play_moment(
     })
 }
 
-/// Returns the same run without the interventions that have no effect, such as a crash whose trigger an earlier crash
-/// prevents. Returns `None` if there are none, or if the run has a program, whose replies may not be recorded yet.
+/// Returns the same run without the interventions that have no effect, such as a crash whose
+/// trigger an earlier crash prevents. Returns `None` if there are none, or if the run has a
+/// program, whose replies may not be recorded yet.
 fn without_prevented(scenario: &Scenario) -> Option<Scenario> {
     let trace = scenario
         .user_program()
         .is_none()
         .then(|| simulate(scenario))
-        .filter(|it| !it.refused.is_empty())?;
-    let (mut draft, mut places) = (scenario.draft(), 0_u16..);
+        .filter(|trace| !trace.refused.is_empty())?;
+
+    let mut draft = scenario.draft();
+    let mut places = 0_u16..;
     draft.interventions.retain(|_| {
         let place = places.next();
-        trace.refused.iter().all(|it| Some(it.intervention) != place)
+        trace.refused.iter().all(|refusal| Some(refusal.intervention) != place)
     });
-    draft.build().ok().filter(|it| simulate(it).events == trace.events)
+    draft.build().ok().filter(|shorter| simulate(shorter).events == trace.events)
 }
 
 /// Counts the faults and repairs of a scenario, but not its changes to the order of events.
 fn count_faults(scenario: &Scenario) -> usize {
-    scenario.interventions.iter().filter(|it| it.fault.nature() != Nature::Order).count()
+    scenario
+        .interventions
+        .iter()
+        .filter(|intervention| intervention.fault.nature() != Nature::Order)
+        .count()
 }
 
 /// Renders the bar of a map that is being computed, or that failed with `error`.
@@ -222,7 +246,8 @@ pub(crate) fn placeholder(error: Option<&str>) -> Html {
 
 /// Returns whether two scenarios differ at most in the replies that were recorded from one source.
 fn is_same_run(a: &Scenario, b: &Scenario) -> bool {
-    let [first, second] = [a, b].map(|it| it.program.as_ref().and_then(|program| program.source()));
+    let [first, second] =
+        [a, b].map(|scenario| scenario.program.as_ref().and_then(|program| program.source()));
     let is_same_program = if first.is_some() { first == second } else { a.program == b.program };
     is_same_program && Draft { program: None, ..a.draft() } == Draft { program: None, ..b.draft() }
 }
@@ -249,7 +274,8 @@ pub(crate) struct BarProps {
 /// Renders a map as a slider whose value is the previewed moment.
 #[component]
 pub(crate) fn Bar(BarProps { run, map, label, even, moved, marked, on_play }: &BarProps) -> Html {
-    let (node, previewed) = (use_node_ref(), use_state_eq(|| None::<usize>));
+    let node = use_node_ref();
+    let previewed = use_state_eq(|| None::<usize>);
     let track = use_memo((run.clone(), *even, moved.clone()), |(run, even, moved)| match moved {
         Some(Moved { from, crash }) => Scale::of_moved(run, from, crash.step()),
         None if *even => Scale::of(&Track::even(run.end()), run.end()),
@@ -258,44 +284,53 @@ pub(crate) fn Bar(BarProps { run, map, label, even, moved, marked, on_play }: &B
     let Some(last) = map.moments.len().checked_sub(1) else {
         return html! { <p class="crash-bar is-empty">{ "There is no moment at which to crash this process." }</p> };
     };
-    let at_mark = map.moments.iter().position(|it| Some(it.step) == *marked);
+
+    let at_mark = map.moments.iter().position(|moment| Some(moment.step) == *marked);
     let place = previewed.or(at_mark).unwrap_or(0).min(last);
-    let under = {
+    let place_under = {
         let (node, track, map) = (node.clone(), track.clone(), map.clone());
         move |event: &MouseEvent| {
             let step = track.step(position_of(event, &node)?);
-            map.moments.iter().position(|it| (it.step..it.step + map.stride).contains(&step))
+            map.moments
+                .iter()
+                .position(|moment| (moment.step..moment.step + map.stride).contains(&step))
         }
     };
-    let (shown, preview) = (map.clone(), previewed.setter());
+    let shown = map.clone();
+    let preview = previewed.setter();
     let play = on_play.reform(move |place: usize| (shown.clone(), shown.moments[place].step));
+
     let onmousemove = {
-        let (under, preview) = (under.clone(), preview.clone());
-        move |event: MouseEvent| preview.set(under(&event))
+        let (place_under, preview) = (place_under.clone(), preview.clone());
+        move |event: MouseEvent| preview.set(place_under(&event))
     };
     let onclick = {
         let (play, preview) = (play.clone(), preview.clone());
         move |event: MouseEvent| {
-            // The preview would cover the caption of the run that starts. A screen reader's click has no coordinates.
+            // The preview would cover the caption of the run that starts. A screen reader's click
+            // has no coordinates.
             preview.set(None);
-            if let Some(place) = if event.detail() == 0 { Some(place) } else { under(&event) } {
+            if let Some(place) = if event.detail() == 0 { Some(place) } else { place_under(&event) }
+            {
                 play.emit(place);
             }
         }
     };
+
     let onkeydown = keys((place, last), preview.clone(), play);
-    let set = |place| {
+    let set_preview = |place| {
         let preview = preview.clone();
         Callback::from(move |()| preview.set(place))
     };
-    let (moment, middle) =
-        (&map.moments[place], |step: u32| track.position(step - 1).midpoint(track.position(step)));
+    let moment = &map.moments[place];
+    let middle = |step: u32| track.position(step - 1).midpoint(track.position(step));
+
     html! {
         <div ref={node} class="crash-bar" role="slider" tabindex="0" aria-label={label} aria-description={HELP}
             aria-valuemin="0" aria-valuemax={last.to_string()} aria-valuenow={place.to_string()}
             aria-valuetext={format!("{} {}", when(run, moment), moment.outcome)}
-            {onmousemove} {onclick} {onkeydown} onmouseleave={set(None).reform(|_| ())}
-            onfocus={set(Some(place)).reform(|_| ())} onblur={set(None).reform(|_| ())}>
+            {onmousemove} {onclick} {onkeydown} onmouseleave={set_preview(None).reform(|_| ())}
+            onfocus={set_preview(Some(place)).reform(|_| ())} onblur={set_preview(None).reform(|_| ())}>
             { segments(run, map, &track) }
             if let Some(step) = *marked {
                 <i class="crash-mark" style={format!("left:{}", percent(middle(step)))} />
@@ -338,11 +373,14 @@ fn when(run: &Run, moment: &Moment) -> String {
 /// Renders each range of moments with the same result.
 fn segments(run: &Run, map: &CrashMap, track: &Scale) -> Html {
     let mut roles = run.scenario().design().into_iter().flat_map(Design::roles);
-    let is_ruled_out = roles.any(|it| it.name == map.process && it.assumes(Assumption::NoCrashes));
+    let is_ruled_out =
+        roles.any(|role| role.name == map.process && role.assumes(Assumption::NoCrashes));
     let is_same = |a: &Moment, b: &Moment| (a.result, &a.harm) == (b.result, &b.harm);
     let ranges = map.moments.chunk_by(|a, b| is_same(a, b) && a.step + map.stride == b.step);
+
     let segment = |same: &[Moment]| {
-        let (first, look) = (&same[0], Look::of(run, same[0].result));
+        let first = &same[0];
+        let look = Look::of(run, first.result);
         let end = first.step - 1 + map.stride * bounded::<u32>(same.len());
         let word = if is_ruled_out {
             "Assumed not to crash"
@@ -354,8 +392,10 @@ fn segments(run: &Run, map: &CrashMap, track: &Scale) -> Html {
                 data-word={word.to_owned()} data-short={word.trim_start_matches("Would ").to_owned()} data-sign={look.sign} />
         }
     };
-    let starts = [0].into_iter().chain(map.moments.iter().map(|it| it.step - 1 + map.stride));
-    let ends = map.moments.iter().map(|it| it.step - 1).chain([run.end()]);
+
+    let starts =
+        [0].into_iter().chain(map.moments.iter().map(|moment| moment.step - 1 + map.stride));
+    let ends = map.moments.iter().map(|moment| moment.step - 1).chain([run.end()]);
 
     let gaps = starts.zip(ends).filter(|(from, to)| from < to).map(|(from, to)| {
         html! { <div class="is-gap" style={track.span(from, to)} aria-hidden="true" data-word="Already down" data-short="down" /> }

@@ -26,9 +26,11 @@ pub(crate) fn url(destination: Destination) -> String {
     }
 }
 
-/// Renders the button that goes to a destination. An editor there opens the text, whose file is called `name`.
+/// Renders the button that goes to a destination. An editor there opens the text, whose file is
+/// called `name`.
 ///
-/// If the text cannot be carried there, the page stays open, and `on_failure` receives the explanation.
+/// If the text cannot be carried there, the page stays open, and `on_failure` receives the
+/// explanation.
 pub(crate) fn button(
     destination: Destination,
     name: &str,

@@ -53,6 +53,7 @@ pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) ->
         _ = focus::give_first("#faults") || focus::give_first(".more-faults");
         event
     });
+
     html! {
         <>
             <style>{ STYLE }</style>
@@ -129,6 +130,7 @@ impl Chip {
             focus::give_first(".fault-buttons button");
             event
         });
+
         html! {
             <li {class} {title}>
                 if let Some(step) = step {

@@ -1,4 +1,5 @@
-//! Widgets that are left out of the first load, mostly because they refer to every protocol or library run.
+//! Widgets that are left out of the first load, mostly because they refer to every protocol or
+//! library run.
 //!
 //! The playground provides the function that renders them as a context, once its code is loaded.
 

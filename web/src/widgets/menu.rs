@@ -78,12 +78,9 @@ fn Popup(props: &ActionMenuProps) -> Html {
     let root = use_node_ref();
     let page = use_state_eq(|| Page::Root);
     use_focus_kept(&root, *page, props.request.target);
+
     let (title, groups) = contents(props, *page);
-    let is_row = matches!(props.request.target, Selection::Message(_))
-        && groups
-            .iter()
-            .flat_map(|group| &group.entries)
-            .any(|entry| entry.is_main && entry.act.is_some());
+    let is_row = matches!(props.request.target, Selection::Message(_)) && has_main_entry(&groups);
 
     let close = {
         let dispatch = props.dispatch.clone();
@@ -92,6 +89,7 @@ fn Popup(props: &ActionMenuProps) -> Html {
             dispatch.dispatch(Action::CloseMenu);
         })
     };
+
     let onkeydown = {
         let (root, page, dispatch) = (root.clone(), page.clone(), props.dispatch.clone());
         Callback::from(move |event: KeyboardEvent| {
@@ -114,23 +112,16 @@ fn Popup(props: &ActionMenuProps) -> Html {
             event.stop_propagation();
         })
     };
+
     let choose = {
         let (page, dispatch) = (page.clone(), props.dispatch.clone());
-        Callback::from(move |act: Act| match act {
-            Act::Turn(to) => page.set(to),
-            Act::Do(action) => {
-                // A user who asks to see something needs the time to look at it.
-                if matches!(*action, Action::Select(_) | Action::ShowPast(_)) {
-                    dispatch.dispatch(Action::Pause);
-                }
-                dispatch.dispatch(Action::CloseMenu);
-                dispatch.dispatch(*action);
-            }
-        })
+        Callback::from(move |act: Act| perform(act, &page, &dispatch))
     };
-    let swallow = Callback::from(|event: MouseEvent| event.prevent_default());
+
+    let prevent_default = Callback::from(|event: MouseEvent| event.prevent_default());
+
     html! {
-        <section class="menu-layer" aria-label="Available actions" oncontextmenu={swallow}>
+        <section class="menu-layer" aria-label="Available actions" oncontextmenu={prevent_default}>
             <style>{ STYLE }</style>
             <div class="menu-backdrop" onpointerdown={close}></div>
             { close_button(&props.dispatch) }
@@ -143,6 +134,27 @@ fn Popup(props: &ActionMenuProps) -> Html {
                 { lines(&groups, &choose) }
             </div>
         </section>
+    }
+}
+
+/// Returns whether one of the main entries is enabled.
+fn has_main_entry(groups: &[Group]) -> bool {
+    let mut entries = groups.iter().flat_map(|group| &group.entries);
+    entries.any(|entry| entry.is_main && entry.act.is_some())
+}
+
+/// Performs the action of the chosen entry.
+fn perform(act: Act, page: &UseStateHandle<Page>, dispatch: &Dispatch) {
+    match act {
+        Act::Turn(to) => page.set(to),
+        Act::Do(action) => {
+            // A user who asks to see something needs the time to look at it.
+            if matches!(*action, Action::Select(_) | Action::ShowPast(_)) {
+                dispatch.dispatch(Action::Pause);
+            }
+            dispatch.dispatch(Action::CloseMenu);
+            dispatch.dispatch(*action);
+        }
     }
 }
 
@@ -164,9 +176,10 @@ fn contents(props: &ActionMenuProps, page: Page) -> (String, Vec<Group>) {
         Some(may) => only(groups, may),
         None => groups,
     };
+
     let title = props
         .button
-        .map_or_else(|| target::name(&run.trace, request.target), |it| it.title().into());
+        .map_or_else(|| target::name(&run.trace, request.target), |button| button.title().into());
     (title, on_page(groups, page))
 }
 
@@ -205,6 +218,7 @@ fn line(entry: &Entry, choose: &Callback<Act>) -> Html {
         (Some(_), Some(Act::Turn(_))) => "menuitemcheckbox",
         (Some(_), _) => "menuitemradio",
     };
+
     html! {
         <button type="button" class="menu-entry" {role} data-act={entry.id} tabindex="-1"
             aria-checked={entry.ticked.map(|ticked| ticked.to_string())}
@@ -222,12 +236,14 @@ fn line(entry: &Entry, choose: &Callback<Act>) -> Html {
     }
 }
 
-/// Positions the menu next to the click and within the window. On small screens, CSS turns it into a bottom sheet.
+/// Positions the menu next to the click and within the window. On small screens, CSS turns it into
+/// a bottom sheet.
 fn place(request: MenuRequest, groups: &[Group], is_row: bool) -> String {
     let height = |entry: &Entry| if entry.note.is_some() { 46 } else { 32 };
     let lines: i32 = groups.iter().flat_map(|group| &group.entries).map(height).sum();
     let titles = bounded::<i32>(groups.len()) * 30 + 48;
     let height = if is_row { 130 } else { lines + titles };
+
     format!("--menu-x:{}px;--menu-y:{}px;--menu-height:{height}px", request.x, request.y)
 }
 
@@ -238,20 +254,24 @@ fn use_focus_kept(root: &NodeRef, page: Page, hit: Selection) {
     use_effect_with(hit, move |hit| {
         let hit = *hit;
         let before = focus::active();
-        // A page may show several runs with the same process names, so search only within this menu's run.
+        // A page may show several runs with the same process names, so search only within this
+        // menu's run.
         let home = menu.cast::<Element>().and_then(|menu| home_of(&menu));
         move || {
-            let again = before.filter(|it| it.is_connected()).filter(|it| it.tag_name() != "BODY");
-            let again = again.or_else(|| find(&home?, hit));
-            if let Some(element) = again {
+            let restored = before
+                .filter(|element| element.is_connected())
+                .filter(|element| element.tag_name() != "BODY");
+            let restored = restored.or_else(|| find_target(&home?, hit));
+            if let Some(element) = restored {
                 focus::give(&element);
             }
         }
     });
+
     let root = root.clone();
     // Ticking a box leaves the focus where it is.
-    let place = core::mem::discriminant(&page);
-    use_effect_with((place, hit), move |_| {
+    let page_kind = core::mem::discriminant(&page);
+    use_effect_with((page_kind, hit), move |_| {
         if let Some(menu) = root.cast::<Element>() {
             walk(&menu, "Home", false);
         }
@@ -264,7 +284,7 @@ fn home_of(menu: &Element) -> Option<Element> {
     own.or_else(|| menu.owner_document()?.document_element())
 }
 
-fn find(home: &Element, hit: Selection) -> Option<Element> {
+fn find_target(home: &Element, hit: Selection) -> Option<Element> {
     let query = format!("[{}=\"{}\"]", target::ATTRIBUTE, target::code(hit));
     home.query_selector(&query).ok()?
 }
@@ -278,6 +298,7 @@ fn walk(menu: &Element, key: &str, backwards: bool) -> bool {
     let Some(last) = lines.len().checked_sub(1) else {
         return false;
     };
+
     let active = focus::active();
     let here = lines.iter().position(|line| Some(line) == active.as_ref());
     let next = match (key, here) {
@@ -291,6 +312,7 @@ fn walk(menu: &Element, key: &str, backwards: bool) -> bool {
             None => return false,
         },
     };
+
     focus::give(&lines[next]);
     true
 }
@@ -301,6 +323,7 @@ fn with_letter(lines: &[Element], letter: &str, here: Option<usize>) -> Option<u
     let (Some(wanted), None) = (letters.next(), letters.next()) else {
         return None;
     };
+
     let first = here.map_or(0, |here| here + 1);
     (0..lines.len()).map(|nth| (first + nth) % lines.len()).find(|place| {
         let words = lines[*place].text_content().unwrap_or_default();

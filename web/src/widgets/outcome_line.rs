@@ -69,7 +69,8 @@ pub fn outcome(at: &AtCursor) -> Html {
     }
 }
 
-/// Returns the violated property that explains the first consequence, or else the first one violated.
+/// Returns the violated property that explains the first consequence, or else the first one
+/// violated.
 fn violated(at: &AtCursor) -> Option<&Property> {
     let verdict = at.failed_verdict()?;
     at.consequences().first().map_or_else(|| verdict.violated(), |it| verdict.property(it.property))

@@ -72,7 +72,8 @@ fn alone(html: &str, Size { width, height }: Size, wide: i32, about: &str) -> Op
     ))
 }
 
-/// Converts a standalone SVG to a PNG, or returns `None` on failure. Very long images use a lower resolution.
+/// Converts a standalone SVG to a PNG, or returns `None` on failure. Very long images use a lower
+/// resolution.
 pub async fn png(svg: &str) -> Option<Blob> {
     let image = HtmlImageElement::new().ok()?;
     // The content security policy allows `data:` images, and they do not taint the canvas.

@@ -1,4 +1,5 @@
-//! The full-screen frame for presenting a run or a comparison with a keyboard, clicker or touch screen.
+//! The full-screen frame for presenting a run or a comparison with a keyboard, clicker or touch
+//! screen.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, EventTarget, KeyboardEvent};
@@ -52,7 +53,8 @@ impl Progress {
     /// Returns the playback state of a run.
     pub fn of(state: &State) -> Self {
         let State { cursor, playing, speed, .. } = *state;
-        let (end, has_notes) = (state.run.end(), !state.run.notes.is_empty());
+        let end = state.run.end();
+        let has_notes = !state.run.notes.is_empty();
         Self { cursor, end, playing, speed, has_notes }
     }
 }
@@ -74,52 +76,57 @@ pub struct PresentationProps {
 #[component]
 pub fn Presentation(props: &PresentationProps) -> Html {
     let PresentationProps { title, progress, dispatch, children } = props;
-    let told = use_state_eq(|| false);
+    let knows_controls = use_state_eq(|| false);
     let document = || web_sys::window()?.document().map(EventTarget::from);
-    let knows_keys = told.setter();
-    let tools = (*progress, dispatch.clone());
-    let onkey = use_callback(tools.clone(), move |event: Event, (progress, dispatch)| {
+
+    let knows_keys = knows_controls.setter();
+    let dependencies = (*progress, dispatch.clone());
+    let onkey = use_callback(dependencies.clone(), move |event: Event, (progress, dispatch)| {
         let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
-        let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        let ends = |it: Element| it.closest(".present-head button").is_ok_and(|it| it.is_some());
-        let presses = target.is_some_and(ends) && event.key() == " ";
-        if presses || event.ctrl_key() || event.meta_key() || event.alt_key() {
+        let presses_exit = is_on_header_button(event) && event.key() == " ";
+        if presses_exit || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
-        if let Some(action) =
-            action(&event.key(), progress).map(|it| by_step(it, event.shift_key()))
-        {
+
+        if let Some(action) = action(&event.key(), progress) {
+            let action = by_step(action, event.shift_key());
             event.prevent_default();
             knows_keys.set(true);
             dispatch.dispatch(action);
         }
     });
     use_listener(document, "keydown", onkey);
-    let knows_taps = told.setter();
-    let onclick = use_callback(tools, move |event: MouseEvent, (progress, dispatch)| {
+
+    let knows_taps = knows_controls.setter();
+    let onclick = use_callback(dependencies, move |event: MouseEvent, (progress, dispatch)| {
         // A click from a screen reader has no coordinates.
         if event.detail() == 0 {
             return;
         }
+
         knows_taps.set(true);
-        let screen = event.current_target().and_then(|it| it.dyn_into::<Element>().ok());
-        let Some(width) = screen.map(|it| it.client_width()) else { return };
+        let screen = event.current_target().and_then(|target| target.dyn_into::<Element>().ok());
+        let Some(width) = screen.map(|screen| screen.client_width()) else { return };
         if let Some(action) = action(key_at(event.client_x(), width), progress) {
             dispatch.dispatch(action);
         }
     });
+
     let end = use_callback(dispatch.clone(), |event: MouseEvent, dispatch| {
         event.stop_propagation();
         dispatch.dispatch(Action::Go(Screen::Play));
     });
-    // The browser does not deliver the Escape key that exits full screen, so watch for the exit itself.
-    let left = use_callback(dispatch.clone(), |_: Event, dispatch| {
+
+    // The browser does not deliver the Escape key that exits full screen, so watch for the exit
+    // itself.
+    let on_fullscreen_change = use_callback(dispatch.clone(), |_: Event, dispatch| {
         if !fullscreen::is_on() {
             dispatch.dispatch(Action::Go(Screen::Play));
         }
     });
-    use_listener(document, "fullscreenchange", left);
+    use_listener(document, "fullscreenchange", on_fullscreen_change);
     use_effect_with((), |()| fullscreen::leave);
+
     let Progress { cursor, end: last, speed, .. } = progress;
     html! {
         <main class="present" tabindex="-1" {onclick}>
@@ -135,7 +142,7 @@ pub fn Presentation(props: &PresentationProps) -> Html {
                 <IconButton icon={Icon::Cross} name="End the presentation" hint="Esc" onclick={end} />
             </header>
             { children.clone() }
-            if !*told {
+            if !*knows_controls {
                 <p class="present-keys">
                     { for keys(progress.has_notes).map(|(key, what)| html! { <span><kbd>{ key }</kbd>{ what }</span> }) }
                 </p>
@@ -145,13 +152,19 @@ pub fn Presentation(props: &PresentationProps) -> Html {
     }
 }
 
+/// Returns whether an event targets the button that ends the presentation.
+fn is_on_header_button(event: &Event) -> bool {
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    target.is_some_and(|target| matches!(target.closest(".present-head button"), Ok(Some(_))))
+}
+
 /// Maps a click to a clicker key: back in the left third of the screen, forward elsewhere.
 const fn key_at(x: i32, width: i32) -> &'static str {
     if x < width / 3 { "PageUp" } else { "PageDown" }
 }
 
-/// Returns the action for a key. Arrow keys move by beat. Clicker keys move between notes, playing the steps in
-/// between, or by beat if there are no notes.
+/// Returns the action for a key. Arrow keys move by beat. Clicker keys move between notes, playing
+/// the steps in between, or by beat if there are no notes.
 fn action(key: &str, progress: &Progress) -> Option<Action> {
     let Progress { cursor, end, playing, has_notes, .. } = *progress;
     Some(match key {

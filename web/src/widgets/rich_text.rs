@@ -7,8 +7,8 @@ pub(crate) fn rich(html: &str) -> Html {
     Html::from_html_unchecked(AttrValue::from(format!("<span>{html}</span>")))
 }
 
-/// Renders plain text, and keeps the sign of an amount such as `−$100` on the line of its digits. A browser would
-/// break between the two symbols.
+/// Renders plain text, and keeps the sign of an amount such as `−$100` on the line of its digits. A
+/// browser would break between the two symbols.
 pub(crate) fn with_whole_amounts(text: &str) -> Html {
     const SIGN: &str = "−$";
     let mut pieces = text.split(SIGN);

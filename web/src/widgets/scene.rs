@@ -18,8 +18,9 @@ use crate::{
     widgets::lazy::{Lazy, lazy},
 };
 
-/// The number of processes above which the cards are too small for words, so that a line of tags sums them up.
-const FEW: usize = 12;
+/// The number of processes above which the cards are too small for words, so that a line of tags
+/// sums them up.
+const MAX_WORDED_CARDS: usize = 12;
 /// The caption length above which a smaller font is used.
 const LONG_CAPTION: usize = 90;
 
@@ -37,7 +38,8 @@ pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place
     scene_with(state, at, dispatch, place, summary(at), overlays(state, dispatch))
 }
 
-/// Like [`scene`], for Play. It shows notices elsewhere, and its first run needs no summary, which therefore loads later.
+/// Like [`scene`], for Play. It shows notices elsewhere, and its first run needs no summary, which
+/// therefore loads later.
 pub(crate) fn lean_scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
     let summary = html! { <div>{ lazy(Lazy::Summary(at.clone())) }</div> };
     scene_with(state, at, dispatch, Place::Page, summary, problem(state, dispatch))
@@ -94,15 +96,16 @@ pub(crate) fn summary(at: &AtCursor) -> Html {
     html! {
         <div class="scene-summary">
             { quorum(at) }
-            if at.snapshot.processes.len() > FEW { { outcome(at) } }
+            if at.snapshot.processes.len() > MAX_WORDED_CARDS { { outcome(at) } }
         </div>
     }
 }
 
 /// Renders the caption. The author's note for the step takes the place of the remark.
 pub(crate) fn caption(at: &AtCursor, playing: bool) -> Html {
-    let (Caption { text, remark }, authors_note) =
-        (Caption::of(at, playing), at.run.note_at(at.cursor));
+    let Caption { text, remark } = Caption::of(at, playing);
+    let authors_note = at.run.note_at(at.cursor);
+
     html! {
         <div class={classes!("narration", (text.len() > LONG_CAPTION).then_some("is-long"))}>
             <p class="now-words">{ with_whole_amounts(&text) }</p>

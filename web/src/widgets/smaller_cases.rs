@@ -1,4 +1,5 @@
-//! The smaller cases that an unfinished or inconclusive check has answered. Shared by Check and the Lab.
+//! The smaller cases that an unfinished or inconclusive check has answered. Shared by Check and the
+//! Lab.
 
 use coordinator_core::report::{CaseReport, SearchResult};
 use yew::prelude::*;
@@ -8,7 +9,8 @@ use super::verdict_table::{Counterexamples, run_link};
 /// Shipped with the view rather than in the page's style sheet, to keep it out of the first load.
 const STYLE: &str = include_str!("smaller_cases.css");
 
-/// Renders the cases, if there are any. A pass has no tick and no colour, because it does not answer the user's query.
+/// Renders the cases, if there are any. A pass has no tick and no colour, because it does not
+/// answer the user's query.
 pub(crate) fn smaller_cases(
     cases: &[CaseReport],
     is_running: bool,

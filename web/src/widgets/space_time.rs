@@ -1,7 +1,8 @@
 //! The sequence diagram: one lane per process, with time running to the right.
 //!
-//! The core lays out and draws the run, once per size and zoom level, and only the visible part of a long run is in the
-//! document. The cursor, the shading of future steps and the selection are lightweight overlays.
+//! The core lays out and draws the run, once per size and zoom level, and only the visible part of
+//! a long run is in the document. The cursor, the shading of future steps and the selection are
+//! lightweight overlays.
 
 mod highlight;
 mod keys;
@@ -61,7 +62,8 @@ pub struct Sheet {
 
 /// The attribute that holds the cursor just after a mark.
 const SEEK: &str = "data-cursor";
-/// The styles of the view around the drawing, bundled with this code to keep them out of the first load.
+/// The styles of the view around the drawing, bundled with this code to keep them out of the first
+/// load.
 const STYLE: &str = include_str!("space_time/view.css");
 /// The size that is assumed until the view is measured.
 const UNMEASURED: Size = Size { width: 960, height: 280 };
@@ -69,7 +71,10 @@ const UNMEASURED: Size = Size { width: 960, height: 280 };
 /// Renders the sequence diagram.
 #[component]
 pub fn SpaceTime(props: &SpaceTimeProps) -> Html {
-    let (root, scroller, sheet) = (use_node_ref(), use_node_ref(), use_node_ref());
+    let root = use_node_ref();
+    let scroller = use_node_ref();
+    let sheet = use_node_ref();
+
     let room = use_element_size(&scroller, || UNMEASURED);
     let zoom = use_state_eq(|| NORMAL_ZOOM);
     let picture = use_memo((props.run.clone(), *zoom, room), |(run, zoom, room)| {
@@ -78,6 +83,7 @@ pub fn SpaceTime(props: &SpaceTimeProps) -> Html {
     let diagram = &picture.diagram;
     let chunks = use_window(&scroller, &picture, props.cursor, room);
     let gestures = use_gestures(&props.dispatch);
+
     // Zooming out stops once the whole run is visible.
     let fits = diagram.names_width() + diagram.width() <= room.width;
     let least = if fits { NORMAL_ZOOM.min(*zoom) } else { 0 };
@@ -91,15 +97,17 @@ pub fn SpaceTime(props: &SpaceTimeProps) -> Html {
         let (picture, sheet) = (picture.clone(), sheet.clone());
         Callback::from(move |event: MouseEvent| {
             if !gestures.swallows_click()
-                && let Some(action) = click(&event, &picture, &sheet)
+                && let Some(action) = action_of_click(&event, &picture, &sheet)
             {
                 dispatch.dispatch(action);
             }
         })
     };
+
     let (width, height) = (diagram.width(), diagram.height());
     let at_cursor = format!("transform:translateX({}px)", diagram.x(props.cursor));
     let tick = format!("tick {}", props.run.trace.at(props.cursor).0);
+
     html! {
         <div ref={root} class="space-time" role="group" aria-label="Sequence diagram">
             <Styles />
@@ -133,16 +141,18 @@ pub fn SpaceTime(props: &SpaceTimeProps) -> Html {
 }
 
 /// Returns the action for a click.
-fn click(event: &MouseEvent, picture: &Picture, sheet: &NodeRef) -> Option<Action> {
+fn action_of_click(event: &MouseEvent, picture: &Picture, sheet: &NodeRef) -> Option<Action> {
     let hit = event.target().and_then(|hit| hit.dyn_into::<Element>().ok());
     let mark = hit.and_then(|hit| hit.closest(&format!("[{SEEK}]")).ok().flatten());
     let cursor = mark.and_then(|mark| mark.get_attribute(SEEK)?.parse().ok());
     if let Some(cursor) = cursor {
         return Some(Action::Seek(cursor));
     }
+
     if let Some((hit, _)) = target::of(event) {
         return Some(Action::Select(hit));
     }
+
     let left = round(sheet.cast::<Element>()?.get_bounding_client_rect().left());
     Some(Action::Seek(picture.diagram.cursor_at(event.client_x() - left)))
 }
@@ -156,11 +166,14 @@ pub(crate) fn drawing(class: &str, markup: &str) -> Html {
 /// Renders the meanings of the diagram's symbols: those that a run uses, or else all.
 pub(crate) fn legend(run: Option<&Run>) -> Html {
     const WIDTH: i32 = 310;
-    let own = run.map(|it| Picture::new(&it.trace, UNMEASURED, ZOOMS[NORMAL_ZOOM]).diagram);
-    let (markup, height) = own.map_or_else(|| Diagram::legend(WIDTH), |it| it.own_legend(WIDTH));
+
+    let own = run.map(|run| Picture::new(&run.trace, UNMEASURED, ZOOMS[NORMAL_ZOOM]).diagram);
+    let (markup, height) =
+        own.map_or_else(|| Diagram::legend(WIDTH), |diagram| diagram.own_legend(WIDTH));
     if markup.is_empty() {
         return html! {};
     }
+
     let style = Diagram::STYLE;
     let svg = format!(
         r#"<svg class="st" width="{WIDTH}" height="{height}"><style>{style}</style>{markup}</svg>"#
@@ -213,6 +226,7 @@ fn zoom_buttons(zoom: usize, least: usize, to_zoom: &Callback<usize>) -> Html {
                 disabled={to.is_none()} {onclick}>{ sign }</button>
         }
     };
+
     html! {
         <div class="st-zoom" role="group" aria-label="Zoom">
             { button("+ zoom in", "+", (zoom + 1 < ZOOMS.len()).then_some(zoom + 1)) }

@@ -1,7 +1,7 @@
 //! The network view: processes, links and messages, which the user breaks by touching them.
 //!
-//! Nothing is rendered per frame of an animation. Each move of the cursor renders only its changes, and the style sheet
-//! moves the messages.
+//! Nothing is rendered per frame of an animation. Each move of the cursor renders only its changes,
+//! and the style sheet moves the messages.
 
 mod acceptors;
 mod arrival;
@@ -71,12 +71,15 @@ impl<'a> Input<'a> {
 
     /// Returns the route of the link and the messages between two processes.
     fn route(&self, from: ProcessId, to: ProcessId) -> Route {
-        self.picture.map_or_else(|| Route::between(self.layout, from, to), |it| it.route(from, to))
+        self.picture.map_or_else(
+            || Route::between(self.layout, from, to),
+            |picture| picture.route(from, to),
+        )
     }
 
     /// Returns the wall between the sides of a partition.
     fn wall(&self, sides: &[ProcessSet]) -> Vec<Way> {
-        self.picture.map_or_else(|| wall::wall(self.layout, sides), |it| it.wall(sides))
+        self.picture.map_or_else(|| wall::wall(self.layout, sides), |picture| picture.wall(sides))
     }
 }
 
@@ -159,6 +162,7 @@ pub fn Stage(props: &StageProps) -> Html {
         previous.is_some().then_some("stage-landing"),
         (pairs.len() >= layout.cards.len()).then_some("stage-mesh")
     );
+
     html! {
         <div ref={frame} class="stage-frame">
             for sheet in sheets { <style>{ *sheet }</style> }
@@ -208,7 +212,7 @@ fn use_backdrop(
 ) -> Rc<BackdropModel> {
     let AtCursor { run, snapshot, .. } = input.at;
     let up: Vec<_> = snapshot.processes.iter().map(|process| process.up).collect();
-    let shown = (
+    let dependencies = (
         run.clone(),
         input.layout.clone(),
         snapshot.cuts.clone(),
@@ -217,7 +221,7 @@ fn use_backdrop(
         input.tab_stop,
     );
 
-    use_memo(shown, |_| {
+    use_memo(dependencies, |_| {
         BackdropModel::new(input, pairs, &wall::sides(&run.trace.setup, snapshot), taken, may_heal)
     })
 }
@@ -248,6 +252,7 @@ fn use_arrangement(run: &Rc<Run>, room: Room) -> Rc<Arrangement> {
                 picture: Some(picture),
             };
         }
+
         let setup = &run.trace.setup;
         let least_height = StageLayout::least_height_in(setup, room.size, room.whole);
         let size = Size { height: room.size.height.max(least_height), ..room.size };
@@ -256,11 +261,11 @@ fn use_arrangement(run: &Rc<Run>, room: Room) -> Rc<Arrangement> {
 }
 
 /// Returns the card of every process, with the content that the picture gives it.
-fn cards(input: &Input<'_>, mut own: Vec<(ProcessId, Card)>) -> Vec<NodeModel> {
+fn cards(input: &Input<'_>, mut picture_cards: Vec<(ProcessId, Card)>) -> Vec<NodeModel> {
     let card = |id| {
         let model = NodeModel::new(input, id);
-        match own.iter().position(|(it, _)| *it == id) {
-            Some(place) => model.showing(own.swap_remove(place).1),
+        match picture_cards.iter().position(|(process, _)| *process == id) {
+            Some(place) => model.showing(picture_cards.swap_remove(place).1),
             None => model,
         }
     };

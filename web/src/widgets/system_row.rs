@@ -50,6 +50,7 @@ pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
         || Variants { entries: vec![(family.label(run.protocol()), None)], chosen: 0 },
         |acts| (acts.variants)(run, family),
     );
+
     html! {
         <fieldset class="system" disabled={acts.is_none()}>
             { families(family, &on_change) }
@@ -62,7 +63,8 @@ pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
     }
 }
 
-/// Returns the callback that applies a change. Another family plays from its start, and so does a run that was playing.
+/// Returns the callback that applies a change. Another family plays from its start, and so does a
+/// run that was playing.
 fn apply(props: &SystemRowProps) -> Callback<Change> {
     let SystemRowProps { acts, playing, .. } = *props;
     let run = props.run.clone();
@@ -106,6 +108,7 @@ fn variant(family: Family, variants: Variants, on_change: &Callback<Change>) -> 
             apply.emit(*change);
         }
     };
+
     html! {
         <>
             <label class="visually-hidden" for="variant">{ name }</label>
@@ -140,6 +143,7 @@ fn participants(
         Ok(number) => on_change.emit(Change::Participants(bounded(number))),
         Err(why) => dispatch.dispatch(Action::Complain(labels::sentence(&why).into())),
     });
+
     html! {
         <div class="size">
             { button("Remove", "−", count.saturating_sub(1)) }

@@ -78,9 +78,12 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
         Some(run) => Draft::saved().with_run(run.scenario()),
         None => Draft::open(),
     });
-    let (is_saved, result) = (use_state_eq(|| true), use_node_ref());
+    let is_saved = use_state_eq(|| true);
+    let result = use_node_ref();
     use_focus_rescued(&result, draft.task.run.clone());
-    let start = use_memo(draft.task.run.clone(), |it| Some(Rc::new(Run::of(&run::read(it).ok()?))));
+    let start =
+        use_memo(draft.task.run.clone(), |link| Some(Rc::new(Run::of(&run::read(link).ok()?))));
+
     let set = {
         let (draft, is_saved) = (draft.setter(), is_saved.setter());
         Callback::from(move |mut next: Draft| {
@@ -92,30 +95,34 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
     };
     let form = Form { draft: (*draft).clone(), set };
     let Draft { title, task } = &form.draft;
-    let (start, code) = ((*start).clone(), task.code_with_title(title));
+    let start = (*start).clone();
+    let code = task.code_with_title(title);
+
     let on_link = props.on_link.clone();
     use_effect_with(code.as_deref().ok().map(task_url), move |url| on_link.emit(url.clone()));
+
     let run_title = start.as_ref().map_or_else(
         || "Unknown run.".into(),
         |run| labels::sentence(&format!("{} ({})", run.title(), run.protocol())),
     );
+
     html! {
         <div class="builder">
             <style>{ STYLE }</style>
             <div>
                 <label for="task-title">{ "Title" }</label>
-                <input id="task-title" type="text" maxlength={MAX_TITLE.to_string()} value={title.clone()} oninput={form.typed(|it| &mut it.title)} />
+                <input id="task-title" type="text" maxlength={MAX_TITLE.to_string()} value={title.clone()} oninput={form.typed(|draft| &mut draft.title)} />
                 <label for="task-text">{ "Instructions" }</label>
-                <textarea id="task-text" rows="2" value={task.text.clone()} oninput={form.typed(|it| &mut it.task.text)} />
+                <textarea id="task-text" rows="2" value={task.text.clone()} oninput={form.typed(|draft| &mut draft.task.text)} />
                 if props.run.is_none() {
                     <label for="task-run">{ "Starting run" }</label>
-                    <input id="task-run" type="text" value={task.run.clone()} oninput={form.typed(|it| &mut it.task.run)} aria-describedby="task-run-help" />
+                    <input id="task-run" type="text" value={task.run.clone()} oninput={form.typed(|draft| &mut draft.task.run)} aria-describedby="task-run-help" />
                     <p id="task-run-help" class="about">
                         <strong>{ run_title }</strong>{ " To use another run, paste a link from Play or enter a built-in run’s name, such as 2pc-commit." }
                     </p>
                 }
                 <label for="task-goal">{ "Goal" }</label>
-                <input id="task-goal" type="text" value={task.goal.clone()} oninput={form.typed(|it| &mut it.task.goal)}
+                <input id="task-goal" type="text" value={task.goal.clone()} oninput={form.typed(|draft| &mut draft.task.goal)}
                     aria-describedby="task-goal-help" spellcheck="false" />
                 <p id="task-goal-help" class="about">
                     { "The goal must hold at the end of the student’s run. Type an expression such as " }
@@ -161,18 +168,20 @@ fn allowed_actions(form: &Form) -> Html {
     let kinds =
         FAULTS.iter().filter(|info| info.nature != Nature::Order).map(|info| info.id).chain([VOTE]);
     let kind = |id: &'static str| {
-        let checked = form.draft.task.may.iter().any(|it| it == id);
+        let checked = form.draft.task.may.iter().any(|allowed| allowed == id);
         let onchange = form.on(move |draft, _: Event| {
-            draft.task.may.retain(|it| it != id);
+            draft.task.may.retain(|allowed| allowed != id);
             draft.task.may.extend((!checked).then(|| id.into()));
         });
         let label = labels::capitalized(offer(id).unwrap_or(id));
         html! { <label key={id} class="kind"><input type="checkbox" {checked} {onchange} />{ label }</label> }
     };
+
     let count = match form.draft.task.may.len() {
         0 => "all".into(),
         count => format!("{count} selected"),
     };
+
     html! {
         <details>
             <summary>{ "Allowed actions: " }{ count }</summary>
@@ -201,9 +210,11 @@ const PARTS: [&str; 11] = [
 
 /// Renders the buttons that add a condition to the goal, or remove it.
 fn parts(form: &Form, start: &Run) -> Option<Html> {
-    let (scenario, setup) = (start.scenario(), &start.trace.setup);
-    let [c, p] = [0, 1].map(|place| setup.processes.get(place).map(|it| it.name.clone()));
+    let scenario = start.scenario();
+    let setup = &start.trace.setup;
+    let [c, p] = [0, 1].map(|place| setup.processes.get(place).map(|process| process.name.clone()));
     let (c, p) = (c?, p?);
+
     let part = |text: &str| {
         let text = text.replace("{c}", &c).replace("{p}", &p);
         let words = expression(&text, scenario).ok()?.sentence(setup);
@@ -217,6 +228,7 @@ fn parts(form: &Form, start: &Run) -> Option<Html> {
             <button type="button" class="part" title={text} aria-pressed={is_chosen.to_string()} {onclick}>{ words }</button>
         })
     };
+
     let buttons: Html = PARTS.into_iter().filter_map(part).collect();
     Some(html! { <div class="goal-parts" role="group" aria-label="Conditions">{ buttons }</div> })
 }

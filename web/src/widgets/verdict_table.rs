@@ -1,4 +1,5 @@
-//! The verdict of a check: one row per property, then the bounds. Shared by Check, the Lab and Learn.
+//! The verdict of a check: one row per property, then the bounds. Shared by Check, the Lab and
+//! Learn.
 
 use coordinator_core::{
     explore::{Condition, Goal},
@@ -16,7 +17,8 @@ use crate::run::model::labels;
 /// Shipped with the view rather than in the page's style sheet, to keep it out of the first load.
 const STYLE: &str = include_str!("verdict_table.css");
 
-/// The order of the rows. Violations come first because a short panel shows only the first few rows.
+/// The order of the rows. Violations come first because a short panel shows only the first few
+/// rows.
 const ORDER: [PropertyResult; 3] =
     [PropertyResult::Violated, PropertyResult::NotChecked, PropertyResult::Holds];
 
@@ -69,14 +71,15 @@ pub struct Counterexamples {
 /// Renders the properties and the bounds, or only the bounds if the goal is not about properties.
 pub fn verdict_table(checked: &Checked, runs: &Counterexamples) -> Html {
     let Checked { properties, bounds, .. } = checked;
-    let with = |result| properties.iter().filter(move |property| property.result == result);
+    let with_result = |result| properties.iter().filter(move |property| property.result == result);
     let mut order = ORDER;
     // A safety check always skips the liveness properties, which should not push its answer down.
     if checked.report.goal == Goal::Safety {
         order.swap(1, 2);
     }
-    let rows: Vec<&PropertyReport> = order.into_iter().flat_map(with).collect();
+    let rows: Vec<&PropertyReport> = order.into_iter().flat_map(with_result).collect();
     let groups = rows.chunk_by(|a, b| a.result == b.result && a.why == b.why);
+
     html! {
         <details class="verdict-table" open=true>
             <summary>{ summary(properties) }</summary>

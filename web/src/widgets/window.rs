@@ -1,4 +1,5 @@
-//! The window's layout, and estimates of the size of the drawings for the first paint, before they can be measured.
+//! The window's layout, and estimates of the size of the drawings for the first paint, before they
+//! can be measured.
 
 use web_sys::{Event, EventTarget, MediaQueryList};
 use yew::prelude::*;

@@ -28,7 +28,7 @@ pub(super) fn actions(
     alternatives: Option<&Alternatives>,
     retry: Option<&Retry>,
 ) -> Html {
-    let ConclusionProps { run, dispatch, offer, brief, .. } = props;
+    let ConclusionProps { run, offer, brief, .. } = props;
     let (mut buttons, link) = match offer {
         Offer::Nothing | Offer::Fix => return html! {},
         Offer::Replay => {
@@ -37,6 +37,7 @@ pub(super) fn actions(
         }
         Offer::Everything => (everything(run, fix, safeguard), further_reading(run)),
     };
+
     if let Some(retry) = retry {
         // A crash would distract from the retry.
         buttons.retain(|(_, action)| {
@@ -52,18 +53,10 @@ pub(super) fn actions(
     }
 
     let button = |(nth, (label, action)): (usize, (String, Action))| {
-        let dispatch = dispatch.clone();
-        let opened = |fix: &&Fix| matches!(&action, Action::Open { link, .. } if link.scenario == *fix.scenario());
-        let fix = fix.filter(opened).cloned();
-        let onclick = move |event: MouseEvent| {
-            leave(&event);
-            if let Some(fix) = &fix {
-                use_safeguard::remember(fix);
-            }
-            dispatch.dispatch(action.clone());
-        };
+        let onclick = on_choice(props, action, fix);
         html! { <button type="button" class={(nth == 0).then_some("primary")} {onclick}>{ label }</button> }
     };
+
     html! {
         <div class="actions">
             { for buttons.into_iter().enumerate().map(button) }
@@ -77,13 +70,29 @@ pub(super) fn actions(
     }
 }
 
-/// Moves the focus to the player that a conclusion belongs to, because this click is about to remove the conclusion.
-/// Play also returns to its first screen.
+/// Returns the click handler of an action's button. An action that opens `fix` also remembers it.
+fn on_choice(props: &ConclusionProps, action: Action, fix: Option<&Fix>) -> Callback<MouseEvent> {
+    let dispatch = props.dispatch.clone();
+    let is_opened = |fix: &&Fix| matches!(&action, Action::Open { link, .. } if link.scenario == *fix.scenario());
+    let opened_fix = fix.filter(is_opened).cloned();
+
+    Callback::from(move |event: MouseEvent| {
+        leave(&event);
+        if let Some(fix) = &opened_fix {
+            use_safeguard::remember(fix);
+        }
+        dispatch.dispatch(action.clone());
+    })
+}
+
+/// Moves the focus to the player that a conclusion belongs to, because this click is about to
+/// remove the conclusion. Play also returns to its first screen.
 pub(super) fn leave(event: &MouseEvent) {
     let target = event.target_unchecked_into::<web_sys::Element>();
     let player = target.closest(".player, body");
-    let button = player.ok().flatten().and_then(|it| it.query_selector(".play-button").ok()?);
-    button.inspect(|it| _ = focus::give(it));
+    let button =
+        player.ok().flatten().and_then(|player| player.query_selector(".play-button").ok()?);
+    button.inspect(|button| _ = focus::give(button));
 
     if let Ok(Some(play)) = target.closest(".play") {
         play.set_scroll_top(0);
@@ -116,29 +125,33 @@ fn everything(
     safeguard: Option<&Safeguard>,
 ) -> Vec<(String, Action)> {
     let mut all = repairs(run);
-    let what_if = safeguard.and_then(|it| {
-        Some((it.question.clone(), open(routes::link::parse(&it.link).ok()?.scenario)))
+    let what_if = safeguard.and_then(|safeguard| {
+        Some((
+            safeguard.question.clone(),
+            open(routes::link::parse(&safeguard.link).ok()?.scenario),
+        ))
     });
-    let fix = fix.map(|it| (next_actions::label_of_fix(run, it), open(it.scenario().clone())));
+    let fix = fix.map(|fix| (next_actions::label_of_fix(run, fix), open(fix.scenario().clone())));
+
     if let Some(main) = fix.or(what_if) {
         // A blocked run is waiting for its repair, so that stays first.
         let is_blocked = run.explanation().result == Ending::Blocked;
         all.insert(if is_blocked { all.len() } else { 0 }, main);
         return all;
     }
+
     // A crash would distract from the fix of an anomaly.
     let crash = next_actions::first_crash(run).filter(|_| run.explanation().anomaly.is_none());
     all.extend(crash.map(|(id, cursor)| {
-        (
-            format!("Now crash {}", run.trace.setup.display_name(id)),
-            inject(cursor, Fault::Crash(id)),
-        )
+        let label = format!("Now crash {}", run.trace.setup.display_name(id));
+        (label, inject(cursor, Fault::Crash(id)))
     }));
     all.extend(next_actions::in_another_protocol(run).map(|(label, run)| (label, open(run))));
     all
 }
 
-/// Returns the action for a brief conclusion that has no other: the first fix of an anomaly, or else a replay.
+/// Returns the action for a brief conclusion that has no other: the first fix of an anomaly, or
+/// else a replay.
 fn fallback(run: &Run, alternatives: Option<&Alternatives>) -> (String, Action) {
     match alternatives.and_then(|all| all.rows.iter().find(|row| row.is_fix)) {
         Some(fix) => (format!("Watch the fix: {}", fix.name), open(fix.scenario().clone())),
@@ -148,7 +161,7 @@ fn fallback(run: &Run, alternatives: Option<&Alternatives>) -> (String, Action) 
 
 fn further_reading(run: &Run) -> Option<(&'static str, String)> {
     // The first run's lesson is the start of the course, which the page already links to.
-    if run.entry.is_some_and(|it| it.id == FIRST.id) {
+    if run.entry.is_some_and(|entry| entry.id == FIRST.id) {
         Some(("Check your own saga", routes::saga::home()))
     } else if run.is_design() {
         Some(("Open the design", routes::design::of_run(&Link::new(run.scenario().clone()))))

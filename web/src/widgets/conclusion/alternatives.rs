@@ -63,7 +63,8 @@ fn row(ConclusionProps { run, dispatch, offer, .. }: &ConclusionProps, it: &Alte
     }
 }
 
-/// Returns the class of a result. An abort that the original run's fault causes does not spoil a fix.
+/// Returns the class of a result. An abort that the original run's fault causes does not spoil a
+/// fix.
 fn colour(run: &Run, it: &Alternative) -> &'static str {
     let is_fine = it.is_fix || it.result == Ending::Mixed && !it.needs_retry();
     let result = if is_fine { Ending::Committed } else { it.result };

@@ -11,7 +11,8 @@ pub(super) struct BriefProps {
     pub(super) children: Html,
 }
 
-/// Renders the outcome and the primary action. *Why?* unfolds the reasons and the other actions in place.
+/// Renders the outcome and the primary action. *Why?* unfolds the reasons and the other actions in
+/// place.
 #[component]
 pub(super) fn Brief(BriefProps { tag, outcome, actions, children }: &BriefProps) -> Html {
     let unfolded = use_state_eq(|| false);

@@ -24,7 +24,8 @@ pub(super) fn button(run: &Run, retry: &Retry, play: bool) -> (String, Action) {
     (label, Action::Open { link: link.into(), play })
 }
 
-/// Returns whether some transactions of a run have aborted, but each of them has committed on its retry.
+/// Returns whether some transactions of a run have aborted, but each of them has committed on its
+/// retry.
 pub(super) fn completes(run: &Run) -> bool {
     let is_complete = |history: History| {
         (history.committed().len() + history.retried().len()) as usize == history.transactions.len()

@@ -5,7 +5,8 @@ use yew::prelude::*;
 use super::{ConclusionProps, Offer, actions};
 use crate::{platform::media::reduced_motion, run::opening};
 
-/// Renders the warnings about the script, and the replay on one database if the anomaly does not occur in it.
+/// Renders the warnings about the script, and the replay on one database if the anomaly does not
+/// occur in it.
 pub(super) fn remarks(ConclusionProps { run, dispatch, offer, .. }: &ConclusionProps) -> Html {
     let explanation = run.explanation();
     let replay = explanation.one_shard.as_ref().map(|replay| {

@@ -104,13 +104,14 @@ impl Terms {
     pub(super) fn new(run: &Run, new_tab: bool) -> Self {
         let scenario = run.scenario();
         // A program's own names may mean anything.
-        let own = TERMS
-            .iter()
-            .filter(|it| it.family == scenario.info().family && scenario.user_program().is_none());
+        let own = TERMS.iter().filter(|term| {
+            term.family == scenario.info().family && scenario.user_program().is_none()
+        });
         Self { left: own.collect::<Vec<_>>().into(), new_tab }
     }
 
-    /// Renders a text, with each new term as a link to the glossary that has its meaning as a tooltip.
+    /// Renders a text, with each new term as a link to the glossary that has its meaning as a
+    /// tooltip.
     pub(super) fn explained(&self, text: &str) -> Html {
         let left = self.left.borrow();
         let found = left.iter().filter_map(|term| Some((find(text, term.word)?, *term)));
@@ -118,7 +119,8 @@ impl Terms {
             return with_whole_amounts(text);
         };
         drop(left);
-        self.left.borrow_mut().retain(|it| it.word != term.word);
+        self.left.borrow_mut().retain(|other| other.word != term.word);
+
         let href = page::root() + &routes::learn::page("concepts", term.concept);
         html! {
             <>

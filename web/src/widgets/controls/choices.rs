@@ -84,6 +84,7 @@ impl Choices {
                 })),
             }
         });
+
         Self { run: run.clone(), wrong, onchange }
     }
 

@@ -57,14 +57,16 @@ fn save(props: &ExportFormatsProps, format: Format) -> Callback<MouseEvent> {
     write(props, format, saving::text(file, media_type, &props.dispatch))
 }
 
-/// Returns a callback that downloads a store's run as SQL, or reports why PostgreSQL cannot repeat it.
+/// Returns a callback that downloads a store's run as SQL, or reports why PostgreSQL cannot repeat
+/// it.
 fn save_sql(props: &ExportFormatsProps) -> Callback<MouseEvent> {
     let run = props.run.clone();
     let written = saving::text(format!("{}.sql", run.file_name()), "text/plain", &props.dispatch);
     written.reform(move |_| export::sql(&run.trace).map_err(|why| why.to_string()))
 }
 
-/// Returns a callback that downloads the sequence diagram as a PNG, which only a browser can render.
+/// Returns a callback that downloads the sequence diagram as a PNG, which only a browser can
+/// render.
 fn save_picture(props: &ExportFormatsProps) -> Callback<MouseEvent> {
     let file = format!("{}.png", props.run.file_name());
     write(props, Format::Svg, saving::pixels(file, &props.dispatch))

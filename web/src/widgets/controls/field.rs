@@ -19,6 +19,7 @@ pub fn field(
         Some(concept) => term(concept, name),
         None => html! { name },
     };
+
     html! {
         <div key={id} class={classes!("field", error.is_some().then_some("wrong"))}>
             <label for={id} title={about}>{ name }</label>
@@ -48,7 +49,8 @@ pub struct SelectFieldProps {
 pub fn SelectField(props: &SelectFieldProps) -> Html {
     let select = use_node_ref();
     {
-        // Reset the element after each render, so that a choice that the store rejected does not stay selected.
+        // Reset the element after each render, so that a choice that the store rejected does not
+        // stay selected.
         let select = select.clone();
         let chosen = props.chosen;
         use_effect(move || {
@@ -57,11 +59,13 @@ pub fn SelectField(props: &SelectFieldProps) -> Html {
             }
         });
     }
+
     let onchange = props.onchange.reform(|event: Event| {
-        let select = event.target().and_then(|it| it.dyn_into::<HtmlSelectElement>().ok());
+        let select = event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
         // The index is -1 only for a list without choices.
-        select.and_then(|it| usize::try_from(it.selected_index()).ok()).unwrap_or(0)
+        select.and_then(|select| usize::try_from(select.selected_index()).ok()).unwrap_or(0)
     });
+
     html! {
         <select ref={select} id={props.id.clone()} {onchange}>
             for (place, choice) in props.choices.iter().enumerate() {
@@ -79,12 +83,13 @@ pub fn number_field(
     onchange: Callback<Result<u32, String>>,
 ) -> Html {
     let onchange = Callback::from(move |event: Event| {
-        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+        let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
         let Some(input) = input else {
             return;
         };
+
         let typed = input.value();
-        let number = typed.trim().parse().ok().filter(|it| (least..=greatest).contains(it));
+        let number = typed.trim().parse().ok().filter(|number| (least..=greatest).contains(number));
         input.set_value(&number.unwrap_or(value).to_string());
         onchange.emit(number.ok_or_else(|| {
             // The browser reports an empty value for input that is not a number.
@@ -108,7 +113,7 @@ pub fn number_field(
 /// Renders a multi-line text field.
 pub fn text_field(id: &'static str, value: AttrValue, onchange: &Callback<String>) -> Html {
     let onchange = onchange.reform(|event: Event| {
-        let area = event.target().and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok());
+        let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
         area.map_or_else(String::new, |area| area.value())
     });
     let rows = (value.lines().count() + 1).clamp(3, 12).to_string();
@@ -131,6 +136,7 @@ pub fn segments<T: Copy + PartialEq + 'static>(
             </label>
         }
     };
+
     html! {
         <fieldset class="segments">
             <legend>{ name }</legend>

@@ -4,7 +4,8 @@ use yew::prelude::*;
 
 use crate::{platform::page, routes::learn};
 
-/// Renders the footer. In a release build, `web/offline/page.js` appends the control for offline use.
+/// Renders the footer. In a release build, `web/offline/page.js` appends the control for offline
+/// use.
 pub(crate) fn footer() -> Html {
     html! {
         <footer class="site-footer">{ manual_link("index", "Manual") }{ manual_link("install", "Install") }</footer>

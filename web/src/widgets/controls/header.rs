@@ -13,7 +13,8 @@ use crate::{
     routes::{SEARCH_PAGE, theme::Theme},
 };
 
-/// Renders the logo, the screen links, the page's own `tools`, and Search, Help and the theme switch.
+/// Renders the logo, the screen links, the page's own `tools`, and Search, Help and the theme
+/// switch.
 ///
 /// The page must also render [`Help`].
 pub fn header(screens: Html, tools: Html, theme: Theme, on_theme: &Callback<()>) -> Html {

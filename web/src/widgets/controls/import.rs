@@ -29,6 +29,7 @@ pub fn open_file(file: File, dispatch: &Dispatch, worker: &WorkerHandle) {
     let name = file.name();
     let place = format!("In the file {name}");
     let (dispatch, worker) = (dispatch.clone(), worker.clone());
+
     let done = move |read: Result<String, String>| match read {
         Ok(text) => open_text(name.clone(), text, place.clone(), &dispatch, &worker),
         Err(why) => dispatch.dispatch(refusal(String::new(), &place, &why, None)),
@@ -46,6 +47,7 @@ fn open_text(
 ) {
     let dispatch = dispatch.clone();
     let received = text.clone();
+
     let answered = move |answer: Answer| {
         let (why, destination) = match answer {
             Ok(Reply::Read(link)) => return open_link(&link, &dispatch),
@@ -75,10 +77,10 @@ fn refusal(received: String, place: &str, why: &str, destination: Option<Destina
 }
 
 /// Returns whether an event targets a text field.
-fn is_for_a_text(event: &Event) -> bool {
+fn targets_text_field(event: &Event) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let texts = "input, textarea, [contenteditable]";
-    target.is_some_and(|it| it.closest(texts).ok().flatten().is_some())
+    target.is_some_and(|target| target.closest(texts).ok().flatten().is_some())
 }
 
 /// Opens what was dropped or pasted.
@@ -86,6 +88,7 @@ fn open_transfer(transfer: &DataTransfer, how: &str, dispatch: &Dispatch, worker
     if let Some(file) = transfer.files().and_then(|files| files.get(0)) {
         return open_file(file, dispatch, worker);
     }
+
     let text = transfer.get_data("text/plain").unwrap_or_default();
     let text = text.trim();
     if let Some(fragment) = routes::pasted_fragment(text) {
@@ -112,10 +115,11 @@ pub struct DropTargetProps {
 pub fn DropTarget(props: &DropTargetProps) -> Html {
     let is_over = use_state_eq(|| false);
     let window = || web_sys::window().map(EventTarget::from);
-    let over = {
+
+    let on_drag_over = {
         let is_over = is_over.setter();
         use_callback((), move |event: Event, ()| {
-            let is_ours = !is_for_a_text(&event);
+            let is_ours = !targets_text_field(&event);
             if is_ours {
                 // Otherwise the browser would navigate to the dropped file.
                 event.prevent_default();
@@ -123,23 +127,27 @@ pub fn DropTarget(props: &DropTargetProps) -> Html {
             is_over.set(is_ours);
         })
     };
-    use_listener(window, "dragover", over);
-    let left = {
+    use_listener(window, "dragover", on_drag_over);
+
+    let on_drag_leave = {
         let is_over = is_over.setter();
         use_callback((), move |event: Event, ()| {
-            // `dragleave` also fires between elements of the page, but then it has a related target.
+            // `dragleave` also fires between elements of the page, but then it has a related
+            // target.
             let entered = event.dyn_ref::<DragEvent>().and_then(|event| event.related_target());
             is_over.set(entered.is_some());
         })
     };
-    use_listener(window, "dragleave", left);
-    let dropped = {
+    use_listener(window, "dragleave", on_drag_leave);
+
+    let on_drop = {
         let is_over = is_over.setter();
         use_callback(props.clone(), move |event: Event, props| {
             is_over.set(false);
-            if is_for_a_text(&event) {
+            if targets_text_field(&event) {
                 return;
             }
+
             event.prevent_default();
             if let Some(transfer) = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer)
             {
@@ -147,9 +155,10 @@ pub fn DropTarget(props: &DropTargetProps) -> Html {
             }
         })
     };
-    use_listener(window, "drop", dropped);
-    let pasted = use_callback(props.clone(), |event: Event, props| {
-        if is_for_a_text(&event) {
+    use_listener(window, "drop", on_drop);
+
+    let on_paste = use_callback(props.clone(), |event: Event, props| {
+        if targets_text_field(&event) {
             return;
         }
         if let Some(transfer) =
@@ -158,7 +167,8 @@ pub fn DropTarget(props: &DropTargetProps) -> Html {
             open_transfer(&transfer, "pasted", &props.dispatch, &props.worker);
         }
     });
-    use_listener(window, "paste", pasted);
+    use_listener(window, "paste", on_paste);
+
     html! {
         if *is_over {
             <style>{ STYLE }</style>

@@ -16,8 +16,8 @@ const USUAL_TIMES: u8 = 2;
 const ABOUT_SLOW: &str =
     "Slows down this participant's messages, forced writes, prepares, saga steps and compensations";
 
-/// Renders the latency fields. Given a field's id, `error_at` returns its error, and `edit` returns the callback that
-/// receives the new latency or an error.
+/// Renders the latency fields. Given a field's id, `error_at` returns its error, and `edit` returns
+/// the callback that receives the new latency or an error.
 pub fn latency_fields(
     latency: Latency,
     error_at: &dyn Fn(&str) -> Option<AttrValue>,

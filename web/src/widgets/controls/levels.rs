@@ -1,4 +1,5 @@
-//! The buttons that switch a store's run between isolation levels, and the descriptions of those levels.
+//! The buttons that switch a store's run between isolation levels, and the descriptions of those
+//! levels.
 
 use std::rc::Rc;
 

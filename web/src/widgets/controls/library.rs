@@ -24,11 +24,11 @@ const STYLE: &str = include_str!("library.css");
 pub(super) const POPOVER: &str = "picker";
 
 /// The description of the course exercise groups.
-const OF_A_COURSE: &str = "These runs come from a distributed systems course. They include both the course’s version and the published version of each protocol.";
+const COURSE_NOTE: &str = "These runs come from a distributed systems course. They include both the course’s version and the published version of each protocol.";
 /// The heading of the search results.
-const FOUND: &str = "Best matches first";
+const RESULTS_HEADING: &str = "Best matches first";
 /// The selector of the search field.
-const FIELD: &str = "#picker input";
+const SEARCH_FIELD: &str = "#picker input";
 
 /// The properties of the [`Library`].
 #[derive(Clone, PartialEq, Properties)]
@@ -47,14 +47,16 @@ pub fn Library(props: &LibraryProps) -> Html {
     let query = use_state_eq(String::new);
     let is_browsing = use_state_eq(|| false);
     use_effect_with((), |()| {
-        focus::give_first(FIELD);
+        focus::give_first(SEARCH_FIELD);
     });
+
     let oninput = {
         let query = query.setter();
         Callback::from(move |event: InputEvent| {
             query.set(event.target_unchecked_into::<HtmlInputElement>().value());
         })
     };
+
     let is_group = LIBRARY.iter().any(|entry| entry.group == *query);
     let is_asked = !query.trim().is_empty() && !is_group;
     let directory = use_directory(is_asked);
@@ -62,14 +64,16 @@ pub fn Library(props: &LibraryProps) -> Html {
         Some(Ok(directory)) if is_asked => Some(directory.find(&query)),
         _ => None,
     };
+
     let is_start = query.trim().is_empty() && !*is_browsing;
     let found = if is_asked { best(&query, answer.as_ref()) } else { by_group(&query) };
-    let said = match (&answer, &directory) {
+    let status = match (&answer, &directory) {
         _ if !is_asked => None,
         (_, None) => Some("Searching…".into()),
         (_, Some(Err(why))) => Some(why.to_string()),
         (answer, _) => answer.as_ref().and_then(|answer| answer.missing.clone()),
     };
+
     let browse = {
         let (query, is_browsing) = (query.setter(), is_browsing.setter());
         move |_| {
@@ -77,8 +81,9 @@ pub fn Library(props: &LibraryProps) -> Html {
             is_browsing.set(is_start || is_asked);
         }
     };
+
     html! {
-        <div onkeydown={|event| press(&event)}>
+        <div onkeydown={|event| handle_key(&event)}>
             <style>{ STYLE }</style>
             <div class="library-head">
                 <input type="search" aria-label="Find a run"
@@ -91,10 +96,10 @@ pub fn Library(props: &LibraryProps) -> Html {
                     { chips(&query) }
                 }
             </div>
-            if let Some(said) = said {
-                <p class="about" role="status">{ said }</p>
+            if let Some(status) = status {
+                <p class="about" role="status">{ status }</p>
             }
-            { texts(answer.as_ref()) }
+            { page_links(answer.as_ref()) }
             if is_start {
                 { featured(props) }
                 <YourRuns ..props.clone() />
@@ -103,7 +108,7 @@ pub fn Library(props: &LibraryProps) -> Html {
                     { " from Step Functions, Seata or a short list of steps." }
                 </p>
             } else {
-                { for found.iter().map(|it| section(it, props)) }
+                { for found.iter().map(|group| section(group, props)) }
             }
             if found.is_empty() && answer.is_some() {
                 <p class="about" role="status">{ "No runs match. Try other words, such as “coordinator crash”." }</p>
@@ -112,17 +117,18 @@ pub fn Library(props: &LibraryProps) -> Html {
     }
 }
 
-fn press(event: &KeyboardEvent) {
-    let typing = event.target().is_some_and(|it| it.has_type::<HtmlInputElement>());
-    if event.key() == "Enter" && typing {
-        // Otherwise Enter would also press the button that gets the focus next, and reopen the library.
+fn handle_key(event: &KeyboardEvent) {
+    let is_typing = event.target().is_some_and(|target| target.has_type::<HtmlInputElement>());
+    if event.key() == "Enter" && is_typing {
+        // Otherwise Enter would also press the button that gets the focus next, and reopen the
+        // library.
         event.prevent_default();
-        first_found();
+        open_first_result();
     } else if event.key() == "Escape" {
         // Otherwise the browser would only clear the search field.
         event.prevent_default();
         dialog::close_popover(POPOVER);
-    } else if walk(&event.key()) {
+    } else if move_focus(&event.key()) {
         event.prevent_default();
     }
 }
@@ -131,7 +137,8 @@ fn press(event: &KeyboardEvent) {
 fn chips(query: &UseStateHandle<String>) -> Html {
     let chip = |(group, _): Group| {
         let chosen = **query == group;
-        let (setter, wanted) = (query.setter(), if chosen { "" } else { group });
+        let setter = query.setter();
+        let wanted = if chosen { "" } else { group };
         let onclick = Callback::from(move |_| setter.set(wanted.to_owned()));
         html! { <button key={group} type="button" aria-pressed={chosen.to_string()} {onclick}>{ group }</button> }
     };
@@ -143,22 +150,24 @@ fn section((group, entries): &Group, props: &LibraryProps) -> Html {
         <section key={*group}>
             <h2>{ *group }</h2>
             if group.to_ascii_lowercase().contains("course") {
-                <p class="about">{ OF_A_COURSE }</p>
+                <p class="about">{ COURSE_NOTE }</p>
             }
-            <ul>{ for entries.iter().map(|it| item(it, it.watch_for, props)) }</ul>
+            <ul>{ for entries.iter().map(|entry| item(entry, entry.watch_for, props)) }</ul>
         </section>
     }
 }
 
 fn item(entry: &'static Entry, about: &'static str, props: &LibraryProps) -> Html {
     let current = props.here == Some(entry.id);
-    let (dispatch, view) = (props.dispatch.clone(), props.view);
+    let dispatch = props.dispatch.clone();
+    let view = props.view;
     let onclick = Callback::from(move |_: MouseEvent| {
         dispatch.dispatch(Action::Open {
             link: Box::new(Link { view, ..Link::new(entry.scenario()) }),
             play: !reduced_motion(),
         });
     });
+
     html! {
         <li key={entry.id}>
             <button
@@ -182,10 +191,10 @@ type Group = (&'static str, Vec<&'static Entry>);
 /// Returns the matching runs, best first. Until results are available, matches by name only.
 fn best(query: &str, answer: Option<&Answer<'_>>) -> Vec<Group> {
     let runs: Vec<&Entry> = match answer {
-        Some(answer) => answer.entries.iter().filter_map(|it| run(it)).collect(),
+        Some(answer) => answer.entries.iter().filter_map(|found| run(found)).collect(),
         None => entry(query.trim()).into_iter().collect(),
     };
-    if runs.is_empty() { vec![] } else { vec![(FOUND, runs)] }
+    if runs.is_empty() { vec![] } else { vec![(RESULTS_HEADING, runs)] }
 }
 
 /// Returns the library run for a search result, if it is one.
@@ -194,10 +203,10 @@ fn run(found: &directory::Entry) -> Option<&'static Entry> {
 }
 
 /// Renders links to the best-matching pages.
-fn texts(answer: Option<&Answer<'_>>) -> Html {
+fn page_links(answer: Option<&Answer<'_>>) -> Html {
     const MOST: usize = 3;
     let entries = answer.map(|answer| &*answer.entries).unwrap_or_default();
-    let pages = entries.iter().filter(|it| run(it).is_none()).take(MOST);
+    let pages = entries.iter().filter(|found| run(found).is_none()).take(MOST);
     let link = |page: &&directory::Entry| {
         html! { <li><a href={page.address.clone()}>{ &page.title }</a></li> }
     };
@@ -205,6 +214,7 @@ fn texts(answer: Option<&Answer<'_>>) -> Html {
     if links.is_empty() {
         return html! {};
     }
+
     html! {
         <nav class="library-texts" aria-label="In Learn">
             <h2>{ "In Learn" }</h2>
@@ -226,24 +236,25 @@ fn by_group(wanted: &str) -> Vec<Group> {
 }
 
 /// Opens the first matching run, or else the first matching page.
-fn first_found() {
+fn open_first_result() {
     let found = ["#picker li button", "#picker li a"].into_iter().flat_map(focus::stops).next();
-    if let Some(button) = found.and_then(|it| it.dyn_into::<HtmlElement>().ok()) {
+    if let Some(button) = found.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
         button.click();
     }
 }
 
 /// Moves the focus between the field and the runs. Returns whether the key was handled.
-fn walk(key: &str) -> bool {
-    let forth = match key {
+fn move_focus(key: &str) -> bool {
+    let is_forward = match key {
         "ArrowDown" => true,
         "ArrowUp" => false,
         _ => return false,
     };
+
     let stops = focus::stops("#picker input, #picker li button");
     let active = focus::active();
     let here = stops.iter().position(|stop| Some(stop) == active.as_ref()).unwrap_or(0);
-    let next = if forth { here + 1 } else { here.saturating_sub(1) };
+    let next = if is_forward { here + 1 } else { here.saturating_sub(1) };
     if let Some(stop) = stops.get(next) {
         focus::give(stop);
     }

@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// The maximum length of the input quoted in an error.
-const MOST_SHOWN: usize = 600;
+const MAX_QUOTED: usize = 600;
 
 /// Renders an import error with the input, the cause and a suggested fix.
 pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
@@ -35,13 +35,15 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
         elsewhere::button(destination, "", &problem.received, Callback::from(complain))
     };
     let open = open.or_else(|| problem.destination.map(elsewhere));
-    let go_on = if open.is_some() { None } else { Some("primary") };
-    let received: String = problem.received.chars().take(MOST_SHOWN).collect();
+    let dismiss_class = if open.is_some() { None } else { Some("primary") };
+
+    let received: String = problem.received.chars().take(MAX_QUOTED).collect();
     let length = problem.received.chars().count();
     let dismiss = {
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Dismiss))
     };
+
     html! {
         <section class="problem" role="alert" aria-labelledby="problem-title">
             <span class="problem-mark">{ icon(Icon::Warning) }</span>
@@ -51,11 +53,11 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
                 <p class="about">{ format!("Input ({length} characters):") }</p>
                 <pre class="received" tabindex="0">
                     { received }
-                    if length > MOST_SHOWN { { "…" } }
+                    if length > MAX_QUOTED { { "…" } }
                 </pre>
                 <div class="actions">
                     { open }
-                    <button type="button" class={go_on} onclick={dismiss}>
+                    <button type="button" class={dismiss_class} onclick={dismiss}>
                         { "Keep the current run" }
                     </button>
                     <button type="button" popovertarget="picker">{ "Choose a run from the library" }</button>
@@ -78,17 +80,17 @@ pub fn quoting(sentence: &str) -> Html {
 }
 
 /// Renders a notice. Screen readers receive it through the live region.
-pub fn notice(said: &str, dispatch: &Dispatch) -> Html {
-    notice_with(said, html! {}, dispatch)
+pub fn notice(message: &str, dispatch: &Dispatch) -> Html {
+    notice_with(message, html! {}, dispatch)
 }
 
 /// Like [`notice`], with a link after the message.
-pub(crate) fn notice_with(said: &str, link: Html, dispatch: &Dispatch) -> Html {
+pub(crate) fn notice_with(message: &str, link: Html, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let dismiss = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Dismiss));
     html! {
         <div class="notice">
-            <p>{ quoting(said) }</p>
+            <p>{ quoting(message) }</p>
             { link }
             <IconButton icon={Icon::Cross} name="Close this message" onclick={dismiss} />
         </div>

@@ -32,7 +32,9 @@ pub fn Picker(props: &PickerProps) -> Html {
     let PickerProps { run, view, dispatch } = props;
     // The list is recreated each time the popover opens, which clears the previous search.
     let opened = use_popover_open(POPOVER);
-    let (protocol, title) = (run.protocol(), run.title());
+    let protocol = run.protocol();
+    let title = run.title();
+
     html! {
         <div class="picker">
             <button type="button" class="picker-button" popovertarget={POPOVER} title={title.clone()}
@@ -44,7 +46,7 @@ pub fn Picker(props: &PickerProps) -> Html {
             <div id={POPOVER} class="popover left library" popover="auto">
                 if opened {
                     { lazy(Lazy::Library(LibraryProps {
-                        here: run.entry.map(|it| it.id),
+                        here: run.entry.map(|entry| entry.id),
                         view: *view,
                         dispatch: dispatch.clone(),
                     })) }

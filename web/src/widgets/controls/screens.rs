@@ -10,7 +10,8 @@ pub const MENU: &str = "screens";
 /// The name of the entry that opens the saga checker.
 pub(crate) const SAGA: &str = "Check my saga";
 
-/// Renders the header's links. On narrow screens they collapse into a menu labelled with the current screen.
+/// Renders the header's links. On narrow screens they collapse into a menu labelled with the
+/// current screen.
 pub fn in_bar(here: &'static str, links: Html) -> Html {
     html! {
         <>
@@ -22,8 +23,8 @@ pub fn in_bar(here: &'static str, links: Html) -> Html {
     }
 }
 
-/// Renders the five entries of the header, of which `here` is the current one. `play` is the link to Play, which each
-/// page builds from its own run.
+/// Renders the five entries of the header, of which `here` is the current one. `play` is the link
+/// to Play, which each page builds from its own run.
 pub(crate) fn entries(here: &'static str, play: Html) -> Html {
     let link = |name: &'static str, href: String| {
         html! { <a {href} aria-current={(name == here).then_some("page")}>{ name }</a> }
@@ -40,8 +41,8 @@ pub(crate) fn entries(here: &'static str, play: Html) -> Html {
     in_bar(here, links)
 }
 
-/// Renders the entries for a page outside the playground, named `here`. `run` is the code or library name that Play
-/// opens.
+/// Renders the entries for a page outside the playground, named `here`. `run` is the code or
+/// library name that Play opens.
 pub fn screens(here: &'static str, run: &str) -> Html {
     entries(here, html! { <a href={run_url(Screen::Play, run)}>{ Screen::Play.name() }</a> })
 }

@@ -23,12 +23,12 @@ use crate::{
 
 /// The size of the bar until it is measured.
 const USUAL_SIZE: Size = Size { width: 640, height: 44 };
-/// The number of beats up to which they are drawn at all.
+/// The maximum number of beats to draw. A longer run shows only the current title.
 const MAX_BEATS: usize = 60;
 /// The distance in pixels from which a press is a drag.
-const DRAG: i32 = 4;
+const DRAG_DISTANCE: i32 = 4;
 
-/// Renders the bar for the cursors from `first` to `last`.
+/// Renders the bar for the cursors in `range`.
 pub fn scrubber(run: &Rc<Run>, cursor: u32, range: (u32, u32), dispatch: &Dispatch) -> Html {
     html! { <Scrubber run={run.clone()} {cursor} {range} dispatch={dispatch.clone()} /> }
 }
@@ -48,11 +48,12 @@ struct ScrubberProps {
     dispatch: Dispatch,
 }
 
-/// A press goes to the stop of a beat, and a drag moves by step. Beats are not to scale, so the native slider is
-/// invisible and serves only the keyboard and screen readers.
+/// A press goes to the stop of a beat, and a drag moves by step. Beats are not to scale, so the
+/// native slider is invisible and serves only the keyboard and screen readers.
 #[component]
 fn Scrubber(ScrubberProps { run, cursor, range, dispatch }: &ScrubberProps) -> Html {
-    let (node, pressed_at) = (use_node_ref(), use_mut_ref(|| None::<i32>));
+    let node = use_node_ref();
+    let pressed_at = use_mut_ref(|| None::<i32>);
     let track = use_memo((run.clone(), *range), |(run, range)| Track::new(&run.beats, *range));
     let pixels = use_element_size(&node, || USUAL_SIZE).width.unsigned_abs();
 
@@ -62,39 +63,48 @@ fn Scrubber(ScrubberProps { run, cursor, range, dispatch }: &ScrubberProps) -> H
             seek.dispatch(Action::Seek(cursor));
         }
     };
+
     let on_pointer = {
         let (node, track, run, dispatch) =
             (node.clone(), track.clone(), run.clone(), dispatch.clone());
         Callback::from(move |event: PointerEvent| {
-            let Some(step) = position_of(&event, &node).map(|it| track.cursor(it)) else { return };
+            let Some(step) = position_of(&event, &node).map(|position| track.cursor(position))
+            else {
+                return;
+            };
+
             if event.type_() == "pointerdown" && event.button() == 0 {
                 pressed_at.replace(Some(event.client_x()));
                 // Without the capture, a drag only ends at the edge of the bar.
-                let _ = node.cast::<Element>().map(|it| it.set_pointer_capture(event.pointer_id()));
+                let _ =
+                    node.cast::<Element>().map(|bar| bar.set_pointer_capture(event.pointer_id()));
                 let stop = run.beat_at(step).map_or(step, |beat| run.timeline.stop_of(beat));
                 dispatch.dispatch(Action::Seek(stop));
             } else if event.buttons() != 1 {
                 pressed_at.take();
             } else if pressed_at
                 .borrow()
-                .is_some_and(|x| x.abs_diff(event.client_x()) > DRAG.unsigned_abs())
+                .is_some_and(|x| x.abs_diff(event.client_x()) > DRAG_DISTANCE.unsigned_abs())
             {
+                // No position is near this one, so every further move counts as a drag.
                 pressed_at.replace(Some(i32::MIN));
                 dispatch.dispatch(Action::Seek(step));
             }
         })
     };
+
     let spoken = match cursor.checked_sub(1) {
         None => "before the first step".to_owned(),
         Some(step) => format!("step {cursor}: {}", narrate::step(&run.trace, step)),
     };
     let beat = run.beat_at(*cursor);
+
     html! {
         <div ref={node} class="beats" onpointerdown={on_pointer.clone()} onpointermove={on_pointer}>
             <input type="range" min={range.0.to_string()} max={range.1.to_string()} step="1" value={cursor.to_string()}
                 aria-label="Position in the run" aria-valuetext={spoken} {oninput} />
             <div class="beats-done" style={format!("width:{}", percent(track.position(*cursor)))} />
-            <Beats run={run.clone()} track={track.clone()} current={beat.map(|it| it.first_step)} {pixels} />
+            <Beats run={run.clone()} track={track.clone()} current={beat.map(|beat| beat.first_step)} {pixels} />
         </div>
     }
 }
@@ -130,6 +140,7 @@ fn Beats(props: &BeatsProps) -> Html {
             </div>
         }
     };
+
     html! {
         <div aria-hidden="true">
             { for drawn.iter().filter(|beat| track.width(beat) > 0).map(segment) }

@@ -64,6 +64,7 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
         open();
         focus::give_first(".share-link button");
     });
+
     let qr_code = props.link.as_ref().ok().map(|link| {
         let url = link.short_url.as_ref().unwrap_or(&link.url).clone();
         html! { <QrImage {url} /> }
@@ -75,6 +76,7 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
         ("Homework", props.homework.clone()),
     ];
     let tabs: Vec<_> = tabs.into_iter().filter_map(|(name, tab)| Some((name, tab?))).collect();
+
     let shown = tabs.iter().find(|(name, _)| Some(*name) == *selected).or_else(|| tabs.first());
     let button = |name: &'static str| {
         let setter = selected.setter();
@@ -83,6 +85,7 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
             <button type="button" aria-pressed={pressed} onclick={move |_| setter.set(Some(name))}>{ name }</button>
         }
     };
+
     let is_homework = shown.is_some_and(|(name, _)| *name == "Homework");
     let content = html! {
         <>
@@ -108,7 +111,8 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
     shell(&props.title, props.onclose.clone(), content)
 }
 
-/// Renders the link to the homework. Without one, the row keeps its size, so that the form below does not move.
+/// Renders the link to the homework. Without one, the row keeps its size, so that the form below
+/// does not move.
 fn homework_link(url: Option<String>) -> Html {
     let label = "Copy homework link";
     html! {
@@ -179,11 +183,13 @@ pub(crate) fn CopyButton(CopyButtonProps { label, text, about }: &CopyButtonProp
             clipboard::copy(&text, Callback::from(report));
         }
     };
+
     let result = match copied.as_ref().filter(|(tried, _)| tried == text) {
         None => "",
         Some((_, true)) => "Copied. ",
         Some((_, false)) => "The browser blocked clipboard access. Select the text and copy it. ",
     };
+
     html! {
         <>
             <button type="button" class="primary" {onclick}>{ *label }</button>

@@ -30,6 +30,7 @@ pub fn top_bar(
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()))
     };
+
     let tools = html! {
         <>
             // Play has the picker in the row that chooses the system.
@@ -62,6 +63,7 @@ pub fn top_bar(
             }
         </>
     };
+
     let play = screen_link(Screen::Play.name(), state.screen.plays(), Screen::Play, state);
     header(entries(state.screen.section().name(), play), tools, theme, on_theme)
 }
@@ -74,8 +76,8 @@ fn branches(state: &State, dispatch: &Dispatch) -> Html {
     lazy(Lazy::Branches(props))
 }
 
-/// Renders a link to a screen. Following it preserves the current state; opening it in a new tab starts the run from
-/// the beginning.
+/// Renders a link to a screen. Following it preserves the current state; opening it in a new tab
+/// starts the run from the beginning.
 pub fn screen_link(
     name: &'static str,
     here: bool,

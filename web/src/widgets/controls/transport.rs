@@ -20,7 +20,8 @@ pub fn transport(state: &State, range: (u32, u32), dispatch: &Dispatch) -> Html 
     }
 }
 
-/// Renders Play and the arrows that move by beat, given whether the cursor is at the start and at the end.
+/// Renders Play and the arrows that move by beat, given whether the cursor is at the start and at
+/// the end.
 pub(crate) fn buttons(
     playing: bool,
     (at_start, at_end): (bool, bool),
@@ -50,7 +51,8 @@ pub(crate) fn beat_controls(state: &State, range: (u32, u32), dispatch: &Dispatc
     }
 }
 
-/// Renders `place` as a button that reveals the arrows for single steps, so that a player starts with one pair of arrows.
+/// Renders `place` as a button that reveals the arrows for single steps, so that a player starts
+/// with one pair of arrows.
 pub(crate) fn stepper(place: String, ends: (bool, bool), dispatch: &Dispatch) -> Html {
     html! { <Stepper {place} {ends} dispatch={dispatch.clone()} /> }
 }
@@ -119,13 +121,15 @@ pub fn speed_word(percent: u32) -> String {
 fn speed_choice(speed: Speed, dispatch: &Dispatch) -> Html {
     let speeds =
         Speed::PERCENT.iter().map(|percent| speed_word(*percent).into()).collect::<Vec<_>>();
-    let chosen = Speed::PERCENT.iter().position(|it| *it == speed.percent()).unwrap_or(2);
+    let chosen = Speed::PERCENT.iter().position(|percent| *percent == speed.percent()).unwrap_or(2);
+
     let set_speed = {
         let dispatch = dispatch.clone();
         Callback::from(move |place: usize| {
             dispatch.dispatch(Action::SetSpeed(bounded(place)));
         })
     };
+
     html! {
         <div class="speed">
             <label for="speed" class="visually-hidden">{ "Speed" }</label>

@@ -39,7 +39,8 @@ pub(crate) fn ConventionNote(props: &ConventionNoteProps) -> Html {
     }
 }
 
-/// Compares the count of a commit protocol with Gray and Lamport's. The conventions count sagas and stores alike.
+/// Compares the count of a commit protocol with Gray and Lamport's. The conventions count sagas and
+/// stores alike.
 fn difference(run: &Rc<Run>, convention: Convention) -> Html {
     if run.capabilities().family() != Some(ProtocolFamily::AtomicCommit) {
         return html! {};

@@ -34,7 +34,8 @@ fn as_published(mut draft: Draft, colocated: bool) -> Option<Counts> {
     Some(MeasuredCosts::of(&trace, trace.len(), convention).total)
 }
 
-/// Returns the costs of a commit in the run's variant of Paxos Commit and in 2PC, as Gray and Lamport count them.
+/// Returns the costs of a commit in the run's variant of Paxos Commit and in 2PC, as Gray and
+/// Lamport count them.
 fn both(run: &Run) -> Option<[Counts; 2]> {
     let (commit, setup) = (commit_like(run), &run.trace.setup);
     let colocated = setup.workers().into_iter().any(|id| setup.on_host_of(id).len() > 1);

@@ -83,7 +83,8 @@ impl Totals {
         let measured @ [_, hops, _] = measure(chosen);
         let SplitCosts { messages, writes } = SplitCosts::of_run(trace, chosen);
 
-        // Some formulas exist for one convention only. They still apply if both count this run the same way.
+        // Some formulas exist for one convention only. They still apply if both count this run the
+        // same way.
         let applies = |convention: &Convention| {
             formulas::expected(trace, *convention).messages.is_some()
                 && measure(*convention) == measured
@@ -117,7 +118,8 @@ impl SoFar {
         let costs = at.costs(convention);
         let SplitCosts { messages, writes } = SplitCosts::at(trace, at.cursor, &costs);
 
-        // The measured chain grows only at decisions, so the counter follows the messages until it gets there.
+        // The measured chain grows only at decisions, so the counter follows the messages until it
+        // gets there.
         let all_hops = totals.hops.value.sum();
         let hops =
             longest_chain(trace, at.cursor, convention).min(all_hops).max(costs.total.delays);

@@ -17,8 +17,9 @@ impl Scale {
         Self((0..=steps).map(|cursor| track.position(cursor)).collect())
     }
 
-    /// Lines up a run without its crash with the beats of the run that has the crash after `step`. Up to there the two are the
-    /// same. The crash's own moment lies under its beat, and the later moments share the rest of the bar.
+    /// Lines up a run without its crash with the beats of the run that has the crash after `step`.
+    /// Up to there the two are the same. The crash's own moment lies under its beat, and the later
+    /// moments share the rest of the bar.
     pub(super) fn of_moved(without: &Run, with: &Run, step: u32) -> Self {
         let (track, end) = (Track::new(&with.beats, (0, with.end())), without.end());
         let later = end.saturating_sub(step);

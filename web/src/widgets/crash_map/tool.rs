@@ -55,7 +55,8 @@ pub(crate) fn CrashMapTool(CrashMapToolProps { run, dispatch }: &CrashMapToolPro
     }
 }
 
-/// Returns whether a run has neither a fault nor a mistake. Beside any other run, a map is easily taken for its result.
+/// Returns whether a run has neither a fault nor a mistake. Beside any other run, a map is easily
+/// taken for its result.
 fn opens_by_itself(run: &Run) -> bool {
     let has_fault = run.beats.iter().any(|beat| run.fault_of(beat).is_some());
     let is_wrong = || run.goes_wrong() || run.explanation().anomaly.is_some();

@@ -36,6 +36,7 @@ impl<'a> Breakable<'a> {
             if message.local || is_lost {
                 continue;
             }
+
             if !is_sent {
                 all.later.push(id);
             } else if at.messages().iter().any(|(shown, _)| *shown == id) {
@@ -67,7 +68,8 @@ impl<'a> Breakable<'a> {
         &self.at.run.trace.messages[id.index()]
     }
 
-    /// Returns the action that applies a fault at the cursor if the message is in flight, or else at its own frame.
+    /// Returns the action that applies a fault at the cursor if the message is in flight, or else
+    /// at its own frame.
     pub(super) fn action(&self, id: MessageId, fault: MessageFault) -> Action {
         let message = self.message(id);
         let is_in_flight = self.at.snapshot.flight(id).is_some();
@@ -83,6 +85,7 @@ impl<'a> Breakable<'a> {
             entry_for(&self.at.run.trace, message, kind, self.action(*id, fault))
         };
         let group = |title, ids: &[MessageId]| Group::new(title, ids.iter().map(entry).collect());
+
         let (later, earlier) = (self.later.len(), self.earlier.len());
         or_setup(vec![
             group("In the picture", &self.shown),

@@ -31,7 +31,8 @@ pub enum Page {
 }
 
 impl Act {
-    /// Returns the id of the action's fault kind or [`VOTE`], or `None` if it does not change the run.
+    /// Returns the id of the action's fault kind or [`VOTE`], or `None` if it does not change the
+    /// run.
     fn kind(&self) -> Option<&'static str> {
         let kind = match self {
             Self::Turn(Page::Sends(_)) => FaultKind::Crash,
@@ -51,18 +52,20 @@ impl Act {
 
 /// Removes the entries whose kind is not in `may`.
 pub fn only(groups: Vec<Group>, may: &[String]) -> Vec<Group> {
-    let is_offered = |entry: &Entry| entry.kind.is_none_or(|kind| may.iter().any(|it| it == kind));
-    let left = groups.into_iter().map(|group| Group {
+    let is_offered =
+        |entry: &Entry| entry.kind.is_none_or(|kind| may.iter().any(|allowed| allowed == kind));
+    let remaining = groups.into_iter().map(|group| Group {
         entries: group.entries.into_iter().filter(is_offered).collect(),
         ..group
     });
-    left.filter(|group| !group.entries.is_empty()).collect()
+    remaining.filter(|group| !group.entries.is_empty()).collect()
 }
 
 /// The maximum number of entries on the first page, without *More*.
 const MAX_ENTRIES: usize = 6;
 
-/// Returns the groups for `page`. If a menu has main entries, those come first and *More* leads to the others.
+/// Returns the groups for `page`. If a menu has main entries, those come first and *More* leads to
+/// the others.
 pub fn on_page(mut groups: Vec<Group>, page: Page) -> Vec<Group> {
     let entries = || groups.iter().flat_map(|group| &group.entries);
     let main = entries().filter(|entry| entry.is_main && entry.act.is_some()).count();
@@ -80,9 +83,9 @@ pub fn on_page(mut groups: Vec<Group>, page: Page) -> Vec<Group> {
             let fills_room = is_enabled && !entry.is_main && !group.rare && room > 0;
             room -= usize::from(fills_room);
 
-            let is_first = (is_enabled && entry.is_main) || fills_room;
-            has_more |= !is_first;
-            is_first != (page == Page::More)
+            let is_on_first_page = (is_enabled && entry.is_main) || fills_room;
+            has_more |= !is_on_first_page;
+            is_on_first_page != (page == Page::More)
         });
     }
 
@@ -266,7 +269,8 @@ impl Around<'_> {
     }
 }
 
-/// Returns all groups of a menu, which [`on_page`] then paginates. `past_of` is the process whose causal past is shown.
+/// Returns all groups of a menu, which [`on_page`] then paginates. `past_of` is the process whose
+/// causal past is shown.
 pub fn groups(
     run: &Run,
     cursor: u32,

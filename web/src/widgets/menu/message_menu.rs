@@ -1,5 +1,5 @@
-//! The menu of Drop, Duplicate and Delay. It highlights the messages in the network view, where a click applies the
-//! fault, and lists them for the keyboard.
+//! The menu of Drop, Duplicate and Delay. It highlights the messages in the network view, where a
+//! click applies the fault, and lists them for the keyboard.
 
 use std::rc::Rc;
 
@@ -29,22 +29,29 @@ pub(super) struct MessageMenuProps {
     pub(super) dispatch: Dispatch,
 }
 
-/// Renders the menu. If the view shows no message, it moves to the nearest frame that does, until it is cancelled.
+/// Renders the menu. If the view shows no message, it moves to the nearest frame that does, until
+/// it is cancelled.
 #[component]
 pub(super) fn MessageMenu(props: &MessageMenuProps) -> Html {
     let MessageMenuProps { at, fault, dispatch } = props;
     let on_seek =
         use_callback(dispatch.clone(), |cursor, dispatch| dispatch.dispatch(Action::Hold(cursor)));
-    let (root, breakable) = (use_node_ref(), Breakable::new(at));
+    let root = use_node_ref();
+    let breakable = Breakable::new(at);
     let origin = *use_state(|| at.cursor);
+
     let nearest = breakable.next().or_else(|| breakable.previous());
-    let (nearest, seek) = (nearest.filter(|_| breakable.shown.is_empty()), on_seek.clone());
-    use_effect_with((), move |()| nearest.into_iter().for_each(|it| seek.emit(it)));
+    let nearest = nearest.filter(|_| breakable.shown.is_empty());
+    let seek = on_seek.clone();
+    use_effect_with((), move |()| nearest.into_iter().for_each(|frame| seek.emit(frame)));
+
     use_focus_kept(&root, Page::Root, Selection::None);
     use_focus_in_list(&root, (at.cursor, *fault));
     let placement = use_placement(&root, at.cursor);
+
     let cancel = {
-        let (props, has_moved) = (props.clone(), at.cursor != origin);
+        let props = props.clone();
+        let has_moved = at.cursor != origin;
         Callback::from(move |()| {
             if has_moved {
                 props.dispatch.dispatch(Action::Hold(origin));
@@ -62,6 +69,7 @@ pub(super) fn MessageMenu(props: &MessageMenuProps) -> Html {
         })
     };
     use_page_events(&root, props, &choose, &cancel);
+
     let onkeydown = {
         let root = root.clone();
         move |event: KeyboardEvent| {
@@ -76,11 +84,13 @@ pub(super) fn MessageMenu(props: &MessageMenuProps) -> Html {
             event.stop_propagation();
         }
     };
+
     let arrow = |icon, name: &'static str, frame: Option<u32>| {
         let seek = on_seek.clone();
-        let onclick = move |_| frame.into_iter().for_each(|it| seek.emit(it));
+        let onclick = move |_| frame.into_iter().for_each(|frame| seek.emit(frame));
         html! { <IconButton {icon} {name} disabled={frame.is_none()} {onclick} /> }
     };
+
     html! {
         <section ref={root} class={classes!("message-menu", placement.class)} style={placement.style}
             aria-label="Available actions" {onkeydown}>
@@ -101,7 +111,8 @@ pub(super) fn MessageMenu(props: &MessageMenuProps) -> Html {
     }
 }
 
-/// Returns the rule that highlights messages. It applies only to the menu's own run, because a lesson has several.
+/// Returns the rule that highlights messages. It applies only to the menu's own run, because a
+/// lesson has several.
 fn highlight(messages: &[MessageId]) -> String {
     let selector = |id: &MessageId| {
         format!("[{}={}]", target::ATTRIBUTE, target::code(Selection::Message(*id)))
@@ -134,17 +145,20 @@ fn use_page_events(
 ) {
     let (root, props, choose, cancel) =
         (root.clone(), props.clone(), choose.clone(), cancel.clone());
+
     let on_key = move |event: &Event| {
-        if event.dyn_ref::<KeyboardEvent>().is_some_and(|it| it.key() == "Escape") {
+        if event.dyn_ref::<KeyboardEvent>().is_some_and(|event| event.key() == "Escape") {
             event.stop_propagation();
             cancel.emit(());
         }
     };
+
     let on_click = move |event: &Event| {
-        let hit = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+        let hit = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let Some((hit, menu)) = hit.zip(root.cast::<Element>()) else { return };
         let is_in = |selector| matches!(hit.closest(selector), Ok(Some(_)));
         let is_own = home_of(&menu).is_some_and(|home| home.contains(Some(&hit)));
+
         if is_own && is_in(".stage") {
             // A click that misses a message does nothing, so that the user can try again.
             event.stop_propagation();
@@ -160,6 +174,7 @@ fn use_page_events(
             props.dispatch.dispatch(Action::CloseMenu);
         }
     };
+
     use_effect(move || {
         let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
         let listeners = web_sys::window().map(|window| {

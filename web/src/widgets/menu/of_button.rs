@@ -97,6 +97,7 @@ impl Builder<'_> {
             is_connected
                 .then(|| self.on_machine("Isolate", id, Fault::Cut { from, to, both_ways: true }))
         };
+
         let mut entries: Vec<_> = self.machines().filter_map(isolate).collect();
         if !entries.is_empty() {
             let page = Page::Partition(around.machine(ProcessId(0)));

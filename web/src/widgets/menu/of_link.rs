@@ -9,15 +9,13 @@ use coordinator_core::{
 use super::entries::{Act, Around, Entry, Group, Page};
 
 pub(super) fn groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Group> {
-    let local = around
-        .run
-        .trace
-        .setup
-        .share_host(a, b)
+    let shares_host = around.run.trace.setup.share_host(a, b);
+    let local = shares_host
         .then(|| "These processes share a machine, so their link cannot fail".to_string());
     let (name_a, name_b) = (around.name(a), around.name(b));
-    let already = |open: bool| (!open).then(|| "The link is already cut".to_string());
+    let already_cut = |open: bool| (!open).then(|| "The link is already cut".to_string());
     let (forth, back) = (around.world.connected(a, b), around.world.connected(b, a));
+
     let cut = |from, to, both_ways| Fault::Cut {
         from: ProcessSet::one(from),
         to: ProcessSet::one(to),
@@ -25,14 +23,15 @@ pub(super) fn groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Gro
     };
     let cuts = vec![
         Entry::now("cut-both", "Cut both ways", cut(a, b, true))
-            .unless(local.clone().or_else(|| already(forth || back))),
+            .unless(local.clone().or_else(|| already_cut(forth || back))),
         Entry::now("cut-forth", format!("Cut from {name_a} to {name_b}"), cut(a, b, false))
-            .unless(local.clone().or_else(|| already(forth))),
+            .unless(local.clone().or_else(|| already_cut(forth))),
         Entry::now("cut-back", format!("Cut from {name_b} to {name_a}"), cut(b, a, false))
-            .unless(local.clone().or_else(|| already(back))),
+            .unless(local.clone().or_else(|| already_cut(back))),
         around.heal(),
         Entry::turn("partition", "Partition the network…", Page::Partition(ProcessSet::one(b))),
     ];
+
     let drops = vec![
         drop_next(around, "drop-forth", a, b).unless(local.clone()),
         drop_next(around, "drop-back", b, a).unless(local),
@@ -43,42 +42,42 @@ pub(super) fn groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Gro
 /// Returns the entry that drops the next message from `from` to `to`.
 fn drop_next(around: &Around<'_>, id: &'static str, from: ProcessId, to: ProcessId) -> Entry {
     let messages = &around.run.trace.messages;
-    let next =
-        messages.iter().find(|it| it.from == from && it.to == to && it.sent_in >= around.cursor);
+    let next = messages.iter().find(|message| {
+        message.from == from && message.to == to && message.sent_in >= around.cursor
+    });
+
     let sent = around.run.trace.events_until(around.cursor).iter();
     let before = sent.filter(|event| match event {
         Event::Sent { from: by, to: at, .. } => *by == from && *at == to,
-        Event::Duplicated { message, .. } => {
-            messages.get(message.index()).is_some_and(|it| it.from == from && it.to == to)
-        }
+        Event::Duplicated { message, .. } => messages
+            .get(message.index())
+            .is_some_and(|message| message.from == from && message.to == to),
         _ => false,
     });
     // A trigger's count is a `u16`, so it saturates.
     let nth = u16::try_from(before.count()).unwrap_or(u16::MAX).saturating_add(1);
     let named = MessageRef::new(from, to, nth);
+
     let label = format!("Drop the next message from {} to {}", around.name(from), around.name(to));
     Entry::plan(id, label, Trigger::Sent(named), Fault::Drop(named))
-        .with_note(next.map(|it| it.name.to_string()))
+        .with_note(next.map(|message| message.name.to_string()))
 }
 
-/// Returns the partition editor. `side` holds the processes that stay connected to `of`, including `of` itself.
+/// Returns the partition editor. `side` holds the processes that stay connected to `of`, including
+/// `of` itself.
 pub(super) fn partition(around: &Around<'_>, of: ProcessId, side: ProcessSet) -> Group {
     let others = around.everybody().without(side);
-    let mut entries: Vec<Entry> = around
-        .run
-        .trace
-        .setup
-        .ids()
-        .filter(|id| *id != of)
-        .map(|id| {
-            let mut chosen = side;
-            if !chosen.remove(id) {
-                chosen.insert(id);
-            }
-            Entry::turn("partition-side", around.name(id), Page::Partition(chosen))
-                .with_tick(side.contains(id))
-        })
-        .collect();
+    let toggle = |id| {
+        let mut chosen = side;
+        if !chosen.remove(id) {
+            chosen.insert(id);
+        }
+        Entry::turn("partition-side", around.name(id), Page::Partition(chosen))
+            .with_tick(side.contains(id))
+    };
+    let ids = around.run.trace.setup.ids();
+    let mut entries: Vec<Entry> = ids.filter(|id| *id != of).map(toggle).collect();
+
     let one_sided = others
         .is_empty()
         .then(|| format!("At least one process must be separated from {}", around.name(of)));
@@ -88,6 +87,7 @@ pub(super) fn partition(around: &Around<'_>, of: ProcessId, side: ProcessSet) ->
             .with_note(Some(format!("{}  |  {}", short(around, side), short(around, others))))
             .unless(one_sided),
     );
+
     debug_assert!(entries.iter().all(|entry| !matches!(entry.act, Some(Act::Turn(Page::Root)))));
     Group::new(format!("On the same side as {}", around.name(of)), entries)
 }

@@ -40,6 +40,7 @@ pub(super) fn groups(around: &Around<'_>, id: MessageId) -> Vec<Group> {
     } else {
         None
     };
+
     faults.into_iter().chain([Group::rare("Go to", go_to(around, message))]).collect()
 }
 
@@ -106,6 +107,7 @@ fn go_to(around: &Around<'_>, message: &MessageView) -> Vec<Entry> {
     let sent = message.sent_in + 1;
     let here =
         |cursor: u32| (around.cursor == cursor).then(|| "This is the current step".to_string());
+
     let mut entries = vec![
         Entry::act("go-sent", "The step where it is sent", Action::Seek(sent)).unless(here(sent)),
     ];

@@ -104,11 +104,12 @@ fn restart(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry>
 }
 
 fn crash(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
-    let (writes, sends) =
-        (around.run.writes(id, around.cursor), around.run.sends(id, around.cursor));
+    let writes = around.run.writes(id, around.cursor);
+    let sends = around.run.sends(id, around.cursor);
     let machine = around.machine(id);
     let together = (machine.len() > 1)
         .then(|| format!("{} share a machine and crash together", around.names(machine)));
+
     if rewind::is_settled(around.run, around.cursor) {
         let at_end =
             Action::InjectAt { cursor: around.cursor, fault: Fault::Crash(id), play: false };
@@ -126,6 +127,7 @@ fn crash(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
         Planned::Send { to, name } => Some(format!("{name} to {}", around.name(*to))),
         Planned::Write { .. } | Planned::Work(_) => None,
     });
+
     let nth = writes.saturating_add(1);
     let after_send = Trigger::AfterSend { process: id, nth: sends.saturating_add(1) };
     vec![
@@ -168,6 +170,7 @@ pub(super) fn sends(around: &Around<'_>, id: ProcessId) -> Group {
             Planned::Write { .. } | Planned::Work(_) => None,
         })
         .collect();
+
     let entry = |more: u16| {
         let label = match more {
             1 => "After 1 message".to_string(),
@@ -187,8 +190,10 @@ fn timers(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> 
         let fire = Fault::Fire { process: id, timer: 0 };
         return vec![Entry::now("fire", "Trigger a timeout", fire).unless(why)];
     }
+
     let fire = |timer: &coordinator_core::protocol::Timer| {
-        let awaits = info.timers.get(usize::from(timer.kind)).map_or("something", |it| &it.awaits);
+        let awaits =
+            info.timers.get(usize::from(timer.kind)).map_or("something", |kind| &kind.awaits);
         let is_interrupt = info.is_interrupt(timer.kind);
         let verb = if is_interrupt { "Interrupt with" } else { "Time out waiting for" };
         let label = format!("{verb} {awaits}");
@@ -222,24 +227,25 @@ fn votes(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     info.outcomes.iter().filter(|known| Some(known.outcome) != now).map(vote).collect()
 }
 
-/// Returns the entries for local work, named after the protocol's operation. Failed work has no effect and may be retried.
+/// Returns the entries for local work, named after the protocol's operation. Failed work has no
+/// effect and may be retried.
 fn work(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Group {
     let (title, operation) = if around.run.scenario().info().family.info().has_steps {
         ("Steps", "step or compensation")
     } else {
         ("Prepare", "prepare")
     };
-    let fails = |times| {
+
+    let failure = |name, label: String, times| {
         let why =
             (view.failing == Some(times)).then(|| "This failure is already scheduled".to_string());
-        (Fault::Fail { process: id, times }, why)
+        Entry::now(name, label, Fault::Fail { process: id, times }).unless(why)
     };
-    let (once, always) = (fails(1), fails(0));
     let idle = view.work.is_empty().then(|| format!("No {operation} is in progress"));
+
     let entries = vec![
-        Entry::now("fail-once", format!("Make its next {operation} fail"), once.0).unless(once.1),
-        Entry::now("fail-always", format!("Make every {operation} fail"), always.0)
-            .unless(always.1),
+        failure("fail-once", format!("Make its next {operation} fail"), 1),
+        failure("fail-always", format!("Make every {operation} fail"), 0),
         Entry::now("finish", format!("Finish its current {operation} now"), Fault::Finish(id))
             .unless(idle),
     ];
@@ -259,13 +265,18 @@ fn rival(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
 
 /// Returns the entry that flushes lazy writes immediately.
 fn flush(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
-    let lazy: Vec<&str> =
-        view.log.iter().filter(|it| !it.stable).map(|it| it.name.as_ref()).collect();
+    let lazy: Vec<&str> = view
+        .log
+        .iter()
+        .filter(|record| !record.stable)
+        .map(|record| record.name.as_ref())
+        .collect();
     let why = match (view.up, lazy.is_empty()) {
         (false, _) => Some(format!("{} is down", around.name(id))),
         (true, true) => Some("All of this process’s log records are already on disk".into()),
         (true, false) => None,
     };
+
     Entry::now("flush", "Flush its unforced log records to disk", Fault::Flush(id))
         .with_note(Some(lazy.join(", ")))
         .unless(why)
@@ -274,6 +285,7 @@ fn flush(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Entry {
 /// Returns the disk faults, which apply while the process is down or at its next forced write.
 fn disk(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
     let scenario = around.run.scenario();
+
     let entry = |info: &FaultInfo, fault: Fault| {
         let phrase = narrate::fault(&around.run.trace.setup, scenario.info(), &fault);
         let label =
@@ -291,6 +303,7 @@ fn disk(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
             _ => None,
         }
     };
+
     let of_kind = |info: &'static FaultInfo| {
         let faults = info.at_disk(id, view.log.len()).into_iter();
         faults.filter_map(move |fault| entry(info, fault.widened()))
@@ -303,6 +316,7 @@ fn next_forced_write(around: &Around<'_>, id: ProcessId) -> Option<(u16, String)
     let trace = &around.run.trace;
     let mut nth = around.run.writes(id, around.cursor);
     let ahead = &trace.events[trace.events_until(around.cursor).len()..];
+
     ahead.iter().find_map(|event| match event {
         Event::Wrote { process, name, forced, .. } if *process == id => {
             nth = nth.saturating_add(1);
@@ -315,15 +329,16 @@ fn next_forced_write(around: &Around<'_>, id: ProcessId) -> Option<(u16, String)
 fn network(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     let near = around.machine(id);
     let others = around.everybody().without(near);
-    let open =
+    let is_connected =
         |other: ProcessId| around.world.connected(id, other) || around.world.connected(other, id);
     let why = if others.is_empty() {
         Some("All processes share one machine".to_string())
-    } else if others.into_iter().any(open) {
+    } else if others.into_iter().any(is_connected) {
         None
     } else {
         Some("This process is already isolated".into())
     };
+
     let cut = Fault::Cut { from: near, to: others, both_ways: true };
     vec![
         Entry::now("isolate", "Isolate from all other processes", cut).unless(why).main(),

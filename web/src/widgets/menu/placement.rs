@@ -30,7 +30,8 @@ impl Placement {
     }
 }
 
-/// Scrolls the network view of the menu's run into view, and follows it as the page scrolls or changes its size.
+/// Scrolls the network view of the menu's run into view, and follows it as the page scrolls or
+/// changes its size.
 #[hook]
 pub(super) fn use_placement(menu: &NodeRef, cursor: u32) -> Placement {
     let placement = use_state_eq(Placement::default);

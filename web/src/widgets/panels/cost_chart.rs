@@ -48,6 +48,7 @@ pub fn CostChart(props: &CostChartProps) -> Html {
     let quantity = use_state_eq(|| Quantity::Messages);
     let colocated = use_state_eq(|| false);
     let faults = use_state_eq(|| 1_u8);
+
     let may_share =
         *family == ProtocolFamily::AtomicCommit && *convention == Convention::GrayLamport;
     let question = Question {
@@ -57,6 +58,7 @@ pub fn CostChart(props: &CostChartProps) -> Html {
         colocated: *colocated && may_share,
         faults: *faults,
     };
+
     let share = {
         let (colocated, shares) = (colocated.setter(), *colocated);
         Callback::from(move |_: Event| colocated.set(!shares))
@@ -65,7 +67,9 @@ pub fn CostChart(props: &CostChartProps) -> Html {
         let faults = faults.setter();
         Callback::from(move |number: usize| faults.set(bounded(number)))
     };
-    let numbers = (0..=MOST_FAULTS).map(|it| AttrValue::from(it.to_string())).collect::<Vec<_>>();
+    let numbers =
+        (0..=MOST_FAULTS).map(|number| AttrValue::from(number.to_string())).collect::<Vec<_>>();
+
     html! {
         <div class="panel costs">
             <style>{ STYLE }</style>
@@ -78,7 +82,7 @@ pub fn CostChart(props: &CostChartProps) -> Html {
                 ) }
                 { segments(
                     ("quantity", "Quantity"),
-                    &Quantity::ALL.map(|it| (it, it.name(), "")),
+                    &Quantity::ALL.map(|quantity| (quantity, quantity.name(), "")),
                     *quantity,
                     &setter(&quantity),
                 ) }

@@ -43,13 +43,17 @@ pub fn CostTable(props: &CostTableProps) -> Html {
     let whole = use_memo((run.clone(), *convention), |(run, convention)| {
         MeasuredCosts::of(&run.trace, run.end(), *convention)
     });
+
     let so_far = at.costs(*convention);
     let expected = formulas::expected(&run.trace, *convention);
     let family = run.scenario().info().family;
-    let is_ours = expected.messages.is_some() && formulas::are_derived(run.scenario(), *convention);
-    let heading = if is_ours { "formula (ours)" } else { "formula" };
-    let row = |(name, about): (Html, &'static str), of: Of, formula: Option<&Formula>| {
-        let (now, end) = (of(&so_far.total), of(&whole.total));
+    let is_derived =
+        expected.messages.is_some() && formulas::are_derived(run.scenario(), *convention);
+    let heading = if is_derived { "formula (ours)" } else { "formula" };
+
+    let row = |(name, about): (Html, &'static str), of: Accessor, formula: Option<&Formula>| {
+        let now = of(&so_far.total);
+        let end = of(&whole.total);
         html! {
             <tr>
                 <th scope="row" title={about}>{ name }</th>
@@ -59,6 +63,7 @@ pub fn CostTable(props: &CostTableProps) -> Html {
             </tr>
         }
     };
+
     html! {
         <div class="panel costs" tabindex="0" role="group" aria-label="Cost of this run">
             { conventions(family, *convention, &props.dispatch) }
@@ -72,10 +77,10 @@ pub fn CostTable(props: &CostTableProps) -> Html {
                     </tr>
                 </thead>
                 <tbody>
-                    { row((term("message-complexity", "messages"), MESSAGES), |it| it.messages, expected.messages.as_ref()) }
+                    { row((term("message-complexity", "messages"), MESSAGES), |counts| counts.messages, expected.messages.as_ref()) }
                     { delays(run, at.cursor, (&so_far, &whole), expected.delays.as_ref()) }
-                    { row((term("forced-write", "forced writes"), FORCED_WRITES), |it| it.forced_writes, expected.forced_writes.as_ref()) }
-                    { row((term("write-delay", "write delays"), WRITE_DELAYS), |it| it.write_delays, expected.write_delays.as_ref()) }
+                    { row((term("forced-write", "forced writes"), FORCED_WRITES), |counts| counts.forced_writes, expected.forced_writes.as_ref()) }
+                    { row((term("write-delay", "write delays"), WRITE_DELAYS), |counts| counts.write_delays, expected.write_delays.as_ref()) }
                 </tbody>
             </table>
             if let Some(remark) = expected.remark {
@@ -116,6 +121,7 @@ fn delays(
             </td>
         }
     };
+
     let end = whole.total.delays;
     html! {
         <tr>
@@ -131,15 +137,17 @@ fn formula_cell(formula: Option<&Formula>, measured: u32) -> Html {
     let Some(formula) = formula else {
         return html! { <span class="nothing">{ "no formula" }</span> };
     };
+
     let equal = formula.value == measured;
     let (shape, word) = if equal { (Icon::Check, "equal") } else { (Icon::Cross, "differs") };
-    let put_in = formula.substituted != formula.expression
+    let shows_substitution = formula.substituted != formula.expression
         && formula.substituted != formula.value.to_string();
     let value = formula.value.to_string();
+
     html! {
         <>
             <span class="expression">{ formula.expression }</span>
-            if put_in {
+            if shows_substitution {
                 { " = " }<span>{ &formula.substituted }</span>
             }
             { " " }
@@ -163,9 +171,11 @@ pub(super) fn conventions(family: ProtocolFamily, chosen: Convention, dispatch: 
             </p>
         };
     }
-    let choices = Convention::ALL.map(|it| (it, it.citation(), it.about()));
+
+    let choices =
+        Convention::ALL.map(|convention| (convention, convention.citation(), convention.about()));
     let dispatch = dispatch.clone();
-    let onchange = Callback::from(move |it| dispatch.dispatch(Action::Count(it)));
+    let onchange = Callback::from(move |convention| dispatch.dispatch(Action::Count(convention)));
     html! {
         <>
             { segments(("convention", "Counting convention"), &choices, chosen, &onchange) }
@@ -175,21 +185,22 @@ pub(super) fn conventions(family: ProtocolFamily, chosen: Convention, dispatch: 
 }
 
 /// An accessor for one count.
-type Of = fn(&Counts) -> u32;
+type Accessor = fn(&Counts) -> u32;
 
 /// Renders the non-zero counts that have no formula.
 fn extras(so_far: &Counts, whole: &Counts) -> Html {
-    let rows: [(&str, &str, Of); 8] = [
-        ("lazy writes", "forced-write", |it| it.lazy_writes),
-        ("messages lost", "message-loss", |it| it.lost),
-        ("messages duplicated", "duplicate-message", |it| it.duplicated),
-        ("messages retried", "message-retries", |it| it.repeated),
-        ("ticks under lock", "lock-time", |it| it.lock_ticks),
-        ("ticks in doubt", "in-doubt", |it| it.doubt_ticks),
-        ("ticks blocked", "blocking", |it| it.blocked_ticks),
-        ("ticks under semantic lock", "semantic-lock", |it| it.semantic_lock_ticks),
+    let rows: [(&str, &str, Accessor); 8] = [
+        ("lazy writes", "forced-write", |counts| counts.lazy_writes),
+        ("messages lost", "message-loss", |counts| counts.lost),
+        ("messages duplicated", "duplicate-message", |counts| counts.duplicated),
+        ("messages retried", "message-retries", |counts| counts.repeated),
+        ("ticks under lock", "lock-time", |counts| counts.lock_ticks),
+        ("ticks in doubt", "in-doubt", |counts| counts.doubt_ticks),
+        ("ticks blocked", "blocking", |counts| counts.blocked_ticks),
+        ("ticks under semantic lock", "semantic-lock", |counts| counts.semantic_lock_ticks),
     ];
-    let row = |(name, concept, of): (&'static str, &'static str, Of)| {
+
+    let row = |(name, concept, of): (&'static str, &'static str, Accessor)| {
         html! {
             <tr key={name}>
                 <th scope="row">{ term(concept, name) }</th>
@@ -198,10 +209,12 @@ fn extras(so_far: &Counts, whole: &Counts) -> Html {
             </tr>
         }
     };
+
     let used: Vec<_> = rows.into_iter().filter(|(_, _, of)| of(whole) > 0).collect();
     if used.is_empty() {
         return html! {};
     }
+
     html! {
         <table class="numbers">
             <thead>

@@ -1,4 +1,5 @@
-//! The event list, with one row per step. Only visible rows are rendered, so long runs scroll smoothly.
+//! The event list, with one row per step. Only visible rows are rendered, so long runs scroll
+//! smoothly.
 
 use std::rc::Rc;
 
@@ -19,15 +20,15 @@ use crate::{
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("event_list.css");
 /// The height of a row, which must match the style sheet.
-const ROW: i32 = 44;
+const ROW_HEIGHT: i32 = 44;
 /// The number of characters that fit in a row at the normal font size.
-const TWO_LINES: usize = 64;
+const ROW_LETTERS: usize = 64;
 /// The width of the "injected" tag, in characters.
-const TAG: usize = 16;
+const TAG_LETTERS: usize = 16;
 /// The number of rows rendered beyond the visible area.
-const BEYOND: i32 = 6;
+const EXTRA_ROWS: i32 = 6;
 /// The size of a view that has not been measured yet.
-const AT_FIRST: Size = Size { width: 300, height: 20 * ROW };
+const UNMEASURED: Size = Size { width: 300, height: 20 * ROW_HEIGHT };
 
 /// The properties of an [`EventList`].
 #[derive(Clone, PartialEq, Properties)]
@@ -44,9 +45,10 @@ pub struct EventListProps {
 #[component]
 pub fn EventList(props: &EventListProps) -> Html {
     let list = use_node_ref();
-    let height = use_element_size(&list, || AT_FIRST).height;
-    // Track the scroll position here, because reading it from the DOM after every step would make the browser lay out
-    // the page twice.
+    let height = use_element_size(&list, || UNMEASURED).height;
+
+    // Track the scroll position here, because reading it from the DOM after every step would make
+    // the browser lay out the page twice.
     let top = use_mut_ref(|| 0);
     let scrolled = use_state_eq(|| 0);
     let moment = (props.run.clone(), props.cursor, height);
@@ -56,16 +58,18 @@ pub fn EventList(props: &EventListProps) -> Html {
         *top = kept_in_view(before, *cursor, *height);
         (*top, (*top != before).then_some(*cursor))
     });
+
     {
         let (list, top, scrolled) = (list.clone(), top.clone(), scrolled.setter());
-        let heard = use_callback(list.clone(), move |_: DomEvent, list| {
+        let on_scroll = use_callback(list.clone(), move |_: DomEvent, list| {
             if let Some(element) = list.cast::<Element>() {
                 *top.borrow_mut() = element.scroll_top();
-                scrolled.set(element.scroll_top() / ROW);
+                scrolled.set(element.scroll_top() / ROW_HEIGHT);
             }
         });
-        use_listener(move || list.cast::<Element>().map(EventTarget::from), "scroll", heard);
+        use_listener(move || list.cast::<Element>().map(EventTarget::from), "scroll", on_scroll);
     }
+
     {
         let list = list.clone();
         // Setting the scroll position forces a layout, so most steps skip it.
@@ -75,6 +79,7 @@ pub fn EventList(props: &EventListProps) -> Html {
             }
         });
     }
+
     let onkeydown = use_callback(props.dispatch.clone(), |event: KeyboardEvent, dispatch| {
         let action = match event.key().as_str() {
             "ArrowUp" => Action::StepBack,
@@ -86,12 +91,15 @@ pub fn EventList(props: &EventListProps) -> Html {
     });
 
     let steps: i32 = bounded(props.run.end());
-    let (first, rows) = (*top.borrow() / ROW, height / ROW + 1);
-    let from = (first - BEYOND).clamp(0, steps);
-    let to = (first + rows + BEYOND).clamp(from, steps);
+    let first = *top.borrow() / ROW_HEIGHT;
+    let rows = height / ROW_HEIGHT + 1;
+    let from = (first - EXTRA_ROWS).clamp(0, steps);
+    let to = (first + rows + EXTRA_ROWS).clamp(from, steps);
+
     // Rows that are out of view are not rendered.
     let exists = |step: &u32| (from..to).contains(&bounded(*step));
     let current = props.cursor.checked_sub(1).filter(exists);
+
     html! {
         <>
             <style>{ STYLE }</style>
@@ -104,9 +112,10 @@ pub fn EventList(props: &EventListProps) -> Html {
                 aria-activedescendant={current.map(|step| format!("event-{step}"))}
                 {onkeydown}
             >
-                { spacer(from * ROW) }
+                { spacer(from * ROW_HEIGHT) }
                 <div class="event-rows">
-                    // Rows are keyed by position, so that one that scrolls out of view is reused for one that scrolls in.
+                    // Rows are keyed by position, so that one that scrolls out of view is reused
+                    // for one that scrolls in.
                     for step in from..to {
                         <EventRow
                             key={step - from}
@@ -117,7 +126,7 @@ pub fn EventList(props: &EventListProps) -> Html {
                         />
                     }
                 </div>
-                { spacer((steps - to) * ROW) }
+                { spacer((steps - to) * ROW_HEIGHT) }
                 if to == steps {
                     <p class="event-end">{ narrate::end(&props.run.trace) }</p>
                 }
@@ -142,15 +151,20 @@ fn place(step: i32, cursor: u32) -> Place {
     }
 }
 
-/// Renders a spacer for omitted rows. It is an SVG, so that its height is an attribute rather than a style.
+/// Renders a spacer for omitted rows. It is an SVG, so that its height is an attribute rather than
+/// a style.
 fn spacer(height: i32) -> Html {
     html! { <svg class="spacer" width="1" height={height.to_string()} aria-hidden="true" /> }
 }
 
 /// Returns a scroll offset that shows the current row, or `scroll` if the row is already visible.
 fn kept_in_view(scroll: i32, cursor: u32, height: i32) -> i32 {
-    let top = bounded::<i32>(cursor.saturating_sub(1)) * ROW;
-    if top < scroll || top + 2 * ROW > scroll + height { (top - height / 2).max(0) } else { scroll }
+    let top = bounded::<i32>(cursor.saturating_sub(1)) * ROW_HEIGHT;
+    if top < scroll || top + 2 * ROW_HEIGHT > scroll + height {
+        (top - height / 2).max(0)
+    } else {
+        scroll
+    }
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -168,21 +182,23 @@ fn EventRow(props: &EventRowProps) -> Html {
         let (dispatch, step) = (dispatch.clone(), *step);
         Callback::from(move |_| dispatch.dispatch(Action::Seek(step + 1)))
     };
+
     let Some(taken) = run.trace.steps.get(*step as usize) else {
         return html! {};
     };
-    let by_hand = taken.intervention.is_some();
+    let is_injected = taken.intervention.is_some();
     let sentence = narrate::step(&run.trace, *step);
-    let is_long = sentence.len() + if by_hand { TAG } else { 0 } > TWO_LINES;
+    let is_long = sentence.len() + if is_injected { TAG_LETTERS } else { 0 } > ROW_LETTERS;
     let class = match when {
         Place::Past => "past",
         Place::Current => "current",
         Place::Future => "future",
     };
+
     html! {
         <div
             id={format!("event-{step}")}
-            class={classes!("event-row", class, by_hand.then_some("by-hand"))}
+            class={classes!("event-row", class, is_injected.then_some("by-hand"))}
             role="option"
             aria-selected={(*when == Place::Current).to_string()}
             aria-posinset={(step + 1).to_string()}
@@ -192,7 +208,7 @@ fn EventRow(props: &EventRowProps) -> Html {
         >
             <span class="event-step">{ step + 1 }</span>
             <span class={classes!("event-words", is_long.then_some("is-long"))}>
-                if by_hand {
+                if is_injected {
                     <span class="tag">{ icon(Icon::Hand) }{ "injected" }</span>
                 }
                 { sentence }

@@ -1,5 +1,5 @@
-//! Glossary links for the current event, and a link to a related run. They appear below the event list because its
-//! rows cannot contain links.
+//! Glossary links for the current event, and a link to a related run. They appear below the event
+//! list because its rows cannot contain links.
 
 use coordinator_core::{
     event::Event,
@@ -15,11 +15,12 @@ use crate::{
     widgets::controls::term::{of_variant, term},
 };
 
-/// The ids of the library runs whose description refers to another run, each with the id of that run.
+/// The ids of the library runs whose description refers to another run, each with the id of that
+/// run.
 const COMPARISONS: [(&str, &str); 1] = [("2pc-presumed-abort", "2pc-abort")];
 
-/// Renders glossary links for the current event, or for the protocol before the first event. The line is rendered even
-/// when empty, so that the list's height is stable.
+/// Renders glossary links for the current event, or for the protocol before the first event. The
+/// line is rendered even when empty, so that the list's height is stable.
 pub fn event_terms(at: &AtCursor) -> Html {
     let trace = &at.run.trace;
     let events = at.cursor.checked_sub(1).map(|step| trace.events_of(step));
@@ -95,7 +96,8 @@ fn of_event<'a>(event: &'a Event, trace: &'a Trace) -> Option<(&'static str, &'a
     })
 }
 
-/// Returns the glossary page for a message. Saga commands are named after their steps and have none.
+/// Returns the glossary page for a message. Saga commands are named after their steps and have
+/// none.
 fn of_message(name: &str) -> Option<&'static str> {
     Some(match name.split('(').next().unwrap_or_default() {
         "VOTE-REQ" | "PREPARE" => "can-commit",

@@ -85,8 +85,8 @@ struct SettingsTitleProps {
     dispatch: Dispatch,
 }
 
-/// Renders the heading of the settings and the button that closes them. It takes the focus from the button that opened
-/// them, which also scrolls them into view on a phone.
+/// Renders the heading of the settings and the button that closes them. It takes the focus from the
+/// button that opened them, which also scrolls them into view on a phone.
 #[component]
 fn SettingsTitle(SettingsTitleProps { chosen, dispatch }: &SettingsTitleProps) -> Html {
     use_effect_with(*chosen, |_| {
@@ -102,6 +102,7 @@ fn SettingsTitle(SettingsTitleProps { chosen, dispatch }: &SettingsTitleProps) -
         focus::give_first(".more-settings");
         event
     });
+
     html! {
         <>
             <h2 id={Column::Settings.id()} tabindex="-1">{ Column::Settings.name() }</h2>
@@ -126,6 +127,7 @@ fn switch(state: &State, chosen: Panel, dispatch: &Dispatch) -> Html {
     };
     // A click must not move the focus, so that the arrow keys still step through the run.
     let onmousedown = |event: MouseEvent| event.prevent_default();
+
     html! {
         <div class="panel-switch" role="group" aria-label="View" {onmousedown}>
             for panel in panels {

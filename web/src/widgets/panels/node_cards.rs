@@ -28,6 +28,7 @@ pub fn node_cards(at: &AtCursor, selection: Selection, dispatch: &Dispatch) -> H
     let AtCursor { run, cursor, snapshot, .. } = at;
     let blocked = at.blocked();
     let views = run.trace.setup.ids().zip(&snapshot.processes);
+
     html! {
         <>
             <ul class="cards">
@@ -57,10 +58,12 @@ struct Lost {
     plan: VecDeque<Planned>,
 }
 
+/// Returns the state that a process lost in its latest crash, if it is down.
 fn lost(run: &Run, cursor: u32, id: ProcessId, view: &ProcessView) -> Lost {
     if view.up {
         return Lost::default();
     }
+
     let crashes = |step: &u32| {
         let crash =
             |event: &Event| matches!(event, Event::Crashed { process, .. } if *process == id);
@@ -69,6 +72,7 @@ fn lost(run: &Run, cursor: u32, id: ProcessId, view: &ProcessView) -> Lost {
     let Some(step) = (0..cursor).rev().find(crashes) else {
         return Lost::default();
     };
+
     let before = run.trace.snapshot(step).processes.into_iter().nth(id.index());
     before.map_or_else(Lost::default, |before| Lost {
         records: before.log.into_iter().filter(|record| !record.stable).collect(),
@@ -92,6 +96,7 @@ fn NodeCard(props: &NodeCardProps) -> Html {
     let NodeCardProps { run, id, view, lost, blocked, selected, dispatch } = props;
     let setup = &run.trace.setup;
     let process = &setup.processes[id.index()];
+
     let onclick = {
         let (dispatch, id) = (dispatch.clone(), *id);
         let wanted = if *selected { Selection::None } else { Selection::Process(id) };
@@ -103,6 +108,7 @@ fn NodeCard(props: &NodeCardProps) -> Html {
         selected.then_some("selected"),
         blocked.then_some("blocked"),
     );
+
     let outcome_status = labels::outcome_status(
         setup,
         *id,
@@ -115,12 +121,15 @@ fn NodeCard(props: &NodeCardProps) -> Html {
             html! { words }
         }
     });
+
     let mut role = setup.role_name(*id).to_owned();
     if setup.display_name(*id) != process.name {
         role = format!("{role} {}", process.name);
     }
+
     let mut others = setup.on_host_of(*id);
     others.remove(*id);
+
     html! {
         <li {class}>
             <button type="button" class="card-head" aria-pressed={selected.to_string()} {onclick}>
@@ -158,47 +167,50 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
     let setup = &run.trace.setup;
     let info = run.scenario().info();
     let plan = if view.up { &view.plan } else { lost };
-    // Hide the facts while a log write is pending, because they may be out of date until it completes.
-    let writes = plan.iter().any(|it| matches!(it, Planned::Write { .. }));
+    // Hide the facts while a log write is pending, because they may be out of date until it
+    // completes.
+    let is_writing = plan.iter().any(|planned| matches!(planned, Planned::Write { .. }));
+
     let plan = labels::plan(setup, plan.iter());
-    let works: Vec<String> = view.work.iter().map(|it| labels::work_in(setup, *it)).collect();
-    let timers: Vec<String> = view.timers.iter().map(|it| labels::timer(info, *it)).collect();
+    let works: Vec<String> = view.work.iter().map(|work| labels::work_in(setup, *work)).collect();
+    let timers: Vec<String> = view.timers.iter().map(|timer| labels::timer(info, *timer)).collect();
     let rival = match view.rival {
         Rival::Absent => None,
         Rival::Waiting => Some("another transaction waits for its locks"),
         Rival::Wrote => Some("another transaction has written its rows"),
     };
-    let fact = |name: Html, value: String| html! { <><dt>{ name }</dt><dd>{ value }</dd></> };
+
+    let row = |name: Html, value: String| html! { <><dt>{ name }</dt><dd>{ value }</dd></> };
     html! {
         <dl class={classes!("facts", (!view.up && !run.is_design()).then_some("lost"))}>
-            if !writes {
-                { for view.status.facts.iter().map(|it| fact(it.name.to_string().into(), labels::fact(setup, &it.value))) }
+            if !is_writing {
+                { for view.status.facts.iter().map(|fact| row(fact.name.to_string().into(), labels::fact(setup, &fact.value))) }
             }
             if !plan.is_empty() {
-                { fact(if view.up { "about to" } else { "was about to" }.into(), plan) }
+                { row(if view.up { "about to" } else { "was about to" }.into(), plan) }
             }
             if !works.is_empty() {
-                { fact("working on".into(), works.join(", ")) }
+                { row("working on".into(), works.join(", ")) }
             }
             if !timers.is_empty() {
-                { fact(term("timeout-handling", "timer"), timers.join("; ")) }
+                { row(term("timeout-handling", "timer"), timers.join("; ")) }
             }
             if let Some(rival) = rival {
-                { fact(term("rival", "rows"), rival.into()) }
+                { row(term("rival", "rows"), rival.into()) }
             }
         </dl>
     }
 }
 
 fn log(run: &Run, view: &ProcessView, lost: &[RecordView]) -> Html {
-    let record = |record: &RecordView, lost: bool| {
-        let how = match (lost, record.forced, record.stable) {
+    let record = |record: &RecordView, is_lost: bool| {
+        let how = match (is_lost, record.forced, record.stable) {
             (true, ..) => "not forced to disk; lost in the crash",
             (_, true, _) => "forced",
             (_, false, true) => "not forced, but now on disk",
             (_, false, false) => "not forced, and not yet on disk",
         };
-        let class = match (lost, record.stable) {
+        let class = match (is_lost, record.stable) {
             (true, _) => "record gone",
             (_, true) => "record stable",
             (_, false) => "record unstable",
@@ -207,6 +219,7 @@ fn log(run: &Run, view: &ProcessView, lost: &[RecordView]) -> Html {
             <li {class}><b>{ run.trace.setup.record_label(&record.name).into_owned() }</b><span>{ term("forced-write", how) }</span></li>
         }
     };
+
     html! {
         <div class="log">
             <span class="log-title">{ term("write-ahead-log", "log") }</span>
@@ -214,8 +227,8 @@ fn log(run: &Run, view: &ProcessView, lost: &[RecordView]) -> Html {
                 <span class="nothing">{ "empty" }</span>
             } else {
                 <ol>
-                    { for view.log.iter().map(|it| record(it, false)) }
-                    { for lost.iter().map(|it| record(it, true)) }
+                    { for view.log.iter().map(|view| record(view, false)) }
+                    { for lost.iter().map(|view| record(view, true)) }
                 </ol>
             }
         </div>

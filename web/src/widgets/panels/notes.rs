@@ -38,9 +38,11 @@ pub struct NotesPanelProps {
 #[component]
 pub fn NotesPanel(props: &NotesPanelProps) -> Html {
     let NotesPanelProps { at, dispatch } = props;
-    let (run, cursor) = (&at.run, at.cursor);
+    let run = &at.run;
+    let cursor = at.cursor;
     let wrong = use_wrong((run.clone(), None));
     let choices = Choices::new(run, wrong, dispatch);
+
     html! {
         <div class="panel notes">
             <style>{ STYLE }</style>
@@ -55,7 +57,7 @@ pub fn NotesPanel(props: &NotesPanelProps) -> Html {
                     </p>
                 } else {
                     <ol>
-                        { for notes::in_order(run).into_iter().map(|it| row(&choices, it, cursor, dispatch)) }
+                        { for notes::in_order(run).into_iter().map(|note| row(&choices, note, cursor, dispatch)) }
                     </ol>
                 }
             </section>
@@ -77,12 +79,14 @@ fn title(choices: &Choices) -> Html {
     let value = typed.unwrap_or_else(|| run.scenario().notes.title.clone().into());
     // The default title, which applies if the run has no title of its own.
     let usual = if value.is_empty() { run.title() } else { String::new() };
+
     let onchange = choices.onchange.reform(move |event: Event| {
-        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
+        let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
         let title = input.map(|input| input.value()).unwrap_or_default();
         let notes = Notes { title: title.clone(), ..run.scenario().notes.clone() };
         change(&run, ID.into(), notes, &title)
     });
+
     html! {
         <section>
             <label for={ID}><h2>{ "Title" }</h2></label>
@@ -95,17 +99,20 @@ fn title(choices: &Choices) -> Html {
 /// Renders the note at the cursor. Invalid text stays in the field so that it can be fixed.
 fn note(choices: &Choices, at: &AtCursor) -> Html {
     const ID: &str = "note-here";
-    let (run, cursor) = (choices.run.clone(), at.cursor);
+    let run = choices.run.clone();
+    let cursor = at.cursor;
     let control = format!("{ID}-{cursor}");
     let typed = choices.wrong_at(&control).and_then(|wrong| wrong.typed.clone());
     let value = typed.unwrap_or_else(|| run.note_at(cursor).into());
     let why = error(choices, &control);
+
     let onchange = choices.onchange.reform(move |event: Event| {
-        let area = event.target().and_then(|it| it.dyn_into::<HtmlTextAreaElement>().ok());
+        let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
         let text = area.map(|area| area.value()).unwrap_or_default();
         let notes = notes::with_text_at(&run, cursor, &text);
         change(&run, control.clone().into(), notes, &text)
     });
+
     html! {
         // Keyed by step, so that text typed at one step does not carry over to the next.
         <section key={cursor}>
@@ -132,6 +139,7 @@ fn row(
 ) -> Html {
     let run = choices.run.clone();
     let text = run.scenario().notes.list[place].text.clone();
+
     let go = at.map(|at| {
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(at)))
@@ -143,6 +151,7 @@ fn row(
         notes.list.remove(place);
         change(&run, "notes".into(), notes, "")
     });
+
     html! {
         <li key={place} class={classes!((at == Some(cursor)).then_some("here"))}>
             if let Some((at, go)) = at.zip(go) {

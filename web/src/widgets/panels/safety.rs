@@ -1,4 +1,5 @@
-//! The tab "Is it safe?": the answers to both preset questions, with this run's guarantees folded below.
+//! The tab "Is it safe?": the answers to both preset questions, with this run's guarantees folded
+//! below.
 
 mod question;
 
@@ -65,7 +66,8 @@ fn check_link(state: &State, dispatch: &Dispatch) -> Html {
     link_to_screen("Ask your own question", false, Screen::Check, state, &leave)
 }
 
-/// Renders the link to the checker of a design, a recording or a saga, whose verdict a general search could contradict.
+/// Renders the link to the checker of a design, a recording or a saga, whose verdict a general
+/// search could contradict.
 fn own_checker(run: &Rc<Run>) -> Html {
     let saga = Some(run.scenario()).filter(|run| routes::lab::is_workflow(run));
     let saga = saga.and_then(|run| routes::lab::of(&Link::new(run.clone())));
@@ -134,8 +136,8 @@ fn Answers(AnswersProps { run, cursor, dispatch }: &AnswersProps) -> Html {
 /// The place at which an example opens.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Start {
-    /// It plays from its beginning. Like the Play button, it also plays with reduced motion, because the example may be
-    /// the run that is already shown.
+    /// It plays from its beginning. Like the Play button, it also plays with reduced motion,
+    /// because the example may be the run that is already shown.
     Beginning,
     /// It is paused at the cursor of its link.
     Cursor,

@@ -46,7 +46,7 @@ fn table(at: &AtCursor, view: &SagaProgress) -> Html {
                         <th scope="col">{ "Service" }</th>
                     </tr>
                 </thead>
-                <tbody>{ for view.rows.iter().map(|it| row(at, it)) }</tbody>
+                <tbody>{ for view.rows.iter().map(|step| row(at, step)) }</tbody>
             </table>
         </>
     }
@@ -77,6 +77,7 @@ fn row(at: &AtCursor, row: &Row) -> Html {
             </>
         }
     };
+
     html! {
         <tr key={row.service.0}>
             <th scope="row">
@@ -128,14 +129,16 @@ fn service(at: &AtCursor, id: ProcessId) -> Html {
     let Some(view) = at.snapshot.processes.get(id.index()) else {
         return html! {};
     };
+
     // Omit the facts about saga commands, which the other columns show, and keep the business data.
-    let business = view.status.facts.iter().filter(|it| !it.name.starts_with("saga "));
+    let business = view.status.facts.iter().filter(|fact| !fact.name.starts_with("saga "));
     let value = |value: &FactValue| labels::fact(setup, value);
+
     html! {
         <>
             <span class="saga-name">{ setup.display_name(id).to_owned() }</span>
             <span class="saga-state">{ if view.up { view.status.state.clone() } else { "down".into() } }</span>
-            { for business.map(|it| html! { <small>{ format!("{}: {}", it.name, value(&it.value)) }</small> }) }
+            { for business.map(|fact| html! { <small>{ format!("{}: {}", fact.name, value(&fact.value)) }</small> }) }
         </>
     }
 }

@@ -25,11 +25,12 @@ pub fn selection_strip(at: &AtCursor, selection: Selection, dispatch: &Dispatch)
     let Some(words) = describe(&at.run, &at.snapshot, selection) else {
         return html! {};
     };
+
     let open = {
         let (dispatch, target) = (dispatch.clone(), selection);
         Callback::from(move |event: MouseEvent| {
-            let button = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-            let (x, y) = button.map_or((0, 0), |it| lower_edge(&it));
+            let button = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+            let (x, y) = button.map_or((0, 0), |button| lower_edge(&button));
             dispatch.dispatch(Action::OpenMenu(MenuRequest::new(target, x, y)));
         })
     };
@@ -37,6 +38,7 @@ pub fn selection_strip(at: &AtCursor, selection: Selection, dispatch: &Dispatch)
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Select(Selection::None)))
     };
+
     html! {
         <div class="selection">
             <p>{ with_steps(&words, dispatch) }</p>
@@ -64,7 +66,8 @@ fn describe(run: &Run, snapshot: &Snapshot, selection: Selection) -> Option<Stri
             let family = run.scenario().info().family;
             let outcome_status =
                 labels::outcome_status(setup, id, view.status.outcome_status, family);
-            let outcome_status = outcome_status.map(|it| format!(", {it}")).unwrap_or_default();
+            let outcome_status =
+                outcome_status.map(|status| format!(", {status}")).unwrap_or_default();
             format!("{}: {}{outcome_status}{up}", setup.display_name(id), view.status.state)
         }
         Selection::Message(id) => message(run, id)?,
@@ -99,6 +102,7 @@ fn message(run: &Run, id: MessageId) -> Option<String> {
             format!("lost in step {}: {why}", step + 1)
         }
     };
+
     let (from, to) = (setup.display_name(message.from), setup.display_name(message.to));
     Some(format!(
         "{} from {from} to {to}: sent in step {}, {fate}",

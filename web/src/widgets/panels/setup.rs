@@ -53,6 +53,7 @@ pub fn SetupPanel(props: &SetupPanelProps) -> Html {
     let SetupPanelProps { run, dispatch, worker } = props;
     let wrong = use_wrong((run.clone(), None));
     let choices = Choices::new(run, wrong, dispatch);
+
     html! {
         <div class="panel setup">
             if run.capabilities().has_settings() {
@@ -68,7 +69,8 @@ pub fn SetupPanel(props: &SetupPanelProps) -> Html {
     }
 }
 
-/// Renders the options of the protocol, except for the level of a store, which is chosen above the picture.
+/// Renders the options of the protocol, except for the level of a store, which is chosen above the
+/// picture.
 fn protocol_choices(props: &Choices) -> Html {
     let info = props.run.scenario().info();
     let options = info.options.iter().enumerate().filter(|(_, option)| option.id != "isolation");
@@ -85,7 +87,8 @@ fn protocol_choices(props: &Choices) -> Html {
     }
 }
 
-/// Renders the protocol and variant selectors. `carried` converts the draft when the protocol changes.
+/// Renders the protocol and variant selectors. `carried` converts the draft when the protocol
+/// changes.
 ///
 /// # Panics
 ///
@@ -93,19 +96,23 @@ fn protocol_choices(props: &Choices) -> Html {
 pub fn variant(props: &Choices, carried: fn(&Draft, ProtocolId) -> Draft) -> Html {
     let scenario = props.run.scenario();
     let info = scenario.info();
+
     let protocols: Vec<_> = ProtocolId::all().map(|id| AttrValue::from(id.info().name)).collect();
     let Some(protocol) = ProtocolId::all().position(|id| id == scenario.protocol) else {
         return workflow(&props.run);
     };
+
     let variant = info.variant_of(&scenario.options);
-    let as_such = info.options_of(variant) == scenario.options;
-    let mut variants: Vec<_> = info.variants.iter().map(|it| AttrValue::from(it.name)).collect();
-    let chosen = info.variants.iter().position(|it| it.id == variant.id);
+    let is_unchanged = info.options_of(variant) == scenario.options;
+    let mut variants: Vec<_> =
+        info.variants.iter().map(|known| AttrValue::from(known.name)).collect();
+    let chosen = info.variants.iter().position(|known| known.id == variant.id);
     let chosen = chosen.expect("a variant of the protocol");
-    if !as_such {
+    if !is_unchanged {
         variants.push(AttrValue::from("Custom options"));
     }
-    let chosen = if as_such { chosen } else { variants.len() - 1 };
+    let chosen = if is_unchanged { chosen } else { variants.len() - 1 };
+
     let set_protocol = props.edit("protocol", move |draft, place: usize| {
         if let Some(protocol) = ProtocolId::all().nth(place) {
             *draft = carried(draft, protocol);
@@ -116,6 +123,7 @@ pub fn variant(props: &Choices, carried: fn(&Draft, ProtocolId) -> Draft) -> Htm
             draft.options = draft.info().options_of(variant);
         }
     });
+
     html! {
         <>
             { field(("protocol", "Protocol"), "", props.error_at("protocol"), html! {
@@ -146,8 +154,9 @@ pub fn options(props: &Choices) -> Html {
     let info = props.run.scenario().info();
     html! {
         <>
-            // A nested fragment keeps the following elements, and their focus, in place when the options change.
-            <>{ for info.options.iter().enumerate().map(|(place, it)| option(props, place, it)) }</>
+            // A nested fragment keeps the following elements, and their focus, in place when the
+            // options change.
+            <>{ for info.options.iter().enumerate().map(|(place, info)| option(props, place, info)) }</>
             { script(props) }
             { specification(info) }
         </>
@@ -170,17 +179,19 @@ fn specification(info: &ProtocolInfo) -> Html {
 fn option(props: &Choices, place: usize, option: &'static OptionInfo) -> Html {
     let value = props.run.scenario().options.get(place);
     let error = props.error_at(option.id);
+
     let select = |choices: Vec<AttrValue>| {
         let onchange = props.edit(option.id, move |draft, chosen: usize| {
             draft.options.set(place, bounded(chosen));
         });
         html! { <SelectField id={option.id} {choices} chosen={usize::from(value)} {onchange} /> }
     };
+
     let steps = props.run.scenario().votes.len().max(value.into());
     let control = match (option.kind, named_values(option, steps)) {
         (_, Some(names)) => select(names),
         (OptionKind::Choice(choices), None) => {
-            select(choices.iter().map(|it| it.name.into()).collect())
+            select(choices.iter().map(|choice| choice.name.into()).collect())
         }
         (OptionKind::Number { least, greatest }, None) => {
             let onchange = props.try_edit(option.id, move |draft, number: u32| {
@@ -190,10 +201,12 @@ fn option(props: &Choices, place: usize, option: &'static OptionInfo) -> Html {
             number_field(option.id, u32::from(value), bounds, onchange)
         }
     };
+
     field((option.id, option.name), option.about, error, control)
 }
 
-/// Renders the votes, and the participant count of a user's program, which has none above the picture.
+/// Renders the votes, and the participant count of a user's program, which has none above the
+/// picture.
 fn participants_and_votes(props: &Choices) -> Html {
     html! {
         <section>
@@ -213,6 +226,7 @@ pub fn participants(props: &Choices) -> Html {
     if least == greatest {
         return Html::default();
     }
+
     let count = bounded(scenario.votes.len());
     let resize = props.try_edit("participants", |draft, number: u32| {
         draft.votes.resize(number as usize, WorkOutcome::Done);
@@ -231,13 +245,15 @@ pub fn votes(props: &Choices) -> Html {
     let outcomes = scenario.info().outcomes;
     let setup = &props.run.trace.setup;
     let names: Vec<&str> = setup.workers().into_iter().map(|id| setup.display_name(id)).collect();
-    let choices: Vec<_> = outcomes.iter().map(|it| AttrValue::from(it.name)).collect();
+    let choices: Vec<_> = outcomes.iter().map(|known| AttrValue::from(known.name)).collect();
+
     let vote = |place: usize, vote: &WorkOutcome| {
         let id = AttrValue::from(format!("vote-{}", place + 1));
         let onchange = props.edit(id.clone(), move |draft, chosen: usize| {
-            draft.votes[place] = outcomes.get(chosen).map_or(WorkOutcome::Done, |it| it.outcome);
+            draft.votes[place] =
+                outcomes.get(chosen).map_or(WorkOutcome::Done, |known| known.outcome);
         });
-        let chosen = outcomes.iter().position(|it| it.outcome == *vote).unwrap_or(0);
+        let chosen = outcomes.iter().position(|known| known.outcome == *vote).unwrap_or(0);
         html! {
             <div class="vote" key={place}>
                 <label for={id.clone()}>{ names.get(place).copied().unwrap_or_default().to_owned() }</label>
@@ -245,11 +261,12 @@ pub fn votes(props: &Choices) -> Html {
             </div>
         }
     };
+
     let wrong = props.wrong.as_ref().filter(|wrong| wrong.control.starts_with("vote-"));
     html! {
         <>
             <div class="votes">
-                { for scenario.votes.iter().enumerate().map(|(place, it)| vote(place, it)) }
+                { for scenario.votes.iter().enumerate().map(|(place, outcome)| vote(place, outcome)) }
             </div>
             if let Some(wrong) = wrong {
                 <p class="error">{ &wrong.why }</p>

@@ -51,8 +51,9 @@ fn rules(at: &AtCursor) -> Option<Html> {
 fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
     let AtCursor { run, cursor, .. } = at;
     let verdict = at.verdict();
-    let is_violated = |it: &&Property| it.ruling == Ruling::Violated;
+    let is_violated = |property: &&Property| property.ruling == Ruling::Violated;
     let (violated, others): (Vec<_>, Vec<_>) = verdict.properties.iter().partition(is_violated);
+
     let names = labels::names(&run.trace.setup, verdict.blocked);
     let why = html! {
         <>
@@ -60,11 +61,13 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
             { details(at, dispatch) }
         </>
     };
+
     let at_end = *cursor == run.end();
     let to_end = {
         let dispatch = dispatch.clone();
         Callback::from(move |_| dispatch.dispatch(Action::End))
     };
+
     html! {
         <div class="panel verdict">
             <p class="about">
@@ -80,10 +83,10 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
             </p>
             <ul class="rulings">
                 // Violated properties come first.
-                { for violated.into_iter().map(|it| ruling(at, it, dispatch)) }
-                { Promise::of(&run.trace.setup).map(|it| unpromised(at, it, dispatch)) }
+                { for violated.into_iter().map(|property| ruling(at, property, dispatch)) }
+                { Promise::of(&run.trace.setup).map(|promise| unpromised(at, promise, dispatch)) }
                 if verdict.blocked.is_empty() {
-                    { for others.into_iter().map(|it| ruling(at, it, dispatch)) }
+                    { for others.into_iter().map(|property| ruling(at, property, dispatch)) }
                     { entry("holds", Icon::Check, html! {
                         <>{ "No process is " }{ term("blocking", "blocked") }</>
                     }, why) }
@@ -91,7 +94,7 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
                     { entry("blocked", Icon::Warning, html! {
                         <>{ term("blocking", "Blocked") }{ ": " }{ names }</>
                     }, why) }
-                    { for others.into_iter().map(|it| ruling(at, it, dispatch)) }
+                    { for others.into_iter().map(|property| ruling(at, property, dispatch)) }
                 }
             </ul>
             { decisions(at) }
@@ -99,14 +102,16 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// Renders the promise of a weak isolation level, after the anomalies that it has allowed in this run.
+/// Renders the promise of a weak isolation level, after the anomalies that it has allowed in this
+/// run.
 fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
     let mut violated = promise.unpromised(&at.run.trace, at.cursor);
-    violated.retain(|it| it.ruling == Ruling::Violated);
+    violated.retain(|property| property.ruling == Ruling::Violated);
     // Every anomaly also violates SER, which says less.
     if violated.len() > 1 {
-        violated.retain(|it| it.id != "SER");
+        violated.retain(|property| property.id != "SER");
     }
+
     let occurred = |property: &Property| {
         let name = Anomaly::named(property.id).map_or("not serialisable", Anomaly::name);
         let heading = html! {
@@ -116,13 +121,10 @@ fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
                 <span class="ruling-word">{ "in this run" }</span>
             </>
         };
-        entry(
-            "violated",
-            Icon::Cross,
-            heading,
-            html! { <p>{ reason(at, &property.why, dispatch) }</p> },
-        )
+        let why = html! { <p>{ reason(at, &property.why, dispatch) }</p> };
+        entry("violated", Icon::Cross, heading, why)
     };
+
     let search = |anomaly: Anomaly| {
         let dispatch = dispatch.clone();
         let onclick = Callback::from(move |_| {
@@ -132,10 +134,14 @@ fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
         });
         html! { <li><button type="button" {onclick}>{ format!("Search for {}", anomaly.phrase()) }</button></li> }
     };
-    let others =
-        promise.allowed().into_iter().filter(|it| violated.iter().all(|seen| seen.id != it.id()));
+
+    let others = promise
+        .allowed()
+        .into_iter()
+        .filter(|anomaly| violated.iter().all(|seen| seen.id != anomaly.id()));
     let heading =
         html! { <>{ term(of_level(promise.level()), promise.name()) }{ " allows anomalies" }</> };
+
     html! {
         <>
             { for violated.iter().map(occurred) }
@@ -149,7 +155,8 @@ fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// Renders a sentence of the verdict. The core writes these with short names, as the command line prints them.
+/// Renders a sentence of the verdict. The core writes these with short names, as the command line
+/// prints them.
 fn reason(at: &AtCursor, sentence: &str, dispatch: &Dispatch) -> Html {
     with_steps(&labels::with_display_names(&at.run.trace.setup, sentence), dispatch)
 }
@@ -161,6 +168,7 @@ fn ruling(at: &AtCursor, property: &Property, dispatch: &Dispatch) -> Html {
         Ruling::Pending => ("open", Icon::Open),
         Ruling::NotApplicable => ("open", Icon::Dash),
     };
+
     let heading = html! {
         <>
             { term(&of_property(property.id), labels::capitalized(property.name)) }
@@ -195,6 +203,7 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
     if sentences.is_empty() {
         return html! {};
     }
+
     let setup = &at.run.trace.setup;
     let repair = |repair: &Repair| {
         let dispatch = dispatch.clone();
@@ -212,6 +221,7 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
         }
     };
     let repairs = at.repairs();
+
     html! {
         <>
             <ul class="why-in-doubt">
@@ -232,10 +242,12 @@ fn decisions(at: &AtCursor) -> Html {
     let AtCursor { run, snapshot, .. } = at;
     let setup = &run.trace.setup;
     let info = run.scenario().info();
+
     // Omit processes that never take part in the decision, rather than listing them as undecided.
     let decides = |(id, decision): &(ProcessId, &Option<Decision>)| {
         decision.is_some() || has_part(&run.trace, snapshot, *id)
     };
+
     html! {
         <table class="numbers">
             <thead>
@@ -249,7 +261,7 @@ fn decisions(at: &AtCursor) -> Html {
                     <tr key={id.0}>
                         <th scope="row">{ setup.display_name(id) }</th>
                         <td class={decision.map(Decision::name)}>
-                            { decision.map_or(info.ended().open, |it| info.past_tense(it)) }
+                            { decision.map_or(info.ended().open, |decision| info.past_tense(decision)) }
                         </td>
                     </tr>
                 }

@@ -24,7 +24,8 @@ pub(super) fn highlight(picture: &Picture, selection: Selection) -> Html {
     }
 }
 
-/// Shades the labels of future events that start to the left of the cursor, so that only past events stand out.
+/// Shades the labels of future events that start to the left of the cursor, so that only past
+/// events stand out.
 pub(crate) fn just_now(picture: &Picture, cursor: u32) -> Html {
     html! {
         <svg class="st st-over" aria-hidden="true">

@@ -1,5 +1,5 @@
-//! The zoom shortcuts `+`, `-` and `0`, which apply unless the focused element uses the key. On a page with several
-//! runs, they affect the run that has the focus.
+//! The zoom shortcuts `+`, `-` and `0`, which apply unless the focused element uses the key. On a
+//! page with several runs, they affect the run that has the focus.
 
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, Event, EventTarget, KeyboardEvent, Node};

@@ -47,7 +47,8 @@ pub(super) fn use_window(
                 let watched = scroller.clone();
                 EventListener::new(&scroller, "scroll", move |_| {
                     let now = watched.scroll_left();
-                    // If this hook set the scroll position itself, those chunks are already rendered.
+                    // If this hook set the scroll position itself, those chunks are already
+                    // rendered.
                     if left.replace(now) != now {
                         scrolled.set(picture.chunks(&(now..now + width)));
                     }
@@ -60,7 +61,8 @@ pub(super) fn use_window(
     picture.chunks(&(now..now + room.width))
 }
 
-/// Returns a scroll offset that puts `x` in the middle region of the viewport, or `left` if it is already there.
+/// Returns a scroll offset that puts `x` in the middle region of the viewport, or `left` if it is
+/// already there.
 fn followed(left: i32, x: i32, room: i32) -> i32 {
     let place = x - left;
     if place < room / 12 || place > room * 3 / 4 { (x - room * 2 / 5).max(0) } else { left }

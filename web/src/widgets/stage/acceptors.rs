@@ -1,6 +1,8 @@
-//! Summarises the acceptors of Paxos Commit: the votes that each has accepted, and whether they have a quorum.
+//! Summarises the acceptors of Paxos Commit: the votes that each has accepted, and whether they
+//! have a quorum.
 //!
-//! A program names its own variables and chooses its own quorum, so neither is known for its acceptors.
+//! A program names its own variables and chooses its own quorum, so neither is known for its
+//! acceptors.
 
 use coordinator_core::protocol::{FactValue, ProcessId, ProcessSet};
 use yew::prelude::*;
@@ -12,7 +14,8 @@ fn acceptors(at: &AtCursor) -> ProcessSet {
     if is_built_in { at.run.trace.setup.acceptors() } else { ProcessSet::EMPTY }
 }
 
-/// Returns the votes that an acceptor has accepted, such as `2 YES, 1 NO`, or `None` for any other process.
+/// Returns the votes that an acceptor has accepted, such as `2 YES, 1 NO`, or `None` for any other
+/// process.
 pub(super) fn votes(at: &AtCursor, id: ProcessId) -> Option<String> {
     let facts = &at.snapshot.processes[id.index()].status.facts;
     let votes = facts.iter().filter_map(|fact| match (&*fact.name, &fact.value) {
@@ -23,15 +26,17 @@ pub(super) fn votes(at: &AtCursor, id: ProcessId) -> Option<String> {
     acceptors(at).contains(id).then(|| votes.collect::<Vec<_>>().join(", "))
 }
 
-/// Renders whether the acceptors have a quorum, if the run has any. It unfolds to explain the terms.
+/// Renders whether the acceptors have a quorum, if the run has any. It unfolds to explain the
+/// terms.
 pub(crate) fn quorum(at: &AtCursor) -> Html {
-    let Some((has, words)) = reach(at) else { return html! {} };
+    let Some((has_quorum, words)) = reach(at) else { return html! {} };
     let terms = "Acceptors are servers that store the votes. A ballot is a numbered attempt to store them, and a \
         quorum is a majority of the acceptors. A vote is chosen once a quorum has stored it in one ballot. A standby \
         is a spare leader, which finishes with a new ballot if the first seems to have failed.";
+
     html! {
         <details class="quorum-help">
-            <summary class={if has { "tag quorum" } else { "tag quorum blocked" }}>{ words }</summary>
+            <summary class={if has_quorum { "tag quorum" } else { "tag quorum blocked" }}>{ words }</summary>
             <p>{ terms }</p>
         </details>
     }
@@ -39,23 +44,30 @@ pub(crate) fn quorum(at: &AtCursor) -> Html {
 
 /// Returns whether a leader can reach a majority of the acceptors, and a sentence that says so.
 fn reach(at: &AtCursor) -> Option<(bool, String)> {
-    let (setup, now) = (&at.run.trace.setup, &at.snapshot);
-    let all = Some(acceptors(at)).filter(|it| !it.is_empty())?;
+    let setup = &at.run.trace.setup;
+    let now = &at.snapshot;
+    let all = Some(acceptors(at)).filter(|set| !set.is_empty())?;
+
     let up = |set: ProcessSet| set.into_iter().filter(|id| now.processes[id.index()].up);
-    let reached = |leader| {
-        let talks = |id: &ProcessId| {
+    let reached_by = |leader| {
+        let is_reachable = |id: &ProcessId| {
             setup.share_host(leader, *id)
                 || (now.connected(leader, *id) && now.connected(*id, leader))
         };
-        up(all).filter(talks).collect::<ProcessSet>().len()
+        up(all).filter(is_reachable).collect::<ProcessSet>().len()
     };
     let leaders = setup.leaders();
-    let together =
-        up(leaders).map(reached).max().or_else(|| leaders.into_iter().map(reached).max())?;
-    let (count, needed) = (all.len(), all.len() / 2 + 1);
-    let (has, are) = (together >= needed, if now.cuts.is_empty() { "up" } else { "reachable" });
-    let verdict = if has { "Quorum" } else { "No quorum" };
-    Some((has, format!("{verdict}: {together} of {count} acceptors {are}, {needed} needed")))
+    let reached =
+        up(leaders).map(reached_by).max().or_else(|| leaders.into_iter().map(reached_by).max())?;
+
+    let count = all.len();
+    let needed = count / 2 + 1;
+    let has_quorum = reached >= needed;
+
+    let verdict = if has_quorum { "Quorum" } else { "No quorum" };
+    let state = if now.cuts.is_empty() { "up" } else { "reachable" };
+    let words = format!("{verdict}: {reached} of {count} acceptors {state}, {needed} needed");
+    Some((has_quorum, words))
 }
 
 #[cfg(test)]

@@ -20,7 +20,8 @@ use crate::{
 /// The number of processes above which most messages are dots, which do not move.
 const MAX_PROCESSES: usize = 12;
 
-/// Returns whether a move of the cursor begins with arrivals. Single steps and jumps take effect at once.
+/// Returns whether a move of the cursor begins with arrivals. Single steps and jumps take effect at
+/// once.
 fn has_arrivals(from: &AtCursor, to: &AtCursor) -> bool {
     let next = from.run.timeline.next_frame(from.cursor);
     let is_frame = to.cursor == next || (from.cursor + 2..next).contains(&to.cursor);
@@ -35,7 +36,8 @@ fn has_arrivals(from: &AtCursor, to: &AtCursor) -> bool {
 
 /// Returns the previous stop for `landing_ms` after a move that begins with arrivals.
 ///
-/// A fault applies to what is on screen, so pressing the view or a fault button meanwhile moves the cursor back.
+/// A fault applies to what is on screen, so pressing the view or a fault button meanwhile moves the
+/// cursor back.
 #[hook]
 pub(super) fn use_arrival(
     root: &NodeRef,
@@ -63,10 +65,12 @@ pub(super) fn use_arrival(
         });
         move || drop(pending)
     });
+
     shown
 }
 
-/// Returns listeners that freeze the run at `cursor`, before any handler of the page sees the press.
+/// Returns listeners that freeze the run at `cursor`, before any handler of the page sees the
+/// press.
 fn hold_on_press(root: &NodeRef, cursor: u32, dispatch: &Dispatch) -> Option<[EventListener; 3]> {
     let view = root.cast::<Element>()?;
     let window = web_sys::window()?;

@@ -21,22 +21,28 @@ pub(super) struct FlightPillProps {
     pub(super) font: i32,
 }
 
-/// Renders a message's label. The style sheet moves it from its sender, and on to its receiver when it lands.
+/// Renders a message's label. The style sheet moves it from its sender, and on to its receiver when
+/// it lands.
 #[component]
 pub(super) fn FlightPill(FlightPillProps { model, font }: &FlightPillProps) -> Html {
     let class = classes!(
         "flight",
-        class(model.fate),
+        fate_class(model.fate),
         model.dot.then_some("is-dot"),
         model.selected.then_some("is-selected"),
     );
+
     let Size { width, height } = model.size(*font);
     let (width, height) = (width.max(TOUCH), height.max(TOUCH));
-    let place = |it: Point| format!("translate({}px,{}px)", it.x - width / 2, it.y - height / 2);
-    // Labels grow as they leave a card and shrink as they reach one, so those that share a card never overlap.
+    let place =
+        |point: Point| format!("translate({}px,{}px)", point.x - width / 2, point.y - height / 2);
+
+    // Labels grow as they leave a card and shrink as they reach one, so those that share a card
+    // never overlap.
     let from = place(model.route.from) + " scale(0)";
     let at = model.lands_at.map_or_else(|| place(model.at), |end| place(end) + " scale(0.4)");
     let style = format!("width:{width}px;height:{height}px;--from:{from};--at:{at}");
+
     html! {
         <div {class} {style} role="button" aria-haspopup="menu" aria-label={model.label.clone()}
             data-target={target::code(Selection::Message(model.id))} data-shared={(model.meanings > 1).then_some("")}
@@ -48,21 +54,30 @@ pub(super) fn FlightPill(FlightPillProps { model, font }: &FlightPillProps) -> H
     }
 }
 
-/// Renders the arrows of all messages, as one path for each fate so that a large broadcast is cheap to draw.
+/// Renders the arrows of all messages, as one path for each fate so that a large broadcast is cheap
+/// to draw.
 pub(super) fn arrows(flights: &[FlightModel], font: i32) -> Html {
     let group = |name: &'static str| {
-        let routes = || flights.iter().filter(|it| class(it.fate) == name).map(|it| it.route);
+        let routes = || {
+            flights
+                .iter()
+                .filter(|flight| fate_class(flight.fate) == name)
+                .map(|flight| flight.route)
+        };
         let lines: String = routes().map(Route::path).collect();
-        let heads: String =
-            routes().filter(|_| name == "is-delivered").map(|it| it.head(font * 4 / 5)).collect();
+        let heads: String = routes()
+            .filter(|_| name == "is-delivered")
+            .map(|route| route.head(font * 4 / 5))
+            .collect();
         html! { <g class={name}><path class="arrow" d={lines} /><path class="arrow-head" d={heads} /></g> }
     };
+
     // A new key restarts the animation when the messages change.
-    let key = flights.first().map(|it| it.key.clone()).unwrap_or_default();
+    let key = flights.first().map(|flight| flight.key.clone()).unwrap_or_default();
     html! { <g {key} class="arrows">{ for ["is-lost", "is-flying", "is-delivered"].map(group) }</g> }
 }
 
-const fn class(fate: Fate) -> &'static str {
+const fn fate_class(fate: Fate) -> &'static str {
     match fate {
         Fate::InFlight => "is-flying",
         Fate::Received(_) => "is-delivered",

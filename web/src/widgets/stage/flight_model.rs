@@ -51,8 +51,8 @@ pub(super) struct FlightModel {
     pub(super) tab_stop: bool,
 }
 
-/// Returns the messages in the picture, with their labels clear of everything else in `space`. Those in flight that
-/// arrive before the cursor `next` are landing.
+/// Returns the messages in the picture, with their labels clear of everything else in `space`.
+/// Those in flight that arrive before the cursor `next` are landing.
 pub(super) fn flights(input: &Input<'_>, next: u32, space: &mut FreeSpace) -> Vec<FlightModel> {
     let shown = input.at.messages();
     let message = |id: MessageId| &input.at.run.trace.messages[id.index()];
@@ -186,7 +186,8 @@ impl FlightModel {
 
     /// Returns whether this label also stands for another message, which then is a dot.
     ///
-    /// That is so for messages on one trunk, for a long name from one sender, and for every name in a crowd.
+    /// That is so for messages on one trunk, for a long name from one sender, and for every name in
+    /// a crowd.
     fn is_label_of(&self, other: &Self, input: &Input<'_>) -> bool {
         if self.dot
             || self.name != other.name

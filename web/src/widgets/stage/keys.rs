@@ -1,7 +1,9 @@
-//! Keyboard navigation in the network view. Tab enters it, arrow keys move between processes, messages and links, and
-//! Enter opens the menu. When a focused message disappears, its receiver gets the focus.
+//! Keyboard navigation in the network view. Tab enters it, arrow keys move between processes,
+//! messages and links, and Enter opens the menu. When a focused message disappears, its receiver
+//! gets the focus.
 //!
-//! A tap also leaves the focus in the view, but then the arrow keys and Space go on controlling playback.
+//! A tap also leaves the focus in the view, but then the arrow keys and Space go on controlling
+//! playback.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -41,11 +43,11 @@ pub(super) fn use_keys(
     pairs: &Rc<Vec<Pair>>,
     dispatch: &Dispatch,
 ) -> Keys {
-    // The last element that had the focus, and the one that has it now.
-    let last = use_state_eq(|| Selection::None);
-    let held = use_mut_ref(|| None::<Selection>);
-    let tab_stop = present(*last, at, pairs);
-    let is_leaving = held.borrow().is_some_and(|held| held != present(held, at, pairs));
+    let last_focused = use_state_eq(|| Selection::None);
+    let focused = use_mut_ref(|| None::<Selection>);
+    let tab_stop = shown_or_successor(*last_focused, at, pairs);
+    let is_leaving =
+        focused.borrow().is_some_and(|target| target != shown_or_successor(target, at, pairs));
     use_focus_handover(root, is_leaving, tab_stop);
 
     let is_pointing = use_memo((), |()| Cell::new(false));
@@ -55,6 +57,7 @@ pub(super) fn use_keys(
             is_pointing.set(is_pointing.get() && event.key() != "Tab");
         })
     };
+
     let down = {
         let is_pointing = is_pointing.clone();
         let (root, at, pairs) = (root.clone(), at.clone(), pairs.clone());
@@ -64,31 +67,34 @@ pub(super) fn use_keys(
                 return;
             };
             if !is_pointing.get() || event.key() == "Enter" {
-                press(&event, &root, &targets(&at, &pairs), &dispatch);
+                handle_key(&event, &root, &targets(&at, &pairs), &dispatch);
             } else if event.key() == " " && target::of(&event).is_some() {
                 event.prevent_default();
                 dispatch.dispatch(Action::TogglePlay);
             }
         })
     };
+
     let focus_in = {
-        let (last, held) = (last.setter(), held.clone());
+        let last_focused = last_focused.setter();
+        let focused = focused.clone();
         Callback::from(move |event: FocusEvent| {
             if let Some((hit, _)) = target::of(&event) {
-                *held.borrow_mut() = Some(hit);
-                last.set(hit);
+                *focused.borrow_mut() = Some(hit);
+                last_focused.set(hit);
             }
         })
     };
-    let focus_out = Callback::from(move |_: FocusEvent| *held.borrow_mut() = None);
+    let focus_out = Callback::from(move |_: FocusEvent| *focused.borrow_mut() = None);
+
     Keys { tab_stop, down, up, is_pointing, focus_in, focus_out }
 }
 
 /// Gives the focus to `successor` after a render that removes the focused element.
 #[hook]
 fn use_focus_handover(root: &NodeRef, is_leaving: bool, successor: Selection) {
-    // If the view renders twice before its effects run, only the first render sees the focus, and only the second
-    // one's effect runs.
+    // If the view renders twice before its effects run, only the first render sees the focus, and
+    // only the second one's effect runs.
     let is_due = use_memo((), |()| Cell::new(false));
     is_due.set(is_due.get() || is_leaving);
 
@@ -104,17 +110,18 @@ fn use_focus_handover(root: &NodeRef, is_leaving: bool, successor: Selection) {
 }
 
 /// Returns `wanted` if it is still shown, or else its replacement.
-fn present(wanted: Selection, at: &AtCursor, pairs: &[Pair]) -> Selection {
+fn shown_or_successor(wanted: Selection, at: &AtCursor, pairs: &[Pair]) -> Selection {
     let AtCursor { run, snapshot, .. } = at;
     let first = run.trace.setup.ids().next().map_or(Selection::None, Selection::Process);
-    let there = match wanted {
+    let is_shown = match wanted {
         Selection::None => false,
         Selection::Process(id) => id.index() < snapshot.processes.len(),
         Selection::Message(id) => at.messages().iter().any(|(shown, _)| *shown == id),
         Selection::Link(a, b) => pairs.contains(&Pair::of(a, b)),
     };
+
     match wanted {
-        _ if there => wanted,
+        _ if is_shown => wanted,
         Selection::Message(id) => {
             let message = run.trace.messages.get(id.index());
             message.map_or(first, |message| Selection::Process(message.to))
@@ -123,13 +130,15 @@ fn present(wanted: Selection, at: &AtCursor, pairs: &[Pair]) -> Selection {
     }
 }
 
-fn press(event: &KeyboardEvent, root: &Element, targets: &[Selection], dispatch: &Dispatch) {
+/// Opens the menu of the focused target, or moves the focus to the next or previous one.
+fn handle_key(event: &KeyboardEvent, root: &Element, targets: &[Selection], dispatch: &Dispatch) {
     if event.ctrl_key() || event.alt_key() || event.meta_key() || event.shift_key() {
         return;
     }
     let Some((here, element)) = target::of(event) else {
         return;
     };
+
     let step = match event.key().as_str() {
         "Enter" | " " => {
             dispatch.dispatch(Action::OpenMenu(at_element(here, &element)));
@@ -141,6 +150,7 @@ fn press(event: &KeyboardEvent, root: &Element, targets: &[Selection], dispatch:
     };
     event.prevent_default();
     event.stop_propagation();
+
     if step > 0
         && let Some(place) = targets.iter().position(|target| *target == here)
     {

@@ -61,8 +61,9 @@ impl BackdropModel {
             labels.space.take(*spot);
         }
 
-        let invitation = may_heal.then(|| labels.name(&wall, "Partition: tap to heal")).flatten();
-        let wall_label = invitation.or_else(|| labels.name(&wall, "Partition"));
+        let invitation =
+            may_heal.then(|| labels.place_on_wall(&wall, "Partition: tap to heal")).flatten();
+        let wall_label = invitation.or_else(|| labels.place_on_wall(&wall, "Partition"));
 
         let links =
             pairs.iter().map(|pair| LinkModel::new(input, *pair, sides, &mut labels)).collect();
@@ -87,7 +88,8 @@ impl LinkModel {
     fn new(input: &Input<'_>, pair: Pair, sides: &[ProcessSet], labels: &mut Labels<'_>) -> Self {
         let setup = &input.at.run.trace.setup;
         let snapshot = &input.at.snapshot;
-        let (Pair(a, b), route) = (pair, input.route(pair.0, pair.1));
+        let Pair(a, b) = pair;
+        let route = input.route(a, b);
         let (first, second) = (setup.display_name(a), setup.display_name(b));
 
         let severed =
@@ -109,12 +111,13 @@ impl LinkModel {
         let is_down = [a, b].iter().any(|id| !snapshot.processes[id.index()].up);
         let is_selected =
             matches!(input.selection, Selection::Link(a, b) if Pair::of(a, b) == pair);
+
         Self {
             pair,
             route,
             label: format!(
                 "Link between {first} and {second}{}",
-                cut.as_ref().map(|it| format!(", {it}")).unwrap_or_default()
+                cut.as_ref().map(|cut| format!(", {cut}")).unwrap_or_default()
             ),
             class: classes!(
                 "link",
@@ -128,6 +131,7 @@ impl LinkModel {
     }
 }
 
+/// The labels of the backdrop, and the space that is still free for more.
 struct Labels<'a> {
     layout: &'a StageLayout,
     space: FreeSpace,
@@ -135,18 +139,18 @@ struct Labels<'a> {
 }
 
 impl Labels<'_> {
-    /// Labels the wall near the outer end of its longest horizontal part, away from the messages. A vertical wall is
-    /// labelled at its foot.
-    fn name(&mut self, wall: &[Way], text: &str) -> Option<(String, Rect)> {
+    /// Labels the wall near the outer end of its longest horizontal part, away from the messages. A
+    /// vertical wall is labelled at its foot.
+    fn place_on_wall(&mut self, wall: &[Way], text: &str) -> Option<(String, Rect)> {
         let middle = self.layout.size.width / 2;
-        let horizontal = wall.iter().filter(|it| it.from.y == it.to.y);
-        let ends = horizontal.flat_map(|it| [it.from, it.to]);
+        let horizontal = wall.iter().filter(|way| way.from.y == way.to.y);
+        let ends = horizontal.flat_map(|way| [way.from, way.to]);
 
-        let wanted = if let Some(end) = ends.max_by_key(|it| ((it.x - middle).abs(), it.y)) {
+        let wanted = if let Some(end) = ends.max_by_key(|end| ((end.x - middle).abs(), end.y)) {
             let inset = text_width(text, 14) / 2 + 12;
             Point { x: end.x + (middle - end.x).signum() * inset, ..end }
         } else {
-            wall.iter().map(|it| it.to).max_by_key(|it| it.y)?
+            wall.iter().map(|way| way.to).max_by_key(|end| end.y)?
         };
         self.place(text, Point { y: wanted.y - 13, ..wanted })
     }
@@ -215,6 +219,7 @@ fn wall(model: &BackdropModel, dispatch: &Dispatch) -> Html {
             dispatch.dispatch(Action::Intervene(Fault::Heal));
         }
     };
+
     html! {
         <g class="wall-button" role="button" aria-label="Partition: tap to heal" tabindex="0" {onclick} {onkeydown}>
             <path class="wall-hit" {d} />

@@ -14,13 +14,16 @@ use crate::{
 
 const DATABASE: &str = "M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0";
 const SERVER: &str = "M3 4h18v7H3zM3 13h18v7H3zM7 7.5h.1M7 16.5h.1";
+/// The length above which a state's text is styled as long.
+const LONG_STATE: usize = 22;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct NodeCardProps {
     pub(super) model: NodeModel,
 }
 
-/// Renders a process as a card. Each text ends with a space, which separates it from the next for screen readers.
+/// Renders a process as a card. Each text ends with a space, which separates it from the next for
+/// screen readers.
 #[component]
 pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
     let NodeModel { card, density, .. } = model;
@@ -30,7 +33,9 @@ pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
         model.own.as_ref().map(|(class, _)| *class),
         model.selected.then_some("is-selected")
     );
-    let (is_full, lock) = (*density == Density::Full, || model.locks.then(|| icon(Icon::Lock)));
+    let is_full = *density == Density::Full;
+    let lock = || model.locks.then(|| icon(Icon::Lock));
+
     html! {
         <div {class} style={position(*card)}
             role="button" aria-haspopup="menu" aria-label={model.label()} aria-pressed={model.selected.to_string()}
@@ -45,7 +50,7 @@ pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
                 if let Some(title) = &model.title {
                     <div class="node-name">{ title }{ " " }</div>
                 }
-                <div class={classes!("node-state", (model.state.len() > 22).then_some("is-long"))}>
+                <div class={classes!("node-state", (model.state.len() > LONG_STATE).then_some("is-long"))}>
                     if *density == Density::Micro { { icon(sign(model.tone)) } } else { { &model.state }{ " " } }
                 </div>
             </div>

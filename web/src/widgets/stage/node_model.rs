@@ -38,13 +38,14 @@ pub(super) struct NodeModel {
     pub(super) state: String,
     /// The protocol's name for the state, which goals use.
     pub(super) state_name: String,
-    /// Something that the process is in the middle of.
+    /// The process's current activity, such as a forced write.
     pub(super) note: Option<String>,
     pub(super) stake: Option<Stake>,
     pub(super) locks: bool,
     /// The number of log records that are not shown, and the others with whether each is on disk.
     pub(super) log: (usize, Vec<(String, bool)>),
-    /// The CSS classes and the content that the protocol's own picture gives the card, in place of its data and log.
+    /// The CSS classes and the content that the protocol's own picture gives the card, in place of
+    /// its data and log.
     pub(super) own: Option<(&'static str, Vec<Part>)>,
     pub(super) selected: bool,
     pub(super) tab_stop: bool,
@@ -52,27 +53,33 @@ pub(super) struct NodeModel {
 
 impl NodeModel {
     pub(super) fn new(input: &Input<'_>, id: ProcessId) -> Self {
-        let (at, density) = (input.at, input.layout.density);
-        let (setup, view) = (&at.run.trace.setup, &at.snapshot.processes[id.index()]);
+        let at = input.at;
+        let density = input.layout.density;
+        let setup = &at.run.trace.setup;
+        let view = &at.snapshot.processes[id.index()];
         let role = setup.processes[id.index()].role;
-        let mut data = (density <= Density::Compact).then(|| Stake::of(at, id)).flatten();
+
+        let mut stake = (density <= Density::Compact).then(|| Stake::of(at, id)).flatten();
         let (mut tone, mut state) = state(at, id, density == Density::Full);
         if let Some(harm) = harm(at, id) {
             (tone, state) = (Tone::Wrong, if view.up { harm } else { format!("{harm}, crashed") });
-        } else if tone == Tone::Idle && data.as_ref().is_some_and(|it| it.is_changed) {
+        } else if tone == Tone::Idle && stake.as_ref().is_some_and(|stake| stake.is_changed) {
             tone = Tone::Committed;
         }
+
         let is_named_by_role = setup.display_name(id).eq_ignore_ascii_case(setup.role_name(id));
         if density == Density::Full && role.leads() && !is_named_by_role && state.len() <= 18 {
             state = format!("{}, {state}", role.name());
         }
+
         // A compact card has room for the label of a short value only.
-        if let Some(data) = data
+        if let Some(stake) = stake
             .as_mut()
-            .filter(|it| density != Density::Full && it.label.len() + it.value.len() > 11)
+            .filter(|stake| density != Density::Full && stake.label.len() + stake.value.len() > 11)
         {
-            data.label.clear();
+            stake.label.clear();
         }
+
         let has_title = density != Density::Micro && setup.display_name(id) != setup.name(id);
         Self {
             id,
@@ -86,7 +93,7 @@ impl NodeModel {
             state: labels::capitalized(&state),
             state_name: view.status.state.to_string(),
             note: note(at, id).filter(|_| density <= Density::Compact),
-            stake: data,
+            stake,
             locks: view.status.locks
                 && (view.up || view.status.outcome_status == OutcomeStatus::InDoubt),
             log: if density == Density::Full { log(at, id) } else { (0, vec![]) },
@@ -110,6 +117,7 @@ impl NodeModel {
         if let Some(Stake { label, value, .. }) = &self.stake {
             words.push(format!("{label} {value}").trim_start().into());
         }
+
         if let Some((_, body)) = &self.own {
             words.extend(body.iter().map(Part::words));
         } else if self.density == Density::Full {
@@ -118,6 +126,7 @@ impl NodeModel {
             words.extend((*older > 0).then(|| format!("+{older}")));
             words.extend(records.iter().map(|(name, _)| name.clone()));
         }
+
         words.extend(self.note.clone());
         words.extend(self.locks.then(|| "holds locks".into()));
         words.join(", ")
@@ -126,10 +135,12 @@ impl NodeModel {
 
 /// Returns the colour of a process and its state in words, which are longer if the card is `roomy`.
 fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
-    let (scenario, view) = (at.run.scenario(), &at.snapshot.processes[id.index()]);
+    let scenario = at.run.scenario();
+    let view = &at.snapshot.processes[id.index()];
     let leads = at.run.trace.setup.processes[id.index()].role.leads();
+
     // The author of a program knows its states by their own names.
-    let is_own = scenario.user_program().is_some_and(|it| it.workflow().is_none());
+    let is_own = scenario.user_program().is_some_and(|program| program.workflow().is_none());
     let name = match &*view.status.state {
         name if is_own => name.into(),
         "INITIAL" => "idle".into(),
@@ -151,6 +162,7 @@ fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
             word.into()
         }
     };
+
     match (view.status.outcome_status, acceptors::votes(at, id)) {
         _ if !view.up => (Tone::Down, "crashed".into()),
         _ if at.blocked().contains(id) => (Tone::Blocked, "blocked".into()),
@@ -178,13 +190,15 @@ fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
 
 /// Describes what a violation has done to a process.
 fn harm(at: &AtCursor, id: ProcessId) -> Option<String> {
-    if let Some(consequence) = at.consequences().iter().find(|it| it.process == id) {
+    if let Some(consequence) = at.consequences().iter().find(|harm| harm.process == id) {
         return Some(consequence.text.clone());
     }
+
     let decisions = &at.failed_verdict()?.decisions;
     if at.run.scenario().info().family != ProtocolFamily::AtomicCommit {
         return None;
     }
+
     // In a disagreement, those who abort are marked, because they leave the order incomplete.
     let is_split = decisions.contains(&Some(Decision::Commit));
     (is_split && stake::decision(at, id) == Some(Decision::Abort))
@@ -193,9 +207,11 @@ fn harm(at: &AtCursor, id: ProcessId) -> Option<String> {
 
 fn note(at: &AtCursor, id: ProcessId) -> Option<String> {
     let view = &at.snapshot.processes[id.index()];
-    let last = at.cursor.checked_sub(1).map_or(&[][..], |step| at.run.trace.events_of(step));
-    let has_timed_out =
-        last.iter().any(|it| matches!(it, Event::TimedOut { process, .. } if *process == id));
+    let last_events = at.cursor.checked_sub(1).map_or(&[][..], |step| at.run.trace.events_of(step));
+    let has_timed_out = last_events
+        .iter()
+        .any(|event| matches!(event, Event::TimedOut { process, .. } if *process == id));
+
     Some(match (view.rival, view.plan.front()) {
         (Rival::Waiting, _) => "other waits".into(),
         (Rival::Wrote, _) => "other wrote".into(),
@@ -204,15 +220,19 @@ fn note(at: &AtCursor, id: ProcessId) -> Option<String> {
         _ if has_timed_out => "timeout".into(),
         (_, Some(Planned::Write { forced: true, .. })) => "writing…".into(),
         _ if !view.work.is_empty() => "working…".into(),
-        // A store's client has a send pending whenever it waits for its turn, and its card shows that statement.
+        // A store's client has a send pending whenever it waits for its turn, and its card shows
+        // that statement.
         _ if at.run.trace.setup.processes[id.index()].role == Role::Client => return None,
         (_, Some(_)) => format!("{} pending", view.plan.len()),
         _ => return None,
     })
 }
 
+/// Returns the number of log records that do not fit on a card, and the latest ones that do.
 fn log(at: &AtCursor, id: ProcessId) -> (usize, Vec<(String, bool)>) {
-    let (log, mut letters) = (&at.snapshot.processes[id.index()].log, 0);
+    let log = &at.snapshot.processes[id.index()].log;
+
+    let mut letters = 0;
     let mut records = Vec::new();
     for record in log.iter().rev() {
         let label = at.run.trace.setup.record_label(&record.name).into_owned();
@@ -222,6 +242,7 @@ fn log(at: &AtCursor, id: ProcessId) -> (usize, Vec<(String, bool)>) {
         }
         records.insert(0, (label, record.stable));
     }
+
     (log.len() - records.len(), records)
 }
 

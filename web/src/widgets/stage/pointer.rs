@@ -1,4 +1,5 @@
-//! The pointer in the network view. A press freezes the picture, a tap opens a menu, and a drag partitions the network.
+//! The pointer in the network view. A press freezes the picture, a tap opens a menu, and a drag
+//! partitions the network.
 
 use std::{
     cell::{Cell, RefCell},
@@ -27,7 +28,7 @@ use crate::{
 };
 
 /// The distance after which a press is a drag, in CSS pixels.
-const DRAG: i32 = 12;
+const DRAG_DISTANCE: i32 = 12;
 
 /// The press that is in progress, or whose click has yet to arrive.
 #[derive(Default)]
@@ -69,9 +70,9 @@ impl Pointer {
             return;
         }
 
-        // A finger that moves scrolls the page.
-        let is_free = !is_within(event, ".node, .flight, button, .wall-button");
-        let may_drag = self.may_cut && is_free && event.pointer_type() != "touch";
+        // Touch cannot drag, because a moving finger scrolls the page.
+        let is_on_backdrop = !is_within(event, ".node, .flight, button, .wall-button");
+        let may_drag = self.may_cut && is_on_backdrop && event.pointer_type() != "touch";
         let origin = self.point(event).filter(|_| may_drag);
         self.press.replace(Press { request: self.request(event), origin, is_drag: false });
         self.dispatch.dispatch(Action::Hold(self.at.cursor));
@@ -81,7 +82,7 @@ impl Pointer {
         self.gestures.moved.emit(event.clone());
         let Some(way @ Way { from, to }) = self.way(event) else { return };
 
-        let is_far = (to.x - from.x).abs().max((to.y - from.y).abs()) > DRAG;
+        let is_far = (to.x - from.x).abs().max((to.y - from.y).abs()) > DRAG_DISTANCE;
         if is_far || self.press.borrow().is_drag {
             self.press.borrow_mut().is_drag = true;
             self.root
@@ -98,8 +99,8 @@ impl Pointer {
 
         if let Some(way) = way {
             self.stroke.set(None);
-            self.dispatch
-                .dispatch(self.sides(way).map(cut).map_or(Action::Release, Action::Intervene));
+            let partition = self.sides(way).map(cut);
+            self.dispatch.dispatch(partition.map_or(Action::Release, Action::Intervene));
         }
     }
 
@@ -136,7 +137,8 @@ impl Pointer {
         self.dispatch.dispatch(Action::Release);
     }
 
-    /// Returns the menu of the target under the pointer. A message wins over the wire on which it is in flight.
+    /// Returns the menu of the target under the pointer. A message wins over the wire on which it
+    /// is in flight.
     fn request(&self, event: &MouseEvent) -> Option<MenuRequest> {
         let (hit, element) = target::of(event)?;
         let mut on_wire = self.at.shown().filter(|(_, message)| {
@@ -161,10 +163,12 @@ impl Pointer {
         })
     }
 
+    /// Returns the line from the origin of a drag to the pointer.
     fn way(&self, event: &MouseEvent) -> Option<Way> {
         Some(Way { from: self.press.borrow().origin?, to: self.point(event)? })
     }
 
+    /// Returns the two sides of the partition that a stroke would make.
     fn sides(&self, way: Way) -> Option<[ProcessSet; 2]> {
         let input = self.arrangement.input(&self.at);
         let wires: Vec<_> =
@@ -175,6 +179,7 @@ impl Pointer {
     /// Renders the stroke, and the wall and the smaller side of the partition that it would make.
     pub(super) fn preview(&self, input: &Input<'_>) -> Html {
         let Some(way) = *self.stroke else { return html! {} };
+
         let sides = self.sides(way);
         let wall = sides.map(|sides| input.wall(&sides)).unwrap_or_default();
         let words = match sides {

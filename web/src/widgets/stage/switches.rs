@@ -26,7 +26,8 @@ const POWER: Size = Size { width: 26, height: 26 };
 const VOTE: Size = Size { width: 84, height: 24 };
 /// The height of the strip of a card that a control covers.
 const OVERLAP: i32 = 7;
-/// The least width of a card with a power button, and of one with a vote switch. Smaller cards have only their menu.
+/// The least width of a card with a power button, and of one with a vote switch. Smaller cards have
+/// only their menu.
 const POWER_CARD: i32 = 60;
 const VOTE_CARD: i32 = 144;
 
@@ -81,7 +82,8 @@ fn power(input: &Input<'_>, id: ProcessId) -> Option<Switch<Fault>> {
     let whole = if machine.len() > 1 { "the machine of " } else { "" };
     let label = format!("{verb} {whole}{}", labels::names(&run.trace.setup, machine));
 
-    // The acceptors' cards are the rows of a table, where a button on an edge would belong to two of them.
+    // The acceptors' cards are the rows of a table, where a button on an edge would belong to two
+    // of them.
     let place = if input.picture.is_some() && run.trace.setup.acceptors().contains(id) {
         let side = POWER.height.min(card.size.height);
         Rect::around(
@@ -94,7 +96,8 @@ fn power(input: &Input<'_>, id: ProcessId) -> Option<Switch<Fault>> {
     Some(Switch { change, label, place })
 }
 
-/// Returns the switch of a participant or a service. A store is about its data, so its shards have none.
+/// Returns the switch of a participant or a service. A store is about its data, so its shards have
+/// none.
 fn vote(input: &Input<'_>, id: ProcessId) -> Option<Switch<Vote>> {
     let run = &input.at.run;
     let card = input.layout.card(id);
@@ -148,7 +151,8 @@ pub(super) fn Switches(SwitchesProps { model, dispatch }: &SwitchesProps) -> Htm
     }
 }
 
-/// Returns the handler of a vote switch. A press on the answer that is already chosen changes nothing.
+/// Returns the handler of a vote switch. A press on the answer that is already chosen changes
+/// nothing.
 fn flip(change: Vote, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |event: MouseEvent| {

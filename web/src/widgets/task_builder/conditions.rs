@@ -19,7 +19,8 @@ pub(super) fn toggled(goal: &str, condition: &str) -> String {
     all.join(AND)
 }
 
-/// Returns the conjuncts of a goal. A disjunction gets parentheses, because `and` binds more tightly.
+/// Returns the conjuncts of a goal. A disjunction gets parentheses, because `and` binds more
+/// tightly.
 fn conjuncts(goal: &str) -> Vec<String> {
     if operands(goal, OR).len() > 1 {
         return vec![format!("({})", goal.trim())];

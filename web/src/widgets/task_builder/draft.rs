@@ -30,8 +30,8 @@ impl Draft {
         })
     }
 
-    /// Replaces the starting run, and takes its title. A title that the user typed is replaced only by the title
-    /// that they gave to a different run.
+    /// Replaces the starting run, and takes its title. A title that the user typed is replaced only
+    /// by the title that they gave to a different run.
     pub(super) fn with_run(mut self, start: &Scenario) -> Self {
         let name = reference(start);
         let is_same =
@@ -48,7 +48,8 @@ impl Draft {
             && !run::read(&self.task.run).is_ok_and(|before| title_of(&before) == self.title)
     }
 
-    /// Returns the draft for the builder's own page. A run in the URL replaces the draft's run, but not a typed title.
+    /// Returns the draft for the builder's own page. A run in the URL replaces the draft's run, but
+    /// not a typed title.
     pub(super) fn open() -> Self {
         let mut draft = Self::saved();
         // The fragment may also be an anchor, such as the skip link's.

@@ -20,8 +20,8 @@ pub(super) struct PreviewProps {
     pub(super) start: Rc<Run>,
 }
 
-/// Renders the title, instructions, goal and starting run. The run is an embedded player, which saves nothing and does
-/// not reload while the user types.
+/// Renders the title, instructions, goal and starting run. The run is an embedded player, which
+/// saves nothing and does not reload while the user types.
 #[component]
 pub(super) fn Preview(PreviewProps { draft, start }: &PreviewProps) -> Html {
     let Draft { title, task } = draft;
@@ -39,7 +39,8 @@ pub(super) fn Preview(PreviewProps { draft, start }: &PreviewProps) -> Html {
             <p>{ &task.text }</p>
             <p><strong>{ "Goal: " }</strong>{ goal }</p>
             <p>{ task.block().ok().and_then(|(block, _)| block.offers()) }</p>
-            // The key recreates the frame for each URL. Changing only its fragment would add a history entry.
+            // The key recreates the frame for each URL. Changing only its fragment would add a
+            // history entry.
             <div><iframe key={src.clone()} src={src.clone()} title="The run that students start from" {height} /></div>
         </section>
     }

@@ -30,8 +30,8 @@ use crate::{
 
 /// The frame's height until it reports its own, in CSS pixels.
 const USUAL_HEIGHT: u32 = 560;
-/// The height that the snippet of a run adds to that of its preview, in CSS pixels. The outcome appears only at the end
-/// of the run, and the player is taller on a wider page.
+/// The height that the snippet of a run adds to that of its preview, in CSS pixels. The outcome
+/// appears only at the end of the run, and the player is taller on a wider page.
 const OUTCOME_HEIGHT: u32 = 80;
 
 #[derive(PartialEq, Properties)]
@@ -79,8 +79,8 @@ pub struct EmbeddedProps {
     pub dispatch: Dispatch,
 }
 
-/// Renders the snippet, download button and preview. This is separate from the options because it re-renders when the
-/// frame reports its height, which would discard text being typed.
+/// Renders the snippet, download button and preview. This is separate from the options because it
+/// re-renders when the frame reports its height, which would discard text being typed.
 #[component]
 pub fn Embedded(props: &EmbeddedProps) -> Html {
     let EmbeddedProps { title, address: fragment, .. } = props;
@@ -92,6 +92,7 @@ pub fn Embedded(props: &EmbeddedProps) -> Html {
         let props = props.clone();
         Callback::from(move |_: MouseEvent| save_file(props.clone()))
     };
+
     html! {
         <>
             <label for="embed-snippet">{ "HTML to paste into your page" }</label>
@@ -104,7 +105,8 @@ pub fn Embedded(props: &EmbeddedProps) -> Html {
                 <p class="about">{ "The file works offline, so you can attach it to an email or a ticket." }</p>
             </div>
             <h3>{ "Preview" }</h3>
-            // The key recreates the frame for each URL. Changing only its fragment would add a history entry.
+            // The key recreates the frame for each URL. Changing only its fragment would add a
+            // history entry.
             <iframe key={address.clone()} src={address} title="Preview" height={height.to_string()} />
         </>
     }
@@ -155,6 +157,7 @@ impl Reducible for Chosen {
 fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
     let embedding = &chosen.0;
     let (from, to) = (embedding.from, embedding.to.unwrap_or(end));
+
     let step = |choice: fn(u32, u32) -> Choice| {
         let dispatcher = chosen.dispatcher();
         Callback::from(move |typed: Result<u32, String>| {
@@ -166,13 +169,16 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
     };
     let set_from = step(|step, _| Choice::From(step));
     let set_to = step(|step, end| Choice::To((step < end).then_some(step)));
+
     let choose = |choice: fn(usize) -> Choice| {
         let dispatcher = chosen.dispatcher();
         Callback::from(move |place: usize| dispatcher.dispatch(choice(place)))
     };
+
     let shows = ["Network view", "Sequence diagram", "Both"].map(AttrValue::from).to_vec();
-    let show = Show::ALL.iter().position(|it| *it == embedding.show).unwrap_or(0);
-    let theme = Theme::ALL.iter().position(|it| *it == embedding.theme).unwrap_or(0);
+    let show = Show::ALL.iter().position(|show| *show == embedding.show).unwrap_or(0);
+    let theme = Theme::ALL.iter().position(|theme| *theme == embedding.theme).unwrap_or(0);
+
     html! {
         <div class="embed-choices">
             { field(("embed-from", "From step"), "", None, number_field("embed-from", from, (0, to), set_from)) }

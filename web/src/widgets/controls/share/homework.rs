@@ -1,4 +1,5 @@
-//! The Homework tab. Its task builder is in a chunk of its own, because it needs the code of exercises and designs.
+//! The Homework tab. Its task builder is in a chunk of its own, because it needs the code of
+//! exercises and designs.
 
 use std::{cell::Cell, rc::Rc};
 

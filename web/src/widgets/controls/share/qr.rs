@@ -39,7 +39,8 @@ pub(super) fn QrImage(QrImageProps { url }: &QrImageProps) -> Html {
     }
 }
 
-/// Returns the side length, including the margin, and the SVG path of a QR code, or `None` if `text` is too long.
+/// Returns the side length, including the margin, and the SVG path of a QR code, or `None` if
+/// `text` is too long.
 fn code(text: &str) -> Option<(i32, String)> {
     let code = QrCode::encode_text(text, QrCodeEcc::Medium).ok()?;
     let size = code.size();

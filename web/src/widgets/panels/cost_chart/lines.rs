@@ -114,9 +114,11 @@ impl Chart {
     /// Renders the vertical line at the selected number of participants.
     fn rule(&self, axes: Axes, marker: &Marker) -> Html {
         let x = self.at(axes, (marker.number, 0)).x;
-        // In the right half, put the label left of the line, so that it does not overlap the names of the curves.
+        // In the right half, put the label left of the line, so that it does not overlap the names
+        // of the curves.
         let is_left = x < self.plot.center().x;
         let (beside, anchor) = if is_left { (x + 8, "start") } else { (x - 8, "end") };
+
         html! {
             <g class="chart-here">
                 <path d={format!("M{x} {}V{}", self.plot.y, self.plot.bottom())} />

@@ -46,24 +46,27 @@ pub(super) fn Plot(props: &PlotProps) -> Html {
     let points = use_simulated(*question, &curves, &SIMULATED);
     let number = bounded(run.scenario().votes.len());
     let others = use_simulated(*question, &curves, &[number]);
+
     let is_own = run.scenario().info().family == question.family;
     let here = is_own.then(|| Here {
         number,
         value: is_like_the_lines(run).then(|| question.measured(&run.trace)),
         others,
     });
+
     let family = question.family.info();
     let mut title = format!("{} by {}", question.quantity.name(), family.size);
     if family.has_conventions {
         title = format!("{title}, {}", question.convention.citation());
     }
+
     html! {
         <>
             <figure class="chart">
                 <figcaption>{ &title }</figcaption>
                 { chart((&title, question.family.info().size), &curves, &points, here.as_ref()) }
             </figure>
-            { key(&curves, question.convention, run, here.as_ref()) }
+            { legend(&curves, question.convention, run, here.as_ref()) }
             <details>
                 <summary>{ "Show as a table" }</summary>
                 { table(&title, &curves, &points, here.as_ref()) }
@@ -94,11 +97,13 @@ fn use_simulated(question: Question, curves: &Rc<Vec<Curve>>, numbers: &[u8]) ->
     let all = use_state(|| (numbers.to_vec(), Points::new()));
     // Discard points that were computed for other participant counts.
     let points = if all.0 == numbers { all.1.clone() } else { Points::new() };
+
     let curves = curves.clone();
     use_effect_with((numbers.to_vec(), points.clone()), move |(numbers, points)| {
         let next = curves.get(points.len() / numbers.len()).cloned();
         let number = numbers[points.len() % numbers.len()];
-        let (numbers, mut more) = (numbers.clone(), points.clone());
+        let numbers = numbers.clone();
+        let mut more = points.clone();
         let timer = next.map(|curve| {
             Timeout::new(PAUSE_MS, move || {
                 more.push(question.simulated(&curve, number));
@@ -119,7 +124,8 @@ fn letter(line: usize) -> char {
     u8::try_from(line).ok().and_then(|line| b'A'.checked_add(line)).map_or('?', char::from)
 }
 
-/// Renders one line for all variants of equal cost. `across` names the axis, and ends with its variable.
+/// Renders one line for all variants of equal cost. `across` names the axis, and ends with its
+/// variable.
 fn chart(
     (title, across): (&str, &'static str),
     curves: &[Curve],
@@ -141,6 +147,7 @@ fn chart(
                 .collect(),
         }
     };
+
     let variable = across.rsplit(' ').next().unwrap_or_default();
     let marker = here.map(|here| Marker {
         number: here.number.into(),
@@ -167,7 +174,7 @@ fn chart(
 }
 
 /// Renders the legend, highlighting the run's variant.
-fn key(curves: &[Curve], convention: Convention, run: &Run, here: Option<&Here>) -> Html {
+fn legend(curves: &[Curve], convention: Convention, run: &Run, here: Option<&Here>) -> Html {
     let scenario = run.scenario();
     let own = scenario.info().variant_of(&scenario.options).id;
     let is_ours = |curve: &Curve| are_derived(&Draft::new(curve.protocol, 2), convention);
@@ -200,22 +207,25 @@ fn key(curves: &[Curve], convention: Convention, run: &Run, here: Option<&Here>)
 }
 
 fn table(title: &str, curves: &[Curve], points: &Points, here: Option<&Here>) -> Html {
-    let own = here.map(|it| it.number);
+    let own = here.map(|here| here.number);
     let numbers = simulated_with(own);
     let class = |number: &u8| (Some(*number) == own).then_some("own");
+
     let cell = |curve: &Curve, nth: usize, number: u8| {
         let published = curve.published.get(usize::from(number) - 1).copied().flatten();
-        let place = SIMULATED.iter().position(|it| *it == number);
+        let place = SIMULATED.iter().position(|size| *size == number);
         let simulated = match here {
             Some(here) if here.number == number => here.others.get(nth).copied().flatten(),
             _ => place.and_then(|place| *simulated(points, nth).get(place)?),
         };
+
         match (simulated, published) {
             (Some(one), Some(other)) if one != other => format!("{one}, not {other}"),
             (Some(value), _) | (None, Some(value)) => value.to_string(),
             (None, None) => "–".into(),
         }
     };
+
     html! {
         <div class="wide" tabindex="0" role="group" aria-label="Chart data">
             <table class="numbers">

@@ -32,7 +32,8 @@ pub(super) fn view(row: &Row, notes: Html, safety: &Safety, watch: &Callback<Str
     }
 }
 
-/// Returns the class and the words of a question's tag. Only an unqualified pass of the full case is green.
+/// Returns the class and the words of a question's tag. Only an unqualified pass of the full case
+/// is green.
 fn tag(row: &Row) -> (&'static str, String) {
     let answer = match (&row.progress, &row.answer) {
         (Progress::Done, Some(answer)) => answer,
@@ -89,7 +90,8 @@ struct OutcomeProps {
     link: AttrValue,
 }
 
-/// Renders the outcome of an example. It is a component, so that playback does not simulate the example again.
+/// Renders the outcome of an example. It is a component, so that playback does not simulate the
+/// example again.
 #[component]
 fn Outcome(OutcomeProps { link }: &OutcomeProps) -> Html {
     let Ok(link) = routes::link::parse(link) else { return html! {} };
@@ -97,7 +99,8 @@ fn Outcome(OutcomeProps { link }: &OutcomeProps) -> Html {
     html! { <p class="safety-example">{ "In one run: " }{ Explanation::of(&trace).outcome }</p> }
 }
 
-/// Renders the state of the search. A single button stops and continues it, so that it retains the focus.
+/// Renders the state of the search. A single button stops and continues it, so that it retains the
+/// focus.
 fn progress(progress: &Progress, safety: &Safety) -> Html {
     let (words, action, running) = match progress {
         Progress::Waiting | Progress::Done => return html! {},

@@ -32,6 +32,7 @@ pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> H
     let listed = |places: &[usize]| {
         html! { <ol>{ for places.iter().map(|place| fault(run, *place, dispatch)) }</ol> }
     };
+
     html! {
         <section class="faults">
             <h2 id="faults" tabindex="-1">{ term("fault", "Faults") }{ " in this run" }</h2>
@@ -91,18 +92,21 @@ fn fault(run: &Run, place: usize, dispatch: &Dispatch) -> Html {
     let words = scenario
         .interventions
         .get(place)
-        .map(|it| narrate::intervention(setup, scenario.info(), it))
+        .map(|intervention| narrate::intervention(setup, scenario.info(), intervention))
         .unwrap_or_default();
-    let refused = run.trace.refused.iter().find(|it| usize::from(it.intervention) == place);
+    let refused =
+        run.trace.refused.iter().find(|refusal| usize::from(refusal.intervention) == place);
+
     let act = |action: Action| {
         let dispatch = dispatch.clone();
         Callback::from(move |_| dispatch.dispatch(action.clone()))
     };
     // The button is removed with its fault, so move the focus to the list.
-    let remove = act(Action::Remove(place)).reform(|it| {
+    let remove = act(Action::Remove(place)).reform(|event| {
         focus::give_first("#faults");
-        it
+        event
     });
+
     html! {
         <li key={place} class={classes!("fault", refused.is_some().then_some("refused"))}>
             <div>

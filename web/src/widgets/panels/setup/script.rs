@@ -44,7 +44,8 @@ const SYNTAX: [(&str, &str); 6] = [
     ("T3: retry T2", "Runs the statements of T2 again, as a new transaction."),
 ];
 
-/// Returns the callback that applies a script. An invalid one is cleaned in a worker, which keeps that code out of Play.
+/// Returns the callback that applies a script. An invalid one is cleaned in a worker, which keeps
+/// that code out of Play.
 fn on_script(props: &Choices) -> Callback<String> {
     let run = props.run.clone();
     let apply = props.onchange.reform(move |text: String| Change {
@@ -62,8 +63,10 @@ fn on_script(props: &Choices) -> Callback<String> {
         if is_plain || run.scenario().draft().with_script(&text).is_ok() {
             return apply.emit(text);
         }
+
         let worker = WorkerHandle::default();
-        let (request, kept) = (Request::CleanScript { text: text.clone() }, worker.clone());
+        let request = Request::CleanScript { text: text.clone() };
+        let kept = worker.clone();
         let answered = apply.reform(move |answer| {
             // The worker ends with its last handle.
             let _ = &kept;
@@ -73,7 +76,8 @@ fn on_script(props: &Choices) -> Callback<String> {
     })
 }
 
-/// Returns the dispatcher that plays an edited script from its start, beside its story. With reduced motion, it shows the end.
+/// Returns the dispatcher that plays an edited script from its start, beside its story. With
+/// reduced motion, it shows the end.
 fn running(dispatch: &Dispatch) -> Dispatch {
     let dispatch = dispatch.clone();
     Dispatch::Pane(Callback::from(move |action| {
@@ -93,7 +97,8 @@ fn running(dispatch: &Dispatch) -> Dispatch {
     }))
 }
 
-/// Renders the script as a field of a larger form, if the protocol runs one. A change applies when the focus leaves.
+/// Renders the script as a field of a larger form, if the protocol runs one. A change applies when
+/// the focus leaves.
 pub(super) fn script(props: &Choices) -> Html {
     let Some(workload) = Workload::of(&props.run.trace.setup) else { return html! {} };
     // Keep invalid input in the field, so that the user can fix it.
@@ -121,7 +126,8 @@ fn Editor(EditorProps { run, script, dispatch }: &EditorProps) -> Html {
     let wrong = use_wrong((run.clone(), None));
     let choices = Choices::new(run, wrong, &running(dispatch));
 
-    // Text that has not been run outlives a change of the level or another setting, which may rewrite the script.
+    // Text that has not been run outlives a change of the level or another setting, which may
+    // rewrite the script.
     let typed = use_state(|| None::<AttrValue>);
     let value = (*typed).clone().unwrap_or_else(|| script.clone());
     let rows = (value.lines().count() + 1).clamp(3, 12).to_string();

@@ -24,18 +24,18 @@ pub(crate) fn times(props: &Choices) -> Html {
             { latency(props, environment.latency) }
             { slow(props, environment.slow) }
             { number(props, "force-ticks", "Forced write time", environment.force_ticks.into(), 0, 1_000,
-                |it, ticks| it.force_ticks = short(ticks)) }
+                |environment, ticks| environment.force_ticks = short(ticks)) }
             { number(props, "work-ticks", "Local prepare time", environment.work_ticks.into(), 0, 1_000,
-                |it, ticks| it.work_ticks = short(ticks)) }
+                |environment, ticks| environment.work_ticks = short(ticks)) }
             { number(props, "timeout-ticks", "Timeout", environment.timeout_ticks.into(), 1, 10_000,
-                |it, ticks| it.timeout_ticks = short(ticks)) }
+                |environment, ticks| environment.timeout_ticks = short(ticks)) }
             if let Some(ticks) = slower_answer(&environment) {
                 <p class="remark">
                     { format!("A reply can take up to {ticks} ticks, so a timeout can occur even when nothing has failed.") }
                 </p>
             }
             { number(props, "patience-ticks", "Ticks without progress before the run ends",
-                environment.patience_ticks, 1, 1_000_000, |it, ticks| it.patience_ticks = ticks) }
+                environment.patience_ticks, 1, 1_000_000, |environment, ticks| environment.patience_ticks = ticks) }
             { field(
                 ("seed", "Random seed"),
                 "",
@@ -46,8 +46,8 @@ pub(crate) fn times(props: &Choices) -> Html {
     }
 }
 
-/// Returns the worst-case response time if it is at least the first timeout. A response takes two messages, local work
-/// and a forced write. Unbounded random durations use their mean.
+/// Returns the worst-case response time if it is at least the first timeout. A response takes two
+/// messages, local work and a forced write. Unbounded random durations use their mean.
 fn slower_answer(environment: &Environment) -> Option<u32> {
     let latency = match environment.latency {
         Latency::Constant(ticks) | Latency::Uniform(_, ticks) | Latency::Exponential(ticks) => {
