@@ -9,10 +9,10 @@ use crate::{
     body::escaped,
     highlight,
     manual::{
-        ARCHIVE, Item, Manual,
+        Item, Manual,
         document::{Document, Section, plain_text},
     },
-    references::{TO_LEARN, TO_ROOT},
+    references::TO_LEARN,
 };
 
 /// The id of the list of pages.
@@ -29,12 +29,6 @@ pub(crate) fn page(manual: &Manual, document: &Document, head_tags: &str) -> Str
         r#"<div class="manual-search" data-live="search"><a href="{TO_LEARN}search.html">Search</a></div>"#
     );
     main += &text(document);
-    if document.names_source {
-        let _ = write!(
-            main,
-            r#"<p class="may source-note">The source files that this page names are in <a href="{TO_ROOT}{ARCHIVE}">the source archive</a>.</p>"#
-        );
-    }
     main += &neighbours(manual, document);
     let (class, summary) = match item {
         Some(item) => ("manual", item.description.as_str()),

@@ -17,8 +17,6 @@ pub(crate) struct Document {
     pub(crate) sections: Vec<Section>,
     /// The anchors of the headings, and those written as `<a id="…"></a>`.
     pub(super) anchors: Vec<String>,
-    /// Whether the text links to a file that is only in the source archive.
-    pub(crate) names_source: bool,
 }
 
 /// A heading, and the text up to the next heading of any level.

@@ -6,11 +6,11 @@ use std::{
     path::Path,
 };
 
-use pulldown_cmark::{Event, LinkType, Tag, TagEnd};
+use pulldown_cmark::{Event, LinkType, Tag};
 
 use super::{
     ARCHIVE, DOCS,
-    document::{Document, anchor, plain_text},
+    document::{Document, anchor},
     file_name,
 };
 use crate::{
@@ -35,8 +35,6 @@ enum Target {
     Site(String),
     /// Another site.
     External,
-    /// A file or folder that is not published, by its path in the repository.
-    Source(String),
 }
 
 impl<'a> Links<'a> {
@@ -53,17 +51,13 @@ impl<'a> Links<'a> {
     /// Replaces the links and images of a document by their published form.
     pub(super) fn rewrite(&mut self, document: &mut Document, complaints: &mut Vec<Complaint>) {
         let mut events = mem::take(&mut document.events);
-        // Links do not nest, so at most one is open.
-        let mut closing = None;
-        for index in 0..events.len() {
-            let (before, rest) = events.split_at_mut(index + 1);
-            let (event, line) = &mut before[index];
+        for (event, line) in &mut events {
             let mut complain = |what| complaints.push(document.complaint(*line, what));
             match event {
                 Event::Start(Tag::Image { dest_url, .. }) => {
                     match self.target(dest_url, &document.path) {
                         Ok(Target::Site(url)) => *dest_url = url.into(),
-                        Ok(_) => {
+                        Ok(Target::External) => {
                             complain(format!("the image `{dest_url}` must be a file in docs/"));
                         }
                         Err(what) => complain(what),
@@ -80,17 +74,7 @@ impl<'a> Links<'a> {
                             );
                             *event = Event::InlineHtml(tag.into());
                         }
-                        Ok(Target::Source(file)) => {
-                            closing = Some(source_note(&file, &plain_text(rest, TagEnd::Link)));
-                            *event = Event::InlineHtml("".into());
-                            document.names_source = true;
-                        }
                         Err(what) => complain(what),
-                    }
-                }
-                Event::End(TagEnd::Link) => {
-                    if let Some(note) = closing.take() {
-                        *event = Event::InlineHtml(note.into());
                     }
                 }
                 _ => {}
@@ -124,23 +108,17 @@ impl<'a> Links<'a> {
             Ok(Target::Site(format!("{TO_ROOT}{ARCHIVE}")))
         } else if !on_disk.exists() {
             Err(format!("broken link `{link}`: there is no file `{path}`"))
-        } else if is_markdown(&path) {
-            fragment_in_file(self.root, &path, anchor).map(|_| Target::Source(path))
-        } else if let Some(attachment) = in_docs.filter(|_| on_disk.is_file()) {
+        } else if let Some(attachment) =
+            in_docs.filter(|_| on_disk.is_file() && !is_markdown(&path))
+        {
             self.attachments.insert(attachment.into());
             Ok(Target::Site(attachment.into()))
         } else {
-            Ok(Target::Source(path))
+            Err(format!(
+                "`{path}` is not published: move the text into the manual, or name the file without a link"
+            ))
         }
     }
-}
-
-/// Renders the path that follows the text of a link to an unpublished file, unless the text already has it.
-fn source_note(file: &str, text: &str) -> String {
-    if text.contains(file) {
-        return String::new();
-    }
-    format!(" (<code>{}</code>)", escaped(file))
 }
 
 /// Splits a link into its file and its anchor, either of which may be empty.

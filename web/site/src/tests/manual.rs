@@ -49,8 +49,6 @@ fn links_are_rewritten_and_attachments_are_copied() {
         ("[x](a.json)", r#"<a href="a.json">"#),
         ("![x](images/a.png)", r#"<img src="images/a.png" alt="x""#),
         ("[x](../coordinator-source.tar.gz)", r#"<a href="../../coordinator-source.tar.gz">x"#),
-        ("[x](../core/README.md#core).", "<p>x (<code>core/README.md</code>).</p>"),
-        ("See [core](../core/).", "<p>See core.</p>"),
         (
             "[x](https://example.org)",
             r#"href="https://example.org" rel="external noreferrer">x</a>"#,
@@ -67,7 +65,7 @@ fn links_are_rewritten_and_attachments_are_copied() {
     for (markdown, html) in cases {
         assert!(page.contains(html), "{markdown}: {page}");
     }
-    assert!(page.contains("the source archive") && !page.contains("note --"));
+    assert!(!page.contains("note --"));
     assert!(read("outer.html").contains(r#"<a href="a.html#a">back</a>"#));
     assert!(read("index.html").contains(r#"<a href="../reference/lab.html">Lab</a>"#));
     assert!(read("lab.html").contains("url=../reference/lab.html"));
@@ -84,7 +82,8 @@ fn an_error_in_a_manual_names_its_file_and_line() {
             "[x](learn/course/reference/lab.md#read-write)",
             "`learn/course/reference/lab.md` has no heading",
         ),
-        ("[x](core/README.md#b)", "`core/README.md` has no heading"),
+        ("[x](core/README.md)", "`core/README.md` is not published"),
+        ("[x](core/)", "`core` is not published"),
         ("[x](../OUTER.md)", "unsupported link"),
         ("[x](/OUTER.md)", "unsupported link"),
         ("[x](javascript:a)", "unsupported link"),
