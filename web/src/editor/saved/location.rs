@@ -1,4 +1,4 @@
-//! The keys and formats of saved documents. They are released, and listed in `tests/compatibility/README.md`.
+//! The keys and formats of saved documents. They are released, and listed in `docs/compatibility.md`.
 
 use std::rc::Rc;
 
