@@ -182,7 +182,7 @@ fn compare_with_the_simulator(scripts: u32, lengths: &[usize]) -> usize {
 
 #[test]
 fn no_order_deadlocks_without_a_note_or_after_the_advice() {
-    assert!(compare_with_the_simulator(18, &[2, 3]) > 0);
+    assert!(compare_with_the_simulator(54, &[2, 3]) > 0);
 }
 
 #[test]
