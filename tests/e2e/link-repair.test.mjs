@@ -32,8 +32,11 @@ suite('a link from chat or mail', (test) => {
 
   test('opens a pasted saga with its attachment', async ({ page, open }) => {
     await open('#/play/2pc-commit');
-    await page.getByRole('button', { name: 'Share' }).waitFor();
-    await paste(page, quoted(links.cautions));
+    // The listener arrives with a later chunk, so an early paste is lost.
+    await eventually(async () => {
+      if (!page.url().includes('lab.html')) await paste(page, quoted(links.cautions));
+      assert.match(page.url(), /lab\.html/);
+    });
     await page.getByText(/must find its request without/).first().waitFor();
     assert.ok(page.url().endsWith(links.cautions));
   });

@@ -156,6 +156,6 @@ suite('the verdict of a script', (test) => {
     const note = result(page).getByRole('note').filter({ hasText: "the client's copy of ver" });
     await note.getByRole('link', { name: 'Open the design' }).click();
     await page.waitForURL(/lab\.html#\/design\/optimistic-locking$/);
-    await page.getByText('Both rules hold').first().waitFor();
+    await page.getByText('Both rules hold').filter({ visible: true }).first().waitFor();
   });
 });
