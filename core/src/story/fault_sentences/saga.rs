@@ -135,7 +135,8 @@ fn target(words: Words<'_>, setup: &Setup) -> Option<Target> {
             Some(Target::LastCompensation)
         }
         [ordinal, noun] if is_any(noun, "compensation") => {
-            let nth = read_ordinal(ordinal).ok().or(is_any(ordinal, "a|any|one").then_some(1))?;
+            let nth =
+                read_ordinal(ordinal).ok().or_else(|| is_any(ordinal, "a|any|one").then_some(1))?;
             Some(Target::NthCompensation(nth.checked_sub(1)?.into()))
         }
         [name] => {

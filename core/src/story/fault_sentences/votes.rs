@@ -41,10 +41,10 @@ pub(super) fn apply(base: &mut Scenario, line: &str) -> Result<Option<String>, S
 
     let whole = stripped(&["what happens? if *"], &words);
     let (mut rest, mut votes) = (whole, base.votes.clone());
-    while let Some((end, (voters, outcome))) = first_clause(rest, &setup) {
-        let voters = voters.map_err(|why| format!("`{line}`: {why}"))?;
+    while let Some((end, (processes, outcome))) = first_clause(rest, &setup) {
+        let processes = processes.map_err(|why| format!("`{line}`: {why}"))?;
         for (vote, id) in votes.iter_mut().zip(setup.workers()) {
-            if voters.contains(id) {
+            if processes.contains(id) {
                 *vote = outcome;
             }
         }
