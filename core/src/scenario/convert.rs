@@ -64,7 +64,7 @@ impl Draft {
         }
         if self.takes_workload() && carried.takes_workload() {
             carried.script = self.script.clone();
-            carried.program = self.program.clone();
+            carried.program.clone_from(&self.program);
         }
         for id in SHARED_OPTIONS {
             self.carry_option(id, &mut carried);

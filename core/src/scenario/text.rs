@@ -8,7 +8,7 @@
 //! at tick 200: recover C
 //! ```
 //!
-//! The protocol or variant comes first. The other settings may follow in any order: `participants`
+//! `protocol` is required. It and the other settings may come in any order: `participants`
 //! or `votes` (`yes, no, read, fail`), `script`, `latency` (`10`, `5 to 15`, `exponential 10`),
 //! `force-ticks`, `work-ticks`, `timeout-ticks`, `patience-ticks`, `slow`
 //! (`participant 2, 10 times`), `seed`, and each protocol option by its id. Omitted settings take

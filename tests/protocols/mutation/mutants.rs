@@ -24,8 +24,7 @@ impl Original {
 
 /// Returns the templates and every stage answer.
 ///
-/// The models of production systems are left out: two have a planted bug, and any addition changes the seeded samples
-/// whose results `docs/accuracy.md` reports.
+/// The models of production systems are left out: two have a planted bug, and any addition changes the seeded samples.
 pub(crate) fn originals() -> Vec<Original> {
     let is_production = |id: &str| id.starts_with("percolator") || id.starts_with("parallel-");
     let templates = lab::TEMPLATES.iter().filter(|it| !is_production(it.id));
