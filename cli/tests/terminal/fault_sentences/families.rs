@@ -8,7 +8,7 @@ use crate::heard::say;
 /// Asserts that the two sentences of each row add the same fault.
 #[track_caller]
 fn agree(name: &str, rows: &[(&str, &str)]) {
-    let base = run(name).with_lines(&["votes: yes, yes, no"]).unwrap();
+    let base = run(name).with_lines(&["votes: yes, yes, no"]).expect(name);
     let text = |line: &str| with_faults(&base, &[line]).map(|it| it.to_text());
     for (typed, meant) in rows {
         assert_eq!(text(typed), Ok(text(meant).expect(meant)), "{typed}");
