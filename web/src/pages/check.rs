@@ -212,8 +212,8 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
         Callback::from(move |_| check.stop())
     };
 
-    let stage = &check.state.stage;
-    let so_far = match stage {
+    let search = &check.state.stage;
+    let so_far = match search {
         Stage::Running(Some(figures)) if figures.states > 0 => {
             format!("{} states in the current search", labels::grouped(figures.states.into()))
         }
@@ -227,7 +227,7 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
         }
     };
 
-    bar(matches!(stage, Stage::Running(_)), "Start", start, stop, so_far)
+    bar(matches!(search, Stage::Running(_)), "Start", start, stop, so_far)
 }
 
 fn table_bar(table: &FaultMatrixHandle) -> Html {

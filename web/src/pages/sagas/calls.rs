@@ -102,13 +102,13 @@ pub(super) fn of_step(props: &FindingsProps, column: usize, step: &str) -> Optio
     let roles = roles.map(|(option, name)| (name.clone(), Action::ChooseRole(own.clone(), option)));
 
     let undoes = format!("Undoes {step}");
-    let undos = rows.iter().filter(|row| !row.is_minor).filter_map(|row| {
+    let compensations = rows.iter().filter(|row| !row.is_minor).filter_map(|row| {
         let option = row.options.iter().position(|name| *name == undoes)?;
         let name = format!("Is undone by {}", row.label);
         Some((name, Action::ChooseRole(Rc::new(row.clone()), option)))
     });
 
-    let (names, actions): (Vec<String>, Vec<Action>) = roles.chain(undos).unzip();
+    let (names, actions): (Vec<String>, Vec<Action>) = roles.chain(compensations).unzip();
     let choices: Vec<AttrValue> = names.into_iter().map(AttrValue::from).collect();
     let dispatch = props.dispatch.clone();
     let onchange = Callback::from(move |index: usize| {

@@ -67,11 +67,11 @@ fn downloads(name: &str, send: &Callback<Command>) -> Html {
 
 /// Renders the run below its finding and its failures. It has no crash map, because the orchestrator does not crash.
 pub(super) fn run(state: &Store, player: Option<&Player>) -> Html {
-    let played = state.played.as_ref();
+    let shown = state.played.as_ref();
     let finding = state.check.played_finding().map(|it| format!("{}. ", it.message));
     let title =
         finding.or_else(|| state.check.repaired.as_ref().map(|it| format!("{} ", it.ending)));
-    let title = title.filter(|_| played.is_none_or(|it| it.path().is_some()));
+    let title = title.filter(|_| shown.is_none_or(|it| it.path().is_some()));
     html! {
         <section class="saga-run" aria-label="Run">
             <div class="saga-run-title">
@@ -80,7 +80,7 @@ pub(super) fn run(state: &Store, player: Option<&Player>) -> Html {
                 </button>
                 <p>
                     { title.map(|it| html! { <b>{ it }</b> }) }
-                    { played.map(|it| html! { <span>{ it.caption() }</span> }) }
+                    { shown.map(|it| html! { <span>{ it.caption() }</span> }) }
                 </p>
             </div>
             if let Some(player) = player {

@@ -24,9 +24,9 @@ pub(super) fn button(state: &State, dispatch: &Callback<Action>) -> Option<Html>
     let (disabled, dispatch) = (pasted.is_none(), dispatch.clone());
     let onclick = move |_| {
         let Some(test) = pasted.as_ref().map(|it| it.program()) else { return };
-        let text = test.clone();
+        let source = test.clone();
         let done = move |is_done| {
-            if is_done { Command::Say("Copied the test.".into()) } else { download(name, &text) }
+            if is_done { Command::Say("Copied the test.".into()) } else { download(name, &source) }
         };
         clipboard::copy(&test, dispatch.reform(move |is_done| done(is_done).into()));
         dispatch.emit(Action::ShowDetail(Some(Detail::Test)));

@@ -210,7 +210,7 @@ impl Reducible for SearchState {
                 }
                 match &next.stage {
                     Stage::Running(Some(figures)) => {
-                        next.most_states = next.most_states.max(figures.states)
+                        next.most_states = next.most_states.max(figures.states);
                     }
                     Stage::Done(checked) if checked.is_conclusive() => next.cases.clear(),
                     _ => {}

@@ -59,11 +59,11 @@ impl NodeModel {
         let view = &at.snapshot.processes[id.index()];
         let role = setup.processes[id.index()].role;
 
-        let mut stake = (density <= Density::Compact).then(|| Stake::of(at, id)).flatten();
+        let mut at_stake = (density <= Density::Compact).then(|| Stake::of(at, id)).flatten();
         let (mut tone, mut state) = state(at, id, density == Density::Full);
         if let Some(harm) = harm(at, id) {
             (tone, state) = (Tone::Wrong, if view.up { harm } else { format!("{harm}, crashed") });
-        } else if tone == Tone::Idle && stake.as_ref().is_some_and(|stake| stake.is_changed) {
+        } else if tone == Tone::Idle && at_stake.as_ref().is_some_and(|stake| stake.is_changed) {
             tone = Tone::Committed;
         }
 
@@ -73,7 +73,7 @@ impl NodeModel {
         }
 
         // A compact card has room for the label of a short value only.
-        if let Some(stake) = stake
+        if let Some(stake) = at_stake
             .as_mut()
             .filter(|stake| density != Density::Full && stake.label.len() + stake.value.len() > 11)
         {
@@ -93,7 +93,7 @@ impl NodeModel {
             state: labels::capitalized(&state),
             state_name: view.status.state.to_string(),
             note: note(at, id).filter(|_| density <= Density::Compact),
-            stake,
+            stake: at_stake,
             locks: view.status.locks
                 && (view.up || view.status.outcome_status == OutcomeStatus::InDoubt),
             log: if density == Density::Full { log(at, id) } else { (0, vec![]) },
