@@ -17,8 +17,8 @@ use crate::{
     answer::{Answer, Problem, Status, json},
     args,
     base_url::BaseUrl,
-    check,
     compare::run_or_variant,
+    search,
 };
 
 /// The memory limit of a search, in MiB.
@@ -50,7 +50,7 @@ struct Summary {
     blocked: Option<Share>,
     violated: Vec<Share>,
     costs: Vec<Cost>,
-    search: Option<check::Report>,
+    search: Option<search::Report>,
     /// The anomalies that a store's level allows, which do not count as violations.
     #[serde(skip_serializing_if = "Option::is_none")]
     isolation: Option<String>,
@@ -361,10 +361,10 @@ fn searched(
     scenario: &Scenario,
     rates: FaultRates,
     base: &BaseUrl,
-) -> Result<check::Report, Problem> {
+) -> Result<search::Report, Problem> {
     let limits = args::search::limits(SEARCH_MEMORY);
     let budget = rates.budget();
     let query =
         Query { budget, timing: Timing::Asynchronous, limits, ..Query::new(scenario.clone()) };
-    Ok(check::Report::of(&query.into(), base)?.0.without_next_step())
+    Ok(search::Report::of(&query.into(), base)?.0.without_next_step())
 }

@@ -24,9 +24,9 @@ use crate::{
     answer::{Answer, Problem, Status, json, warn},
     args::lab as args,
     base_url::BaseUrl,
-    check::{self, Details},
     input::{self, Origin, Pasted},
     output, run,
+    search::{self, Details},
     verdict::Outcome,
 };
 use story::Story;
@@ -82,7 +82,7 @@ fn scenario(program: &Program) -> Result<Scenario, Problem> {
 pub(crate) struct Checked {
     warnings: Vec<Warning>,
     #[serde(flatten)]
-    search: check::Report,
+    search: search::Report,
     #[serde(flatten)]
     story: Story,
     /// The unreachable code, if it was requested and the search was exhaustive.
@@ -124,7 +124,7 @@ pub(crate) fn check(
     }
     // A reduced search may skip a handler that has no effect, and a proof may count one that no run reaches.
     let method = if args.coverage { Method::Exact } else { args.settings.method() };
-    let (search, job) = check::Report::of(&args.settings.job(&query).method(method), base)?;
+    let (search, job) = search::Report::of(&args.settings.job(&query).method(method), base)?;
     let is_whole = search.job.check.search.result == SearchResult::None;
     let warning = |it: &Diagnostic| Warning {
         line: it.span.at.line,

@@ -14,7 +14,6 @@ mod compare;
 mod completions;
 mod cost;
 mod design;
-mod dispatch;
 mod explain;
 mod export;
 mod help;
@@ -27,6 +26,7 @@ mod program;
 mod progress;
 mod run;
 mod saga;
+mod search;
 mod several;
 mod shell;
 mod shrink;
@@ -85,7 +85,7 @@ fn execute(args: &Args, given: &Given, base: &BaseUrl) -> Result<Answer, Problem
         Command::Batch(args) => batch::batch(args, base),
         Command::Cost(args) => cost::cost(args, base),
         Command::Export(args) => export::export(args, base),
-        Command::Check(args) => dispatch::check(args, given, base),
+        Command::Check(args) => check::check(args, given, base),
         Command::Shrink(args) => shrink::shrink(args, base),
         Command::Table(args) => table::table(args, base),
         Command::Spec(args) => spec::spec(args),

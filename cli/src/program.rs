@@ -24,10 +24,10 @@ use crate::{
         program::{self as args, Launch},
     },
     base_url::BaseUrl,
-    check::{self, Details},
     input::{self, Origin},
     lab::story::Story,
     output, run,
+    search::{self, Details},
     verdict::{self, CheckVerdict},
 };
 use pipe::{Instance, Pipe};
@@ -127,7 +127,7 @@ impl<'a> Connection<'a> {
 #[derive(Serialize)]
 struct Checked {
     #[serde(flatten)]
-    search: check::Report,
+    search: search::Report,
     #[serde(flatten)]
     story: Story,
     calls: usize,
@@ -148,7 +148,7 @@ fn check(
     }
     let session = &connection.session;
     let query = args.settings.query(&connection.scenario()?, Origin::Lab)?;
-    let (search, job) = check::Report::of(&args.settings.job(&query), base)?;
+    let (search, job) = search::Report::of(&args.settings.job(&query), base)?;
     connection.confirm()?;
     let witness = job.witness();
     let story = witness.map(Story::of).unwrap_or_default();

@@ -1,0 +1,235 @@
+//! Searches every schedule of a protocol, for `check` and the commands that build on it.
+#![expect(clippy::disallowed_types, reason = "how long a search took is told to people only")]
+
+mod hint;
+mod text;
+
+use std::time::Instant;
+
+use coordinator_core::{
+    analysis::verdict::Anomaly,
+    explore::{Goal, QueryLimit},
+    job::{Job, JobBuilder, JobReport, Options},
+    report::SearchResult,
+    simulate::simulate,
+    story::{AdvisedExplanation, Explanation},
+};
+use serde::Serialize;
+
+use crate::{
+    answer::{Answer, Problem, Status},
+    args::search::{self as args, Engine, Expect},
+    base_url::BaseUrl,
+    explain,
+    input::{self, Input},
+    progress::{self, SLICE},
+    verdict::{Certainty, CheckVerdict, Outcome},
+};
+pub(crate) use text::Details;
+
+/// A finished search and the time it took.
+#[derive(Serialize)]
+pub(crate) struct Report {
+    #[serde(flatten)]
+    pub(crate) job: JobReport,
+    seconds: f64,
+    /// The explanation of the run that was found.
+    explanation: Option<AdvisedExplanation>,
+    /// Its outcome and cause, if they belong in the text.
+    #[serde(skip)]
+    summary: Option<String>,
+    /// The outcome and cause of the run with an early timeout, if a note has one.
+    #[serde(skip)]
+    early_timeout: Option<String>,
+    /// The sentence that follows the verdict.
+    #[serde(skip)]
+    sentence: String,
+    /// The advice on the faults that a pass has not tried.
+    #[serde(skip)]
+    next_step: Option<String>,
+    /// The anomalies that a pass does not rule out.
+    #[serde(skip)]
+    allowed: Vec<Anomaly>,
+    /// Whether a run that reaches the goal violates a property.
+    #[serde(skip)]
+    is_about_properties: bool,
+    /// Whether `--skip` has left out the first runs that reach the goal.
+    #[serde(skip)]
+    has_skipped: bool,
+}
+
+#[cfg(not(feature = "stateright"))]
+const WITHOUT_STATERIGHT: &str = "this build does not include stateright: remove --engine, or rebuild with \
+`--features stateright`";
+
+/// Checks the protocol that an argument names.
+pub(crate) fn check(
+    argument: &str,
+    args: &args::CheckFlags,
+    base: &BaseUrl,
+) -> Result<Outcome<Report>, Problem> {
+    let Input { link, origin, dropped_mistake } = input::run_or_protocol(argument)?;
+    input::refuse_settings(argument)?;
+    link.scenario.capabilities().can_have_goal().map_err(Problem::new)?;
+    let query = args.settings.query(&args.script.apply(&link.scenario)?, origin)?;
+    let report = match args.engine {
+        Engine::Ours => Report::of(&args.settings.job(&query), base)?.0,
+        Engine::Stateright if args.settings.strict => {
+            return Err(Problem::new(
+                "stateright does not search for caveats: remove --engine or --strict",
+            ));
+        }
+        Engine::Stateright if query.budget.unbounded => {
+            return Err(Problem::new(
+                "stateright needs a fault budget: remove --engine or --unbounded",
+            ));
+        }
+        Engine::Stateright if args.settings.options.0 != Options::default() => {
+            let given = args.settings.options.0.added_to("").replace('&', " --");
+            return Err(Problem::new(format!(
+                "stateright does not support --{given}: remove that, or --engine"
+            )));
+        }
+        #[cfg(feature = "stateright")]
+        Engine::Stateright => {
+            let start = Instant::now();
+            let check = crate::stateright::check(&query, &args.settings.schedules)?;
+            Report::new(&check.into(), start, base)
+        }
+        #[cfg(not(feature = "stateright"))]
+        Engine::Stateright => return Err(Problem::new(WITHOUT_STATERIGHT)),
+    };
+    let is_unreached = report.job.check.search.result == SearchResult::None;
+    let verdict = match dropped_mistake {
+        Some(_) if is_unreached => Some(CheckVerdict::Error),
+        _ => report.verdict(args.settings.strict),
+    };
+    let mut answer = report.answer(report.text(verdict), &args.settings);
+
+    let is_pass = is_unreached && !matches!(args.settings.expect, Some(Expect::Found));
+    if let Some(mistake) = dropped_mistake.filter(|_| is_pass) {
+        return Err(Problem::new(format_args!(
+            "there is no verdict, because `{}` on line {} was not checked: a scenario has only one mistake, so check each in its own file",
+            mistake.ignored, mistake.line
+        )));
+    }
+
+    let is_too_large = matches!(
+        report.job.check.search.limit,
+        Some(QueryLimit::States | QueryLimit::Memory | QueryLimit::Tables)
+    );
+    if is_too_large && !args.json {
+        answer.note = hint::after_limit(&query, args.settings.method(), &report.job.check);
+    }
+    Ok(Outcome { verdict, report, answer })
+}
+
+impl Report {
+    /// Searches to the end, and returns the finished search along with its report.
+    pub(crate) fn of(settings: &JobBuilder, base: &BaseUrl) -> Result<(Self, Job), Problem> {
+        let start = Instant::now();
+        let mut job = settings.start().map_err(Problem::new)?;
+        let mut line = progress::on_terminal();
+        while !job.advance(SLICE) {
+            let cases = || job.smaller_cases().iter().map(text::smaller_case).collect();
+            line.update("Searching", &job.progress(), cases);
+        }
+        Ok((Self::new(&job, start, base), job))
+    }
+
+    fn new(job: &Job, start: Instant, base: &BaseUrl) -> Self {
+        let (seconds, witness) = (start.elapsed().as_secs_f64(), job.witness());
+        let report = job.report();
+        let explanation = witness.map(|it| {
+            let asked = report.check.search.asked_properties(&it.scenario);
+            Explanation::about(&simulate(&it.scenario), &asked)
+        });
+        let summary = explanation
+            .as_ref()
+            .zip(witness)
+            .and_then(|(it, run)| explain::summary(it, run.cursor));
+        let early_timeout =
+            job.early_timeout_run().map(|it| Explanation::of(&simulate(&it.scenario)).summary());
+        let mut explanation = explanation
+            .zip(witness)
+            .map(|(it, run)| AdvisedExplanation::new(it, &simulate(&run.scenario)));
+        base.apply(explanation.iter_mut().flat_map(AdvisedExplanation::links_mut));
+        let query = job.query();
+        let is_pass = report.check.search.result == SearchResult::None
+            && matches!(query.goal, Goal::Violated | Goal::Safety);
+        let allowed = if is_pass { Anomaly::allowed(&query.scenario.setup()) } else { Vec::new() };
+        let sentence =
+            job.why_inconclusive().unwrap_or_else(|| report.check.search.sentence.clone());
+        let next_step = hint::after_pass(job, &report);
+
+        let mut job = report;
+        base.apply(job.notes.iter_mut().flat_map(|note| &mut note.link));
+        base.apply(job.caveats.iter_mut().flat_map(|caveat| &mut caveat.link));
+        let check = &mut job.check;
+        base.apply(&mut check.search.link);
+        base.apply(check.properties.iter_mut().flat_map(|property| &mut property.link));
+        base.apply(check.smaller_cases.iter_mut().flat_map(|case| &mut case.link));
+        Self {
+            job,
+            seconds,
+            explanation,
+            summary,
+            early_timeout,
+            sentence,
+            next_step,
+            allowed,
+            is_about_properties: query.target().is_ok_and(|target| target.is_about_properties()),
+            has_skipped: query.skip > 0,
+        }
+    }
+
+    /// Removes the advice to add flags, for a command that does not have them.
+    pub(crate) fn without_next_step(self) -> Self {
+        Self { next_step: None, ..self }
+    }
+
+    /// Returns the verdict, or `None` if the search has succeeded without showing that the properties hold.
+    pub(crate) fn verdict(&self, is_strict: bool) -> Option<CheckVerdict> {
+        let search = &self.job.check.search;
+        match search.result {
+            SearchResult::Limit | SearchResult::Stopped => Some(CheckVerdict::Inconclusive),
+            SearchResult::Found => search.is_violation().then_some(CheckVerdict::Fail),
+            SearchResult::None => Some(self.pass(is_strict)).filter(|verdict| match verdict {
+                CheckVerdict::UndecidedCaveat => true,
+                // The run of a caveat fails a check only if it violates a property.
+                CheckVerdict::RejectedCaveat => self.is_about_properties,
+                _ => self.is_about_properties && !self.has_skipped,
+            }),
+        }
+    }
+
+    /// Returns the exit status that applies without `--expect`.
+    pub(crate) fn status(&self, is_strict: bool) -> Status {
+        self.verdict(is_strict).map_or(Status::Fine, CheckVerdict::status)
+    }
+
+    /// Returns the verdict on the claim that no run reaches the goal, after a search that has found none.
+    fn pass(&self, is_strict: bool) -> CheckVerdict {
+        let caveats =
+            self.job.caveats.iter().map(|caveat| Certainty::undecided_if(caveat.undecided));
+        CheckVerdict::of_pass(caveats, is_strict)
+    }
+
+    /// Adds the exit status to the output, and a note if the result is not the expected one.
+    pub(crate) fn answer(&self, text: String, settings: &args::Settings) -> Answer {
+        let (status, note) = match (settings.expect, self.job.check.search.result) {
+            (None, _) | (_, SearchResult::Limit | SearchResult::Stopped) => {
+                (self.status(settings.strict), None)
+            }
+            (Some(Expect::Found), SearchResult::Found) => (Status::Fine, None),
+            (Some(Expect::None), SearchResult::None) => (self.pass(settings.strict).status(), None),
+            (Some(Expect::Found), SearchResult::None) => {
+                (Status::Failed, Some("`--expect found` failed: no run reaches the goal"))
+            }
+            (Some(Expect::None), SearchResult::Found) => {
+                (Status::Failed, Some("`--expect none` failed: a run reaches the goal"))
+            }
+        };
+        Answer { text, note: note.map(String::from), status }
+    }
+}
