@@ -34,7 +34,7 @@ pub(crate) fn item(
 ) -> Html {
     let Diagnostic { severity, span, message, fix, concept } = problem;
     let part = span.start as usize..span.end as usize;
-    let mend = fix.clone().filter(|_| !is_read_only).map(|fix| {
+    let fix_button = fix.clone().filter(|_| !is_read_only).map(|fix| {
         let text = text.clone();
         let name =
             if fix.text.is_empty() { "Remove".into() } else { format!("Use {}", fix.text.trim()) };
@@ -50,7 +50,7 @@ pub(crate) fn item(
     html! {
         <li key={nth} {class}>
             { place(text, kind, (span.at.line, part), message) }
-            { mend }
+            { fix_button }
             if let Some(concept) = concept {
                 <small>{ term(concept, "Why") }</small>
             }
