@@ -26,4 +26,20 @@ suite('the picture of a store', (test) => {
       await process(page, 's1').getByText('Crashed').waitFor();
     }, { ...options, reducedMotion: 'reduce' });
   }
+
+  test("on a phone keeps its height when the clients' buttons arrive", async ({ page, open }) => {
+    await page.addInitScript(() => {
+      globalThis.heights = new Set();
+      const record = () => {
+        const frame = document.querySelector('.stage-frame:has(.store)');
+        if (frame) globalThis.heights.add(frame.clientHeight);
+      };
+      new MutationObserver(record).observe(document, { childList: true, subtree: true });
+    });
+    await open('#/play/kv-lost-update@0');
+    await page.getByRole('group', { name: 'Run next' }).waitFor();
+    await settled(page);
+    const heights = await page.evaluate(() => [...globalThis.heights]);
+    assert.equal(heights.length, 1, `the picture had the heights ${heights}`);
+  }, DEVICES.phone);
 });
