@@ -21,6 +21,7 @@ pub fn outcome(at: &AtCursor) -> Html {
     let AtCursor { run, cursor, snapshot, .. } = at;
     let cursor = *cursor;
     let setup = &run.trace.setup;
+
     let which = |wanted: &dyn Fn(&ProcessView) -> bool| -> ProcessSet {
         let views = setup.ids().zip(&snapshot.processes);
         views.filter(|(_, view)| wanted(view)).map(|(id, _)| id).collect()
@@ -29,6 +30,7 @@ pub fn outcome(at: &AtCursor) -> Html {
         which(&|view| view.up && view.status.outcome_status == OutcomeStatus::Decided(decision))
     };
     let ended = |decision: Decision| run.scenario().info().past_tense(decision);
+
     let blocked = at.blocked();
     let violated = violated(at);
     let doubt = which(&ProcessView::in_doubt).without(blocked);
@@ -40,6 +42,7 @@ pub fn outcome(at: &AtCursor) -> Html {
         (Icon::Bolt, "down", "down", None, which(&|view| !view.up)),
     ];
     let quiet = cursor == 0 || tags.iter().all(|(.., set)| set.is_empty());
+
     html! {
         <div class="outcome">
             for it in at.consequences().iter().take(MAX_CONSEQUENCES) {

@@ -10,7 +10,7 @@ use crate::{
     run::diagram::{Size, round},
 };
 
-/// Pixels for each unit of the drawing, so that it is sharp in print and on dense screens.
+/// The number of pixels per unit of the drawing, enough to be sharp in print and on dense screens.
 const SCALE: f64 = 2.0;
 /// The maximum side length and area that all browsers support, in pixels.
 const LONGEST: f64 = 16_384.0;
@@ -23,6 +23,7 @@ const NOT_DRAWN: &str = ":is(.notice,.problem)";
 pub fn of_stage(title: &str) -> Option<String> {
     /// The height of the title, in pixels.
     const TITLE: i32 = 44;
+
     let window = web_sys::window()?;
     let scene = window.document()?.query_selector(".scene").ok().flatten()?;
     // On a phone, the Lab shows one pane at a time.
@@ -30,6 +31,7 @@ pub fn of_stage(title: &str) -> Option<String> {
     if stage.client_height() == 0 {
         return None;
     }
+
     let Size { width, height } = size_of(&scene);
     let font = scene.query_selector(".narration").ok().flatten();
     let font = window.get_computed_style(&font?).ok()??.get_property_value("font-size").ok()?;
@@ -38,6 +40,7 @@ pub fn of_stage(title: &str) -> Option<String> {
         r#"<style>.flight,.arrows{{animation:none!important}} {NOT_DRAWN}{{display:none}}</style>
 <h2 style="padding:10px 12px;font-size:18px">{title}</h2><div style="display:grid;height:{height}px;--caption:{font}">{scene}</div>"#
     );
+
     // Use the window's width, because the styles depend on it.
     let wide = round(window.inner_width().ok()?.as_f64()?);
     alone(&html, Size { width, height: height + TITLE }, wide, "")
@@ -61,9 +64,11 @@ fn alone(html: &str, Size { width, height }: Size, wide: i32, about: &str) -> Op
     let root = web_sys::window()?.document()?.document_element()?;
     let theme = root.get_attribute("data-theme").unwrap_or_default();
     let style = escaped(&style()?);
+
     // Unlike HTML, XML needs the SVG namespace and does not define `&nbsp;`.
     let html = html.replace("<svg ", "<svg xmlns=\"http://www.w3.org/2000/svg\" ");
     let html = html.replace("&nbsp;", "\u{a0}");
+
     let high = wide * height / width.max(1);
     Some(format!(
         r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{wide}" height="{high}" data-theme="{theme}">
@@ -83,9 +88,11 @@ pub async fn png(svg: &str) -> Option<Blob> {
         (encode_uri_component(svg), root.get_attribute("data-theme").unwrap_or_default());
     image.set_src(&format!("data:image/svg+xml;charset=utf-8,{svg}#{theme}"));
     JsFuture::from(image.decode()).await.ok()?;
+
     let (width, height) = (f64::from(image.width()), f64::from(image.height()));
     let most = (LONGEST / width.max(height)).min((GREATEST / (width * height)).sqrt());
     let scale = SCALE.min(most);
+
     let canvas = web_sys::window()?.document()?.create_element("canvas").ok()?;
     let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
     let (width, height) = ((width * scale).floor(), (height * scale).floor());
@@ -95,6 +102,7 @@ pub async fn png(svg: &str) -> Option<Blob> {
     context
         .draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)
         .ok()?;
+
     let drawn = Promise::new(&mut |resolve, reject| {
         if let Err(why) = canvas.to_blob(&resolve) {
             // Rejecting a promise cannot fail.

@@ -129,6 +129,7 @@ fn group(rows: &[&PropertyReport], runs: &Counterexamples) -> Html {
         PropertyResult::Violated => ("is-violated", Icon::Cross),
         PropertyResult::NotChecked => ("is-unchecked", Icon::Open),
     };
+
     html! {
         <tbody {class}>
             for property in rows {

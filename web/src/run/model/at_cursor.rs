@@ -92,6 +92,7 @@ impl AtCursor {
                     shown.push((id, 1));
                 }
             }
+
             shown
         })
     }
@@ -110,8 +111,8 @@ impl AtCursor {
         if has_ended { message.fate } else { Fate::InFlight }
     }
 
-    /// Returns whether the picture has a message that was sent. `previous` is the last frame before
-    /// the cursor.
+    /// Returns whether the picture shows a message that has been sent. `previous` is the last frame
+    /// before the cursor.
     fn shows(&self, message: &MessageView, previous: u32) -> bool {
         let Run { trace, timeline, .. } = &*self.run;
         match self.fate_of(message) {

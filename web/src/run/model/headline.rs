@@ -32,6 +32,7 @@ impl Headline {
             }
             (None, None) => (run.title(), setting(run)),
         };
+
         Self { title, about }
     }
 }
@@ -84,6 +85,7 @@ pub(super) fn in_display_words(run: &Run, text: &str) -> String {
     let setup = &run.trace.setup;
     let is_separator = |character: char| !character.is_alphanumeric();
     let mut words = labels::with_display_names(setup, text);
+
     if run.scenario().info().family == ProtocolFamily::Saga {
         let translate = |piece: &str| {
             let (word, rest) = piece.split_at(piece.trim_end_matches(is_separator).len());
@@ -91,6 +93,7 @@ pub(super) fn in_display_words(run: &Run, text: &str) -> String {
         };
         words = words.split_inclusive(is_separator).map(translate).collect();
     }
+
     words
 }
 

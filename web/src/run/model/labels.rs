@@ -27,12 +27,14 @@ pub fn names(setup: &Setup, set: ProcessSet) -> String {
 pub(crate) fn with_display_names(setup: &Setup, sentence: &str) -> String {
     let is_separator = |character: char| !character.is_alphanumeric();
     let mut renamed = String::new();
+
     for piece in sentence.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);
         let process = setup.ids().find(|id| setup.name(*id) == word);
         renamed.push_str(process.map_or(word, |id| setup.display_name(id)));
         renamed.push_str(&piece[word.len()..]);
     }
+
     renamed
 }
 
@@ -71,6 +73,7 @@ pub fn outcome_status(
     if setup.design().is_some() || family.info().has_steps && !setup.leaders().contains(id) {
         return None;
     }
+
     Some(match outcome_status {
         OutcomeStatus::Undecided => family.info().ended.open,
         OutcomeStatus::InDoubt => "in doubt",
@@ -120,6 +123,7 @@ pub fn planned(setup: &Setup, effect: &Planned) -> String {
 pub fn plan<'a>(setup: &Setup, effects: impl Iterator<Item = &'a Planned>) -> String {
     let mut words = String::new();
     let mut last: Option<&str> = None;
+
     for effect in effects {
         let sent = match effect {
             Planned::Send { name, .. } => Some(&**name),
@@ -139,6 +143,7 @@ pub fn plan<'a>(setup: &Setup, effects: impl Iterator<Item = &'a Planned>) -> St
         }
         last = sent;
     }
+
     words
 }
 
@@ -212,6 +217,7 @@ pub fn capitalized(words: &str) -> String {
     if words.as_bytes().get(1).is_some_and(u8::is_ascii_digit) {
         return words.into();
     }
+
     let mut chars = words.chars();
     let first =
         chars.next().map(|first| String::from(first.to_ascii_uppercase())).unwrap_or_default();

@@ -15,8 +15,10 @@ pub(super) fn section(props: &ConclusionProps, all: &Alternatives) -> Html {
     let mut levels: Vec<Level> =
         all.rows.iter().filter_map(Alternative::level).chain(own).collect();
     levels.sort_unstable();
+
     let has_locking_reads = all.rows.iter().any(|it| it.level().is_none());
     let shards = props.run.trace.setup.participants;
+
     let list = |heading: &str, rows: &[Alternative]| {
         html! {
             <>
@@ -27,6 +29,7 @@ pub(super) fn section(props: &ConclusionProps, all: &Alternatives) -> Html {
             </>
         }
     };
+
     html! {
         <div class="conclusion-fix">
             for (heading, rows) in all.groups() { { list(heading, rows) } }
@@ -54,6 +57,7 @@ fn row(ConclusionProps { run, dispatch, offer, .. }: &ConclusionProps, it: &Alte
             dispatch.dispatch(actions::open(scenario.clone()));
         }
     };
+
     let (href, title) = (page::root() + &it.link, it.level().map_or(LOCKING_READ, Level::about));
     html! {
         <a {href} {title} {onclick} target={(!is_here).then_some("_blank")}>

@@ -27,6 +27,7 @@ pub fn branch_list(props: &BranchesProps) -> Html {
             let (dispatch, id) = (dispatch.clone(), branch.id);
             Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Switch(id)))
         };
+
         html! {
             <li key={branch.id} class={format!("depth-{}", history.depth(branch).min(5))}>
                 <button type="button" popovertarget={POPOVER} popovertargetaction="hide"
@@ -36,6 +37,7 @@ pub fn branch_list(props: &BranchesProps) -> Html {
             </li>
         }
     };
+
     html! {
         <>
             <style>{ STYLE }</style>

@@ -39,6 +39,7 @@ pub fn ExportFormats(props: &ExportFormatsProps) -> Html {
         [("PNG image", save_picture(props)), ("PNG image of this step", save_stage(props))];
     let others = Format::ALL.iter().copied().filter(|format| !COMMON.contains(format));
     let sql = Level::of(&props.run.trace.setup).map(|_| ("SQL for PostgreSQL", save_sql(props)));
+
     html! {
         <>
             { downloads(images.into_iter().chain(COMMON.map(button)).chain(sql)) }

@@ -25,6 +25,7 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()))
     };
+
     let tools = (dispatch.clone(), worker.clone());
     let onchange = use_callback(tools, |event: Event, (dispatch, worker)| {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
@@ -32,6 +33,7 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
             open(&input, dispatch, worker);
         }
     });
+
     let code =
         run.entry.map_or_else(|| Link::new(run.scenario().clone()).code(), |it| it.id.into());
     html! {
@@ -66,6 +68,7 @@ fn open(input: &HtmlInputElement, dispatch: &Dispatch, worker: &WorkerHandle) {
     let Some(file) = input.files().and_then(|files| files.get(0)) else {
         return;
     };
+
     dialog::close_popover(POPOVER);
     import::open_file(file, dispatch, worker);
     // Clear the input, so that the same file can be selected again.

@@ -31,6 +31,7 @@ pub fn latency_fields(
             let control = number_field(id, value.into(), (1, MOST_TICKS.into()), onchange);
             field((id, name), "", error_at(id), control)
         };
+
     let (kind, first, numbers) = match latency {
         Latency::Constant(every) => {
             (0, every, ticks("latency-ticks", "latency", every, |it, _| Latency::Constant(it)))
@@ -48,6 +49,7 @@ pub fn latency_fields(
             (2, mean, ticks("latency-mean", "mean", mean, |it, _| Latency::Exponential(it)))
         }
     };
+
     let choices = ["constant", "uniform", "exponential"].map(AttrValue::from).to_vec();
     let onchange = edit("latency").reform(move |kind: usize| {
         Ok(match kind {
@@ -56,6 +58,7 @@ pub fn latency_fields(
             _ => Latency::Exponential(first),
         })
     });
+
     html! {
         <>
             { field(("latency", "Message latency"), "", error_at("latency"), html! {
@@ -79,6 +82,7 @@ pub fn slow_fields(
     let onchange = edit("slow").reform(move |place: usize| {
         Ok((place > 0).then(|| Slow { participant: bounded(place), times }))
     });
+
     html! {
         <>
             { field(("slow", "Slow participant"), ABOUT_SLOW, error_at("slow"), html! {

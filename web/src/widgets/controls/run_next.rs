@@ -32,6 +32,7 @@ pub(crate) fn RunNext(RunNextProps { run, cursor, dispatch }: &RunNextProps) -> 
     else {
         return html! {};
     };
+
     let button = |client| {
         let (turns, dispatch, name) = (turns.clone(), dispatch.clone(), setup.display_name(client));
         let onclick = move |_| {
@@ -40,6 +41,7 @@ pub(crate) fn RunNext(RunNextProps { run, cursor, dispatch }: &RunNextProps) -> 
                     .dispatch(Action::TakeTurn { turn: Box::new(turn), play: !reduced_motion() });
             }
         };
+
         let title = if ready.contains(client) {
             format!("Run the next statement of {name}")
         } else if ready.is_empty() {
@@ -51,6 +53,7 @@ pub(crate) fn RunNext(RunNextProps { run, cursor, dispatch }: &RunNextProps) -> 
         let disabled = (!ready.contains(client)).then_some("true");
         html! { <button type="button" aria-disabled={disabled} {title} {onclick}>{ name }</button> }
     };
+
     html! {
         <div class="run-next" role="group" aria-label="Run next">
             <style>{ include_str!("run_next.css") }</style>

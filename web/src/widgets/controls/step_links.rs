@@ -30,6 +30,7 @@ fn pieces(sentence: &str) -> Vec<Piece<'_>> {
     let mut pieces = Vec::new();
     let mut rest = sentence;
     let mut from = 0;
+
     while let Some(found) = rest[from..].find(STEP) {
         let begin = from + found;
         let number = &rest[begin + STEP.len()..];
@@ -45,6 +46,7 @@ fn pieces(sentence: &str) -> Vec<Piece<'_>> {
             Err(_) => end,
         };
     }
+
     pieces.push(Piece::Words(rest));
     pieces
 }

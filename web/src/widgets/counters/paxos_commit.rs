@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use crate::run::model::{initiator::Initiators, labels, run::Run};
 
-/// Returns whether a run is one of the built-in Paxos Commit.
+/// Returns whether a run uses the built-in Paxos Commit.
 pub(crate) fn applies_to(run: &Run) -> bool {
     run.scenario().info().id == "paxos-commit"
 }
@@ -59,6 +59,7 @@ pub(crate) fn PaxosCosts(PaxosCostsProps { run }: &PaxosCostsProps) -> Html {
         count(paxos.messages, "message", "messages"),
         count(paxos.forced_writes, "forced write", "forced writes"),
     );
+
     html! {
         <p>
             { "Like the paper, the model has no final ACKs, and the databases do not force the outcome. " }

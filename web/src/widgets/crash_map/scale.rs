@@ -17,18 +17,20 @@ impl Scale {
         Self((0..=steps).map(|cursor| track.position(cursor)).collect())
     }
 
-    /// Lines up a run without its crash with the beats of the run that has the crash after `step`.
-    /// Up to there the two are the same. The crash's own moment lies under its beat, and the later
-    /// moments share the rest of the bar.
+    /// Aligns a run without its crash with the beats of the run that has the crash after `step`.
+    /// The two runs are identical up to that step. The moment of the crash lies under its beat, and
+    /// the later moments share the rest of the bar.
     pub(super) fn of_moved(without: &Run, with: &Run, step: u32) -> Self {
         let (track, end) = (Track::new(&with.beats, (0, with.end())), without.end());
         let later = end.saturating_sub(step);
+
         // If the crash ends the run, the later moments still need room.
         let limit = LENGTH - LENGTH / 2 * later / end.max(1);
         let after = track.position(step + 1).max(1);
         let squeezed =
             |position: u32| if after > limit { position * limit / after } else { position };
         let edge = if later == 0 { LENGTH } else { squeezed(after) };
+
         let position = |cursor: u32| match cursor.checked_sub(step) {
             None => squeezed(track.position(cursor)),
             Some(since) => edge + (LENGTH - edge) * since / later.max(1),

@@ -44,6 +44,7 @@ pub(super) fn use_placement(menu: &NodeRef, cursor: u32) -> Placement {
             let options = ScrollIntoViewOptions::new();
             options.set_block(ScrollLogicalPosition::Nearest);
             view.scroll_into_view_with_scroll_into_view_options(&options);
+
             let place = move || setter.set(Placement::around(&view).unwrap_or_default());
             place();
             ["scroll", "resize"].map(|name| {
@@ -54,5 +55,6 @@ pub(super) fn use_placement(menu: &NodeRef, cursor: u32) -> Placement {
         });
         move || drop(listeners)
     });
+
     (*placement).clone()
 }

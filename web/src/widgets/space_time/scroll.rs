@@ -21,6 +21,7 @@ pub(super) fn use_window(
 ) -> Range<i32> {
     let left = use_mut_ref(|| 0);
     let scrolled = use_state_eq(|| 0..0);
+
     // At the end of the run, the results are scrolled into view too.
     let (x, end) = (picture.diagram.x(cursor), picture.diagram.x(u32::MAX));
     let moment = (if x == end { picture.diagram.width() } else { x }, picture.clone(), room);
@@ -30,6 +31,7 @@ pub(super) fn use_window(
         *left = followed(*left, *x, visible).min(diagram.width() - visible).max(0);
         *left
     });
+
     {
         let scroller = scroller.clone();
         use_effect_with(moment, move |_| {
@@ -38,6 +40,7 @@ pub(super) fn use_window(
             }
         });
     }
+
     {
         let (scroller, left, scrolled) = (scroller.clone(), left.clone(), scrolled.setter());
         // Scroll events do not bubble, so the listener is attached to the element itself.
@@ -57,6 +60,7 @@ pub(super) fn use_window(
             move || drop(listening)
         });
     }
+
     let now = *left.borrow();
     picture.chunks(&(now..now + room.width))
 }

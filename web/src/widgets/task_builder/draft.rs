@@ -39,6 +39,7 @@ impl Draft {
         if !self.has_typed_title() || !(is_same || start.notes.title.is_empty()) {
             self.title = title_of(start);
         }
+
         self.task.run = name;
         self
     }

@@ -1,4 +1,4 @@
-//! The facts of a store's run at one cursor, and the words for its names and values.
+//! The facts of a store's run at one cursor, and the formatting of its names and values.
 
 use coordinator_core::{
     analysis::{

@@ -22,9 +22,11 @@ pub(super) fn YourRuns(props: &LibraryProps) -> Html {
     // The list before the last removal, so that it can be restored.
     let before = use_state_eq(|| None::<RecentRuns>);
     let shown = use_state_eq(|| SHOWN);
+
     if runs.0.is_empty() && before.is_none() {
         return html! {};
     }
+
     let keep = {
         let runs = runs.setter();
         move |kept: RecentRuns| {
@@ -32,6 +34,7 @@ pub(super) fn YourRuns(props: &LibraryProps) -> Html {
             runs.set(kept);
         }
     };
+
     let item = |run: &RecentRun| {
         let open = {
             let (dispatch, code) = (props.dispatch.clone(), run.code.clone());
@@ -43,6 +46,7 @@ pub(super) fn YourRuns(props: &LibraryProps) -> Html {
                 });
             })
         };
+
         let remove = {
             let (runs, before, keep, code) =
                 ((*runs).clone(), before.setter(), keep.clone(), run.code.clone());
@@ -53,6 +57,7 @@ pub(super) fn YourRuns(props: &LibraryProps) -> Html {
                 before.set(Some(runs.clone()));
             })
         };
+
         html! {
             <li key={run.code.clone()}>
                 <button type="button" popovertarget={POPOVER} popovertargetaction="hide" title={run.title.clone()} onclick={open}>
@@ -65,6 +70,7 @@ pub(super) fn YourRuns(props: &LibraryProps) -> Html {
             </li>
         }
     };
+
     let undo = before.as_ref().map(|before_it| {
         let (all, keep, before) = (before_it.clone(), keep.clone(), before.setter());
         let undo = Callback::from(move |_: MouseEvent| {
@@ -78,6 +84,7 @@ pub(super) fn YourRuns(props: &LibraryProps) -> Html {
             </p>
         }
     });
+
     html! {
         <section class="your-runs">
             <h2>{ "Recent runs" }</h2>

@@ -44,6 +44,7 @@ pub(super) fn QrImage(QrImageProps { url }: &QrImageProps) -> Html {
 fn code(text: &str) -> Option<(i32, String)> {
     let code = QrCode::encode_text(text, QrCodeEcc::Medium).ok()?;
     let size = code.size();
+
     let dark = (0..size).flat_map(|y| (0..size).map(move |x| (x, y)));
     let dark = dark.filter(|(x, y)| code.get_module(*x, *y));
     let path = dark.fold(String::new(), |mut path, (x, y)| {
@@ -51,6 +52,7 @@ fn code(text: &str) -> Option<(i32, String)> {
         let _ = write!(path, "M{} {}h1v1h-1z", x + MARGIN, y + MARGIN);
         path
     });
+
     Some((size + 2 * MARGIN, path))
 }
 

@@ -29,6 +29,7 @@ pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
         let dispatch = dispatch.clone();
         Callback::from(move |_: Event| dispatch.dispatch(Action::ShowDialog(None)))
     };
+
     let (run, url) = (&state.run, use_address::whole_address(state));
     if !state.screen.plays() {
         let about = "The link contains the settings, not the results.";
@@ -36,11 +37,13 @@ pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
         let title = format!("Share {}", state.screen.subject());
         return html! { <ShareDialog {title} {link} {onclose} /> };
     }
+
     // The QR code omits the view and the checksum, so that it is easier to scan.
     let short = Link { cursor: Some(state.cursor), ..Link::new(run.scenario().clone()) };
     let short_url = Some(use_address::of_link(&short.address()));
     let about = "The link opens this run at this step, with its title and notes.";
     let link = Ok(SharedLink { url, short_url, about });
+
     let downloads = html! {
         <ExportFormats run={run.clone()} worker={worker.clone()} dispatch={dispatch.clone()} />
     };
@@ -48,5 +51,6 @@ pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
     let (homework_url, setter) = ((*task_url).clone(), task_url.setter());
     let homework = html! { <Homework run={run.clone()} on_link={move |url| setter.set(url)} /> };
     let homework = run.capabilities().can_have_goal().is_ok().then_some(homework);
+
     html! { <ShareDialog title="Share this run" {link} {downloads} {embed} {homework} {homework_url} {onclose} /> }
 }

@@ -54,6 +54,7 @@ fn slower_answer(environment: &Environment) -> Option<u32> {
             ticks
         }
     };
+
     let times = environment.slow.map_or(1, |slow| u32::from(slow.times));
     let answer = 2 * u32::from(latency)
         + u32::from(environment.work_ticks)
