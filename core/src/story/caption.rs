@@ -1,7 +1,8 @@
 //! Describes the steps of a beat in a few words.
 //!
-//! A caption is a list of typed sentences. Its length is measured in words, but it is shortened by leaving out details
-//! and sentences, and its title is that of the most important sentence that remains.
+//! A caption is a list of typed sentences. Its length is measured in words, but it is shortened by
+//! leaving out details and sentences, and its title is that of the most important sentence that
+//! remains.
 
 mod action;
 mod clause;
@@ -71,8 +72,8 @@ pub(super) struct Caption<'a> {
 }
 
 impl<'a> Caption<'a> {
-    /// Describes steps in as much detail as fits into `room` words. At least one sentence remains, except that the
-    /// last steps of a run have none if they are only bookkeeping.
+    /// Describes steps in as much detail as fits into `room` words. At least one sentence remains,
+    /// except that the last steps of a run have none if they are only bookkeeping.
     pub(super) fn fitted(trace: &'a Trace, steps: Range<u32>, room: usize) -> Self {
         Self::new(trace, steps, room, Extent::Whole)
     }
@@ -91,7 +92,8 @@ impl<'a> Caption<'a> {
         } else {
             let most =
                 match (trace.scenario.info().family.info().has_steps, steps.end == trace.len()) {
-                    // A saga logs before every command and with every step, which would bury what the services do.
+                    // A saga logs before every command and with every step. Those writes would
+                    // obscure the services' actions.
                     (true, _) => Detail::NoLogs,
                     (_, true) => Detail::NoLazyLogs,
                     _ => Detail::All,
@@ -104,11 +106,14 @@ impl<'a> Caption<'a> {
                 }
             }
         }
+
+        // Drop the least important sentences until the caption fits.
         while caption.sentences.len() > 1 && caption.words() > room {
             let least = (0..caption.sentences.len())
                 .max_by_key(|it| caption.sentences[*it].title(trace, steps.start));
             caption.sentences.remove(least.expect("there are sentences"));
         }
+
         caption
     }
 
@@ -148,7 +153,8 @@ impl<'a> Caption<'a> {
         self.sentences.iter().map(text).collect::<Vec<_>>().join(" ")
     }
 
-    /// Returns the first sentence without its full stop, unless the event list words it.
+    /// Returns the first sentence without its full stop, or `None` if its text comes from the event
+    /// list.
     pub(super) fn heading(&self) -> Option<String> {
         self.sentences.first()?.clause(self.trace, self.steps.clone())
     }
@@ -193,7 +199,7 @@ impl Sentence<'_> {
         }
     }
 
-    /// Returns the words without the full stop, or `None` if the event list has them.
+    /// Returns the text without the full stop, or `None` if the text comes from the event list.
     fn clause(&self, trace: &Trace, steps: Range<u32>) -> Option<String> {
         let setup = &trace.setup;
         Some(match *self {
@@ -247,6 +253,7 @@ fn injected(trace: &Trace, step: u32, fault: Fault) -> Vec<Sentence<'_>> {
     if let Fault::Cut { from, to, both_ways: true } = fault {
         return vec![Sentence::Partition(from, to)];
     }
+
     let (mut sentences, mut crashed) = (Vec::new(), ProcessSet::EMPTY);
     for event in trace.events_of(step) {
         let action = action(trace, step, step + 1, event, Detail::NoLogs);
@@ -281,6 +288,7 @@ fn injected(trace: &Trace, step: u32, fault: Fault) -> Vec<Sentence<'_>> {
         };
         sentences.extend(sentence);
     }
+
     if !crashed.is_empty() {
         // A failed write comes before the crash that it causes.
         let place = if matches!(fault, Fault::Crash(_)) { 0 } else { sentences.len() };
@@ -289,6 +297,7 @@ fn injected(trace: &Trace, step: u32, fault: Fault) -> Vec<Sentence<'_>> {
     if sentences.is_empty() {
         sentences.push(Sentence::Injected(fault));
     }
+
     sentences
 }
 
@@ -301,6 +310,7 @@ fn describe(trace: &Trace, steps: Range<u32>, detail: Detail, extent: Extent) ->
                 | Event::Noted { note: Note::Broken { .. } | Note::Parked { .. }, .. }
         )
     };
+
     let mut sentences: Vec<_> =
         clauses(trace, steps.clone(), detail, extent).into_iter().map(Sentence::Acts).collect();
     sentences.extend(events().filter(is_notable).filter_map(|it| narrated(trace, it)));
@@ -308,6 +318,7 @@ fn describe(trace: &Trace, steps: Range<u32>, detail: Detail, extent: Extent) ->
     if steps.end == trace.len() {
         return sentences;
     }
+
     if sentences.is_empty() {
         sentences.extend(deliveries(trace, events()));
     }
@@ -323,7 +334,7 @@ fn describe(trace: &Trace, steps: Range<u32>, detail: Detail, extent: Extent) ->
     sentences
 }
 
-/// Returns whether steps only deliver or confirm messages and keep the books.
+/// Returns whether the steps only deliver or confirm messages and do bookkeeping.
 pub(super) fn is_quiet(trace: &Trace, steps: Range<u32>) -> bool {
     let is_quiet = |step, event: &Event| {
         !matches!(event, Event::Began | Event::Lost { .. } | Event::Wrote { forced: true, .. })
@@ -335,7 +346,8 @@ pub(super) fn is_quiet(trace: &Trace, steps: Range<u32>) -> bool {
     steps.clone().all(|step| trace.events_of(step).iter().all(|event| is_quiet(step, event)))
 }
 
-/// Returns whether work that ends in these steps takes effect. That needs a later log write, which a crash can prevent.
+/// Returns whether work that ends in these steps takes effect. That needs a later log write, which
+/// a crash can prevent.
 pub(super) fn takes_effect(trace: &Trace, steps: &[u32], work: Work) -> bool {
     steps.iter().any(|step| settling_step(trace, *step, work, true).is_some())
 }

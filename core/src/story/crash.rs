@@ -55,10 +55,12 @@ impl<'a> Crash<'a> {
                 .rev()
                 .filter(|(_, it)| it.process == process && it.step < step)
         };
+
         let pending = lines.pending.get(&(step, process)).map_or(&[][..], Vec::as_slice);
         let plan = trace.snapshot(step).processes.swap_remove(process.index()).plan;
         let with_line = |(index, effect)| (effect, pending.get(index).copied().flatten());
         let discarded = plan.into_iter().enumerate().map(with_line).skip(written).collect();
+
         let count = trace.events_of(step).iter().find_map(|event| match *event {
             Event::Crashed { process: id, lost_records } if id == process => Some(lost_records),
             _ => None,
@@ -69,6 +71,7 @@ impl<'a> Crash<'a> {
                 _ => None,
             });
         let lost = writes.take(count as usize).collect();
+
         Some(Self { trace, step, process, reaction: own().next()?, discarded, lost })
     }
 
@@ -95,14 +98,16 @@ impl<'a> Crash<'a> {
         self.discarded.is_empty() && self.lost.is_empty() && self.last_line().is_none()
     }
 
-    /// Returns the line of the last effect of the process's last reaction, or else that of its handler.
+    /// Returns the line of the last effect of the process's last reaction, or else that of its
+    /// handler.
     pub(super) fn last_line(&self) -> Option<u32> {
         let (_, reaction) = self.reaction;
         let last = reaction.effects().next_back();
         last.and_then(|(step, _)| self.trace.steps[step as usize].line).or(reaction.handler)
     }
 
-    /// Returns the facts of the crash. `is_placed` says that another statement describes the interrupted reaction.
+    /// Returns the facts of the crash. `is_placed` says that another statement describes the
+    /// interrupted reaction.
     pub(super) fn statement(&self, is_placed: bool) -> Crashed<'a> {
         let (_, reaction) = self.reaction;
         let is_lost = |it: &Moment<'_>| {
@@ -118,13 +123,15 @@ impl<'a> Crash<'a> {
         }
     }
 
-    /// Returns the line of a lost record, or else of the effect that never happened, or else of the last one.
+    /// Returns the line of a lost record, or else of the discarded effect, or else of the last
+    /// effect that happened.
     pub(super) fn line(&self) -> Option<u32> {
         let lost = self.lost.last().and_then(|(step, _)| self.trace.steps[*step as usize].line);
         lost.or_else(|| self.next()?.1).or_else(|| self.last_line())
     }
 
-    /// Returns the discarded effect that explains the most: a write, or else a send, or else a receipt.
+    /// Returns the most informative discarded effect, preferring a write to a send, and a send to a
+    /// receipt.
     fn next(&self) -> Option<&(Planned, Option<u32>)> {
         let next = self.discarded.iter().filter(|(it, _)| !matches!(it, Planned::Work(_)));
         next.min_by_key(|(it, _)| match it {
@@ -133,17 +140,19 @@ impl<'a> Crash<'a> {
         })
     }
 
-    /// Marks the line after which the crash fell, and the lines of the effects that it discarded.
+    /// Marks the line after which the process crashed, and the lines of the discarded effects.
     pub(super) fn marks(&self) -> Vec<SourceMark> {
         let mark = |line, kind, text| SourceMark { line, step: self.step + 1, kind, text };
         let (last, mut marks) = (self.last_line(), Vec::new());
         marks.extend(last.map(|line| mark(line, SourceMarkKind::Crash, self.place(line))));
+
         let has_effects = self.reaction.1.effects().next().is_some();
         for line in self.discarded.iter().filter_map(|(_, line)| *line) {
             if Some(line) != last || !has_effects {
                 push_new(&mut marks, mark(line, SourceMarkKind::NeverRan, "never ran".into()));
             }
         }
+
         marks
     }
 
@@ -159,6 +168,7 @@ impl<'a> Crash<'a> {
             .iter()
             .filter(|(it, at)| matches!(it, Planned::Send { .. }) && *at == Some(line));
         let all = done + left.count();
+
         match (reaction.effects().next(), self.discarded.is_empty()) {
             (None, true) => format!("{name} crashed after this handler"),
             (None, false) => format!("{name} crashed in this handler, before its first effect"),
@@ -207,7 +217,8 @@ impl<'a> Moment<'a> {
                     Event::Sent { name: same, to, .. } if same == name => Some(*to),
                     _ => None,
                 });
-                // A vote that travels with BEGIN-COMMIT has another name, so the list would be incomplete.
+                // A vote that travels with BEGIN-COMMIT has another name, so the list would be
+                // incomplete.
                 let is_partial = reaction.has(|event| {
                     matches!(event, Event::Sent { name: other, .. } if other != name
                         && matches!(trace.setup.paxos_message(other), Some(PaxosMessage::BeginAndStore)))
@@ -264,6 +275,7 @@ impl Crashed<'_> {
         let setup = &trace.setup;
         let mut sentence = format!("{} crashed", setup.display_name(self.process));
         sentence.extend(self.after.map(|it| format!(" after it {}", it.words(trace))));
+
         let but = if self.after.is_some() { ", but" } else { "" };
         let before = match &self.before {
             Some(Planned::Write { name, .. }) => Some(unsaved(trace, name)),
@@ -273,9 +285,11 @@ impl Crashed<'_> {
             Some(Planned::Work(_)) | None => None,
         };
         sentence.extend(before.map(|clause| format!("{but} before {clause}")));
+
         if self.is_disk_error {
             sentence += ", because its disk reported an error";
         }
+
         sentence.extend(match self.lost[..] {
             [] => None,
             _ if saga::is_built_in(trace) => {
@@ -289,6 +303,7 @@ impl Crashed<'_> {
         if !self.others.is_empty() {
             sentence.extend([", taking ", &setup.display_names(self.others), " down with it"]);
         }
+
         sentence
     }
 }
@@ -298,7 +313,8 @@ pub(super) fn record_clauses(trace: &Trace, name: &str) -> [String; 2] {
     [Moment::Logged(name).words(trace), unsaved(trace, name)]
 }
 
-/// Returns the clause for a record that a crash prevented. A saga's work comes before the record that gives it effect.
+/// Returns the clause for a record that a crash prevented. A saga's work comes before the record
+/// that gives it effect.
 fn unsaved(trace: &Trace, name: &str) -> String {
     use SagaRecord::{Effect, EffectAndEvent, EffectAndKey};
     match trace.setup.saga_record(name) {
@@ -310,7 +326,8 @@ fn unsaved(trace: &Trace, name: &str) -> String {
     }
 }
 
-/// Returns whether a name is that of a receipt in the built-in choreography. A lost receipt only causes a retry.
+/// Returns whether a name is that of a receipt in the built-in choreography. A lost receipt only
+/// causes a retry.
 fn is_receipt(trace: &Trace, name: &str) -> bool {
     matches!(trace.setup.saga_message(name), Some(SagaMessage::Receipt(..)))
 }

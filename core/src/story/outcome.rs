@@ -92,6 +92,7 @@ impl Ending {
         if let Some(narrator) = DesignNarrator::of(trace, &[]) {
             return narrator.ending().0;
         }
+
         let is_parked =
             |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
         let decisions = decisions(trace, verdict);
@@ -175,6 +176,7 @@ impl<'a> Outcome<'a> {
         if let Some(outcome) = Self::of_ballots(trace, verdict) {
             return outcome;
         }
+
         let last = trace.snapshot(trace.len());
         let is_unaware =
             |id: &ProcessId| has_part(trace, &last, *id) && verdict.decisions[id.index()].is_none();
@@ -182,6 +184,7 @@ impl<'a> Outcome<'a> {
         let is_held = verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
         let down: ProcessSet =
             trace.setup.ids().filter(|id| !last.processes[id.index()].up).collect();
+
         match Ending::of(trace, verdict) {
             Ending::Undecided
                 if is_shop_saga(trace)
@@ -209,8 +212,10 @@ impl<'a> Outcome<'a> {
         let leaders: ProcessSet =
             trace.messages.iter().filter(is_query).map(|it| it.from).collect();
         let standbys = leaders.without(ProcessSet::one(setup.leaders().into_iter().next()?));
+
         let mut decisions = setup.workers().into_iter().map(|id| verdict.decisions[id.index()]);
         let decision = decisions.next()??;
+
         let crashes =
             |it: &Event| matches!(it, Event::Crashed { process, .. } if leaders.contains(*process));
         let is_contest = leaders.len() > 1 && !trace.events.iter().any(crashes);
@@ -234,11 +239,13 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
     if let Some(narrator) = DesignNarrator::of(trace, &[]) {
         return narrator.outcome();
     }
+
     let (setup, clause) = (&trace.setup, clause(trace, verdict));
     let store = Store::of(trace, verdict);
     if let Some((store, harm)) = store.as_ref().and_then(|it| Some((it, it.harm.as_ref()?))) {
         return harm.outcome(store);
     }
+
     let has_ended = Ending::of(trace, verdict).is_settled();
     match Outcome::of(trace, verdict) {
         Outcome::Violated(property) => violation::sentence(trace, verdict, property),
@@ -311,6 +318,7 @@ fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> Str
     let (info, decisions) = (trace.scenario.info(), decisions(trace, verdict));
     let is_order = is_shop_saga(trace);
     let unit = if is_order { "order" } else { info.family.info().unit };
+
     let verb = |present: &str, participle: &str| -> String {
         if is_conditional { format!("would have {participle}") } else { present.into() }
     };
@@ -322,6 +330,7 @@ fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> Str
         let been = if is_passive { "been " } else { "" };
         verb(&format!("{is} {ended}"), &format!("{been}{ended}"))
     };
+
     match (violation(verdict), Ending::of(trace, verdict), &decisions[..]) {
         (Some(_), ..) => format!("run {} another guarantee", verb("breaks", "broken")),
         (_, Ending::Anomaly, _) => format!("run {} an anomaly", verb("has", "had")),

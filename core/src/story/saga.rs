@@ -46,8 +46,9 @@ pub(super) fn is_own_step(trace: &Trace, process: ProcessId, work: Work) -> bool
     matches!(work, Work::Step(step) | Work::Compensate(step) if service(trace, step) == Some(process))
 }
 
-/// Returns the noun phrase for the step that a service works on. A program's messages and records count steps from 0,
-/// as in `DO(0)`, so a sentence that may quote them names the step's service instead of counting from 1.
+/// Returns the noun phrase for the step that a service works on. A program's messages and records
+/// count steps from 0, as in `DO(0)`, so a sentence that may quote them names the step's service
+/// instead of counting from 1.
 pub(super) fn step_noun(trace: &Trace, step: u8, is_own: bool) -> String {
     let setup = &trace.setup;
     match service(trace, step).filter(|_| setup.has_source() && setup.program.is_some()) {
@@ -132,10 +133,12 @@ impl Deed {
             Note::Refused { step, .. } => Some((Work::Step(step), WorkOutcome::Refused)),
             _ => None,
         });
-        // A service that finishes one saga's step may refuse that of a queued saga in the same reaction.
+        // A service that finishes one saga's step may refuse that of a queued saga in the same
+        // reaction.
         let has_effect =
             notes(reaction).any(|it| matches!(it, Note::Applied { .. } | Note::Compensated { .. }));
         let refused = refused.filter(|_| !has_effect);
+
         let (work, outcome) = match *reaction.input {
             Event::WorkEnded { work, outcome, .. } => refused.unwrap_or((work, outcome)),
             Event::Received { .. } if is_built_in(trace) => refused?,
@@ -143,6 +146,7 @@ impl Deed {
         };
         let (Work::Step(step) | Work::Compensate(step)) = work else { return None };
         let undoes = work != Work::Step(step);
+
         let is_void = outcome == WorkOutcome::Done
             && shop_action(trace, step, undoes).is_some()
             && !takes_effect(trace, &[reaction.step], work);
@@ -194,6 +198,7 @@ fn not_undone(trace: &Trace, wanted: u8) -> Vec<u8> {
             _ => {}
         }
     }
+
     applied.sort_unstable();
     applied.dedup();
     applied.retain(|it| !undone.contains(it));
@@ -210,8 +215,8 @@ pub(super) fn half_undone(run: Run<'_>) -> Option<u8> {
     }
 }
 
-/// Describes a reaction of a workflow together with those in which other services did the same. Also returns the last
-/// of their steps.
+/// Describes a reaction of a workflow together with the reactions in which other services did the
+/// same. Also returns the step of the last of them.
 pub(super) fn together<'a>(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(Fact<'a>, u32)> {
     let half_undone = half_undone(run).map(|saga| (saga, not_undone(run.trace, saga)));
     let is_routine = is_built_in(run.trace) && run.verdict.violated().is_none();
@@ -226,6 +231,7 @@ pub(super) fn together<'a>(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(Fac
             _ => None,
         })
     };
+
     job(reaction)?;
     let all: Vec<_> = run.reactions.iter().filter_map(|it| Some((it, job(it)?))).collect();
     let (last, _) = all.last().filter(|_| all.len() > 1)?;

@@ -1,4 +1,4 @@
-//! States a violation as the harm that it does, without the name of its property or the numbers of steps.
+//! Describes a violation by the harm that it does, without naming its property or any step numbers.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -42,6 +42,7 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
     if let Some(Termination::Never(Unfinished::Saga(saga))) = reason.termination() {
         return half_done(saga);
     }
+
     let Reason::Saga(reason) = *reason else { return None };
     match reason {
         Saga::Repeated { place, compensation } => {
@@ -65,6 +66,7 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
             if shown != right {
                 return Some((Harm::WrongStock { shown, right }, 0));
             }
+
             let (saga, ..) = dirty_read?;
             let is_refusal = |it: &Event| matches!(it, Event::Noted { note, .. } if *note == Note::Refused { saga, step: 0 });
             // An order that read a count above zero was refused for another reason.
@@ -186,6 +188,7 @@ fn disagreement(trace: &Trace, verdict: &Verdict, one: ProcessId, other: Process
         let workers: ProcessSet = setup.workers().into_iter().filter(agrees).collect();
         if workers.is_empty() { ProcessSet::one(witness) } else { workers }
     };
+
     let (committed, aborted) =
         (side(Decision::Commit, one, other), side(Decision::Abort, other, one));
     format!("{} committed, but {} aborted.", subject(setup, committed), group(setup, aborted))
@@ -223,6 +226,7 @@ fn of_saga(trace: &Trace, reason: Saga) -> Option<String> {
             if let Some(flaw) = not_undone(trace, place).filter(|_| decision == Decision::Abort) {
                 return Some(format!("{} {end}, but {flaw}.", saga_name(trace, place.saga)));
             }
+
             let flaw = match (decision, counts.applied, counts.compensated) {
                 (_, 0, 1..) => "was undone without having taken effect",
                 (_, 0, 0) => "had not taken effect",
@@ -275,6 +279,7 @@ fn not_undone(trace: &Trace, place: Place<u32>) -> Option<String> {
     if !steps.contains(&place.step) {
         return None;
     }
+
     if steps.len() > MAX_STEPS {
         return Some(format!("{} steps were not undone", steps.len()));
     }

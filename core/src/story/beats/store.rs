@@ -1,6 +1,7 @@
-//! Gives each statement of a store's run a beat, which includes the messages that carry it out.
+//! Gives each statement in a store's run a beat, which includes the messages that execute it.
 //!
-//! Faults, and the retries, votes and recovery that follow them, keep the beats that any protocol has.
+//! Faults, and the retries, votes and recovery that follow them, get the same beats as in any other
+//! protocol.
 
 use alloc::{format, string::String, vec::Vec};
 use core::ops::Range;
@@ -25,6 +26,7 @@ pub(super) fn all(store: &Store<'_>, breach: Option<&Breach>, finale: Finale<'_>
     let acts: Vec<&[Act]> = acts.chunk_by(|a, b| a.step == b.step).collect();
     let stops = stops(trace, &acts, is_alone);
     let mut spans = spans(trace, &acts, &stops).into_iter().zip(acts).peekable();
+
     let rounds = ranges(trace, breach.map(|it| it.step));
     let (mut parts, mut start) = (Vec::<(Range<u32>, &[Act])>::new(), 0);
     while start < trace.len() {
@@ -34,12 +36,14 @@ pub(super) fn all(store: &Store<'_>, breach: Option<&Breach>, finale: Finale<'_>
             (start..end.unwrap_or_else(|| trace.len()), &[])
         });
         start = range.end;
+
         let is_idle = acts.is_empty() && !is_alone(range.start) && is_quiet(trace, range.clone());
         match parts.last_mut() {
             Some((last, _)) if is_idle && !is_alone(last.start) => last.end = range.end,
             _ => parts.push((range, acts)),
         }
     }
+
     let beat = |(steps, acts): (Range<u32>, &[Act])| {
         let breach = breach.filter(|it| it.step == steps.start);
         let is_last = steps.end == trace.len();
@@ -47,6 +51,7 @@ pub(super) fn all(store: &Store<'_>, breach: Option<&Breach>, finale: Finale<'_>
             [] => Beat::of(trace, steps, breach, finale),
             [first, ..] => of_acts(store, steps, *first, acts, finale.remains),
         };
+
         let mechanism = store.harm.as_ref().filter(|_| is_last).and_then(|it| it.mechanism(store));
         beat.remark =
             mechanism.map(String::from).or_else(|| beat.remark.take().filter(|_| !is_last));
@@ -74,13 +79,14 @@ fn of_acts(store: &Store<'_>, steps: Range<u32>, first: Act, all: &[Act], remain
     }
 }
 
-/// Returns the steps that no statement's beat may reach across: the faults, the timeouts and losses after a fault, and the
-/// start of a commit that one of those interrupts.
+/// Returns the steps that a statement's beat must not span: faults, the timeouts and losses after a
+/// fault, and the start of a commit that one of those interrupts.
 fn stops(trace: &Trace, acts: &[&[Act]], is_alone: impl Fn(u32) -> bool) -> Vec<u32> {
     let first = (0..trace.len()).find(|it| is_alone(*it)).unwrap_or_else(|| trace.len());
     let is_upset = |it: &Event| matches!(it, Event::TimedOut { .. } | Event::Lost { .. });
     let is_stop = |step: &u32| is_alone(*step) || trace.events_of(*step).iter().any(is_upset);
     let mut stops: Vec<u32> = (first..trace.len()).filter(is_stop).collect();
+
     let interrupted = |client: ProcessId| {
         let start = (0..trace.len()).find(|it| sends(trace, *it, client) == Some(Phase::Voting))?;
         let mut own = acts.iter().flat_map(|it| *it).filter(|it| it.place.0 == client);
@@ -89,11 +95,13 @@ fn stops(trace: &Trace, acts: &[&[Act]], is_alone: impl Fn(u32) -> bool) -> Vec<
     };
     let commits: Vec<u32> = trace.setup.leaders().into_iter().filter_map(interrupted).collect();
     stops.extend(commits);
+
     stops.retain(|step| acts.iter().all(|it| it[0].step != *step));
     stops
 }
 
-/// Returns the steps of each act's beat. It begins with the client's request, if that follows the previous act.
+/// Returns the steps of each act's beat. A beat begins with the client's request if that request
+/// follows the previous act.
 fn spans(trace: &Trace, acts: &[&[Act]], stops: &[u32]) -> Vec<Range<u32>> {
     let mut spans = Vec::<Range<u32>>::new();
     let mut earliest = 0;
@@ -106,6 +114,7 @@ fn spans(trace: &Trace, acts: &[&[Act]], stops: &[u32]) -> Vec<Range<u32>> {
             None => (earliest..step).find(is_request).unwrap_or(step),
             Some(stop) => (stop + 1..step).find(is_request).unwrap_or(step),
         };
+
         if let Some(last) = spans.last_mut() {
             last.end = last.end.min(start);
         }

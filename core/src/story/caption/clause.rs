@@ -26,7 +26,8 @@ impl<'a> Clause<'a> {
     }
 }
 
-/// Returns the actions in some steps. A process gets a new clause when it reacts to something in a later one.
+/// Returns the actions in `steps` as clauses. A process starts a new clause when it reacts to an
+/// action in a clause that follows its own.
 pub(super) fn clauses(
     trace: &Trace,
     steps: Range<u32>,
@@ -36,6 +37,7 @@ pub(super) fn clauses(
     let mut all: Vec<Clause<'_>> = Vec::new();
     // The clauses that each process knows of, and those that the sender of each message knew of.
     let (mut known, mut sent) = (vec![Vec::new(); trace.setup.processes.len()], Vec::new());
+
     for step in steps.clone() {
         for event in trace.events_of(step) {
             let Some(id) = event.process() else { continue };
@@ -48,6 +50,7 @@ pub(super) fn clauses(
                 let place = add(&mut all, id, action, known);
                 push_new(known, place);
             }
+
             match event {
                 Event::Sent { message, .. } => sent.push((message, known.clone())),
                 Event::Received { message, .. } => {
@@ -58,6 +61,7 @@ pub(super) fn clauses(
             }
         }
     }
+
     merged(all, detail)
 }
 
@@ -67,7 +71,8 @@ fn learn(known: &mut Vec<usize>, clauses: &[usize]) {
     }
 }
 
-/// Adds an action of a process that knows of some clauses, and returns the index of the clause that has it.
+/// Adds an action of a process that knows of the clauses `known`, and returns the index of the
+/// clause that contains the action.
 fn add<'a>(all: &mut Vec<Clause<'a>>, id: ProcessId, action: Action<'a>, known: &[usize]) -> usize {
     let who = ProcessSet::one(id);
     let current = known.iter().max().copied().filter(|it| all[*it].who == who);
@@ -85,6 +90,7 @@ fn add<'a>(all: &mut Vec<Clause<'a>>, id: ProcessId, action: Action<'a>, known: 
             return place;
         }
     }
+
     let place = current.unwrap_or_else(|| {
         all.push(Clause { who, actions: Vec::new(), after: Vec::new() });
         all.len() - 1
@@ -94,7 +100,8 @@ fn add<'a>(all: &mut Vec<Clause<'a>>, id: ProcessId, action: Action<'a>, known: 
     place
 }
 
-/// Merges a repetition into an earlier action, and a message to another receiver into one that `is_latest`.
+/// Merges `action` into `earlier` if it is a repetition or, when `is_latest` is set, the same
+/// message to another receiver. Returns whether it was merged.
 fn absorb<'a>(earlier: &mut Action<'a>, action: Action<'a>, is_latest: bool) -> bool {
     match (earlier, action) {
         (
@@ -116,7 +123,8 @@ const fn is_waiting(action: &Action<'_>) -> bool {
     matches!(action, Action::TimeOut(_) | Action::Send { .. })
 }
 
-/// Joins the clauses of processes that do the same, unless that would move one before its cause.
+/// Joins the clauses of processes that take the same actions, unless that would move a clause
+/// before its cause.
 fn merged(all: Vec<Clause<'_>>, detail: Detail) -> Vec<Clause<'_>> {
     let (mut groups, mut places) = (Vec::<Clause<'_>>::new(), Vec::<usize>::new());
     for mut clause in all {
@@ -127,11 +135,13 @@ fn merged(all: Vec<Clause<'_>>, detail: Detail) -> Vec<Clause<'_>> {
                 *to = ProcessSet::EMPTY;
             }
         }
-        // Processes that only time out and ask each other do so side by side.
+
+        // Processes that only time out and query each other are described as concurrent.
         let gap = usize::from(!clause.actions.iter().all(is_waiting));
         let first =
             clause.after.iter().filter_map(|it| places.get(*it)).max().map_or(0, |it| it + gap);
         let place = (first..groups.len()).find(|it| groups[*it].actions == clause.actions);
+
         places.push(place.unwrap_or(groups.len()));
         match place {
             Some(place) => groups[place].who = groups[place].who.union(clause.who),

@@ -37,17 +37,20 @@ pub(super) struct Faults<'a> {
 }
 
 impl<'a> Faults<'a> {
-    /// Describes the faults of these steps in at most `room` statements, or in one if there is no room.
+    /// Describes the faults of these steps in at most `room` statements, or in one if there is no
+    /// room.
     pub(super) fn of(run: Run<'a>, steps: &[u32], lines: &SourceLines, room: usize) -> Self {
         let mut faults = Self { statements: vec![], sharing: None, crashes: vec![] };
         for step in steps.iter().take(MAX_EXAMINED) {
             faults.add(run, *step, lines);
         }
         faults.merge_crashes();
+
         let (all, room) = (&mut faults.statements, room.max(1));
         if all.len() > room {
             all.retain(|(_, it)| !is_repair(run.trace, it.step));
         }
+
         let has_more = steps.len() > MAX_EXAMINED;
         if all.len() > room || has_more {
             all.sort_by_key(|(_, it)| match fault(run.trace, it.step) {
@@ -58,10 +61,12 @@ impl<'a> Faults<'a> {
             let rest = all.split_off(all.len().min(room - 1));
             faults.share(run, rest, has_more);
         }
+
         faults
     }
 
-    /// Gives the faults for which no room is left one place together. `has_more` says that some were not examined.
+    /// Combines the faults that did not fit, so that they take the place of one statement.
+    /// `has_more` indicates that some faults were not examined.
     fn share(
         &mut self,
         Run { trace, .. }: Run<'a>,
@@ -72,6 +77,7 @@ impl<'a> Faults<'a> {
             let found = self.crashes.iter().find(|(step, _)| *step == it.step);
             found.filter(|_| matches!(it.statement, Statement::Crashed(_)))
         };
+
         let steps = || rest.iter().map(|(_, it)| it.step);
         let span = steps().min().unwrap_or(0)..steps().max().unwrap_or(0);
         let is_turn = |it: &Event| {
@@ -86,6 +92,7 @@ impl<'a> Faults<'a> {
             let together = Placed::new(Statement::CrashedTogether(who), rest[0].1.step, None);
             rest = vec![(Subject::Other, together)];
         }
+
         let mut left_out = rest.split_off(rest.len().min(MAX_SHARED));
         left_out.sort_by_key(|(_, it)| it.step);
         rest.sort_by_key(|(_, it)| it.step);
@@ -100,6 +107,7 @@ impl<'a> Faults<'a> {
             (*subject, last.statement) =
                 (Subject::Other, Statement::Several(vec![last.statement.clone(), more]));
         }
+
         let mut rest = rest.into_iter();
         self.statements.extend(rest.next());
         self.sharing = rest.next();
@@ -115,6 +123,7 @@ impl<'a> Faults<'a> {
             }
             return;
         }
+
         let Some(new) = Disturbance::at(trace, step) else { return };
         for (_, known) in &mut self.statements {
             if let Statement::Disturbed(known) = &mut known.statement
@@ -124,6 +133,7 @@ impl<'a> Faults<'a> {
                 return;
             }
         }
+
         let message = trace.events_of(step).iter().find_map(Event::message);
         let line =
             message.and_then(|it| trace.steps[trace.messages[it.index()].sent_in as usize].line);

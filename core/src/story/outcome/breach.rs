@@ -36,12 +36,14 @@ impl Breach {
             Reason::Saga(Saga::Interference { lost_update: Some((.., at)), .. }) => at,
             _ => first,
         };
+
         let then = Verdict::asking(trace, step + 1, &[id]);
         let property = then.property(id)?;
         let sentence = of_saga(trace, step, property)
             .or_else(|| of_commit(trace, property))
             .or_else(|| violation::plain(trace, &then, property))
             .unwrap_or_else(|| format!("This violates the property “{}”.", property.name));
+
         Some(Self { step, title: title(trace, &property.reason), sentence })
     }
 }
@@ -108,6 +110,7 @@ fn of_saga(trace: &Trace, at: u32, property: &Property) -> Option<String> {
             None => (violation::step_name(trace, step), if undoes { "undone" } else { "executed" }),
         };
     let is_stock = is_order(trace) && trace.setup.is_built_in();
+
     Some(match reason {
         Saga::Repeated { place, compensation } => {
             let ((name, did), count) =

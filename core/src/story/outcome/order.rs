@@ -67,7 +67,8 @@ pub(in crate::story) fn times(count: u32) -> String {
     }
 }
 
-/// Returns the verb and the object of a step or its compensation, if the run has the steps of the shop.
+/// Returns the verb and the object of a step or its compensation, if the run has the steps of the
+/// shop.
 pub(in crate::story) fn shop_action(
     trace: &Trace,
     step: u8,
@@ -76,7 +77,8 @@ pub(in crate::story) fn shop_action(
     trace.setup.shop_action(step, undoes).filter(|_| has_usual_steps(trace))
 }
 
-/// Returns whether each step is the work of the service with its number. A program may number its steps otherwise.
+/// Returns whether each step is the work of the service with its number. A program may number its
+/// steps otherwise.
 pub fn has_usual_steps(trace: &Trace) -> bool {
     let is_usual = |event: &Event| match *event {
         Event::WorkBegan { process, work: Work::Step(step) | Work::Compensate(step) }
@@ -89,7 +91,8 @@ pub fn has_usual_steps(trace: &Trace) -> bool {
     trace.setup.is_built_in() || trace.events.iter().all(is_usual)
 }
 
-/// Returns whether the participants of a run are the shop's databases, in their usual order and with their usual steps.
+/// Returns whether the participants of a run are the shop's databases, in their usual order and
+/// with their usual steps.
 pub(in crate::story) fn is_order(trace: &Trace) -> bool {
     let mut steps = (0..).zip(trace.setup.workers());
     steps.all(|(step, _)| trace.setup.shop_action(step, false).is_some()) && has_usual_steps(trace)
@@ -110,7 +113,8 @@ impl Order {
         self.0.get(place).map(|it| it.left())
     }
 
-    /// Returns the state of each database, except the `hidden` ones, as a sentence without its full stop.
+    /// Returns the state of each database, except the `hidden` ones, as a sentence without its full
+    /// stop.
     pub(super) fn state(&self, hidden: &[usize]) -> String {
         let (mut changed, mut others) = (Vec::new(), Vec::new());
         // The databases after the third are only mentioned if they differ from it.
@@ -119,6 +123,7 @@ impl Order {
         };
         let mut places: Vec<_> = (0..self.0.len()).filter(is_shown).collect();
         places.sort_by_key(|it| self.0[*it].done == self.0[*it].undone);
+
         for (number, place) in places.into_iter().enumerate() {
             let (Count { done, undone }, goods) = (self.0[place], &GOODS[place]);
             let (the, name, [did, undid]) =
@@ -136,11 +141,12 @@ impl Order {
             };
             if done == undone { &mut others } else { &mut changed }.push(clause);
         }
+
         let but = if changed.is_empty() || others.is_empty() { "" } else { ", but " };
         format!("{}{but}{}", list(&changed), list(&others))
     }
 
-    /// Returns what one of several customers is left with, as a predicate.
+    /// Returns the result for one of several customers, as a predicate such as `pays nothing`.
     pub(super) fn share(&self) -> String {
         match (self.left(CARD).unwrap_or(0) * PRICE, self.left(PARCEL)) {
             (0, Some(1..)) => "gets a parcel without paying".into(),
@@ -170,6 +176,7 @@ impl Order {
         let paid = self.left(CARD).unwrap_or(0);
         let kept = (0..self.0.len()).find(|it| self.0[*it].left() > 0);
         let missing = (0..self.0.len()).find(|it| self.0[*it].left() == 0);
+
         Some(match (paid, self.0.get(PARCEL), ended) {
             (1.., _, Some(Decision::Abort)) => Harm::NotRefunded(paid),
             (1.., Some(Count { done: 0, .. }), _) => Harm::NeverShips(paid),
@@ -181,7 +188,8 @@ impl Order {
     }
 }
 
-/// The harm to the customer or the shop. A number without a name counts charges, or is a place in [`GOODS`].
+/// The harm to the customer or the shop. An unnamed number is a count of charges or an index into
+/// [`GOODS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::story) enum Harm {
     Overpaid(u32),
@@ -218,7 +226,8 @@ fn customer(trace: &Trace, saga: u8) -> String {
     if is_alone { "The customer".into() } else { format!("Customer {}", saga + 1) }
 }
 
-/// Returns the name of a database's data, and the past participle of its change or its compensation.
+/// Returns the name of a database's data, and the past participle of its change or its
+/// compensation.
 fn words(place: usize, undoes: bool) -> (&'static str, &'static str) {
     (GOODS[place].name, GOODS[place].verbs[usize::from(undoes)])
 }
@@ -301,11 +310,13 @@ impl Stock {
             FactValue::Number(count) => Some(count),
             _ => None,
         };
+
         let mut counts = trace.events.iter().filter_map(|event| match event {
             Event::Changed { process, status, .. } if *process == inventory => count(status),
             _ => None,
         });
         let (initial, last) = (counts.next()?, counts.next_back());
+
         let reserved = |(saga, _)| Order::of_saga(trace, saga)?.left(ITEM);
         let reserved = (0..).zip(trace.setup.leaders()).map(reserved).sum::<Option<u32>>()?;
         Some(Self { shown: last.unwrap_or(initial), right: initial.checked_sub(reserved)? })

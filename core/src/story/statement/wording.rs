@@ -19,7 +19,7 @@ use crate::{
 };
 
 impl Predicate<'_> {
-    /// Like [`Self::words`], but says nothing about the lack of an action.
+    /// Like [`Self::words`], but does not mention that the process took no action.
     pub(super) fn acts(&self, trace: &Trace) -> String {
         match (&self.input, &self.response) {
             (Some(input), Response::Noted | Response::Ignored) => input.words(trace),
@@ -42,6 +42,7 @@ impl Predicate<'_> {
                 );
             }
         };
+
         let them = match self.input {
             Some(Input::Received { from, refusal: None, .. }) if from.len() > 1 => from,
             _ => ProcessSet::EMPTY,
@@ -65,6 +66,7 @@ impl Input<'_> {
             Some(Knew::Received(name)) => format!(" after receiving {name}"),
             Some(Knew::Missed(name)) => format!(" without having received {name}"),
         };
+
         match *self {
             Self::Received { name, from, refusal, state, knew } => {
                 let each = if from.len() > 1 && consensus::noun(trace, name).is_some() {

@@ -1,4 +1,5 @@
-//! States an anomaly as the harm that it does. A number is called wrong only if every serial order gives one other number.
+//! Describes an anomaly by the harm that it does. A value is called wrong only if all serial orders
+//! agree on a different value.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -128,12 +129,15 @@ impl Shape {
                 return Some(Self::Cycle(store.places(last).next_back()?));
             }
         };
+
         let (other, reads) = (other_key.unwrap_or(key), |who, key| store.accesses(who, key, false));
         let write = |who, key| store.accesses(who, key, true).pop();
         let is_from = |it: &Place, who| store.statement(*it).read_from == Some(who);
+
         Some(match anomaly {
             Anomaly::DirtyRead => {
-                // A read whose reply was lost is executed again, and may then return another version.
+                // A read whose reply was lost is executed again, and may then return another
+                // version.
                 let is_sent = |it: &Place| store.statement(*it).sent_in <= Some(step);
                 let read = reads(reader, key).into_iter().rfind(is_sent)?;
                 let write = store
@@ -175,17 +179,18 @@ impl Shape {
             Self::ReadSkew { old, new, .. } if is_update(old) || is_update(new) => None,
             Self::DirtyRead { read, .. } => Some(Measure::Seen(vec![read])),
             Self::LostUpdate { lost, .. } => Some(Measure::Final(vec![key(lost)?])),
-            // A total means something only if the transactions keep it.
+            // A total is meaningful only if the transactions preserve it.
             Self::ReadSkew { old, new, .. } => {
                 let [one, other] = [key(old)?, key(new)?].map(|it| store.history.workload.key(it));
                 let (one, other) =
                     one.zip(other).filter(|(a, b)| a != b && a.is_money() == b.is_money())?;
+
                 let (seen, kept) =
                     (Measure::Seen(vec![old, new]), Some(one.initial() + other.initial()));
                 let last = Measure::Final(vec![one.index(), other.index()]).of(store);
                 (seen.expected(store) == kept && last == kept).then_some(seen)
             }
-            // Here it means something only if a condition tests it.
+            // In a write skew, a total is meaningful only if a condition tests it.
             Self::WriteSkew([(_, first), (_, second)]) => {
                 let mut keys = vec![key(first)?, key(second)?];
                 keys.sort_unstable();
@@ -327,7 +332,7 @@ impl Harm {
         }
     }
 
-    /// Says that the level allows the flaw, unless the store breaks its promise.
+    /// States that the level allows the flaw. Returns `None` if the level promises to prevent it.
     pub(in crate::story) fn allowance(
         &self,
         store: &Store<'_>,

@@ -173,6 +173,7 @@ impl Names<'_> {
                 Decision::Abort => format!("The saga failed, but {forward} stays applied."),
             };
         }
+
         format!(
             "{} ended as {}, but by step {} of the run, {forward} had {} and {backward} had {}.",
             self.saga(place.saga),
@@ -214,6 +215,7 @@ impl Names<'_> {
                 other + 1,
             )
         });
+
         dirty_read.into_iter().chain(lost_update).collect::<Vec<_>>().join(" ")
     }
 

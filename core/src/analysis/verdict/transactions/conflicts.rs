@@ -57,6 +57,7 @@ pub(super) fn order(
 ) -> Result<Vec<ProcessId>, Vec<Conflict>> {
     let mut order = vec![];
     let mut remaining = transactions;
+
     while !remaining.is_empty() {
         let is_ready = |id: &ProcessId| {
             conflicts.iter().all(|it| it.after != *id || !remaining.contains(it.before))
@@ -66,9 +67,11 @@ pub(super) fn order(
             let shortest = cycles.min_by_key(Vec::len);
             return Err(shortest.expect("each transaction left has one before it that is left"));
         };
+
         remaining.remove(first);
         order.push(first);
     }
+
     Ok(order)
 }
 
@@ -76,6 +79,7 @@ pub(super) fn order(
 fn shortest_cycle(start: ProcessId, conflicts: &[Conflict]) -> Option<Vec<Conflict>> {
     let mut paths: Vec<Vec<Conflict>> = vec![vec![]];
     let mut visited = ProcessSet::EMPTY;
+
     while !paths.is_empty() {
         let mut longer = vec![];
         for path in paths {
@@ -92,5 +96,6 @@ fn shortest_cycle(start: ProcessId, conflicts: &[Conflict]) -> Option<Vec<Confli
         }
         paths = longer;
     }
+
     None
 }

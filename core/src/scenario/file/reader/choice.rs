@@ -47,11 +47,13 @@ impl<'de, V: Visitor<'de>> Visitor<'de> for Choice<'_, V> {
             return Err(A::Error::invalid_value(Unexpected::Other("an empty object"), &self));
         };
         let word = self.known(&word)?;
+
         let path = self.path;
         let segment = Segment::Key(word.into());
         let value = path.below(segment, || {
             self.visitor.visit_enum(Tagged { word, entries: &mut entries, path })
         })?;
+
         match entries.next_key::<String>()? {
             None => Ok(value),
             Some(other) => Err(A::Error::custom(format_args!(
