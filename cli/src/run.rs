@@ -30,12 +30,14 @@ pub(crate) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     if !args.faults.with.is_empty() {
         scenario = input::faults::apply(&scenario, &args.faults.with)?;
     }
+
     // A link's step and check value are valid only for the unmodified run.
     if scenario != link.scenario || !args.faults.with.is_empty() {
         let convention = link.view.convention;
         link = Link::new(scenario);
         link.view.convention = convention;
     }
+
     judge(link, &args.judging, base)
 }
 
@@ -50,9 +52,11 @@ pub(crate) fn judge(
         Some(until) => judged_after(until, link)?,
         None => Played::new(link)?,
     };
+
     let cursor = played.cursor;
     let partial = args.until.is_none() && cursor < played.trace.len();
     let assertions = assertions::evaluate(&args.assert, &played)?;
+
     let mut report = Report {
         run: report::Run::of(&played),
         isolation: IsolationReport::of(&played),
@@ -61,6 +65,7 @@ pub(crate) fn judge(
         assertions: (!assertions.is_empty()).then_some(&assertions[..]),
     };
     base.apply([&mut report.run.link]);
+
     Ok(Answer {
         text: if args.json { json(&report) } else { Words(&played, &assertions).text(base) },
         note: partial.then(|| {
@@ -117,13 +122,16 @@ impl Words<'_> {
         lines.push(String::new());
         lines.extend(self.steps());
         lines.push(String::new());
+
         let of_protocol =
             || [self.verdict(), self.script(base), vec![String::new()], self.costs()].concat();
         lines.extend(design::verdict(self.0).unwrap_or_else(of_protocol));
+
         if !self.1.is_empty() {
             lines.push("\nAssertions:".into());
             lines.extend(self.1.iter().map(Assertion::line));
         }
+
         lines.push(match self.0.link.shareable() {
             Some(address) => format!("\nLink: {}\n", base.join(&address)),
             None => "\nThe program is too long for a link: share the file instead.\n".into(),
@@ -137,16 +145,19 @@ impl Words<'_> {
         if let Some(design) = scenario.design() {
             return vec![format!("Service design: {}", design.title())];
         }
+
         let info = scenario.info();
         let mut lines = Vec::new();
         if let Some(entry) = entry_of(scenario) {
             lines.push(format!("{}: {}", entry.id, entry.title));
             lines.push(format!("Watch for: {}", entry.watch_for));
         }
+
         let variant = info.variant_of(&scenario.options);
         if let Some(program) = scenario.user_program() {
             lines.push(format!("Program: {}", program.checked().name()));
         }
+
         let participants = self.0.trace.setup.workers();
         let votes: Vec<String> = participants
             .into_iter()
@@ -154,6 +165,7 @@ impl Words<'_> {
             .map(|(id, vote)| format!("{} {}", self.0.trace.setup.name(id), info.outcome(*vote)))
             .collect();
         lines.push(format!("Protocol: {} ({}); {}", variant.name, variant.id, votes.join(", ")));
+
         if let Some(workflow) = scenario.program.as_ref().and_then(Program::workflow) {
             let services = (1..).zip(workflow.services());
             let services: Vec<String> =
@@ -161,6 +173,7 @@ impl Words<'_> {
             lines.push(format!("Services: {}", services.join(", ")));
         }
         lines.extend(prescribed(scenario));
+
         for (place, option) in info.options.iter().enumerate() {
             let value = scenario.options.get(place);
             if value == option.default {
@@ -174,6 +187,7 @@ impl Words<'_> {
                 OptionKind::Number { .. } => format!("{}: {value}", option.name),
             });
         }
+
         lines
     }
 
@@ -182,6 +196,7 @@ impl Words<'_> {
         if scenario.is_undisturbed() {
             return vec!["No interventions.".into()];
         }
+
         let mut lines = vec!["Interventions:".to_string()];
         for (place, it) in (1..).zip(&scenario.interventions) {
             let what = narrate::intervention(setup, scenario.info(), it);
@@ -201,6 +216,7 @@ impl Words<'_> {
             let line = step.line.map_or_else(String::new, |line| format!("  (line {line})"));
             lines.push(format!("{:6}{:6}  {cause}{what}{line}", number + 1, step.at.0));
         }
+
         let all = self.0.trace.len();
         lines.push(if self.0.cursor == all {
             narrate::end(&self.0.trace)
@@ -211,7 +227,8 @@ impl Words<'_> {
     }
 
     fn verdict(&self) -> Vec<String> {
-        // Omit processes that never take part in the decision, rather than listing them as undecided.
+        // Omit processes that never take part in the decision, rather than listing them as
+        // undecided.
         let trace = &self.0.trace;
         let snapshot = trace.snapshot(self.0.cursor);
         let made = trace.setup.ids().zip(&self.0.verdict.decisions).zip(self.0.decisions());
@@ -221,6 +238,7 @@ impl Words<'_> {
             .collect();
         let decisions =
             if decisions.is_empty() { "none required".into() } else { decisions.join(", ") };
+
         let mut lines = vec![format!("Decisions: {decisions}"), "Verdict:".into()];
         for property in &self.0.verdict.properties {
             let ruling = match property.ruling {
@@ -231,13 +249,16 @@ impl Words<'_> {
             lines.push(format!("  {ruling:14}  {name} ({id}): {why}"));
         }
         lines.push(self.0.verdict.blocked_why.clone());
+
         let Played { trace, cursor, .. } = self.0;
-        // `DIRTY` holds if the writer commits later, but the reader has still seen uncommitted data.
+        // `DIRTY` holds if the writer commits later, but the reader has still seen uncommitted
+        // data.
         if Level::of(&trace.setup) == Some(Level::NoIsolation) {
             let line =
                 |it: &Occurrence| format!("Anomaly ({}): {}", it.anomaly.id(), it.sentence(trace));
             lines.extend(Occurrence::all(trace, *cursor).iter().map(line));
         }
+
         if let Some(isolation) = IsolationReport::of(self.0) {
             lines.push(format!("{} Not promised:", isolation.promise));
             lines.extend(isolation.unpromised.iter().map(|it| {
@@ -245,6 +266,7 @@ impl Words<'_> {
                 format!("  {ruling:14}  {} ({}): {}", it.name, it.id, it.why)
             }));
         }
+
         lines
     }
 
@@ -267,6 +289,7 @@ impl Words<'_> {
             convention.id(),
             convention.about()
         )];
+
         let rows = [
             ("messages", measured.messages),
             ("delays", measured.delays),
@@ -288,6 +311,7 @@ impl Words<'_> {
             .then_some(("semantic lock", measured.semantic_lock_ticks));
         let rows = rows.into_iter().chain(of_sagas);
         lines.extend(rows.map(|(name, value)| format!("  {name:14}{value:6}")));
+
         lines.extend(expected(&self.0.trace, convention).remark.map(String::from));
         lines
     }
