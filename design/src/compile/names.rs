@@ -58,6 +58,7 @@ impl<'a> Compiler<'a> {
         } else {
             return Err(self.unknown_value());
         };
+
         self.cursor.advance();
         Ok(kind)
     }
@@ -104,6 +105,7 @@ impl<'a> Compiler<'a> {
                 None => fixable(span, message(&name), &name),
             };
         };
+
         let rest = self.cursor.tokens[self.cursor.index..].windows(3);
         let later = rest.take_while(|it| it[0].text != "role").find(|it| {
             matches!(it[0].text, "saved" | "memory" | ",")
@@ -115,6 +117,7 @@ impl<'a> Compiler<'a> {
             let problem = format!("`{text}` is used before its declaration on line {line}.");
             return error(span, problem + " Move the declaration up.");
         }
+
         self.cursor.habit().unwrap_or_else(|| {
             let locals = self.body.locals.iter().chain(&self.body.members).copied();
             let known = self.value_names(role).chain(locals).chain(["true", "false"]);
@@ -132,12 +135,14 @@ impl<'a> Compiler<'a> {
         given: usize,
     ) -> Compiled<usize> {
         let Some(outline) = self.outline else { return Ok(0) };
+
         let handler = self.find_handler(find_role(outline.roles, role)?, name)?;
         let signature = &outline.signatures[handler];
         let (wanted, line) = (signature.parameters, signature.name.span.at.line);
         if wanted == given {
             return Ok(handler);
         }
+
         let arguments = counted(wanted, "argument");
         let problem = format!("`on {}` on line {line} takes {arguments}", name.text);
         Err(error(
@@ -168,6 +173,7 @@ impl<'a> Compiler<'a> {
         else {
             return Ok(());
         };
+
         let problem = format!("{} is compared, but never stored, sent or returned.", word.text);
         let remedy = "Correct its spelling, or remove the comparison.";
         let bare = Token { text: word.text.trim_matches('"'), ..word };
