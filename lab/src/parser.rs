@@ -1,4 +1,5 @@
-//! Parses source into a syntax tree. After an error, parsing resumes on the next line so that all errors are reported.
+//! Parses source into a syntax tree. After an error, parsing resumes on the next line so that all
+//! errors are reported.
 
 mod declaration;
 mod design;
@@ -14,8 +15,8 @@ use crate::{
     vocabulary::{ELSEWHERE, OUTSIDE, Table, is_reserved, meaning},
 };
 
-/// The maximum nesting depth of brackets and blocks, and the maximum number of operators in an expression. These bound
-/// the recursion of later passes.
+/// The maximum nesting depth of brackets and blocks, and the maximum number of operators in an
+/// expression. These bound the recursion of later passes.
 const MAX_NESTING: u32 = 16;
 const MAX_OPERATORS: u32 = 64;
 
@@ -43,6 +44,7 @@ pub(crate) struct Tree<'a> {
 pub(crate) fn parse(source: &str) -> Tree<'_> {
     let mut tokens = lexer::tokens(source);
     tokens.retain(|token| token.kind != TokenKind::Comment);
+
     let mut parser = Parser {
         tokens,
         place: 0,
@@ -55,6 +57,7 @@ pub(crate) fn parse(source: &str) -> Tree<'_> {
         errors: vec![],
         overrides: vec![],
     };
+
     let protocol = parser.protocol();
     let Parser { whole, items, errors, overrides, .. } = parser;
     Tree { protocol, declarations_are_whole: whole, items, errors, overrides }
@@ -69,8 +72,8 @@ struct Parser<'a> {
     whole: bool,
     /// Whether an extra brace closed a role early.
     strayed: bool,
-    /// The opening line of the first block whose closing brace is outdented, and the span before that brace. Such a
-    /// brace probably closes an enclosing block.
+    /// The opening line of the first block whose closing brace is outdented, and the span before
+    /// that brace. Such a brace probably closes an enclosing block.
     outdented: Option<(u32, Span)>,
     items: Vec<u32>,
     errors: Vec<Diagnostic>,
@@ -89,7 +92,8 @@ impl<'a> Parser<'a> {
         token
     }
 
-    /// Returns whether the next token is `text`. Quoted words never match, because they include their quotes.
+    /// Returns whether the next token is `text`. Quoted words never match, because they include
+    /// their quotes.
     fn sees(&self, text: &str) -> bool {
         self.peek().text == text && !text.is_empty()
     }
@@ -103,7 +107,7 @@ impl<'a> Parser<'a> {
     }
 
     fn fail<T>(&mut self, error: Diagnostic) -> Parsed<T> {
-        // A block that ends too early ends those around it, too: one complaint is enough.
+        // One mistake can end several nested blocks at the same place. Report it once.
         if self.errors.last().is_none_or(|last| last.span != error.span) {
             self.errors.push(error);
         }
@@ -114,11 +118,13 @@ impl<'a> Parser<'a> {
     fn missing<T>(&mut self, what: &str) -> Parsed<T> {
         let Token { kind, text, span } = self.peek();
         let ends_line = self.ends_line() && self.items.last() != Some(&span.start);
+
         let elsewhere = ELSEWHERE.iter().find(|(theirs, _)| *theirs == text && !ends_line);
         if let Some((_, ours)) = elsewhere {
             let error = Diagnostic::error(span, format!("Write `{ours}` instead of `{text}`."));
             return self.fail(error.instead(*ours));
         }
+
         let (span, found) = match (ends_line, kind) {
             (_, TokenKind::End) => (self.end_of_last(), "the end of the source".into()),
             (true, _) => (self.end_of_last(), "the end of the line".into()),
@@ -139,7 +145,7 @@ impl<'a> Parser<'a> {
             return self.peek().span;
         };
         let mut span = Span { start: last.span.end, ..last.span };
-        // A token is shorter than MAX_LENGTH.
+        // A token is shorter than `MAX_LENGTH`, so its length fits.
         span.at.column += u32::try_from(last.text.chars().count()).unwrap_or(0);
         span
     }
@@ -148,10 +154,12 @@ impl<'a> Parser<'a> {
         if self.eat(text) {
             return Ok(());
         }
+
         let ends_line = self.ends_line();
-        // Before a sign, more than this word is wrong.
+        // Offer no fix before a symbol, where more than the missing word is wrong.
         let is_all = ends_line || self.peek().kind != TokenKind::Symbol;
         let result = self.missing(&format!("`{text}`"));
+
         if let Some(error) = self.errors.last_mut().filter(|error| error.fix.is_none() && is_all) {
             let span = Span { end: error.span.start, ..error.span };
             let text = if ends_line { format!(" {text}") } else { format!("{text} ") };
@@ -195,6 +203,7 @@ impl<'a> Parser<'a> {
         if kind != TokenKind::Number {
             return self.missing("a number");
         }
+
         self.next();
         if let Some(number) = text.parse().ok().filter(|number| *number <= Program::MAX_NUMBER) {
             Ok(number)
@@ -224,19 +233,21 @@ impl<'a> Parser<'a> {
         Ok(items)
     }
 
-    /// Parses items up to the closing brace, recovering from errors, and returns `true` if all were valid. A line that
-    /// starts with a word in `outside` ends the block even if braces are missing.
+    /// Parses items up to the closing brace, recovering from errors, and returns `true` if all were
+    /// valid. A line that starts with a word in `outside` ends the block even if braces are
+    /// missing.
     fn braced(
         &mut self,
         outside: &[&str],
         mut item: impl FnMut(&mut Self) -> Parsed<()>,
     ) -> Parsed<bool> {
         let line = self.peek().span.at.line;
-        // At the end of a line, the brace alone is missing, and the block is there.
+        // If the line ends here, assume that only the brace is missing and parse the block anyway.
         let mut whole = self.expect("{").is_ok();
         if !whole && !self.ends_line() {
             return Err(Skip);
         }
+
         loop {
             while self.eat(";") {}
             if self.sees("}") {
@@ -249,10 +260,11 @@ impl<'a> Parser<'a> {
             }
             if self.ends_line() && self.declares(outside) {
                 let _: Parsed<()> = self.unended(line);
-                // The brace may stand further down, and is one too many there.
+                // The closing brace may still follow, where it must not be reported as extra.
                 self.strayed = true;
                 return Ok(whole);
             }
+
             let begin = self.place;
             self.begin_item();
             if item(self).and_then(|()| self.end_item()).is_err() {
@@ -262,7 +274,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Returns whether a declaration starting with one of `words` follows, rather than a name with the same spelling.
+    /// Returns whether a declaration starting with one of `words` follows, rather than a name with
+    /// the same spelling.
     fn declares(&self, words: &[&str]) -> bool {
         let next = self.tokens.get(self.place + 1);
         words.contains(&self.peek().text)
@@ -288,12 +301,14 @@ impl<'a> Parser<'a> {
         lines.find(|token| token.text == "}" || begins(token)).map_or(1, |it| it.span.at.column)
     }
 
-    /// Reports that the block opened on `line` is unclosed, or an inner block if that one consumed the brace.
+    /// Reports that the block opened on `line` is unclosed, or an inner block if that one consumed
+    /// the brace.
     fn unended<T>(&mut self, line: u32) -> Parsed<T> {
         let within = self.outdented.take().filter(|(inner, _)| *inner > line);
         let (line, behind) = within.unwrap_or_else(|| (line, self.end_of_last()));
         let message =
             format!("Missing `}}`: the block that starts on line {line} is never closed.");
+
         let error = Diagnostic::error(behind, message);
         let span = Span { end: error.span.start, ..error.span };
         let indent = " ".repeat(self.column_of(line) as usize - 1);
@@ -322,7 +337,8 @@ impl<'a> Parser<'a> {
         Ok(())
     }
 
-    /// Skips an invalid item, resuming at the next line or after the next semicolon in the same block.
+    /// Skips an invalid item, resuming at the next line or after the next semicolon in the same
+    /// block.
     fn skip(&mut self, begin: usize) {
         let mut open = 0_u32;
         loop {
@@ -344,6 +360,7 @@ impl<'a> Parser<'a> {
             let message = format!("Nesting is limited to {MAX_NESTING} levels.");
             return self.fail(Diagnostic::error(self.peek().span, message));
         }
+
         self.nesting += 1;
         let result = inner(self);
         self.nesting -= 1;

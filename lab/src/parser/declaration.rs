@@ -20,15 +20,17 @@ impl<'a> Parser<'a> {
     pub(super) fn protocol(&mut self) -> Protocol<'a> {
         let mut protocol = Protocol::default();
         self.version();
+
         while self.peek().kind != TokenKind::End {
             let begin = self.place;
             self.begin_item();
             if self.section(&mut protocol).is_err() {
                 self.skip(begin);
-                // What ends a block elsewhere would stop it here without end.
+                // `skip` stops before `}` and `;`, so consume them to make progress.
                 let _ = self.eat("}") || self.eat(";");
             }
         }
+
         protocol
     }
 
@@ -42,6 +44,7 @@ impl<'a> Parser<'a> {
             self.errors.push(Diagnostic { fix: Some(fix), ..Diagnostic::error(span, message) });
             return;
         }
+
         let span = self.peek().span;
         if self.number().is_ok_and(|version| version != u32::from(Program::VERSION)) {
             self.place = self.tokens.len() - 1;
@@ -58,6 +61,7 @@ impl<'a> Parser<'a> {
         if self.strayed && self.eat("}") {
             return Ok(());
         }
+
         let word = self.name("`messages`, `records` or `role`")?;
         match word.text {
             "protocol" if protocol.name.is_none() => {
@@ -70,7 +74,7 @@ impl<'a> Parser<'a> {
             }
             "judge" if protocol.judge.is_none() => {
                 let span = self.peek().span;
-                // A wrong word is one mistake, and none would be another.
+                // Set a default first, so that a misspelt judge is not also reported as missing.
                 protocol.judge = Some((Judge::AtomicCommit, span));
                 protocol.judge = Some((self.choose("judge", JUDGES)?, span));
             }
@@ -93,6 +97,7 @@ impl<'a> Parser<'a> {
             },
             _ => return self.stray(word, protocol),
         }
+
         Ok(())
     }
 
@@ -103,12 +108,14 @@ impl<'a> Parser<'a> {
             let known = SECTIONS.into_iter().chain(DESIGN_SECTIONS);
             return self.fail(Diagnostic::unknown("section", word, known));
         };
+
         if !self.strayed {
             let message =
                 format!("`{}` belongs in a role. Check for an extra `}}` above.", word.text);
             self.errors.push(Diagnostic::error(word.span, message));
             self.strayed = true;
         }
+
         self.place -= 1;
         self.member_of(role)
     }
@@ -137,12 +144,14 @@ impl<'a> Parser<'a> {
             );
             return self.fail(Diagnostic::error(self.end_of_last(), message));
         }
+
         self.expect(":")?;
         Ok(names)
     }
 
     pub(super) fn message(&mut self, messages: &mut Vec<MessageDeclaration<'a>>) -> Parsed<()> {
         let names = self.declared("the name of a message", "protocol phase", "recovery")?;
+
         let mut phase = None;
         let mut vote = None;
         self.list(|this| {
@@ -156,6 +165,7 @@ impl<'a> Parser<'a> {
             }
             Ok(())
         })?;
+
         let phase = phase.unwrap_or(Phase::Voting);
         messages.extend(names.into_iter().map(|(name, parameters)| MessageDeclaration {
             name,
@@ -166,7 +176,8 @@ impl<'a> Parser<'a> {
         Ok(())
     }
 
-    /// Stores the value of the clause that began at `start`, with a warning if it replaces a different one.
+    /// Stores the value of the clause that began at `start`, with a warning if it replaces a
+    /// different one.
     fn set<T: Copy + PartialEq>(
         &mut self,
         slot: &mut Option<T>,
@@ -226,6 +237,7 @@ impl<'a> Parser<'a> {
 
     fn member(&mut self, role: &mut RoleDeclaration<'a>) -> Parsed<()> {
         self.operators = 0;
+
         let word = self.name("`states`, `var`, `timer`, `on`, `ignore` or `fn`")?;
         match word.text {
             "states" => return self.declarations(|this| this.state(&mut role.states)),
@@ -267,6 +279,7 @@ impl<'a> Parser<'a> {
             }
             _ => return self.fail(Diagnostic::unknown("role declaration", word, MEMBERS)),
         }
+
         Ok(())
     }
 
@@ -279,11 +292,13 @@ impl<'a> Parser<'a> {
             keeps: false,
             presumes: None,
         };
+
         let says_more = self.peek().kind == TokenKind::Name && !self.ends_line();
         if says_more || self.sees(":") {
             self.expect(":")?;
             self.list(|this| this.state_clause(&mut state))?;
         }
+
         states.extend(names.into_iter().map(|name| StateDeclaration { name, ..state }));
         Ok(())
     }
@@ -319,10 +334,11 @@ impl<'a> Parser<'a> {
         let name = self.name("the name of a timer")?;
         self.expect("awaits")?;
         let awaits = self.expression()?;
+
         let mut timeouts = 1;
         if self.eat("for") {
             let span = self.peek().span;
-            // None is as wrong as too many.
+            // A number that does not fit becomes 0, which is also out of range.
             let number = u8::try_from(self.number()?).unwrap_or(0);
             if !(1..=MAX_TIMEOUTS).contains(&number) {
                 let message = format!(
@@ -333,6 +349,7 @@ impl<'a> Parser<'a> {
             timeouts = number;
             self.expect("timeouts")?;
         }
+
         Ok(TimerDeclaration { name, awaits, timeouts })
     }
 
@@ -343,6 +360,7 @@ impl<'a> Parser<'a> {
         let states = self.states()?;
         let guard = if self.eat("when") { Some(self.expression()?) } else { None };
         let span = self.span_from(span);
+
         if !self.sees("{") && !self.ends_line() {
             return self.missing(match (from, &*states) {
                 (_, [_, ..]) => "`when` or `{`",
@@ -350,6 +368,7 @@ impl<'a> Parser<'a> {
                 (None, []) => "`from`, `in`, `when` or `{`",
             });
         }
+
         let body = Some(self.block()?);
         Ok(Handler { span, events, from, states, guard, body })
     }
@@ -361,6 +380,7 @@ impl<'a> Parser<'a> {
     fn event(&mut self) -> Parsed<Event<'a>> {
         let word =
             self.name("a message, `boot`, `start`, `timeout`, `prepare`, `step` or `compensate`")?;
+
         let mut arguments = vec![];
         let kind = match word.text {
             "boot" => EventKind::Boot,
@@ -379,6 +399,7 @@ impl<'a> Parser<'a> {
                 }
             }
         };
+
         Ok(Event { span: self.span_from(word.span), kind, arguments })
     }
 }

@@ -43,7 +43,7 @@ impl<'p> RoleText<'p> {
         let mut text = String::new();
         while !left.is_empty() {
             let names: Vec<&str> = left.iter().map(|function| function.name.text).collect();
-            // No function calls itself, so one of them calls none that is left.
+            // Recursion is not allowed, so some function calls none of the remaining ones.
             let ready = left.iter().position(|function| !calls_any(&function.body, &names));
             text += &self.function(left.remove(ready.unwrap_or_default()))?;
         }
@@ -53,11 +53,12 @@ impl<'p> RoleText<'p> {
     fn function(self, function: &Function<'_>) -> Translated {
         let (mut scope, mut parameters) = (self.scope(), String::new());
         for parameter in &function.parameters {
-            // No operator of the module and no name in it ends so.
+            // The trailing underscore avoids a clash with the module's own names and operators.
             let name = identifier(parameter.name.text) + "_";
             parameters = parameters + ", " + &name;
             scope.set(parameter.name.text, Value::plain(parameter.kind, name));
         }
+
         let body = Body::new(self.info.role).block(&function.body, &mut scope)?;
         let name = function_name(self.info.role, function.name.text);
         Ok(format!("{name}(self, s{parameters}) ==\n    {}\n\n", indented(&body, 4)))
@@ -76,6 +77,7 @@ impl<'p> RoleText<'p> {
             branches
                 .push(format!("IF {condition} THEN \\* line {line}\n        {body}\n    ELSE "));
         }
+
         Ok(format!(
             "\\* `data` is the message, or the log of a process that restarts.\n\
              On{}(self, s, input, from, data) ==\n    {}s\n\n",
@@ -98,10 +100,12 @@ impl<'p> RoleText<'p> {
             EventKind::Message(name) => name.text.to_string(),
         });
         let mut condition = vec![one_of("input", &inputs.collect::<Vec<String>>())];
+
         if !handler.states.is_empty() {
             let states = handler.states.iter().map(|state| state.text.to_string());
             condition.push(one_of("s.state", &states.collect::<Vec<String>>()));
         }
+
         for event in &handler.events {
             if let EventKind::Message(message) = event.kind {
                 let known = self.program.messages().iter().find(|it| it.name == message.text);
@@ -113,14 +117,17 @@ impl<'p> RoleText<'p> {
         if let Some(from) = handler.from {
             scope.set(from.text, Value::plain(Kind::Process, "from".into()));
         }
+
         if let Some(guard) = &handler.guard {
             self.bind(guard, &mut scope);
             condition.push(scope.value(guard).within("/\\"));
         }
+
         (condition.join(" /\\ "), scope)
     }
 
-    /// Binds the names in `log has commit(told)`, which can occur only in the guard's top-level conjunction.
+    /// Binds the names in `log has commit(told)`, which can occur only in the guard's top-level
+    /// conjunction.
     fn bind(self, guard: &Expression<'_>, scope: &mut Scope<'_>) {
         match &guard.kind {
             ExpressionKind::Binary { operator: Operator::And, left, right } => {
@@ -142,20 +149,23 @@ impl<'p> RoleText<'p> {
         let (mut scope, mut values) = (self.scope(), vec![]);
         for variable in &self.declared.variables {
             let value = scope.value(&variable.initial);
-            // Later variables may read earlier ones, by a name that nothing else has.
+            // Later variables may read earlier ones. The underscore keeps the name unique.
             let known = identifier(variable.name.text) + "_";
             scope.set(variable.name.text, Value::plain(value.kind, known.clone()));
             values.push((field(variable.name.text), known, value.text));
         }
+
         let state = quoted(&self.info.states[0].name);
         let mut fields = vec![format!(
             "[state |-> {state}, todo |-> <<>>, timers |-> {{}}, prepares |-> FALSE, fired |-> 0"
         )];
         let is_read = |known: &String| values.iter().any(|(_, _, value)| value.contains(known));
+
         if !values.iter().any(|(_, known, _)| is_read(known)) {
             fields.extend(values.iter().map(|(field, _, value)| format!("{field} |-> {value}")));
             return fields.join(",\n ") + "]";
         }
+
         fields.extend(values.iter().map(|(field, known, _)| format!("{field} |-> {known}")));
         let steps: Vec<String> =
             values.iter().map(|(_, known, value)| format!("{known} == {value}")).collect();
@@ -177,7 +187,8 @@ impl<'p> RoleText<'p> {
         let timers = (0..).zip(self.program.timers()).filter(|(_, it)| it.role == self.info.role);
         let cases = timers.filter_map(|(timer, info)| {
             let greatest = self.program.attempt_horizon(timer, u8::MAX);
-            // The number of processes is a constant of the module, and `count(…)` makes a horizon depend on it.
+            // The number of processes is a constant of the module, and `count(…)` makes a horizon
+            // depend on it.
             let sizes =
                 (1..=MAX_LISTED_SIZE).map(|size| (size, self.program.attempt_horizon(timer, size)));
             let smaller =
@@ -217,6 +228,7 @@ impl<'p> RoleText<'p> {
             };
             types.push(format!("/\\ s.{} {set}", field(&variable.name)));
         }
+
         types.join("\n")
     }
 }

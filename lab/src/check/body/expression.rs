@@ -40,6 +40,7 @@ impl Body<'_, '_, '_, '_> {
     ) -> Found<(Kind, Expression)> {
         let binds = core::mem::replace(&mut self.binds, false);
         let span = expression.span;
+
         Ok(match &expression.kind {
             ExpressionKind::Number(number) => constant(Kind::Number, Value::Number(*number)),
             ExpressionKind::Truth(truth) => constant(Kind::Truth, Value::Truth(*truth)),
@@ -56,12 +57,13 @@ impl Body<'_, '_, '_, '_> {
                 (Kind::Truth, Expression::Not(Box::new(self.expect(inner, Kind::Truth)?)))
             }
             ExpressionKind::Binary { operator, left, right } => {
-                // Names that the left side gives are there on the right, and behind it.
+                // Names bound by the left operand are in scope in the right operand and after it.
                 self.binds = binds && *operator == Operator::And;
                 let left = self.expression(left);
                 self.binds = binds && *operator == Operator::And;
                 let right = self.expression(right);
                 self.binds = false;
+
                 let ((left_kind, left), (right_kind, right)) = (left?, right?);
                 let kind = self.operation(span, *operator, left_kind, right_kind)?;
                 let (left, right) = (Box::new(left), Box::new(right));
@@ -77,7 +79,7 @@ impl Body<'_, '_, '_, '_> {
             words.push(word.to_owned());
             words.len() - 1
         });
-        // A text has fewer words than bytes, and those fit.
+        // The source has fewer words than bytes, so the index fits.
         Expression::Constant(Value::Word(u16::try_from(place).unwrap_or(u16::MAX)))
     }
 
@@ -85,6 +87,7 @@ impl Body<'_, '_, '_, '_> {
         if let Some((kind, place)) = self.place(name.text) {
             return Ok((kind, Expression::Place(place)));
         }
+
         let (kind, code, role) = match name.text {
             "me" => return Ok((Kind::Process, Expression::Me)),
             "attempt" => return Ok((Kind::Number, Expression::Attempt)),
@@ -104,6 +107,7 @@ impl Body<'_, '_, '_, '_> {
                 return Err(self.unknown_value(name));
             }
         };
+
         if !self.checker.cast.contains(&role) {
             let message = format!("This program has no `role {}`.", word(ROLES, &role));
             self.complain(name.span, message);
@@ -123,6 +127,7 @@ impl Body<'_, '_, '_, '_> {
             let error = Diagnostic::error(name.span, message).instead(parts.join(" - "));
             return self.tell(error);
         }
+
         if self.checker.records.iter().any(|record| record.name == name.text) {
             if !self.boots {
                 let message = format!(
@@ -132,11 +137,13 @@ impl Body<'_, '_, '_, '_> {
                 );
                 return self.tell(Diagnostic::error(name.span, message));
             }
+
             let log = format!("log has {}", name.text);
             let message =
                 format!("`{}` is a record. Use `{log}` to test whether it was written.", name.text);
             return self.tell(Diagnostic::error(name.span, message).instead(log));
         }
+
         let locals = self.locals.iter().map(|(local, _)| local.as_str());
         let variables = self.scope.variables.iter().map(|variable| variable.name.as_str());
         let cast = &self.checker.cast;
@@ -146,6 +153,7 @@ impl Body<'_, '_, '_, '_> {
         };
         let known = locals.chain(variables).chain(VALUES.into_iter().filter(is_there));
         let mut error = Diagnostic::unknown("value", name, known);
+
         if let Some(behind) = self.unnamed_sender.filter(|_| error.fix.is_none()) {
             error.message = format!(
                 "Unknown value `{0}`. To name the sender, write `from {0}` after the message.",
@@ -154,6 +162,7 @@ impl Body<'_, '_, '_, '_> {
             let span = Span { start: behind.end, ..behind };
             error.fix = Some(Fix { span, text: format!(" from {}", name.text) });
         }
+
         self.tell(error)
     }
 
@@ -171,14 +180,17 @@ impl Body<'_, '_, '_, '_> {
                 "Only `on boot` can read the log. Store the value you need in a variable.",
             ));
         }
+
         let first = number(self.locals.len());
         if names.is_empty() {
             return Ok(Expression::Log { last, record: place, first: None });
         }
+
         if !binds {
             let message = "A record's fields can be bound to names only in a `when` clause, outside any `or` or `not`.";
             return Err(self.complain(record.span, message));
         }
+
         let parameters = &self.checker.records[usize::from(place)].parameters;
         let kinds: Vec<Kind> = parameters.iter().map(|parameter| parameter.kind).collect();
         if names.len() != kinds.len() {
@@ -187,6 +199,7 @@ impl Body<'_, '_, '_, '_> {
                 format!("`{}` holds {}.", record.text, values(kinds.len())),
             ));
         }
+
         for (name, kind) in names.iter().zip(kinds) {
             self.declare(*name, kind);
         }
@@ -199,6 +212,7 @@ impl Body<'_, '_, '_, '_> {
             let error = Diagnostic::unknown("built-in function", call.name, known);
             return Err(self.tell(error));
         };
+
         let (takes, gives): (&[Kind], Kind) = match function {
             Builtin::Count => (&[Kind::Processes], Kind::Number),
             Builtin::First | Builtin::Last => (&[Kind::Processes], Kind::Process),
@@ -207,6 +221,7 @@ impl Body<'_, '_, '_, '_> {
                 (&[Kind::Process, Kind::Processes], Kind::Processes)
             }
         };
+
         let parameter = |kind: &Kind| Parameter { name: String::new(), kind: *kind };
         let parameters: Vec<Parameter> = takes.iter().map(parameter).collect();
         Ok((gives, Expression::Call { function, arguments: self.arguments(call, &parameters)? }))
@@ -225,13 +240,14 @@ impl Body<'_, '_, '_, '_> {
             Add, And, AtLeast, AtMost, Common, Equal, Greater, In, Less, Multiply, Or, Subtract,
             Unequal,
         };
+
         let kind = match (operator, left, right) {
             (Equal | Unequal, ..) if left == right => Truth,
             (Or | And, Truth, Truth)
             | (In, Process, Processes)
             | (Less | AtMost | Greater | AtLeast, Number, Number) => Truth,
             (Add | Subtract | Multiply, Number, Number) => Number,
-            // One process counts as the set of it.
+            // A single process is treated as a set of one.
             (Add | Subtract | Common, Process | Processes, Process | Processes) => Processes,
             _ => {
                 let sign =
@@ -248,11 +264,13 @@ impl Body<'_, '_, '_, '_> {
                     (In, Processes, Processes) => " Use `==` to compare sets.",
                     _ => "",
                 };
+
                 let (left, right) = (left.name(), right.name());
                 let message = format!("`{sign}` cannot be applied to {left} and {right}.{instead}");
                 return Err(self.complain(span, message));
             }
         };
+
         Ok(kind)
     }
 }
