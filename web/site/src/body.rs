@@ -30,7 +30,7 @@ pub(crate) use text::{escaped, slug};
 pub(crate) enum Piece {
     /// Text.
     Html(String),
-    /// A block, and the line of the file that it begins at.
+    /// A block, and the line of the file on which it begins.
     Block(Box<Block>, usize),
 }
 
@@ -45,7 +45,7 @@ impl Piece {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Body {
     pub(crate) pieces: Vec<Piece>,
-    /// The plain words, for search.
+    /// The plain text, for the search index.
     pub(crate) words: String,
     /// The headings.
     pub(crate) sections: Vec<Section>,
@@ -88,7 +88,8 @@ fn read<T: DeserializeOwned>(text: &str, make: fn(T) -> Block) -> Result<Block, 
     toml::from_str(text).map(make)
 }
 
-/// Spells out the votes of a proof, so that the live page and its link to Check run the search that was verified.
+/// Spells out the votes of a proof, so that the live page and its link to Check run the search that
+/// was verified.
 fn proof(proof: Proof) -> Block {
     let prove = Prove::from(proof);
     Block::Prove(Prove { query: prove.explicit_query(), ..prove })
@@ -115,6 +116,7 @@ pub(crate) fn read_body(page: &Page, references: &References<'_>) -> (Body, Vec<
         events: Vec::new(),
         links: Vec::new(),
     };
+
     let options = Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION;
     let mut events = Parser::new_ext(&page.text, options).into_offset_iter();
     while let Some((event, range)) = events.next() {
@@ -133,6 +135,7 @@ pub(crate) fn read_body(page: &Page, references: &References<'_>) -> (Body, Vec<
         }
     }
     reader.flush();
+
     let Body { pieces, tables, .. } = &mut reader.body;
     for piece in pieces {
         if let Piece::Block(block, _) = piece
@@ -141,6 +144,7 @@ pub(crate) fn read_body(page: &Page, references: &References<'_>) -> (Body, Vec<
             compare.tables.clone_from(tables);
         }
     }
+
     (reader.body, reader.complaints)
 }
 
@@ -159,12 +163,14 @@ impl<'a> Reader<'a> {
         if self.events.is_empty() {
             return;
         }
+
         let mut text = String::new();
         let mut events = std::mem::take(&mut self.events);
         self.name_headings(&mut events);
         self.keep_tables(&events);
         html::push_html(&mut text, events.into_iter());
-        // An empty header cell, such as the corner of a table, labels nothing, so make it a data cell.
+        // An empty header cell, such as the corner of a table, labels nothing, so make it a data
+        // cell.
         self.body.pieces.push(Piece::Html(text.replace("<th></th>", "<td></td>")));
     }
 
@@ -189,6 +195,7 @@ impl<'a> Reader<'a> {
                     if before > 0 {
                         id = format!("{id}-{}", before + 1);
                     }
+
                     if let Event::Start(Tag::Heading { id: own, .. }) = &mut events[start] {
                         *own = Some(id.clone().into());
                     }
@@ -201,10 +208,12 @@ impl<'a> Reader<'a> {
 
     /// Collects the tables for comparison, titling each with the preceding heading.
     fn keep_tables(&mut self, events: &[Event<'a>]) {
-        // `sections` already includes the headings in `events`, so start before them and count them again.
+        // `sections` already includes the headings in `events`, so start before them and count them
+        // again.
         let titles = events.iter().filter(|it| matches!(it, Event::End(TagEnd::Heading(_))));
         let mut heading = self.body.sections.len().saturating_sub(titles.count());
         let mut cell = 0;
+
         for (place, event) in events.iter().enumerate() {
             match event {
                 Event::End(TagEnd::Heading(_)) => heading += 1,
@@ -243,6 +252,7 @@ impl<'a> Reader<'a> {
             self.events.push(Event::Html(html.into()));
             return self.complaints.extend(complaints);
         }
+
         let block = BLOCKS.iter().find(|(name, _)| *name == &**language);
         match block.map(|(_, read)| read(text)) {
             Some(Ok(block)) => {
@@ -251,6 +261,7 @@ impl<'a> Reader<'a> {
                 if matches!(block, Block::Compare(_)) {
                     self.body.tables.clear();
                 }
+
                 let line = self.line(range);
                 if let Ok(it) = toml::from_str::<Prediction>(text) {
                     let (reasons, complaints) =
@@ -261,6 +272,7 @@ impl<'a> Reader<'a> {
                 if toml::from_str::<Proof>(text).is_ok_and(|proof| proof.stated) {
                     self.body.stated.push(line);
                 }
+
                 self.body.pieces.push(Piece::Block(Box::new(block), line));
             }
             Some(Err(error)) => {
@@ -277,6 +289,7 @@ impl<'a> Reader<'a> {
                     );
                     self.complain(range, what);
                 }
+
                 let kind = CodeBlockKind::Fenced(language.clone());
                 self.events.push(Event::Start(Tag::CodeBlock(kind)));
                 self.events.push(Event::Text(text.to_owned().into()));
@@ -345,12 +358,14 @@ impl<'a> Reader<'a> {
                 return;
             }
         };
+
         let (address, class) = (escaped(&target.address), target.class);
         let title = if title.is_empty() {
             String::new()
         } else {
             format!(r#" title="{}""#, escaped(title))
         };
+
         self.links.push(!address.is_empty());
         let begin = match (address.is_empty(), class) {
             (true, _) => {
@@ -386,6 +401,7 @@ pub(crate) fn inline(
 ) -> (String, Vec<Complaint>) {
     let alone = Page { text: text.into(), first_line: line, ..page.clone() };
     let (body, complaints) = read_body(&alone, references);
+
     let html: String = body
         .pieces
         .into_iter()
@@ -394,6 +410,7 @@ pub(crate) fn inline(
             Piece::Block(..) => String::new(),
         })
         .collect();
+
     let html = html.trim();
     let html = html
         .strip_prefix("<p>")

@@ -42,6 +42,7 @@ pub(crate) fn block(block: &Block, references: &References<'_>) -> Vec<String> {
             Ok(())
         }
     };
+
     wrong.extend(checked.err().map(|error| error.to_string()));
     wrong
 }
@@ -73,6 +74,7 @@ fn refused(trace: &Trace, which: &str, wrong: &mut Vec<String>) {
 
 fn check_predict(predict: &Predict, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     let trace = runs.get(&predict.run)?;
+
     match (&predict.answer, predict.choices.len()) {
         (Some(answer), 0) => {
             if predict.number(&trace)?.is_none() {
@@ -95,6 +97,7 @@ fn check_predict(predict: &Predict, runs: &Runs, wrong: &mut Vec<String>) -> Che
                 .push("a prediction needs either an `answer` or at least two `[[choices]]`".into());
         }
     }
+
     Ok(())
 }
 
@@ -102,10 +105,12 @@ fn check_break(task: &Break, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     for id in task.unknown_kinds() {
         wrong.push(format!("`may`: unknown fault type `{id}`"));
     }
+
     let start = runs.get(&task.start)?;
     if task.judge(&start)?.is_solved() {
         wrong.push("`start` already reaches the goal".into());
     }
+
     let Some(solution) = &task.solution else {
         wrong.push("the block needs a `solution`".into());
         return Ok(());
@@ -114,6 +119,8 @@ fn check_break(task: &Break, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     refused(&solution, "the solution", wrong);
     let judged = task.judge(&solution)?;
     unsolved(&judged, "the solution", wrong);
+
+    // The solution must need every intervention that it adds to `start`.
     if judged.is_solved() {
         for place in 0..solution.scenario.interventions.len() {
             if start.scenario.interventions.contains(&solution.scenario.interventions[place]) {
@@ -130,10 +137,12 @@ fn check_break(task: &Break, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
             }
         }
     }
+
     for (place, listed) in task.wrong.iter().enumerate() {
         let judged = task.judge(&*runs.get(&listed.run)?)?;
         because(&judged, &listed.because, &format!("wrong run {}", place + 1), wrong);
     }
+
     for hint in &task.hints {
         judge::expression(&hint.when, &start.scenario)?;
         if hint.rungs().next().is_none() {
@@ -143,6 +152,7 @@ fn check_break(task: &Break, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     if !task.hints.is_empty() && task.hint(&start, 0)?.is_none() {
         wrong.push("no hint applies at step 0 of `start`; add one whose `when` holds there".into());
     }
+
     Ok(())
 }
 
@@ -179,6 +189,7 @@ fn check_fix(fix: &Fix, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     if judge::goal(&fix.goal, &trace, trace.len())?.is_solved() {
         wrong.push("`run` already reaches the goal, so there is nothing to fix".into());
     }
+
     let mut is_right = 0;
     for choice in &fix.choices {
         let judged = fix.judge(choice)?;
@@ -186,12 +197,14 @@ fn check_fix(fix: &Fix, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
         if choice.why.trim().is_empty() {
             wrong.push(format!("the choice {which} needs a `why`"));
         }
+
         if let Some(reason) = &choice.because {
             because(&judged, reason, &which, wrong);
         } else {
             unsolved(&judged, &which, wrong);
             is_right += usize::from(judged.is_solved());
         }
+
         if choice.because.is_none()
             && fix.under(choice)?.scenario.interventions.is_empty()
             && !trace.scenario.interventions.is_empty()
@@ -199,6 +212,7 @@ fn check_fix(fix: &Fix, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
             wrong.push(format!("none of the run's faults applies to the choice {which}"));
         }
     }
+
     if is_right == 0 || fix.choices.len() < 2 {
         wrong.push("the block needs at least two choices, including a correct one".into());
     }
@@ -216,6 +230,7 @@ fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<Strin
         let words = VOTE_WORDS.join(", ");
         wrong.push(format!("`claim`: with `votes=own`, name the votes, using one of: {words}"));
     }
+
     let start = || -> Result<_, Box<dyn std::error::Error>> {
         Ok(JobBuilder::from(prove.settings()?.of(scenario)).set("states", MOST_STATES)?.start()?)
     };
@@ -227,6 +242,7 @@ fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<Strin
             return Ok(());
         }
     };
+
     wrong.extend(match (search.result, prove.finds) {
         (SearchResult::Found, true) | (SearchResult::None, false) => None,
         (SearchResult::Found, false) => Some(format!(
@@ -246,6 +262,7 @@ fn check_hunt(hunt: &Hunt, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
     if right != 1 {
         wrong.push(format!("exactly one suspect must be correct, but {right} have no `solution`"));
     }
+
     for suspect in &hunt.suspects {
         let start = runs.of(&hunt.of(suspect)?);
         if judge::goal(&hunt.goal, &start, start.len())?.is_solved() {
@@ -254,10 +271,12 @@ fn check_hunt(hunt: &Hunt, runs: &Runs, wrong: &mut Vec<String>) -> Checked {
                 suspect.mistake
             ));
         }
+
         let Some(solution) = &suspect.solution else { continue };
         let trace = runs.get(solution)?;
         let judged = judge::goal(&hunt.goal, &trace, trace.len())?;
         unsolved(&judged, &format!("the solution of `{}`", suspect.mistake), wrong);
+
         let (of, has) = (&start.scenario, &trace.scenario);
         if (of.protocol, &of.options) != (has.protocol, &has.options) {
             wrong.push(format!(
@@ -274,11 +293,13 @@ fn check_compare(compare: &Compare, wrong: &mut Vec<String>) {
         let (least, most) = (CHOICES.start(), CHOICES.end());
         wrong.push(format!("`choose`: {least} to {most} rows can be compared"));
     }
+
     for name in &compare.choose {
         if !compare.names().any(|known| known == name) {
             wrong.push(format!("`choose`: the first table of the page has no row `{name}`"));
         }
     }
+
     for table in &compare.tables {
         for row in &table.rows {
             for (column, cell) in table.columns.iter().zip(&row.cells) {
@@ -293,18 +314,20 @@ fn check_compare(compare: &Compare, wrong: &mut Vec<String>) {
     }
 }
 
-/// Checks that the starter program fails, the solution passes, each wrong answer fails for its stated reason and is
-/// distinguishable from the others, and the hints refer to actual failures.
+/// Checks that the starter program fails, the solution passes, each wrong answer fails for its
+/// stated reason and is distinguishable from the others, and the hints refer to actual failures.
 fn check_write(write: &Write, references: &References<'_>) -> Result<(), String> {
     let root = references.root;
     let checks = if references.searches { &write.checks } else { &programs::quick_checks(write) };
     let failure = |name| programs::failure(&programs::read(root, name)?, checks);
+
     let Some(start) = failure(&write.start)? else {
         return Err("`start` already passes every check".into());
     };
     if let Some(Failure { because, .. }) = failure(&write.answer)? {
         return Err(format!("the answer does not pass: `{because}`"));
     }
+
     let mistakes = programs::mistakes(root, write)?;
     for (place, mistake) in mistakes.iter().enumerate() {
         if let Some(other) = mistake.failure.mistake(&mistakes).filter(|other| *other != place) {
@@ -314,6 +337,7 @@ fn check_write(write: &Write, references: &References<'_>) -> Result<(), String>
             ));
         }
     }
+
     let is_idle =
         |hint: &&Hint| !start.fits(hint) && !mistakes.iter().any(|it| it.failure.fits(hint));
     if let Some(hint) = write.hints.iter().find(is_idle) {
@@ -325,6 +349,7 @@ fn check_write(write: &Write, references: &References<'_>) -> Result<(), String>
     if !write.hints.iter().any(|hint| start.fits(hint)) {
         return Err(format!("add a hint for `start`, which fails on `{}`", start.because));
     }
+
     Ok(())
 }
 
@@ -342,6 +367,7 @@ pub(crate) fn front(page: &Page, references: &References<'_>) -> Vec<String> {
     if front.title.is_empty() || front.summary.is_empty() {
         wrong.push("`title` and `summary` must not be empty".into());
     }
+
     for name in &front.concepts {
         wrong.extend(references.page(Kind::Concept, name).err());
     }
@@ -354,6 +380,7 @@ pub(crate) fn front(page: &Page, references: &References<'_>) -> Vec<String> {
     if let Some(run) = &front.run {
         wrong.extend(references.runs.get(run).err().map(|error| error.to_string()));
     }
+
     let twins = references.pages.iter().filter(|other| {
         let names = std::iter::once(&page.slug).chain(&front.aliases);
         other.kind == page.kind
@@ -363,5 +390,6 @@ pub(crate) fn front(page: &Page, references: &References<'_>) -> Vec<String> {
     wrong.extend(
         twins.map(|other| format!("this page shares a name or alias with `{}`", other.path)),
     );
+
     wrong
 }

@@ -23,7 +23,8 @@ use crate::{
 pub(super) struct Writer<'a, 'b> {
     pub(super) page: &'a Page,
     pub(super) line: usize,
-    /// The one-based position among the page's blocks of this kind. Saved progress refers to this number.
+    /// The one-based position among the page's blocks of this kind. Saved progress refers to this
+    /// number.
     pub(super) place: usize,
     /// Whether the block directly follows the introduction of a task.
     pub(super) is_opening: bool,
@@ -75,6 +76,7 @@ impl Writer<'_, '_> {
             Block::Compare(compare) => Self::compare(compare),
             Block::Write(write) => self.write(write),
         };
+
         let html = block.clone().map_texts(|text| self.text(text));
         let (name, place, definition) = (name(block), self.place, json(&html));
         let role = match (exercise(block), number) {
@@ -85,6 +87,7 @@ impl Writer<'_, '_> {
             (None, _) if self.is_opening => " data-opening".into(),
             (None, _) => String::new(),
         };
+
         let is_player = self.page.front.players && matches!(block, Block::Run(_));
         let player = if is_player { " data-player" } else { "" };
         let stated = if self.is_stated { " data-stated" } else { "" };
@@ -92,6 +95,7 @@ impl Writer<'_, '_> {
             [] => String::new(),
             reasons => format!(r#" data-reasons="{}""#, json(&reasons)),
         };
+
         format!(
             "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{player}{stated}{reasons}>{body}</section>\n"
         )
@@ -110,7 +114,8 @@ impl Writer<'_, '_> {
         format!("<details><summary>{summary}</summary>{body}</details>")
     }
 
-    /// Renders the choices of a question in the same order as the live page, or nothing if it has none.
+    /// Renders the choices of a question in the same order as the live page, or nothing if it has
+    /// none.
     fn choices<'a>(&self, labels: impl Iterator<Item = &'a String>) -> String {
         let labels: Vec<String> = labels.map(|label| self.text(label)).collect();
         if labels.is_empty() {
@@ -136,6 +141,7 @@ impl Writer<'_, '_> {
             r#"<div class="picture" tabindex="0" role="group" aria-label="Sequence diagram">{}</div>"#,
             self.figures.add(&trace, at)
         );
+
         // A store's statements tell the story of its run, but only the diagram shows faults.
         let (picture, folded) = match statements::table(&trace, at) {
             Some(table) if trace.scenario.interventions.is_empty() => {
@@ -143,6 +149,7 @@ impl Writer<'_, '_> {
             }
             table => (table.unwrap_or_default() + &diagram, String::new()),
         };
+
         let steps = items(figures::words(&trace).iter().map(|step| escaped(step)));
         let words = Self::details("Step-by-step description", &format!("<ol>{steps}</ol>"));
         format!("<figure>{picture}<figcaption>{caption}</figcaption>{folded}{words}</figure>")
@@ -162,6 +169,7 @@ impl Writer<'_, '_> {
     fn predict(&mut self, predict: &Predict) -> String {
         let Ok(trace) = self.references.runs.get(&predict.run) else { return String::new() };
         let choices = self.choices(predict.choices.iter().map(|choice| &choice.say));
+
         let right = if let Ok(Some(value)) = predict.number(&trace) {
             format!("<p><strong>{value}</strong></p>")
         } else {
@@ -169,12 +177,14 @@ impl Writer<'_, '_> {
             let right = right.first().map(|place| self.text(&predict.choices[*place].say));
             right.map_or_else(String::new, |say| format!("<p><strong>{say}</strong></p>"))
         };
+
         let why = self.paragraph("why", &predict.why);
         let wrong = predict.choices.iter().zip(self.reasons).filter(|(_, why)| !why.is_empty());
         let wrong: Vec<String> = wrong
             .map(|(choice, why)| format!("<p>Not “{}”: {why}</p>", self.text(&choice.say)))
             .collect();
         let (wrong, picture) = (wrong.concat(), self.picture(&predict.run, None, None));
+
         let answer = Self::details("Show the answer", &format!("{right}{why}{wrong}{picture}"));
         format!("{}{choices}{answer}", self.paragraph("ask", &predict.ask))
     }
@@ -184,11 +194,13 @@ impl Writer<'_, '_> {
         let Ok(trace) = self.references.runs.get(start) else { return String::new() };
         let trace = (*trace).clone().with_shop_names();
         let Ok(judged) = judge::goal(goal, &trace, trace.len()) else { return String::new() };
+
         let mut parts = String::new();
         for part in &judged.parts {
             let (text, words) = (escaped(&part.text), escaped(&part.words));
             let _ = write!(parts, r#"<li title="{text}">{words}</li>"#);
         }
+
         format!(
             r#"<div class="goal"><p class="goal-title">Goal (checked at the end of the run)</p><ul>{parts}</ul></div>"#
         )
@@ -200,17 +212,20 @@ impl Writer<'_, '_> {
             format!(r#"<p class="may">{}</p>"#, escaped(&offers))
         });
         let start = escaped(&play(self.references, &task.start));
+
         let after =
             task.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let solution =
             task.solution.as_deref().map_or_else(String::new, |it| self.picture(it, None, None));
         let solution = Self::details("Show a solution", &format!("{after}{solution}"));
+
         format!(r#"{goal}{may}<p><a class="button" href="{start}">Start in Play</a></p>{solution}"#)
     }
 
     fn fix(&mut self, fix: &Fix) -> String {
         let goal = self.goal(&fix.goal, &fix.run);
         let choices = self.choices(fix.choices.iter().map(|choice| &choice.say));
+
         let mut answers = String::new();
         for choice in &fix.choices {
             let say = self.text(&choice.say);
@@ -224,6 +239,7 @@ impl Writer<'_, '_> {
                 r#"<li><strong>{say}: {word}.</strong> {why} <a class="to-run" href="{address}">Open in Play</a></li>"#
             );
         }
+
         let after =
             fix.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let answers = Self::details("Show the answer", &format!("<ul>{answers}</ul>{after}"));
@@ -240,21 +256,25 @@ impl Writer<'_, '_> {
             run::address(&trace.scenario, trace.digest()).replacen("#/play/", "#/check/", 1);
         let address = escaped(&format!("{TO_ROOT}{address}?{}", prove.query));
         let claim = self.paragraph("claim", &prove.claim);
+
         let Ok(settings) = prove.settings() else { return String::new() };
         let query = settings.of(trace.scenario.clone());
         let question = escaped(&Prove::question(&query));
         let assumptions = Prove::assumptions(&query).into_iter();
         let assumptions =
             items(assumptions.map(|(label, value)| escaped(&format!("{label}: {value}"))));
+
         let finds = if prove.finds { "Yes." } else { "No." };
         let after =
             prove.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let search = format!(
             r#"<p><a class="button" href="{address}">Search every schedule in Check</a></p>"#
         );
+
         if self.is_stated {
             return format!("<ul>{assumptions}</ul>{claim}{after}{search}");
         }
+
         let answer = Self::details(
             "Show the answer",
             &format!("<p><strong>{finds}</strong></p>{claim}{after}{search}"),
@@ -264,11 +284,13 @@ impl Writer<'_, '_> {
 
     fn hunt(&mut self, hunt: &Hunt) -> String {
         let ask = self.paragraph("ask", &hunt.ask);
+
         let mut answers = String::new();
         for (suspect, letter) in hunt.suspects.iter().zip('A'..) {
             let Ok(scenario) = hunt.of(suspect) else { continue };
             let digest = simulate(&scenario).digest();
             let address = escaped(&format!("{TO_ROOT}{}", run::address(&scenario, digest)));
+
             let answer = match &suspect.solution {
                 None => "is correct.".to_owned(),
                 Some(solution) => {
@@ -279,12 +301,14 @@ impl Writer<'_, '_> {
                     )
                 }
             };
+
             // Play names an implementation's mistake, so its link is part of the answer.
             let _ = write!(
                 answers,
                 r#"<li><a class="to-run" href="{address}">Implementation {letter}</a> {answer}</li>"#
             );
         }
+
         let after =
             hunt.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let answers = Self::details("Show the answer", &format!("<ul>{answers}</ul>{after}"));
@@ -299,6 +323,7 @@ impl Writer<'_, '_> {
         else {
             return String::new();
         };
+
         let checks = items(write.checks.iter().map(|check| self.text(&check.say)));
         let commands = write.checks.iter().flat_map(|check| {
             check.sizes().iter().map(|size| escaped(&programs::command(check, *size, &answer)))
@@ -310,18 +335,22 @@ impl Writer<'_, '_> {
                 r#"<p><a href="{TO_ROOT}learn/manual/install.html">Install the command line</a> first. Every command must succeed:</p><pre><code>{commands}</code></pre>"#
             ),
         );
+
         let text = |text: &str| format!("<pre><code>{}</code></pre>", escaped(text));
         let begin = Self::details("Starter code", &text(start.text()));
         let lab = format!("{TO_ROOT}lab.html#/stage/{}", self.page.slug);
         let lab = format!(r#"<p><a class="button" href="{lab}">Start in the Lab</a></p>"#);
+
         let wrong = items(write.wrong.iter().map(|wrong| {
             let (old, new) = (text(&wrong.replace), text(&wrong.with));
             format!("{}{old}<p>was changed to</p>{new}", self.text(&wrong.why))
         }));
         let wrong = Self::details("Common wrong answers", &format!("<ul>{wrong}</ul>"));
+
         let after =
             write.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let answer = Self::details("Show a solution", &(after + &text(answer.text())));
+
         format!(
             r#"<div class="goal"><p class="goal-title">Your program must pass these checks</p><ul>{checks}</ul></div>{lab}{begin}{commands}{wrong}{answer}"#
         )
@@ -333,6 +362,7 @@ impl Writer<'_, '_> {
         for name in &compare.choose {
             let _ = write!(heads, r#"<th scope="col">{}</th>"#, escaped(name));
         }
+
         let mut rows = String::new();
         for aspect in compare.aspects(&compare.choose).iter().filter(|it| !it.is_equal()) {
             let mut cells = String::new();
@@ -343,6 +373,7 @@ impl Writer<'_, '_> {
             let (table, column) = (aspect.table, aspect.column);
             let _ = write!(rows, r#"<tr><th scope="row">{table}: {column}</th>{cells}</tr>"#);
         }
+
         format!(
             r#"<details><summary>Show the differences</summary><table class="aspects"><thead><tr><td></td>{heads}</tr></thead><tbody>{rows}</tbody></table></details>"#
         )
