@@ -1,7 +1,7 @@
 //! Parses and builds every URL of the application. Each other page has a submodule.
 //!
-//! A playground URL is `#/<screen>/<run>?<query>`. The run is whatever [`Link::parse`] reads: a code, or a name of
-//! the library. Nothing here touches the browser.
+//! A playground URL is `#/<screen>/<run>?<query>`. The run is whatever [`Link::parse`] reads: a
+//! code, or a name of the library. Nothing here touches the browser.
 
 pub mod compare;
 pub mod design;
@@ -88,7 +88,8 @@ pub(crate) fn check(base: &str, code: &str, query: &str) -> String {
     format!("{base}{}{code}?{query}", Screen::Check.route())
 }
 
-/// Returns the fragment of the first run. Unlike [`Link::address`], this does not link in the library.
+/// Returns the fragment of the first run. Unlike [`Link::address`], this does not link in the
+/// library.
 pub(crate) fn first_run(screen: Screen, cursor: u32) -> String {
     let run = format!("{}{}", screen.route(), FIRST.id);
     if cursor == 0 { run } else { format!("{run}@{cursor}") }
@@ -104,7 +105,8 @@ pub(crate) fn table_cell(fragment: &str) -> Option<&str> {
     Some(fragment.split_once("cell=")?.1)
 }
 
-/// Returns the repaired fragment of a pasted text, or `None` if the text is not a link to this application.
+/// Returns the repaired fragment of a pasted text, or `None` if the text is not a link to this
+/// application.
 pub(crate) fn pasted_fragment(text: &str) -> Option<String> {
     let link = repair_link(text);
     if let Some(code) = learn::task_in(&link) {
@@ -154,7 +156,8 @@ impl Screen {
         }
     }
 
-    /// Returns the URL fragment that opens a run, given by name or code, on this screen. On Check that is a new check.
+    /// Returns the URL fragment that opens a run, given by name or code, on this screen. On Check
+    /// that is a new check.
     pub fn url(self, run: &str) -> String {
         let url = format!("{}{run}", self.route());
         if self.has_query() { format!("{url}?{ALL_VOTES}") } else { url }
@@ -231,15 +234,18 @@ impl Route {
         Self { query: format!("{ALL_VOTES}{separator}{}", self.query), ..self }
     }
 
-    /// Parses a route to a screen other than [`Screen::Play`]. The run defaults to the [first one](FIRST).
+    /// Parses a route to a screen other than [`Screen::Play`]. The run defaults to the
+    /// [first one](FIRST).
     fn of(screen: Screen, address: &str) -> Option<Self> {
         if screen == Screen::Play {
             return None;
         }
+
         let (_, rest) = address.split_once(screen.route().trim_end_matches('/'))?;
         let (code, query) = rest.split_once('?').unwrap_or((rest, ""));
         let has_run = !matches!(code, "" | "/");
         let code = if has_run { code.strip_prefix('/')? } else { FIRST.id };
+
         let run = format!("{}{code}", Screen::Play.route());
         let route = Self { screen, run, query: query.into() };
         Some(if has_run || !screen.has_query() { route } else { route.with_all_votes() })
@@ -259,12 +265,13 @@ impl Display for Route {
     }
 }
 
-/// Returns the URL to redirect to if the fragment belongs to another page: a custom task (`#/task/`), a comparison
-/// (`#/compare/`), an embedded run (`#/embed/`) or a Lab program.
+/// Returns the URL to redirect to if the fragment belongs to another page: a custom task
+/// (`#/task/`), a comparison (`#/compare/`), an embedded run (`#/embed/`) or a Lab program.
 pub fn other_page(address: &str) -> Option<String> {
     if compare::names_overview(address) {
         return Some(format!("{COMPARE_PAGE}{address}"));
     }
+
     let behind = |route: &str| address.split_once(route).map(|(_, rest)| rest);
     let pages = [
         (COMPARE_PAGE, COMPARE_ROUTE),

@@ -39,8 +39,10 @@ pub(crate) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: H
     let included = Budget { unbounded: is_unbounded, ..Budget::NONE }.with_counts();
     let kinds = BUDGET_KINDS.iter().filter(|info| included.count(info.kind) == 0).copied();
     let (common, more): (Vec<_>, Vec<_>) = kinds.partition(|info| COMMON.contains(&info.kind));
+
     let more_faults = labels::more_faults(&fields.settings.budget, &more);
     let timing_name = if is_unbounded { "asynchronous" } else { TIMINGS[timing_place(fields)].1 };
+
     html! {
         <form {onsubmit}>
             { goal(fields) }
@@ -96,12 +98,14 @@ fn goal(fields: &Form<'_>) -> Html {
             && (!fields.settings.budget.unbounded
                 || matches!(goal, Goal::Safety | Goal::Expression(_)))
     };
+
     let goals: Vec<Goal> = Goal::offered(fields.info).into_iter().filter(is_offered).collect();
     let chosen = goals.iter().position(|goal| *goal == fields.settings.goal).unwrap_or(0);
     let choices: Vec<AttrValue> = goals.iter().map(|goal| goal.name().into()).collect();
     let onchange = ask(fields, move |settings, place: usize| {
         settings.goal = goals.get(place).cloned().unwrap_or(Goal::Violated);
     });
+
     html! {
         <div class="asked goal">
             <label for="lab-goal">{ "Look for" }</label>
@@ -114,7 +118,7 @@ fn timing_place(fields: &Form<'_>) -> usize {
     TIMINGS.iter().position(|(timing, _)| *timing == fields.settings.timing).unwrap_or(0)
 }
 
-/// Chooses when timers may fire.
+/// Renders the selector of the timing model, which determines when timers may fire.
 fn timing(fields: &Form<'_>) -> Html {
     let choices: Vec<AttrValue> = TIMINGS.iter().map(|(_, name)| (*name).into()).collect();
     let onchange = ask(fields, |settings, place: usize| {
@@ -157,6 +161,7 @@ fn switch(fields: &Form<'_>, (id, label, title, field): Switch) -> Html {
     let chosen = usize::from(*field(&mut budget));
     let onchange =
         ask(fields, move |settings, place: usize| *field(&mut settings.budget) = place == 1);
+
     html! {
         <div class="asked" {title}>
             <label for={id}>{ label }</label>
@@ -174,12 +179,14 @@ fn faults(fields: &Form<'_>, info: &BudgetInfo) -> Html {
         (0..=MAX_FAULTS).map(|count| count.to_string().into()).collect()
     };
     let chosen = usize::from(fields.settings.budget.count(info.kind)).min(choices.len() - 1);
+
     let kind = info.kind;
     let onchange = ask(fields, move |settings, count: usize| {
         if let Some(allowed) = settings.budget.count_mut(kind) {
             *allowed = bounded(count);
         }
     });
+
     html! {
         <div class="asked" key={info.id} title={info.about}>
             <label for={id.clone()}>{ labels::capitalized(info.many) }</label>

@@ -1,4 +1,5 @@
-//! The code editor for the Lab's language, designs, Python, JavaScript and saga definitions. A page has at most one.
+//! The code editor for the Lab's language, designs, Python, JavaScript and saga definitions. A page
+//! has at most one.
 
 mod source;
 
@@ -36,7 +37,8 @@ pub(crate) enum Language {
     Yaml,
 }
 
-/// The sources from which the editor works out which code a task supplies. `Task` in `web/editor/supplied.js`.
+/// The sources from which the editor works out which code a task supplies. `Task` in
+/// `web/editor/supplied.js`.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct TaskSources {
     pub(crate) starter: String,
@@ -47,13 +49,15 @@ pub(crate) struct TaskSources {
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct CodeEditorProps {
     pub(crate) language: Language,
-    /// The source. A text that is not the user's last edit replaces the content and clears the undo history.
+    /// The source. A text that is not the user's last edit replaces the content and clears the undo
+    /// history.
     pub(crate) text: Rc<str>,
     #[prop_or_default]
     pub(crate) read_only: bool,
     /// The accessible name.
     pub(crate) label: AttrValue,
-    /// The task that the text solves. A new text opens at the part to write, with the supplied code folded.
+    /// The task that the text solves. A new text opens at the part to write, with the supplied code
+    /// folded.
     #[prop_or_default]
     pub(crate) task: Option<Rc<TaskSources>>,
     /// The line that the run executed last.
@@ -74,7 +78,8 @@ pub(crate) struct CodeEditorProps {
     /// The lines that a search annotated.
     #[prop_or_default]
     pub(crate) remarks: Vec<u32>,
-    /// More annotations: a line, its class in the editor's theme, and the text that the class displays.
+    /// More annotations: a line, its class in the editor's theme, and the text that the class
+    /// displays.
     #[prop_or_default]
     pub(crate) lines: Vec<(u32, &'static str, Option<String>)>,
     /// Whether a new `text` is a step that the user can undo, instead of clearing the undo history.
@@ -98,6 +103,7 @@ pub(crate) fn CodeEditor(props: &CodeEditorProps) -> Html {
     use_effect_with(Source::new(props), |source| {
         with_editor(|editor| editor.set_source(&source.to_json()));
     });
+
     let lines = [(props.acting, "acts"), (props.to_edit, "to-edit")];
     let lines = lines.into_iter().filter_map(|(line, class)| Some((line?, class)));
     let lines = lines.chain(props.remarks.iter().map(|&it| (it, "has-remark")));
@@ -108,6 +114,7 @@ pub(crate) fn CodeEditor(props: &CodeEditorProps) -> Html {
     });
     let lines = lines.map(|(line, class)| (line, class, None)).chain(marks);
     let lines: Vec<_> = lines.chain(props.lines.iter().cloned()).collect();
+
     use_effect_with((props.run, props.cause), |(_, cause)| {
         if let Some(line) = *cause {
             with_editor(|editor| editor.centre(line));
@@ -116,6 +123,7 @@ pub(crate) fn CodeEditor(props: &CodeEditorProps) -> Html {
     use_effect_with(lines, |lines| {
         with_editor(|editor| editor.set_lines(&source::json(lines)));
     });
+
     // A new run does not scroll, so that an edit stays visible after it is checked.
     let last_run = use_mut_ref(|| props.run);
     use_effect_with((props.run, props.acting), move |&(run, acting)| {
@@ -125,6 +133,7 @@ pub(crate) fn CodeEditor(props: &CodeEditorProps) -> Html {
             with_editor(|editor| editor.follow(line));
         }
     });
+
     html! {
         <div class="editor" ref={parent}>
             if has_failed {
@@ -141,6 +150,7 @@ fn use_editor(parent: &NodeRef, on_change: &Callback<String>) -> bool {
     let latest = use_mut_ref(Callback::noop);
     latest.borrow_mut().clone_from(on_change);
     let set_failed = has_failed.setter();
+
     use_effect_with(parent.clone(), move |parent| {
         let on_change = Closure::new(move |text: String| {
             let callback = latest.borrow().clone();
@@ -149,10 +159,12 @@ fn use_editor(parent: &NodeRef, on_change: &Callback<String>) -> bool {
         let complete = Closure::new(|before: String, after: String| {
             source::json(&source::complete(&before, &after))
         });
+
         let parent = parent.cast::<Element>();
         let editor = parent.and_then(|parent| Handle::new(&parent, &on_change, &complete).ok());
         set_failed.set(editor.is_none());
         MOUNTED.set(editor.clone());
+
         move || {
             if let Some(editor) = editor {
                 editor.destroy();
@@ -162,6 +174,7 @@ fn use_editor(parent: &NodeRef, on_change: &Callback<String>) -> bool {
             drop((on_change, complete));
         }
     });
+
     *has_failed
 }
 
@@ -196,7 +209,8 @@ pub(crate) fn show_line(line: u32) {
     with_editor(|editor| editor.select_line(line));
 }
 
-/// Centres a line and puts the caret at its end, without taking the focus. Returns `false` if the editor is hidden.
+/// Centres a line and puts the caret at its end, without taking the focus. Returns `false` if the
+/// editor is hidden.
 pub(crate) fn reveal(line: u32) -> bool {
     with_editor(|editor| editor.reveal(line)) == Some(true)
 }

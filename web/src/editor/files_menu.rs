@@ -29,7 +29,8 @@ pub(crate) fn menu(content: Html) -> Html {
 
 /// Renders an entry that closes the menu.
 pub(crate) fn item(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Html {
-    // Closing restores the focus, so it must happen before the action can move the focus to the editor.
+    // Closing restores the focus, so it must happen before the action can move the focus to the
+    // editor.
     let onclick = Callback::from(move |event| {
         dialog::close_popover(ID);
         onclick.emit(event);
@@ -51,6 +52,7 @@ pub(crate) fn versions(
             String::from(date.to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED));
         item(&name(&version.text), &time, on_open.reform(move |_| text.clone()))
     });
+
     html! {
         <>
             <h2>{ "Earlier versions" }</h2>
@@ -64,13 +66,14 @@ pub(crate) fn versions(
     }
 }
 
-/// Returns the handler of a file input, which closes the menu and calls `open` with the chosen files.
+/// Returns the handler of a file input, which closes the menu and calls `open` with the chosen
+/// files.
 pub(crate) fn on_files(open: impl Fn(Vec<File>) + 'static) -> Callback<Event> {
     Callback::from(move |event: Event| {
         let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
         dialog::close_popover(ID);
         open(input.files().as_ref().map(files_of).unwrap_or_default());
-        // The same file can be picked again.
+        // Clear the input, so that the same file can be selected again.
         input.set_value("");
     })
 }
@@ -113,6 +116,7 @@ pub(crate) fn unreadable(saved: &SavedDocument, send: &Callback<Command>) -> Htm
         saved.delete_unreadable();
         Command::Refresh
     });
+
     let actions = html! {
         <>
             <button type="button" onclick={on_download}>{ "Download the data" }</button>

@@ -103,16 +103,19 @@ pub(crate) struct FrameProps {
 pub(crate) fn Frame(props: &FrameProps) -> Html {
     let (theme, on_theme) = use_theme();
     let worker = use_worker();
+
     use_effect_with(props.title.clone(), |title| {
         if let Some(document) = web_sys::window().and_then(|window| window.document()) {
             document.set_title(&format!("{title} · Lab · Coordinator"));
         }
     });
+
     let refresh = use_callback(props.send.clone(), |_: Event, send| send.emit(Command::Refresh));
     let window = || web_sys::window().map(Into::into);
     use_listener(window, "storage", refresh.clone());
     // A page in the back-forward cache misses `storage` events.
     use_listener(window, "pageshow", refresh);
+
     let front = format!("shows-{}", props.front.to_lowercase());
     html! {
         <div class={classes!("app", "lab", props.view)}>

@@ -41,10 +41,12 @@ pub(super) fn top_bar(
         }
         None => play_link(),
     };
+
     let tools = html! {
         <Share {run} link={view.link.clone()} worker={worker.clone()} send={view.send.clone()} />
     };
     let here = if view.view == SAGA_VIEW { SAGA } else { "Lab" };
+
     html! {
         <>
             { header(entries(here, play), tools, theme, on_theme) }
@@ -83,6 +85,7 @@ fn play_dialog(send: &Callback<Command>) -> Html {
         send.emit(Command::Show(Screen::Play));
         send.emit(Command::Run(RunAction::Play));
     });
+
     html! {
         <dialog id={PLAY_DIALOG} class="lab-choice" aria-label="Play which protocol?">
             <h2>{ "Play which protocol?" }</h2>
@@ -105,7 +108,8 @@ struct ShareProps {
     send: Callback<Command>,
 }
 
-/// Renders the Share button and its dialog. The link is built on opening, because it encodes the whole program.
+/// Renders the Share button and its dialog. The link is built on opening, because it encodes the
+/// whole program.
 #[component]
 fn Share(ShareProps { run, link, worker, send }: &ShareProps) -> Html {
     let shared = use_state_eq(|| None::<Result<SharedLink, &'static str>>);
@@ -120,6 +124,7 @@ fn Share(ShareProps { run, link, worker, send }: &ShareProps) -> Html {
             })));
         })
     };
+
     let dialog = (*shared).clone().map(|link| {
         let (shared, send) = (shared.setter(), send.clone());
         let dispatch = Dispatch::Pane(Callback::from(move |action| {
@@ -134,5 +139,6 @@ fn Share(ShareProps { run, link, worker, send }: &ShareProps) -> Html {
         let title = if run.is_some() { "Share this run" } else { "Share this page" };
         html! { <ShareDialog {title} {link} {downloads} {onclose} /> }
     });
+
     html! { <><nav class="tools" aria-label="Tools">{ share_button(open) }</nav>{ dialog }</> }
 }

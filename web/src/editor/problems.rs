@@ -34,6 +34,7 @@ pub(crate) fn item(
 ) -> Html {
     let Diagnostic { severity, span, message, fix, concept } = problem;
     let part = span.start as usize..span.end as usize;
+
     let fix_button = fix.clone().filter(|_| !is_read_only).map(|fix| {
         let text = text.clone();
         let name =
@@ -43,6 +44,7 @@ pub(crate) fn item(
         });
         html! { <button type="button" class="plain" {onclick}>{ name }</button> }
     });
+
     let (kind, class) = match severity {
         Severity::Error => ("Error", "has-error"),
         Severity::Warning => ("Warning", "has-warning"),

@@ -20,8 +20,8 @@ pub(crate) enum Python {
     Ready,
 }
 
-/// Checks whether Python is needed and cached, and starts the engine in the background. After the download, the element
-/// that matches `next` gets the focus.
+/// Checks whether Python is needed and cached, and starts the engine in the background. After the
+/// download, the element that matches `next` gets the focus.
 #[hook]
 pub(crate) fn use_engine(
     language: Option<Language>,
@@ -42,7 +42,8 @@ pub(crate) fn use_engine(
             runner::prepare(language).await;
         });
     });
-    // The button that was pressed has gone.
+
+    // The button that was pressed has been removed, so move the focus to whatever replaced it.
     let was_waiting = use_mut_ref(|| false);
     use_effect_with(python.clone(), move |python| {
         let is_waiting = matches!(python, Python::Loading(..) | Python::Failed(_));

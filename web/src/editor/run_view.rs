@@ -41,16 +41,16 @@ pub(crate) struct RunViewProps {
     /// Shows a line in the editor, if the run is of the source there.
     #[prop_or_default]
     pub(crate) on_line: Option<Callback<u32>>,
-    /// More tabs: the name of each, whether it is selected, and its action.
+    /// Additional tabs: the name of each, whether it is selected, and its action.
     #[prop_or_default]
     pub(crate) more: Vec<(String, bool, Callback<MouseEvent>)>,
-    /// The drawing of the selected one of those tabs.
+    /// The drawing for the selected additional tab.
     #[prop_or_default]
     pub(crate) other: Option<Html>,
     /// Called when the user returns to the story or the sequence diagram.
     #[prop_or_default]
     pub(crate) on_return: Callback<()>,
-    /// Whether the page already tells the outcome, so that the run needs no conclusion.
+    /// Whether the page already states the outcome, so that the run needs no conclusion.
     #[prop_or_default]
     pub(crate) is_explained: bool,
     /// Content at the end of the row of tabs.
@@ -64,6 +64,7 @@ pub(crate) fn RunView(props: &RunViewProps) -> Html {
     let Player { state, at, dispatch } = &props.player;
     let is_chosen = use_state_eq(|| storage::read(CHOICE).is_some_and(|it| it == DIAGRAM));
     let is_diagram = *is_chosen || state.past_of.is_some();
+
     let tab = |name, diagram: bool| {
         let (setter, on_return, dispatch) =
             (is_chosen.setter(), props.on_return.clone(), dispatch.clone());
@@ -77,6 +78,7 @@ pub(crate) fn RunView(props: &RunViewProps) -> Html {
         });
         (name, props.other.is_none() && is_diagram == diagram, onclick)
     };
+
     let mut all = vec![tab("Story", false), tab("Messages", true)];
     all.extend(
         props
@@ -84,6 +86,7 @@ pub(crate) fn RunView(props: &RunViewProps) -> Html {
             .iter()
             .map(|(name, is_selected, onclick)| (&**name, *is_selected, onclick.clone())),
     );
+
     let source = if let Maps::Runner(source) = &props.maps { Some(source.clone()) } else { None };
     let is_wrong = state.run.goes_wrong();
     html! {
@@ -128,8 +131,8 @@ pub(crate) fn source_marks(state: &State) -> (Vec<SourceMark>, Option<u32>) {
     (explanation.marks.clone(), explanation.focus().and_then(|cause| cause.line))
 }
 
-/// Returns whether to highlight the line that ran last. At the end of a run that went wrong, that line is rarely the
-/// cause, and would draw the eye away from it.
+/// Returns whether to highlight the line that ran last. At the end of a run that went wrong, that
+/// line is rarely the cause, and would draw the eye away from it.
 pub(crate) fn follows_lines(state: &State) -> bool {
     !(state.shows_outcome() && state.run.goes_wrong() && state.cursor >= state.run.conclusion())
 }

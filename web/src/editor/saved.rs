@@ -33,11 +33,13 @@ const EVICTED: &str = "Browser storage is full, so the oldest backups were delet
                        Files, in “Earlier versions”, until you leave this page.";
 
 thread_local! {
-    /// The documents that storage does not hold in full, in order of use. There is at most one per location.
+    /// The documents that storage does not hold in full, in order of use. There is at most one per
+    /// location.
     static UNSAVED: RefCell<Vec<SavedDocument>> = const { RefCell::new(Vec::new()) };
 }
 
-/// A text and its backups. Every change is saved at once, because the page may close before an effect runs.
+/// A text and its backups. Every change is saved at once, because the page may close before an
+/// effect runs.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct SavedDocument {
     /// `None` for a document that exists only in memory.
@@ -57,7 +59,8 @@ pub(crate) struct SavedDocument {
     pending: Versions,
     /// Whether the last write left out backups for lack of room.
     has_evicted: bool,
-    /// Whether this tab has moved to another document, which has taken over the unsaved work as backups.
+    /// Whether this tab has moved to another document, which has taken over the unsaved work as
+    /// backups.
     is_left: bool,
     deletions: Deletions,
     pub(crate) status: Status,
@@ -119,6 +122,7 @@ impl SavedDocument {
             status: Status::Saved,
             notice: None,
         });
+
         document.is_left = false;
         if document.status == Status::Refused {
             document.save();
@@ -148,7 +152,8 @@ impl SavedDocument {
         self.storage.map_or(0.0, Storage::now)
     }
 
-    /// Saves an edit of the source. A large deletion is backed up, since undo does not survive a reload.
+    /// Saves an edit of the source. A large deletion is backed up, since undo does not survive a
+    /// reload.
     pub(crate) fn edit(&mut self, source: &str, now: f64) {
         let (text, source) = (self.text().clone(), source.into());
         if let Some(lost) = self.deletions.edit(&self.location.source(&text), &source) {
@@ -172,8 +177,9 @@ impl SavedDocument {
         has_backup
     }
 
-    /// Opens `location`, which must share this document's backups. If it has no saved text other than `starter`, it
-    /// starts with the current text if `is_carried` is set, and with `starter` otherwise.
+    /// Opens `location`, which must share this document's backups. If it has no saved text other
+    /// than `starter`, it starts with the current text if `is_carried` is set, and with `starter`
+    /// otherwise.
     pub(crate) fn move_to(
         &mut self,
         location: Location,
@@ -186,15 +192,19 @@ impl SavedDocument {
         if is_carried && *next.text() == next.starter {
             next.show(Some(self.text().clone()));
         }
+
         // A saved text has its own key, so a backup of it would only evict another.
         if self.status != Status::Saved {
             self.back_up(&self.text().clone(), now);
         }
         self.is_left = true;
         self.remember();
+
         next.pending = Versions::join(&[&self.pending, &next.pending]);
         next.versions = Versions::join(&[&self.versions, &next.versions]).into();
-        // Leaving a stage is not an edit, so the document that another tab has saved since is still the one to reopen.
+
+        // Leaving a stage is not an edit, so the document that another tab has saved since is still
+        // the one to reopen.
         let is_superseded = next.location == Location::Lab
             && self.status == Status::Saved
             && self.storage.is_some_and(|it| Location::last_in_lab(it) != self.location);
@@ -216,7 +226,8 @@ impl SavedDocument {
         is_work
     }
 
-    /// Adopts what other tabs have saved. It does not retry a refused write, which would wake them in turn.
+    /// Adopts what other tabs have saved. It does not retry a refused write, which would wake them
+    /// in turn.
     pub(crate) fn refresh(&mut self) {
         let Some(storage) = self.storage else { return };
         match self.read(storage).unreadable {
@@ -257,21 +268,26 @@ impl SavedDocument {
         self.deletions = Deletions::new(self.location.source(self.text()));
     }
 
-    /// Reads the stored record, and merges every part that does not conflict with an edit in this tab.
+    /// Reads the stored record, and merges every part that does not conflict with an edit in this
+    /// tab.
     fn read(&mut self, storage: &dyn Storage) -> Record {
         let stored = self.location.read(storage, &self.cache);
         if self.text == self.base && stored.text.is_some() && stored.text != self.base {
             self.base.clone_from(&stored.text);
             self.show(stored.text.clone());
         }
+
         self.metadata = self.metadata.merged(stored.metadata);
         self.cache = stored.backups.clone();
-        // While there is nothing to add, the list is shared with the cache, and a write leaves it alone.
+
+        // While there is nothing to add, the list is shared with the cache, and a write leaves it
+        // alone.
         let versions = &stored.backups.versions;
         if !Rc::ptr_eq(versions, &self.versions) {
             let joined = Versions::join(&[&self.pending, versions, &self.versions]);
             self.versions = if joined == **versions { versions.clone() } else { joined.into() };
         }
+
         stored
     }
 
@@ -283,6 +299,7 @@ impl SavedDocument {
         if self.is_too_large() {
             return Status::TooLarge;
         }
+
         if let Some(displaced) = stored.displaced.filter(|it| *it != text) {
             self.back_up(&displaced, now);
         }
@@ -293,6 +310,7 @@ impl SavedDocument {
                 self.base = Some(other);
             }
         }
+
         let mut versions = self.versions.clone();
         while !self.location.write(storage, &text, &versions, self.metadata, &self.cache) {
             // The newest backup may be the only copy of the work that was just replaced.
@@ -301,11 +319,13 @@ impl SavedDocument {
             }
             Rc::make_mut(&mut versions).pop();
         }
+
         let evicted = &self.versions.all()[versions.all().len()..];
         self.has_evicted = !evicted.is_empty();
         if evicted.iter().any(|it| stored.backups.versions.all().contains(it)) {
             self.notice = Some(EVICTED);
         }
+
         (self.text, self.base, self.pending) =
             (Some(text.clone()), Some(text), Versions::default());
         Status::Saved
@@ -319,6 +339,7 @@ impl SavedDocument {
                 && (!it.pending.all().is_empty() || (it.text != it.base && it.is_work(it.text())));
             !it.is_left && (is_unsaved || it.has_evicted)
         };
+
         UNSAVED.with_borrow_mut(|all| {
             all.retain(|it| it.location != self.location);
             if self.status != Status::Saved || self.has_evicted {

@@ -26,7 +26,8 @@ impl Versions {
         &self.0
     }
 
-    /// Adds the newest version, replaced at time `at`. Blank text is ignored, and an earlier duplicate is removed.
+    /// Adds the newest version, replaced at time `at`. Blank text is ignored, and an earlier
+    /// duplicate is removed.
     pub fn keep(&mut self, text: &str, at: f64) {
         // The time does not decide its place, because an imported time or the clock may be wrong.
         if !text.trim().is_empty() {

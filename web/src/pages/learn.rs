@@ -1,4 +1,5 @@
-//! Makes a generated Learn page interactive by replacing its static blocks with components. Only Learn loads this chunk.
+//! Makes a generated Learn page interactive by replacing its static blocks with components. Only
+//! Learn loads this chunk.
 
 pub(crate) mod block_view;
 mod break_it;
@@ -55,26 +56,31 @@ const CONTENTS: &str = "rail-contents";
 pub fn mount() {
     let Some(window) = web_sys::window() else { return };
     let Some(document) = window.document() else { return };
+
     progress::mark_links(&document);
     for event in ["pageshow", "storage", progress::CHANGED] {
         let document = document.clone();
         EventListener::new(&window, event, move |_| progress::mark_links(&document)).forget();
     }
     EventListener::new(&document, "click", progress::remember_path).forget();
+
     // A popover does not close by itself when one of its links scrolls the page.
     if let Some(contents) = document.get_element_by_id(CONTENTS) {
         EventListener::new(&contents, "click", |_| dialog::close_popover(CONTENTS)).forget();
     }
+
     unfold_target(&document);
     let folded = document.clone();
     EventListener::new(&window, "hashchange", move |_| unfold_target(&folded)).forget();
+
     mount_parts(&document);
     if let Some(root) = document.document_element() {
         mount_near(&blocks(&root), root);
     }
 }
 
-/// Opens the folded section that the URL points into. Browsers leave it closed if the target is its heading.
+/// Opens the folded section that the URL points into. Browsers leave it closed if the target is its
+/// heading.
 fn unfold_target(document: &Document) {
     if let Ok(Some(section)) = document.query_selector(".folded:not([open]):has(:target)") {
         let _ = section.set_attribute("open", "");
@@ -96,6 +102,7 @@ fn mount_near(blocks: &[Element], root: Element) {
     if blocks.is_empty() {
         return is_live();
     }
+
     let seen = Closure::<dyn Fn(Array, IntersectionObserver)>::new(
         move |entries: Array, observer: IntersectionObserver| {
             let entries = entries.iter().filter_map(|it| it.dyn_into().ok());
@@ -106,6 +113,7 @@ fn mount_near(blocks: &[Element], root: Element) {
             is_live();
         },
     );
+
     let options = IntersectionObserverInit::new();
     options.set_root_margin(NEAR);
     let observer = IntersectionObserver::new_with_options(seen.as_ref().unchecked_ref(), &options);
@@ -132,10 +140,12 @@ fn blocks(root: &Element) -> Vec<Element> {
 fn mount_block(element: Element) -> Option<AppHandle<BlockView>> {
     let props = props_of(&element)?;
     if focus::active().is_some_and(|active| element.contains(Some(&active))) {
-        // The focused element is about to be removed. Focus the block, so that Tab moves to its first control.
+        // The focused element is about to be removed. Focus the block, so that Tab moves to its
+        // first control.
         let _ = element.set_attribute("tabindex", "-1");
         focus::give(&element);
     }
+
     element.set_inner_html("");
     let _ = element.set_attribute(LIVE, "");
     Some(yew::Renderer::<BlockView>::with_root_and_props(element, props).render())

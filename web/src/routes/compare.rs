@@ -1,12 +1,14 @@
 //! Comparison URLs, such as `#/compare/2pc-coordinator-crash,3pc,paxos-commit?at=12&by=phase`.
 //!
-//! Each entry is an encoded run, a library name or a variant ID. The first run supplies the shared fault list, unless
-//! `faults=` selects another; variants also inherit its other settings. `title=` sets the title, `screen=present` starts
-//! a presentation, and `runs=` requests a [batch](settings).
+//! Each entry is an encoded run, a library name or a variant ID. The first run supplies the shared
+//! fault list, unless `faults=` selects another; variants also inherit its other settings. `title=`
+//! sets the title, `screen=present` starts a presentation, and `runs=` requests a
+//! [batch](settings).
 //!
-//! `#/compare`, or no fragment at all, is the overview. `#/compare?cell=3pc.F4` selects a cell of its table.
-//! `#/compare?table=isolation` is the table of isolation levels, with `shards=2` and `cell=kv-snapshot.WRITE-SKEW`.
-//! `#/compare?table=cost` is the cost view, whose settings are in the module `cost`.
+//! `#/compare`, or no fragment at all, is the overview. `#/compare?cell=3pc.F4` selects a cell of
+//! its table. `#/compare?table=isolation` is the table of isolation levels, with `shards=2` and
+//! `cell=kv-snapshot.WRITE-SKEW`. `#/compare?table=cost` is the cost view, whose settings are in
+//! the module `cost`.
 
 pub(crate) mod cost;
 pub mod lineup;
@@ -63,7 +65,8 @@ impl Address {
         format!("{COMPARE_PAGE}{self}")
     }
 
-    /// Parses a percent-encoded URL or fragment. Invalid parts are skipped, and a message is returned for each.
+    /// Parses a percent-encoded URL or fragment. Invalid parts are skipped, and a message is
+    /// returned for each.
     pub fn parse(text: &str) -> (Self, Vec<String>) {
         let text = text.split_once(COMPARE_ROUTE).map_or("", |(_, rest)| rest);
         let (runs, query) = text.split_once('?').unwrap_or((text, ""));
@@ -71,6 +74,7 @@ impl Address {
             query.split('&').find_map(|pair| pair.split_once('=').filter(|it| it.0 == key))
         };
         let number = |key: &str| value(key).and_then(|(_, value)| value.parse::<usize>().ok());
+
         let lock = value("by")
             .and_then(|(_, id)| Lock::ALL.into_iter().find(|it| it.id().eq_ignore_ascii_case(id)));
         let (mut lineup, mut complaints) = lineup(&decoded(runs), number("faults").unwrap_or(1));
@@ -78,15 +82,18 @@ impl Address {
         if lineup.is_alone() && batch.is_none() {
             lineup.add();
         }
+
         let title = value("title").map_or_else(String::new, |(_, title)| unescaped(title));
         if let Err(why) = lineup.set_title(&title) {
             complaints.push(format!("The title was ignored: {why}."));
         }
+
         let presented =
             value("screen").is_some_and(|(_, screen)| screen.eq_ignore_ascii_case("present"));
         let diagram = value("view").is_some_and(|(_, view)| view.eq_ignore_ascii_case("diagram"));
         let row = number("at").unwrap_or(0);
         let lock = lock.unwrap_or_default();
+
         (Self { lineup, row, lock, diagram, presented, batch }, complaints)
     }
 }
@@ -96,11 +103,13 @@ fn lineup(text: &str, source: usize) -> (Lineup, Vec<String>) {
     let text = if text.is_empty() { FIRST } else { text };
     let texts: Vec<&str> = text.split(',').collect();
     let source = source.checked_sub(1).filter(|it| *it < texts.len()).unwrap_or(0);
+
     let mut complaints = vec![];
     let model = read(texts[source]).unwrap_or_else(|why| {
         complaints.push(why);
         None
     });
+
     let mut runs = vec![];
     let mut place = 0;
     for (nth, text) in texts.iter().enumerate() {
@@ -122,9 +131,11 @@ fn lineup(text: &str, source: usize) -> (Lineup, Vec<String>) {
             Err(why) => complaints.push(why),
         }
     }
+
     if texts.len() > MOST_RUNS {
         complaints.push(format!("Only the first {MOST_RUNS} runs are compared."));
     }
+
     let place = if model.is_some() { place } else { 0 };
     match Lineup::new(runs, place) {
         Some(lineup) => (lineup, complaints),
@@ -156,13 +167,15 @@ fn read(text: &str) -> Result<Option<Scenario>, String> {
     }
 }
 
-/// Parses another run: either a full scenario, or a variant that inherits its other settings from `model`.
+/// Parses another run: either a full scenario, or a variant that inherits its other settings from
+/// `model`.
 fn other(text: &str, model: Option<&Scenario>) -> Result<Scenario, String> {
     let variant = model.and_then(|model| as_variant(model, text));
     if let Some(variant) = variant {
         let calm = Draft { interventions: vec![], ..variant };
         return calm.build().map_err(|why| complaint(text, &why.to_string()));
     }
+
     match read(text)? {
         Some(run) => Ok(run),
         None => Err(complaint(text, "it does not describe a valid run")),
@@ -189,6 +202,7 @@ impl core::fmt::Display for Address {
             if place != source && plain.as_ref() == Some(&**run) { id.into() } else { code() }
         });
         write!(f, "{COMPARE_ROUTE}{}", runs.collect::<Vec<String>>().join(","))?;
+
         let query = [
             (source > 0).then(|| format!("faults={}", source + 1)),
             (self.row > 0).then(|| format!("at={}", self.row)),
@@ -211,6 +225,7 @@ pub(crate) fn in_theme(address: &Address, theme: Theme) -> String {
     if theme == Theme::System {
         return address;
     }
+
     let mark = if address.contains('?') { '&' } else { '?' };
     format!("{address}{mark}theme={}", theme.name())
 }
@@ -291,11 +306,13 @@ pub(crate) fn isolation_of_cell(cell: LevelCell) -> String {
     format!("{OVERVIEW}?{ISOLATION}&shards={}&cell={}", cell.shards, level_cell_id(cell))
 }
 
-/// Returns the cell that a fragment selects in the table of isolation levels. An invalid setting gets its default.
+/// Returns the cell that a fragment selects in the table of isolation levels. An invalid setting
+/// gets its default.
 pub(crate) fn isolation_cell(fragment: &str) -> LevelCell {
     let value = |key| pairs(fragment).find_map(|it| it.strip_prefix(key));
     let shards = value("shards=").and_then(|it| it.parse().ok());
     let shards = shards.filter(|it| LevelCell::SHARDS.contains(it)).unwrap_or(1);
+
     let named = |id: &str| {
         let mut cells = LevelCell::all().into_iter();
         cells.find(|it| it.shards == shards && level_cell_id(*it).eq_ignore_ascii_case(id))
@@ -323,8 +340,8 @@ pub(super) fn names_overview(fragment: &str) -> bool {
     fragment.strip_prefix(OVERVIEW).is_some_and(|rest| rest.is_empty() || rest.starts_with('?'))
 }
 
-/// Returns whether a comparison plays when it opens. It does not if its URL names a position, a presentation or a
-/// batch, or has an error that the user must read.
+/// Returns whether a comparison plays when it opens. It does not if its URL names a position, a
+/// presentation or a batch, or has an error that the user must read.
 pub(crate) fn autoplays(fragment: &str) -> bool {
     let (_, query) = fragment.split_once('?').unwrap_or_default();
     let (address, complaints) = Address::parse(fragment);

@@ -59,6 +59,7 @@ impl Embedding {
         let (run, query) = rest.split_once('?').unwrap_or((rest, ""));
         let link = super::lab::without_lab_program(&format!("{}{run}", Screen::Play.route()));
         let mut read = Self::new(link?);
+
         for choice in query.split('&').filter(|choice| !choice.is_empty()) {
             let (key, value) = choice.split_once('=').unwrap_or((choice, ""));
             let step = || {
@@ -76,6 +77,7 @@ impl Embedding {
                 }
             }
         }
+
         Ok(read)
     }
 }
@@ -95,12 +97,14 @@ impl Display for Embedding {
         let run = self.link.address();
         f.write_str(EMBED_ROUTE)?;
         f.write_str(run.trim_start_matches(Screen::Play.route()))?;
+
         let mut mark = '?';
         let mut choice = |key: &str, value: String| {
             write!(f, "{mark}{key}={value}")?;
             mark = '&';
             Ok(())
         };
+
         if self.from > 0 {
             choice("from", self.from.to_string())?;
         }
@@ -113,11 +117,13 @@ impl Display for Embedding {
         if self.theme != Theme::System {
             choice("theme", self.theme.name().into())?;
         }
+
         Ok(())
     }
 }
 
-/// The message that reports the height in CSS pixels to the parent: `{ type: "coordinator:height", height: 480 }`.
+/// The message that reports the height in CSS pixels to the parent:
+/// `{ type: "coordinator:height", height: 480 }`.
 pub const HEIGHT_MESSAGE: &str = "coordinator:height";
 
 /// Returns the URL that embeds the run or comparison in `fragment`.

@@ -15,7 +15,7 @@ use crate::routes::{
     other_page, saga,
 };
 
-/// The names after the Lab's route that select no template or run.
+/// The reserved names that may follow the Lab's route in place of a template or a run.
 const CHOICE: &str = "new";
 const OWN: &str = "own";
 
@@ -24,7 +24,7 @@ const OWN: &str = "own";
 pub enum Opened {
     /// Nothing, so the source that was open last is shown.
     Nothing,
-    /// The choice of what to write.
+    /// The screen on which the user chooses what to write.
     Choice,
     /// The user's program that belongs to no stage.
     Own,
@@ -65,6 +65,7 @@ pub fn parse(fragment: &str) -> Opened {
         };
         return Slot::parse(name).map_or_else(unknown, Opened::Program);
     }
+
     let (fragment, attachment) = saga::split_attachment(fragment);
     let text = fragment.trim_start_matches('#');
     let run = match fragment.strip_prefix(LAB_ROUTE) {
@@ -73,16 +74,19 @@ pub fn parse(fragment: &str) -> Opened {
         None if text.starts_with('/') => Route::parse(fragment).run,
         None => text.into(),
     };
+
     match run.as_str() {
         "" => return Opened::Nothing,
         CHOICE => return Opened::Choice,
         OWN => return Opened::Own,
         _ => {}
     }
+
     if let Some(template) = TEMPLATES.iter().find(|template| template.id.eq_ignore_ascii_case(&run))
     {
         return Opened::Text(template.source.into());
     }
+
     match playable(&run) {
         Ok(link) if is_workflow(&link.scenario) => {
             Opened::Saga(saga::Content::Run(link.into(), attachment))
@@ -144,7 +148,7 @@ pub(crate) fn home() -> String {
     format!("{LAB_PAGE}{LAB_ROUTE}")
 }
 
-/// Returns the URL of the choice of what to write.
+/// Returns the URL of the screen on which the user chooses what to write.
 pub(crate) fn choice() -> String {
     format!("{}{CHOICE}", home())
 }
@@ -177,7 +181,8 @@ pub fn of_play_link(link: &str) -> String {
     format!("{LAB_PAGE}{LAB_ROUTE}{}", link.trim_start_matches(Screen::Play.route()))
 }
 
-/// Returns the Lab's URL for a fragment that only the Lab can open: a stage, a template or a run of a program.
+/// Returns the Lab's URL for a fragment that only the Lab can open: a stage, a template or a run of
+/// a program.
 pub(crate) fn url_of(fragment: &str) -> Option<String> {
     if fragment.starts_with(STAGE_ROUTE) {
         return Some(format!("{LAB_PAGE}{fragment}"));

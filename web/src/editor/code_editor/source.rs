@@ -68,6 +68,7 @@ impl Source {
         let Self { text, language, read_only, keeps_history, label, task, problems, error } = self;
         let offsets = Offsets::new(text);
         let at = |byte: u32| offsets.at(byte as usize);
+
         let tokens = match language {
             Language::Lab => classes(text),
             Language::Design => coordinator_design::classes(text),
@@ -76,6 +77,7 @@ impl Source {
         let tokens = tokens
             .into_iter()
             .filter_map(|(span, class)| Some((at(span.start), at(span.end), css_class(class)?)));
+
         let ranges = problems.iter().map(|problem| Problem::Range {
             from: at(problem.span.start),
             to: at(problem.span.end),
@@ -90,6 +92,7 @@ impl Source {
             severity: "error",
             message,
         });
+
         json(&SourceJson {
             text,
             language: *language,
@@ -118,7 +121,8 @@ const fn css_class(class: Class) -> Option<&'static str> {
     }
 }
 
-/// Returns the UTF-16 offset and the completions of the word before the caret, or `None` inside a word or comment.
+/// Returns the UTF-16 offset and the completions of the word before the caret, or `None` inside a
+/// word or comment.
 pub(super) fn complete(before: &str, after: &str) -> Option<(usize, Vec<String>)> {
     let is_letter = |letter: char| letter.is_alphanumeric() || matches!(letter, '-' | '_');
     let (earlier, word) = before.split_at(before.trim_end_matches(is_letter).len());
@@ -126,6 +130,7 @@ pub(super) fn complete(before: &str, after: &str) -> Option<(usize, Vec<String>)
     if word.len() < MIN_PREFIX || after.starts_with(is_letter) || line.contains("//") {
         return None;
     }
+
     let mut words = completions(&[before, after].concat(), word);
     words.truncate(MAX_COMPLETIONS);
     (!words.is_empty()).then(|| (earlier.encode_utf16().count(), words))
@@ -142,6 +147,7 @@ impl Offsets {
             offsets.resize(offsets.len() + character.len_utf8(), bounded(units));
             units += character.len_utf16();
         }
+
         offsets.push(bounded(units));
         Self(offsets)
     }

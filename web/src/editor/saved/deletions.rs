@@ -4,7 +4,8 @@ use std::{collections::BTreeMap, rc::Rc};
 
 /// The amount of text, in bytes, that can be deleted before a version is saved.
 const MAX_LOST: usize = 200;
-/// The amount that can be deleted even if it is most of the source, so that a few words do not evict a version.
+/// The amount that can be deleted even if it is most of the source, so that a few words do not
+/// evict a version.
 const MIN_LOST: usize = 30;
 
 /// The state of a source since its last saved version.
@@ -25,12 +26,15 @@ impl Deletions {
     pub(super) fn edit(&mut self, before: &Rc<str>, after: &Rc<str>) -> Option<Rc<str>> {
         let had_grown = self.has_grown;
         self.has_grown |= lost(after, before) > 0;
-        // The longest source may lack the latest additions, so it serves only for a gradual deletion.
+
+        // The longest source may lack the latest additions, so it serves only for a gradual
+        // deletion.
         let deleted = [before, &self.longest].into_iter().find(|it| is_large(it, after)).cloned();
         if let Some(deleted) = deleted {
             *self = Self { longest: after.clone(), has_grown: lost(after, &deleted) > 0 };
             return had_grown.then_some(deleted);
         }
+
         if after.len() >= self.longest.len() {
             self.longest = after.clone();
         }
@@ -44,7 +48,8 @@ fn is_large(before: &str, after: &str) -> bool {
     lost(before, after) > limit && lost_lines(before, after) > limit
 }
 
-/// Returns the number of bytes of `before` outside the prefix and suffix that it shares with `after`.
+/// Returns the number of bytes of `before` outside the prefix and suffix that it shares with
+/// `after`.
 fn lost(before: &str, after: &str) -> usize {
     let same =
         |pairs: &mut dyn Iterator<Item = (u8, u8)>| pairs.take_while(|(a, b)| a == b).count();

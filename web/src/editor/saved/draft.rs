@@ -22,7 +22,8 @@ pub(crate) struct Draft {
     pub(crate) source: Rc<str>,
     /// The text of the assumptions file. Empty if every assumption is inferred.
     pub(crate) assumptions: Rc<str>,
-    /// The roles and acceptances of code without a declaration, as JSON. Empty until the user chooses one.
+    /// The roles and acceptances of code without a declaration, as JSON. Empty until the user
+    /// chooses one.
     pub(crate) roles: Rc<str>,
 }
 
@@ -69,19 +70,22 @@ impl Draft {
         self.encode(None).into()
     }
 
-    /// Reads a stored draft and its settings. Text in any other form becomes the source, so that it is not lost.
+    /// Reads a stored draft and its settings. Text in any other form becomes the source, so that it
+    /// is not lost.
     pub(super) fn decode(text: &str) -> (Self, Option<Settings>) {
         let Ok(Stored { name, source, assumptions, roles, bounds, outage, strict }) =
             serde_json::from_str(text)
         else {
             return (Self::unnamed(text), None);
         };
+
         let settings = bounds.map(|bounds| {
             let [steps, compensations] = bounds.map(|it| it.min(MAX_FAILURES));
             let mut settings = Settings::from(Bounds { steps, compensations, ..Bounds::default() });
             (settings.outage, settings.strict) = (outage != Some(false), strict == Some(true));
             settings
         });
+
         (
             Self {
                 assumptions: assumptions.into(),
@@ -135,7 +139,8 @@ impl Draft {
         examples().chain(EXERCISES).any(|it| *it.source == *self.source)
     }
 
-    /// Returns the file name after an edit. An example gives up its name, and a default name follows the syntax.
+    /// Returns the file name after an edit. An example gives up its name, and a default name
+    /// follows the syntax.
     pub(crate) fn name_after(&self, source: &str) -> Rc<str> {
         let is_example = examples().any(|it| *it.file_name == *self.name) && self.is_example();
         let is_unnamed = *self.name == *default_name(&self.source);

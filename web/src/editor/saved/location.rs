@@ -1,4 +1,5 @@
-//! The keys and formats of saved documents. They are released, and listed in `docs/compatibility.md`.
+//! The storage keys and formats of saved documents. Released versions use them, and
+//! `docs/compatibility.md` lists them.
 
 use std::rc::Rc;
 
@@ -13,7 +14,8 @@ use crate::{
     platform::solutions,
 };
 
-/// The source in the Lab's language that was saved last. Earlier releases may have no other copy of it.
+/// The source in the Lab's language that was saved last. Earlier releases may have no other copy of
+/// it.
 const LAB_SOURCE: &str = "coordinator-lab";
 /// The stage that this source belongs to. The value is empty if there is none.
 const LAB_STAGE: &str = "coordinator-lab-stage";
@@ -31,7 +33,8 @@ pub(crate) enum Location {
     Program(Slot),
     /// The saga, whose text is the stored form of a [`Draft`].
     Saga,
-    /// The user's own design, or their version of the pattern with this id. Each has its own backups.
+    /// The user's own design, or their version of the pattern with this id. Each has its own
+    /// backups.
     Design(Option<&'static str>),
 }
 
@@ -70,7 +73,8 @@ pub(super) struct Record {
     pub(super) text: Option<Rc<str>>,
     pub(super) backups: Backups,
     pub(super) metadata: Metadata,
-    /// A text that a write would overwrite, because [`LAB_SOURCE`] disagrees with its document's own key.
+    /// A text that a write would overwrite, because [`LAB_SOURCE`] disagrees with its document's
+    /// own key.
     pub(super) displaced: Option<Rc<str>>,
     /// The value of [`Location::backups_key`], if it is invalid.
     pub(super) unreadable: Option<Rc<str>>,
@@ -167,6 +171,7 @@ impl Location {
             record.unwrap_or_else(|| Record { unreadable: Some(data.into()), ..Record::default() })
         };
         let mut record = storage.read(&self.backups_key()).map(parse).unwrap_or_default();
+
         if self.is_lab() {
             let last = Self::last_in_lab(storage);
             let [source, copy, own] =
@@ -184,10 +189,12 @@ impl Location {
         {
             (record.text, record.metadata.settings) = (Some(draft.to_text()), settings);
         }
+
         record
     }
 
-    /// Saves a document, or changes nothing and returns `false`. `stored` must be the result of the latest read.
+    /// Saves a document, or changes nothing and returns `false`. `stored` must be the result of the
+    /// latest read.
     pub(super) fn write(
         &self,
         storage: &dyn Storage,
@@ -202,10 +209,12 @@ impl Location {
             return storage
                 .write_all(&[entry(&self.key(), &solution.expect("a solution serialises"))]);
         }
+
         let mut entries = vec![];
         if !Rc::ptr_eq(versions, &stored.versions) {
             entries.push((self.backups_key(), versions.all().first().map(|_| versions.to_json())));
         }
+
         if let Self::Design(_) = self {
             entries.push(entry(&self.key(), text));
             return storage.write_all(&entries);
@@ -214,15 +223,18 @@ impl Location {
             entries.push(entry(SAGA, &Draft::from_text(text).encode(metadata.settings)));
             return storage.write_all(&entries);
         }
+
         let last = Self::last_in_lab(storage);
         if last != *self {
             // An earlier release may not have given that document its own copy.
             if storage.read(&last.key()).is_none() {
                 entries.push((last.key(), storage.read(LAB_SOURCE)));
             }
-            // Other tabs can read between two entries, and must never see a source with the wrong stage.
+            // Other tabs can read between two entries, and must never see a source with the wrong
+            // stage.
             entries.push((LAB_SOURCE.into(), None));
         }
+
         let stage = if let Self::Stage(name) = self { &**name } else { "" };
         entries.extend([
             entry(&self.key(), text),

@@ -9,7 +9,8 @@ use coordinator_core::{
 
 use crate::routes::lab::is_recording;
 
-/// Up to four runs that share the faults of one. There are at least two, unless [`Self::new`] received only one.
+/// Up to four runs that share the faults of one. There are at least two, unless [`Self::new`]
+/// received only one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lineup {
     title: String,
@@ -21,8 +22,8 @@ pub struct Lineup {
 const FEWEST_RUNS: usize = 2;
 
 impl Lineup {
-    /// Creates a lineup of at most [`MOST_RUNS`] runs that uses only the faults of run `source`. Returns `None` if
-    /// `source` is out of range.
+    /// Creates a lineup of at most [`MOST_RUNS`] runs that uses only the faults of run `source`.
+    /// Returns `None` if `source` is out of range.
     pub fn new(mut runs: Vec<Scenario>, source: usize) -> Option<Self> {
         runs.truncate(MOST_RUNS);
         runs.get(source)?;
@@ -31,6 +32,7 @@ impl Lineup {
                 *run = undisturbed(run.draft())?;
             }
         }
+
         Some(Self { title: String::new(), runs, source })
     }
 
@@ -111,12 +113,14 @@ impl Lineup {
             ProtocolId::all().filter(|it| it.info().family == family).collect();
         let plain = protocols.iter().filter_map(|it| it.info().variants.first());
         let variants = protocols.iter().flat_map(|it| it.info().variants);
+
         let added = plain.chain(variants).find_map(|variant| {
             let choices = undisturbed(as_variant(&first, variant.id)?)?;
             let alike =
                 |run: &Scenario| (run.protocol, run.options) == (choices.protocol, choices.options);
             (!self.runs.iter().any(alike)).then_some(choices)
         });
+
         if self.can_grow() {
             self.runs.extend(added);
         }
@@ -132,6 +136,7 @@ impl Lineup {
         if place == self.source {
             return Ok(self.lead(place, under));
         }
+
         self.runs[place] = Draft { interventions: vec![], ..choices }.build()?;
         Ok(vec![])
     }
@@ -141,33 +146,40 @@ impl Lineup {
         if !self.can_shrink() || place >= self.runs.len() {
             return vec![];
         }
+
         let mut lost = vec![];
         if place == self.source {
             let next = usize::from(place == 0);
             lost = self.lead(next, self.under(next));
         }
+
         self.runs.remove(place);
         self.source -= usize::from(self.source > place);
         lost
     }
 
-    /// Propagates one run's edit, from `before` to `after`, to all runs. Returns the faults that were dropped.
+    /// Propagates one run's edit, from `before` to `after`, to all runs. Returns the faults that
+    /// were dropped.
     pub fn act(&mut self, place: usize, before: &Under, after: &Scenario) -> Vec<String> {
         if after.votes != before.scenario.votes {
             self.vote(after);
         }
+
         if place == self.source {
             self.runs[place] = after.clone();
             return vec![];
         }
+
         if let Some(run) = self.with_new_fault(after, before) {
             let was = core::mem::replace(&mut self.runs[self.source], run);
-            // Keep the edit in the source run only if translating it back reproduces the edited pane's run.
+            // Keep the edit in the source run only if translating it back reproduces the edited
+            // pane's run.
             if simulate(&self.under(place).scenario).digest() == simulate(after).digest() {
                 return vec![];
             }
             self.runs[self.source] = was;
         }
+
         let faults = before.faults.clone();
         self.lead(place, Under { scenario: after.clone(), faults })
     }
@@ -188,12 +200,14 @@ impl Lineup {
         if after.interventions == before.scenario.interventions {
             return Some(source.clone());
         }
+
         let old = &before.scenario.interventions;
         let new =
             old.iter().zip(&after.interventions).take_while(|(one, other)| one == other).count();
         if *after.interventions.get(new + 1..)? != old[new..] {
             return None;
         }
+
         let there = Under::new(after, source).ok()?;
         let place = there.faults.get(new)?.place.clone().ok()?;
         let mut draft = source.draft();
@@ -208,13 +222,15 @@ impl Lineup {
         {
             self.runs[self.source] = run;
         }
+
         self.runs[place] = under.scenario;
         self.source = place;
         under.faults.into_iter().filter(|it| it.place.is_err()).map(|it| it.words).collect()
     }
 }
 
-/// Returns whether a run can be simulated with the faults of another, or with its own if there is no other.
+/// Returns whether a run can be simulated with the faults of another, or with its own if there is
+/// no other.
 pub(super) fn is_recorded_under(run: &Scenario, faults_of: Option<&Scenario>) -> bool {
     if !is_recording(run) {
         return true;

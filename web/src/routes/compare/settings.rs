@@ -43,8 +43,8 @@ impl Settings {
         }
     }
 
-    /// Parses a URL query, or returns `None` if it requests no batch. Missing or out-of-range values use the defaults
-    /// of [`Self::of`] or the nearest valid value.
+    /// Parses a URL query, or returns `None` if it requests no batch. Missing or out-of-range
+    /// values use the defaults of [`Self::of`] or the nearest valid value.
     pub fn of_query(query: &str, run: &Scenario) -> Option<Self> {
         let value = |key: &str| {
             query.split('&').find_map(|pair| Some(pair.split_once('=').filter(|it| it.0 == key)?.1))
@@ -52,6 +52,7 @@ impl Settings {
         let number = |key: &str| value(key)?.parse::<u32>().ok();
         // Clamp a rate to 100%.
         let rate = |key: &str| Some(u16::try_from(number(key)?).unwrap_or(ALL).min(ALL));
+
         let runs = value("runs")?.parse().unwrap_or(0);
         let usual = Self::of(run);
         let latency = value("latency").and_then(|text| text.replace('-', " ").parse().ok());
@@ -68,6 +69,9 @@ impl Settings {
                 recover_after: number("recover").map(|ticks| ticks.clamp(1, MAX_TICK)),
             },
         };
+
+        // If the scenario rejects the latency or the slow participant, both revert to their
+        // defaults.
         let is_possible = settings.apply(run).is_ok();
         let Self { latency, slow, .. } = usual;
         Some(if is_possible { settings } else { Self { latency, slow, ..settings } })
