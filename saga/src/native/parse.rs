@@ -64,6 +64,7 @@ pub(super) fn saga(root: &Node) -> Result<Saga<'_>, Error> {
         return Err(root.error("the saga file needs a version: add the line `version: 1`"));
     }
     root.get("name").map(|it| it.name("`name`")).transpose()?;
+
     let inherited = Inherited::new(root)?;
     let scope = match root.get("compensate") {
         None => Scope::Started,
@@ -76,6 +77,7 @@ pub(super) fn saga(root: &Node) -> Result<Saga<'_>, Error> {
         let (service, policy) = inherited.service(node, "Operator")?;
         Ok::<_, Error>(Call { name, line: node.line, service, policy: policy.with(node)? })
     });
+
     let saga = Saga {
         steps: steps(root.require("steps", "the saga file")?, &inherited)?,
         handover: handover.transpose()?,
@@ -91,6 +93,7 @@ fn check_keys(node: &Node, subject: &str, keys: &[&str]) -> Result<(), Error> {
     let Some(entry) = node.mapping(subject)?.iter().find(|it| !keys.contains(&&*it.key)) else {
         return Ok(());
     };
+
     let word = entry.key.to_lowercase().replace(['_', '-'], "");
     let Some((key, _)) =
         SYNONYMS.iter().find(|(key, synonyms)| keys.contains(key) && synonyms.contains(&&*word))
@@ -117,6 +120,7 @@ fn check_names(saga: &Saga<'_>) -> Result<(), Error> {
         };
         return Err(Error::new(call.line, 0, message));
     }
+
     let mut pivots = saga.steps.iter().filter(|it| it.is_pivot).map(|it| &it.call);
     let (Some(first), Some(second)) = (pivots.next(), pivots.next()) else { return Ok(()) };
     let message = format!(
@@ -138,6 +142,7 @@ fn steps<'a>(node: &'a Node, inherited: &Inherited<'a>) -> Result<Vec<Step<'a>>,
             node.error(format!("`steps` is empty: indent a step below it, such as {example}"))
         );
     }
+
     node.mapping("`steps`")?.iter().map(|entry| step(entry, inherited)).collect()
 }
 
@@ -156,6 +161,7 @@ fn step<'a>(entry: &'a Entry, inherited: &Inherited<'a>) -> Result<Step<'a>, Err
             if entry.key.eq_ignore_ascii_case("parallel") { entry.error(hint) } else { error }
         })?;
     }
+
     let (service, shared) = inherited.service(node, &entry.key)?;
     let call = Call { name: &entry.key, line: entry.line, service, policy: shared.with(node)? };
     let compensation = node.get("compensation").map(|node| {
@@ -163,6 +169,7 @@ fn step<'a>(entry: &'a Entry, inherited: &Inherited<'a>) -> Result<Step<'a>, Err
         let policy = Policy { has_timeout: call.policy.has_timeout, ..shared }.with(node)?;
         Ok::<_, Error>(Call { name, line: node.line, service, policy })
     });
+
     let flag = |key: &str| node.get(key).map(|it| it.boolean(&quoted(key))).transpose();
     let step = Step {
         compensation: compensation.transpose()?,
@@ -171,6 +178,7 @@ fn step<'a>(entry: &'a Entry, inherited: &Inherited<'a>) -> Result<Step<'a>, Err
         has_effect: flag("effect")?.unwrap_or(true),
         call,
     };
+
     let problem = match (step.is_pivot, step.has_effect, step.compensation.is_some()) {
         (true, false, _) => "is the pivot, so it must have an effect: remove `pivot` or `effect`",
         (true, _, true) => "is the pivot, so it cannot be undone: remove `pivot` or `compensation`",
@@ -186,6 +194,7 @@ fn call_name<'a>(node: &'a Node, subject: &str, keys: &[&str]) -> Result<&'a str
         check_keys(node, subject, keys)?;
         return node.require("name", subject)?.name("`name`");
     }
+
     // Read as a name, `compensation: none` would declare a compensation that does not exist.
     let name = node.name(subject)?;
     if ["none", "no", "yes", "true", "false", "n/a", "nil"].contains(&&*name.to_lowercase()) {
@@ -208,6 +217,7 @@ impl<'a> Inherited<'a> {
         let base = Policy { retries: Some(0), ..Policy::default() };
         let defaults =
             root.get("defaults").map_or(Ok(base), |it| section(base, it, "`defaults`"))?;
+
         let services = root.get("services").map(|node| {
             if let Some(names) = node.as_sequence() {
                 return names.iter().map(|it| Ok((it.name("a service")?, defaults))).collect();
@@ -259,6 +269,7 @@ fn is_limited(node: &Node, subject: &str) -> Result<bool, Error> {
     let is_positive = text[..text.len() - unit.len()].parse::<f64>().is_ok_and(|it| it > 0.0);
     let is_duration =
         is_positive && ["", "ms", "s", "m", "min", "h", "d"].contains(&unit.trim_start());
+
     if is_duration || text == "none" {
         return Ok(is_duration);
     }

@@ -68,18 +68,22 @@ pub(super) fn definition(
         rows,
         abandoned,
     };
+
     for &index in &routed {
         let Some(task) = chart.states[index].task() else { continue };
         let ids =
             (0..=usize::from(task.is_loop)).map(|_| builder.task_id()).collect::<Result<_, _>>()?;
         builder.calls.insert(index, ids);
     }
+
     // A guard can test only a step.
     builder.correlations = choices::correlations(chart, &routed);
     builder.correlations.retain(|_, it| rows[&it.task].assumption.role.is_step());
+
     for &index in &routed {
         builder.state(index)?;
     }
+
     let Builder { tasks, states, origins, .. } = builder;
     let tasks = tasks.into_values().collect();
     let definition = Definition {
@@ -114,12 +118,14 @@ impl Builder<'_> {
         if let Some(id) = self.endings.get(&ending) {
             return Ok(*id);
         }
+
         let id = self.add(ending.error(), 0, Kind::Fail { error: ending.error().into() })?;
         self.endings.insert(ending, id);
         Ok(id)
     }
 
-    /// Returns the target of a transition. An execution that ends after a rollback has not completed the saga.
+    /// Returns the target of a transition. An execution that ends after a rollback has not
+    /// completed the saga.
     fn follow(&mut self, index: usize, next: Option<usize>) -> Result<Option<StateId>, Error> {
         let ends = next.is_none_or(|it| matches!(self.chart.states[it].body, Body::Succeed));
         if ends && self.rolled_back.contains(&index) {
@@ -152,6 +158,7 @@ impl Builder<'_> {
         let (state, assumption) = (&self.chart.states[index], &self.rows[&index].assumption);
         let Behaviour { mut failures, retry, caught } =
             failures::behaviour(task, &assumption.refusals);
+
         let rules = caught.into_iter().zip(&task.catch).filter(|(errors, _)| !errors.is_empty());
         let route = |errors, next: usize| Catcher {
             errors: Errors::Only(errors),
@@ -163,11 +170,13 @@ impl Builder<'_> {
             unknown.for_each(|it| it.error = Some(UNKNOWN_STATUS.into()));
             catch.push(route(vec![UNKNOWN_STATUS.into()], next));
         }
+
         let mut next = self.follow(index, state.next)?;
         let is_check = assumption.role == TaskRole::NoEffect
             && self.forward.contains(&index)
             && !Name::new(if task.method.is_empty() { &state.name } else { &task.method })
                 .only_reports();
+        // The items are added last to first, because the state of each one leads to the next.
         for (item, id) in self.calls[&index].clone().into_iter().enumerate().rev() {
             let suffix = if task.is_loop { format!("[{}]", item + 1) } else { String::new() };
             let name = format!("{}{suffix}", state.name);
@@ -184,6 +193,7 @@ impl Builder<'_> {
                     compensation: self.compensation(index, id, &suffix)?,
                 },
             };
+
             let (service, idempotent, failures) =
                 (task.service.clone(), assumption.idempotent, failures.clone());
             self.tasks.insert(
@@ -198,6 +208,7 @@ impl Builder<'_> {
                     interruptible: false,
                 },
             );
+
             let kind = Kind::Task { task: id, retry: retry.clone(), catch: catch.clone(), next };
             if item == 0 {
                 return Ok((name, kind));
@@ -213,7 +224,8 @@ impl Builder<'_> {
         matching.flat_map(|(_, tasks)| tasks).copied().collect()
     }
 
-    /// Adds the task with which a trigger undoes a step. Each step gets its own, because it is undone separately.
+    /// Adds the task with which a trigger undoes a step. Each step gets its own, because it is
+    /// undone separately.
     fn compensation(
         &mut self,
         index: usize,
@@ -222,6 +234,7 @@ impl Builder<'_> {
     ) -> Result<Option<StateId>, Error> {
         let state = &self.chart.states[index];
         let Some(own) = state.task() else { return Ok(None) };
+
         let built_in = Task::default();
         let (name, line, task, idempotent) = match own.compensation {
             Some(other) if !self.rows[&other].assumption.undoes.contains(&state.name) => {
@@ -243,12 +256,14 @@ impl Builder<'_> {
             }
             None => return Ok(None),
         };
+
         let Behaviour { failures, retry, .. } =
             failures::of_compensation(task, self.chart.is_persistent);
         let id = self.task_id()?;
         if let Some(items) = self.origins.get(&step).map(|it| it.items.clone()) {
             self.origins.insert(id, model::Origin::new(&name, items));
         }
+
         let (name, role) = (name + suffix, Role::Compensation(vec![step]));
         let state =
             self.add(&name, line, Kind::Task { task: id, retry, catch: Vec::new(), next: None })?;
@@ -268,8 +283,8 @@ impl Builder<'_> {
         Ok(Some(state))
     }
 
-    /// Returns the state to which a choice leads only results with the status `UN` of the task just before it, since a
-    /// guard cannot tell them from a success.
+    /// Returns the state that a choice reaches only if the preceding task has the status `UN`. This
+    /// route needs a catcher, because a guard cannot tell `UN` from a success.
     fn unknown_route(&self, choice: usize) -> Option<usize> {
         let Correlation { task, succeeded, unknown, .. } = self.correlations.get(&choice)?;
         let is_separate = unknown.len() == 1 && unknown.is_disjoint(succeeded);
@@ -282,6 +297,7 @@ impl Builder<'_> {
     fn choice(&mut self, index: usize, has_default: bool) -> Result<Kind, Error> {
         let targets = self.chart.states[index].successors().into_iter().map(Some);
         let is_routed = self.unknown_route(index).is_some();
+
         let mut branches = Vec::new();
         for (branch, target) in targets.chain((!has_default).then_some(None)).enumerate() {
             let mut guard = None;
@@ -296,6 +312,7 @@ impl Builder<'_> {
                     _ => guard = Some(Guard { task: self.calls[task][0], started }),
                 }
             }
+
             let next = match target.map(|it| self.follow(index, Some(it))).transpose()?.flatten() {
                 Some(next) => next,
                 None => self.failure(SeataEnding::NoChoice)?,
@@ -305,14 +322,15 @@ impl Builder<'_> {
         Ok(Kind::Choice { branches })
     }
 
-    /// Translates a trigger, which compensates nothing if any update that may have taken effect has no compensation
-    /// (`CompensationHolder`).
+    /// Translates a trigger, which compensates nothing if any update that may have taken effect has
+    /// no compensation (`CompensationHolder`).
     fn trigger(&mut self, state: &State) -> Result<(String, Kind), Error> {
         let next = self.after_trigger(state)?;
         let mut current = (
             state.name.clone(),
             Kind::Compensate { scope: Scope::Started, catch: Vec::new(), next: Some(next) },
         );
+
         for (index, ids) in self.calls.clone() {
             let is_blocking = |it: &Task| {
                 it.is_for_update && it.compensation.is_none() && it.kind != TaskType::SubMachine
@@ -322,6 +340,7 @@ impl Builder<'_> {
             {
                 continue;
             }
+
             for task in ids {
                 let targets = [
                     (self.add(&current.0, state.line, current.1)?, false),
@@ -336,8 +355,9 @@ impl Builder<'_> {
         Ok(current)
     }
 
-    /// Returns the state after a rollback. The engine skips a trigger's `Next` if there was nothing to compensate, or
-    /// if the server resumed the rollback, so the tasks after it may or may not run.
+    /// Returns the state after a rollback. The engine skips a trigger's `Next` if there was nothing
+    /// to compensate, or if the server resumed the rollback, so the tasks after it may or may not
+    /// run.
     fn after_trigger(&mut self, trigger: &State) -> Result<StateId, Error> {
         let Some(next) = trigger.next else { return self.failure(SeataEnding::RolledBack) };
         match self.chart.states[next].body {

@@ -1,4 +1,5 @@
-//! Translates a state machine into the workflow model. States that the source does not have get line 0.
+//! Translates a state machine into the workflow model. States that the source does not have get
+//! line 0.
 
 mod gates;
 mod instances;
@@ -52,19 +53,23 @@ pub(super) fn definition(
         added: Vec::new(),
         gates: BTreeMap::new(),
     };
+
     let latest = timing::latest(machine);
     let is_late = |id: usize| machine.deadline.is_some_and(|it| latest[id] >= it.seconds);
     let tasks: Vec<Task> = instances
         .iter()
         .filter_map(|instance @ (id, _)| lowering.task(instance, is_late(*id)))
         .collect();
+
     let mut states: Vec<State> = instances.iter().map(|it| lowering.state(it)).collect();
     states.append(&mut lowering.added);
     endings::let_failures_escape(&mut states);
     let sources = instances.iter().map(|(id, _)| &machine.states[*id]);
     endings::distinguish(sources.zip(&mut states));
+
     add_notes(machine, &tasks, notes);
     notes.extend(gates::notes(machine, roles));
+
     let origins = lowering.states.iter().map(|((id, path), state)| {
         let items = path.iter().copied().map(u32::from);
         let mut origin = coordinator_workflow::Origin::new(&machine.states[*id].name, items);
@@ -72,6 +77,7 @@ pub(super) fn definition(
         origin.accumulates = accumulation == Some(super::updates::Accumulation::Number);
         (*state, origin)
     });
+
     let definition = Definition {
         name: name.into(),
         start: lowering.id(machine.start, &[]),
@@ -88,12 +94,14 @@ fn add_notes(machine: &StateMachine, tasks: &[Task], notes: &mut Vec<String>) {
     if retriers().any(|it| (u32::from(MAX_RETRIES) + 1..MAX_ATTEMPTS).contains(&it.attempts)) {
         notes.push(format!("A `MaxAttempts` above {MAX_RETRIES} is checked as {MAX_RETRIES}"));
     }
+
     if let Some(deadline) = machine.deadline.filter(|_| tasks.iter().all(|it| !it.interruptible)) {
         let seconds = deadline.seconds;
         notes.push(format!(
             "The task timeouts, waits and retries fit into the limit of {seconds} seconds"
         ));
     }
+
     let catchers = machine.states.iter().flat_map(|it| &it.catch).flat_map(|it| &it.errors);
     if catchers.chain(retriers().flat_map(|it| &it.errors)).any(|it| it == "States.BranchFailed") {
         notes.push(
@@ -159,6 +167,7 @@ impl Lowering<'_> {
     fn task(&self, instance: &Instance, interruptible: bool) -> Option<Task> {
         let (id, path) = instance;
         let (state, assumption) = (&self.machine.states[*id], &self.roles.rows.get(id)?.assumption);
+
         // The Map state that undoes is assumed to have the same items as the one that did the work.
         let is_undone = |(step, items): &Instance| {
             assumption.undoes.contains(&self.machine.states[*step].name)
@@ -180,7 +189,9 @@ impl Lowering<'_> {
                 compensation: None,
             },
         };
-        // A resource would reveal addresses and account ids, so the service is named after the state.
+
+        // A resource would reveal addresses and account ids, so the service is named after the
+        // state.
         let name = Name::new(&state.name);
         let service = match role {
             Role::Handover => "Operator".into(),
@@ -188,6 +199,7 @@ impl Lowering<'_> {
             _ if state.name.split(' ').any(privacy::is_private) => state.name.clone(),
             _ => name.service().unwrap_or_else(|| state.name.clone()),
         };
+
         Some(Task {
             name: self.name(instance),
             failures: errors::failures(
@@ -220,6 +232,7 @@ impl Lowering<'_> {
         let next = self.store_result(state, next);
         let retry = state.retry.iter().map(retrier).collect();
         let catch = state.catch.iter().map(|it| self.catcher(it, instance)).collect();
+
         let kind = match &state.body {
             _ if state.origin == Origin::LostInput => Kind::Fail { error: RUNTIME.into() },
             Body::Pass { .. } if self.waits.of(*id) == Wait::Unlimited => {
@@ -239,11 +252,13 @@ impl Lowering<'_> {
         State { name: self.name(instance), line: state.line, kind }
     }
 
-    /// Adds the failure of a `ResultPath` that does not fit the input. The input may fit in other runs, so those go on.
+    /// Adds the failure of a `ResultPath` that does not fit the input. The input may fit in other
+    /// runs, so those go on.
     fn store_result(&mut self, state: &syntax::State, next: Option<StateId>) -> Option<StateId> {
         if state.losses.iter().all(|it| it.loss != Loss::Result) {
             return next;
         }
+
         let problem = "an input that is not an object ends the execution";
         let targets = [
             self.add("Continue", Kind::Pass { next }),
@@ -273,6 +288,7 @@ impl Lowering<'_> {
         let (id, path) = instance;
         let targets = choice.targets.iter().filter_map(|it| self.follow(instance, Some(*it)));
         let mut branches: Vec<Branch> = targets.map(branch).collect();
+
         if let Some(step) = self.tested.get(id) {
             let task = self.tasks[&(*step, path.clone())];
             let guards = choices::guards(self.machine, self.roles, *step, (*id, choice));
@@ -280,6 +296,7 @@ impl Lowering<'_> {
                 branch.guard = started.map(|started| Guard { task, started });
             }
         }
+
         if choice.is_partial {
             branches.push(branch(self.fail("States.NoChoiceMatched")));
         }
@@ -289,13 +306,15 @@ impl Lowering<'_> {
         Kind::Choice { branches }
     }
 
-    /// Translates a Fail state. The text of an error that no rule names is left out, since it may be a message.
+    /// Translates a Fail state. The text of an error that no rule names is left out, since it may
+    /// be a message.
     fn raise(&mut self, id: usize, error: &ErrorName) -> Kind {
         let rules = Rules::of(self.machine, id);
         let is_word = |name: &str| {
             (1..=80).contains(&name.len())
                 && name.chars().all(|it| it.is_ascii_alphabetic() || "._".contains(it))
         };
+
         let mut names = vec![TASK_FAILED];
         match error {
             ErrorName::Literal(name) if is_word(name) || rules.names.contains(&&**name) => {
@@ -304,6 +323,8 @@ impl Lowering<'_> {
             ErrorName::Computed => names.extend(&rules.names),
             _ => {}
         }
+
+        // Errors that the rules route in the same way need only one branch.
         let mut routes = std::collections::BTreeSet::new();
         names.retain(|it| routes.insert(rules.route(it)));
         match names[..] {
@@ -321,6 +342,7 @@ impl Lowering<'_> {
         if map.has_reader {
             lanes.push(lane(self.may_fail("ItemReader", "States.ItemReaderFailed")));
         }
+
         let reader = all(&lanes);
         for item in 1..=2 {
             let Some(&start) = self.states.get(&(map.start, [path, &[item]].concat())) else {
@@ -340,9 +362,11 @@ impl Lowering<'_> {
                     Kind::Parallel { lanes, retry: Vec::new(), catch, next: None },
                 )
             });
+
             let after = if map.is_sequential { all(&lanes) } else { reader.clone() };
             lanes.push(Lane { start, after });
         }
+
         if map.has_writer {
             let start = self.may_fail("ResultWriter", "States.ResultWriterFailed");
             lanes.push(Lane { start, after: all(&lanes) });

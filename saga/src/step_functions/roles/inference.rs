@@ -45,21 +45,25 @@ impl<'a> Inference<'a> {
         effects.extend(
             reversal::locks(machine, names).into_iter().map(|id| (id, Effect::Unknown(LOCK))),
         );
+
         let mut this = Self { machine, names, reading, roles: Roles::default(), effects, declared };
         this.roles.forward = this.forward();
         for (id, assumption) in this.declared.clone() {
             this.set(id, assumption.clone(), SAVED);
         }
+
         this.assign_forward_roles();
         this.assign_fallbacks(false);
         this.promote_undone_tasks();
         this.pair();
         this.ask_about_steps(&this.roles.with(&[TaskRole::Step, TaskRole::Optional]));
+
         let fallbacks = this.assign_fallbacks(true);
         if !fallbacks.is_empty() {
             this.pair();
             this.ask_about_steps(&fallbacks);
         }
+
         this.assign_recovery_roles();
         for id in this.roles.with(&[TaskRole::Step]) {
             this.refine(id);
@@ -102,7 +106,8 @@ impl<'a> Inference<'a> {
         self.roles.rows.insert(id, row);
     }
 
-    /// Returns the successful paths. They avoid states that are named after a failure, wherever they can.
+    /// Returns the successful paths. They avoid states that are named after a failure, wherever
+    /// they can.
     fn forward(&self) -> States {
         let machine = self.machine;
         let role = |id: &usize| self.declared.get(id).map(|it| it.role);
@@ -110,6 +115,7 @@ impl<'a> Inference<'a> {
             |id: &usize| matches!(role(id), Some(TaskRole::Compensation | TaskRole::Handover));
         let mut avoided: States = self.declared.keys().copied().filter(is_recovery).collect();
         let mut forward = machine.successful(&avoided);
+
         let is_negative = |id: &usize| {
             self.names[*id].is_negative()
                 && !role(id).is_some_and(TaskRole::is_step)
@@ -123,6 +129,7 @@ impl<'a> Inference<'a> {
                 fewer => forward = fewer,
             }
         }
+
         for id in self.effects.keys().copied().filter(|it| !self.is_saved(*it)) {
             if let Some(fewer) = self.without_opposite(id, &forward, &avoided) {
                 avoided.insert(id);
@@ -132,8 +139,8 @@ impl<'a> Inference<'a> {
         forward
     }
 
-    /// Asks whether a task that a Choice can bypass undoes its opposite, as `Credit` may undo `Debit`. If it does,
-    /// returns the successful paths without it.
+    /// Asks whether a task that a Choice can bypass undoes its opposite, as `Credit` may undo
+    /// `Debit`. If it does, returns the successful paths without it.
     fn without_opposite(&self, id: usize, forward: &States, avoided: &States) -> Option<States> {
         let machine = self.machine;
         let step = self.effects.keys().find(|it| {
@@ -141,6 +148,7 @@ impl<'a> Inference<'a> {
                 && self.names[id].mirrors(&self.names[**it])
                 && machine.after(**it).contains(&id)
         })?;
+
         let fewer = machine.successful(&(avoided | &States::from([id])));
         let doubt = Doubt::undoes(machine.states[id].place(), &machine.states[*step].name, true)
             .because(
@@ -149,14 +157,16 @@ impl<'a> Inference<'a> {
         (fewer.contains(step) && self.reading.ask(doubt)).then_some(fewer)
     }
 
-    /// Returns whether a task that is named like a compensation is a step, like `CancelReminder` between two others.
-    /// It then undoes nothing that the saga does, and `lost`, the states that succeed only through it, has a step.
+    /// Returns whether a task that is named like a compensation is a step, like `CancelReminder`
+    /// between two others. This is the case if it undoes nothing that the saga does, and `lost`
+    /// contains a step. `lost` holds the states that succeed only through the task.
     fn is_own_work(&self, id: usize, lost: &States) -> bool {
         let name = &self.names[id];
         let is_step = |id: &&usize| {
             matches!(self.effects.get(id), Some(Effect::Write(_)))
                 && !self.names[**id].is_negative()
         };
+
         let mut steps = self.effects.keys().filter(is_step);
         self.effects.contains_key(&id)
             && name.undoes()
@@ -165,7 +175,8 @@ impl<'a> Inference<'a> {
             && lost.iter().any(|it| is_step(&it))
     }
 
-    /// Makes each task on the successful path a step, unless it plainly has no effect.
+    /// Assigns the role of a step to each task on the successful path, unless it clearly has no
+    /// effect.
     fn assign_forward_roles(&mut self) {
         for id in self.open() {
             match self.effects[&id] {
@@ -186,8 +197,9 @@ impl<'a> Inference<'a> {
         }
     }
 
-    /// Makes steps of the tasks off the successful path that take the saga forward, like a second payment provider,
-    /// and returns them. Where the names leave that open, it asks if `may_ask` is set.
+    /// Assigns the role of a step to the tasks off the successful path that take the saga forward,
+    /// like a second payment provider, and returns them. If their names are inconclusive and
+    /// `may_ask` is set, asks the user.
     fn assign_fallbacks(&mut self, may_ask: bool) -> States {
         let machine = self.machine;
         let steps = self.roles.with(&[TaskRole::Step, TaskRole::Pivot, TaskRole::Optional]);
@@ -204,6 +216,7 @@ impl<'a> Inference<'a> {
                 .iter()
                 .map(|it| &machine.states[*it])
                 .any(|it| it.successors().is_empty() && !matches!(it.body, Body::Fail(..)));
+
             let leads_here = |step: &&usize| {
                 let handlers = machine.scopes(**step).flat_map(|it| machine.states[it].handlers());
                 machine
@@ -211,16 +224,19 @@ impl<'a> Inference<'a> {
                     .contains(&id)
             };
             let failed: Vec<usize> = steps.iter().filter(leads_here).copied().collect();
+
             let is_like = |step: &usize| {
                 let step = &self.names[*step];
                 name.has_verb_of(step)
                     || (name.acquires()
                         && (name.is_money() && step.is_money() || is_related(name, step)))
             };
+
             let doubt = |step: &usize| {
                 Doubt::replaces(machine.states[id].place(), &machine.states[*step].name)
                     .because("It runs after that step has failed, and the saga can then succeed")
             };
+
             let reason = if self.is_undone(id) {
                 "The saved assumptions undo it"
             } else if (continues || succeeds) && name.writes() && failed.iter().any(is_like) {
@@ -238,6 +254,7 @@ impl<'a> Inference<'a> {
             } else {
                 continue;
             };
+
             self.set(id, TaskRole::Step, reason);
             fallbacks.insert(id);
         }
@@ -255,7 +272,8 @@ impl<'a> Inference<'a> {
         self.is_undone(id) || !(is_recovery || matches!(self.effects[&id], Effect::None(_)))
     }
 
-    /// Makes steps of the tasks that look harmless, but share their subject with an undoing task that matches no step.
+    /// Promotes to steps the tasks that seem to have no effect, but share their subject with an
+    /// undoing task that matches no step.
     fn promote_undone_tasks(&mut self) {
         let is_doubtful = |id: &usize| {
             // `ValidateOrder` does not create the order that `CancelOrder` cancels.
@@ -268,6 +286,7 @@ impl<'a> Inference<'a> {
         if harmless.ids().next().is_none() {
             return;
         }
+
         let steps = self.steps();
         let is_unpaired = |id: &usize| self.names[*id].undoes() && steps.undone_by(*id).is_none();
         let unpaired = self.open().into_iter().filter(is_unpaired);
@@ -285,12 +304,14 @@ impl<'a> Inference<'a> {
         if self.is_saved(id) {
             return;
         }
+
         let result_checked = choices::tests_result(self.machine, &self.roles, id);
         let mut refusals = Rules::of(self.machine, id).refusals();
         let named: Vec<String> = refusals.iter().map(|it| quoted(it)).collect();
         refusals.extend(self.doubtful_refusals(id, &refusals));
         let own = self.machine.states[id].task().and_then(|it| it.resource.refusal());
         refusals.extend(own.filter(|it| !refusals.contains(it)));
+
         let Some(row) = self.roles.rows.get_mut(&id) else { return };
         if !named.is_empty() {
             let named = named.join(" or ");
@@ -303,13 +324,14 @@ impl<'a> Inference<'a> {
         row.assumption = Assumption { refusals, result_checked, ..row.assumption.clone() };
     }
 
-    /// Asks about each error that a catcher of a step singles out and leads past the step's compensation, as it would
-    /// a refusal. Returns those that are refusals.
+    /// Asks about each error that a catcher of a step names and treats like a refusal, by bypassing
+    /// the step's compensation. Returns the errors that are refusals.
     fn doubtful_refusals(&self, id: usize, known: &[String]) -> Vec<String> {
         let state = &self.machine.states[id];
         let undoes = |it: &usize| {
             self.roles.rows.get(it).is_some_and(|it| it.assumption.undoes.contains(&state.name))
         };
+
         let mut refusals = Vec::new();
         for catcher in &state.catch {
             for error in

@@ -16,7 +16,7 @@ use crate::{
 };
 
 impl Inference<'_> {
-    /// Makes a compensation of each task that plainly undoes a step.
+    /// Assigns the role of a compensation to each task that clearly undoes a step.
     pub(super) fn pair(&mut self) {
         let steps = self.steps();
         for id in self.open() {
@@ -29,10 +29,12 @@ impl Inference<'_> {
                 }
             }
         }
+
         // Beside other compensations, a general name does not say which steps are left to it.
         if !self.roles.with(&[TaskRole::Compensation]).is_empty() {
             return;
         }
+
         let rollbacks: Vec<usize> =
             self.open().into_iter().filter(|it| self.names[*it].undoes()).collect();
         let Some(id) =
@@ -40,6 +42,7 @@ impl Inference<'_> {
         else {
             return;
         };
+
         for step in steps.ids().filter(|it| steps.may_undo(*id, *it)) {
             self.undo(
                 *id,
@@ -59,6 +62,7 @@ impl Inference<'_> {
         if self.is_denied(task, step) {
             return;
         }
+
         let name = self.machine.states[step].name.clone();
         match self.roles.rows.get_mut(&task) {
             Some(row) if row.assumption.undoes.contains(&name) => {}
@@ -78,13 +82,15 @@ impl Inference<'_> {
         let unpaired: States =
             self.open().into_iter().filter(|it| self.may_compensate(*it)).collect();
         let paired = self.roles.with(&[TaskRole::Compensation]);
+
         for &step in asked {
             let (state, effect) = (&machine.states[step], self.effects[&step]);
             let is_certain = self.is_saved(step) || !matches!(effect, Effect::Unknown(_));
             let mut candidates: Vec<usize> = (unpaired.iter().chain(&paired).copied())
                 .filter(|it| self.is_candidate(&steps, *it, step, paired.contains(it)))
                 .collect();
-            // The likeliest task runs after every failure from the step on, and after the fewest earlier ones.
+            // The likeliest task runs after every failure from the step on, and after the fewest
+            // earlier ones.
             candidates.sort_by_cached_key(|task| {
                 let runs = steps.ids().zip(&rollbacks).filter(|(_, it)| it.contains(task));
                 let (own, earlier): (Vec<_>, Vec<_>) =
@@ -92,6 +98,7 @@ impl Inference<'_> {
                 let words = self.names[*task].shared_words(&self.names[step]);
                 (Reverse(words), Reverse(own.len()), earlier.len())
             });
+
             for task in candidates {
                 if self.is_undone_on_every_path(step, task) {
                     continue;
@@ -105,6 +112,7 @@ impl Inference<'_> {
                     self.undo(task, step, ANSWERED);
                 }
             }
+
             if let Effect::Unknown(reason) = effect
                 && !is_certain
                 && !self.is_undone(step)
@@ -115,7 +123,8 @@ impl Inference<'_> {
         }
     }
 
-    /// Returns whether a known compensation of a step runs in the same rollback as a task, which is then not needed.
+    /// Returns whether a known compensation of a step runs in the same rollback as a task, which is
+    /// then not needed.
     fn is_undone_on_every_path(&self, step: usize, task: usize) -> bool {
         let (machine, name) = (self.machine, &self.machine.states[step].name);
         let undoing = self.roles.rows.iter().filter(|(_, it)| it.assumption.undoes.contains(name));
@@ -142,6 +151,7 @@ impl Inference<'_> {
         let is_overwritten = |(step, it): (usize, &Task)| {
             self.roles.is_step(step) && resource.row.overwrites(&it.resource.row)
         };
+
         !matches!(self.effects[&id], Effect::None(_))
             && !name.is_for_operator()
             && !name.is_query()
@@ -154,6 +164,7 @@ impl Inference<'_> {
     fn is_candidate(&self, steps: &Steps<'_>, task: usize, step: usize, is_paired: bool) -> bool {
         let (name, other) = (&self.names[task], &self.names[step]);
         let is_general = name.subject().is_empty();
+
         let may_cover = if is_paired {
             let is_sequel =
                 is_related(name, other) && (other.confirms() || other.marks() || other.is_money());
@@ -164,7 +175,7 @@ impl Inference<'_> {
         } else if self.is_undone(step) {
             name.undoes() || !(name.has_verb() || name.is_negative())
         } else {
-            // A change of status undoes nothing that it is not about.
+            // A change of status is a candidate only for a step that it may be about.
             !name.marks() || is_general || !other.writes() || name.shared_words(other) > 0
         };
         may_cover && steps.precedes(step, task) && steps.fit(task, step) != Fit::Impossible
@@ -184,19 +195,22 @@ impl Inference<'_> {
         }
     }
 
-    /// Returns the states that can run although no compensation has failed, and those of them that follow one.
+    /// Returns the states that can run although no compensation has failed, and those of them that
+    /// follow one.
     fn routine(&self) -> (States, States) {
         let machine = self.machine;
         let compensations = self.roles.with(&[TaskRole::Compensation]);
         let scopes = compensations.iter().flat_map(|id| machine.scopes(*id));
         // The catchers of a forward Parallel or Map state also handle the errors of steps.
         let undoing: States = scopes.filter(|id| !self.roles.forward.contains(id)).collect();
+
         let reach = |start: &States| {
             machine.reach(start.iter().copied(), |id, state| {
                 state.onward().chain(state.handlers().filter(|_| !undoing.contains(&id))).collect()
             })
         };
         let routine = reach(&States::from([machine.start]));
+
         let rollbacks = undoing.intersection(&routine).copied();
         let after_rollback = machine.reach(rollbacks, |_, state| state.onward().collect());
         (routine, after_rollback)
@@ -217,6 +231,7 @@ impl Inference<'_> {
                 || (self.machine.states[*it].task().is_some() && self.names[*it].undoes())
         };
         let is_for_operator = name.is_for_operator() && !ends_rollback && !name.is_query();
+
         let reason = match self.effects[&id] {
             _ if is_for_operator && self.machine.after(id).iter().any(acts) => {
                 "A step or a compensation can follow it, so no person is assumed to take over"
@@ -247,6 +262,7 @@ impl Inference<'_> {
         let is_alarm = name.is_for_operator()
             || (is_message && (is_for_staff(name) || is_for_staff(&destination)))
             || (is_message && !is_personal && name.raises_alarm());
+
         let is_twin = |(other, it): (usize, &Task)| {
             routine.contains(&other) && resource.is_message() && it.resource.is_same_call(resource)
         };
@@ -255,6 +271,7 @@ impl Inference<'_> {
         } else {
             "It runs only when a compensation has failed, but nothing shows that a person hears of it"
         });
+
         if name.is_query() || resource.reads() {
             (TaskRole::NoEffect, "It only reads or logs")
         } else if self.machine.after(id).iter().any(|it| self.roles.is_step(*it)) {
