@@ -1,6 +1,8 @@
-//! Numbers the requests of each run, and finds those that a compensation undoes or a lookup reports.
+//! Numbers the requests of each run, and finds those that a compensation undoes or a lookup
+//! reports.
 //!
-//! This is the only reader of a recording's `values`. It removes them, so none can reach a model or a link.
+//! This is the only reader of a recording's `values`. It removes them, so none can reach a model or
+//! a link.
 
 mod comparison;
 mod doubts;
@@ -63,7 +65,8 @@ struct Path<'a> {
 #[derive(Default)]
 struct Changes {
     calls: BTreeMap<Matched, usize>,
-    /// For each node that a run reaches, the new indices of its calls, or why it cannot be followed.
+    /// For each node that a run reaches, the new indices of its calls, or why it cannot be
+    /// followed.
     nodes: Vec<(usize, Result<Vec<usize>, Problem>)>,
     doubts: BTreeSet<(u32, String)>,
     /// The line, the message and the fix of each caution.
@@ -84,18 +87,22 @@ struct Matcher<'a> {
     changes: Changes,
 }
 
-/// Sets the `instance`, `blind` and `scope` of each call. A recording without values is already matched.
+/// Sets the `instance`, `blind` and `scope` of each call. A recording without values is already
+/// matched.
 pub(super) fn resolve(mut recording: Recording) -> Result<Recording, CodeError> {
     if recording.values.0.is_empty() {
         return Ok(recording);
     }
+
     let changes = Matcher::new(&recording).finish()?;
     recording.values.0 = Vec::new();
+
     let calls: BTreeMap<usize, Matched> =
         changes.calls.into_iter().map(|it| (it.1, it.0)).collect();
     for Matched { call, instance, blind, scope } in calls.into_values() {
         recording.calls.push(Call { instance, scope, blind, ..recording.calls[call].clone() });
     }
+
     for (index, change) in changes.nodes {
         let node = &mut recording.nodes[index];
         match change {
@@ -112,9 +119,11 @@ pub(super) fn resolve(mut recording: Recording) -> Result<Recording, CodeError> 
             }
         }
     }
+
     for index in changes.replacements {
         recording.nodes[index].has_replacement = true;
     }
+
     let caution = |(line, (message, fix))| Caution { line, message, fix };
     recording.cautions = changes.cautions.into_iter().take(MAX_GAPS).map(caution).collect();
     let doubts = changes.doubts.into_iter();
@@ -164,11 +173,13 @@ impl<'a> Matcher<'a> {
         self.values.spend(work).then_some(()).ok_or_else(|| CodeError::new(message))
     }
 
-    /// Visits the nodes in order. An edge that does not lead to a later node is left for the tree to reject.
+    /// Visits the nodes in order. An edge that does not lead to a later node is left for the tree
+    /// to reject.
     fn walk(&mut self) -> Result<(), CodeError> {
         let mut paths = BTreeMap::from([(0, Path::default())]);
         'nodes: for (index, node) in self.recording.nodes.iter().enumerate() {
             let Some(mut path) = paths.remove(&index) else { continue };
+
             let mut calls = Vec::new();
             for call in &node.abandons {
                 calls.push(path.finish(*call)?.index);
@@ -186,6 +197,7 @@ impl<'a> Matcher<'a> {
                     }
                 }
             }
+
             if node
                 .end
                 .as_ref()
@@ -196,6 +208,7 @@ impl<'a> Matcher<'a> {
             if node.end.is_some() && self.has_replacement(&path) {
                 self.changes.replacements.push(index);
             }
+
             for edge in &node.edges {
                 let pending: usize = path.pending.iter().map(|it| 1 + it.requests.len()).sum();
                 self.spend(2 * (path.ledger.size() + pending))?;
@@ -216,6 +229,7 @@ impl<'a> Matcher<'a> {
         let mut matched =
             Matched { call: index, instance: call.instance, blind: false, scope: Scope::Numbered };
         let (mut requests, mut is_first) = (Vec::new(), false);
+
         match self.declared[index] {
             Some(step) if step.role == Role::Step => {
                 let known = path.ledger.requests.len();
@@ -227,6 +241,7 @@ impl<'a> Matcher<'a> {
                         line: call.line,
                     });
                 }
+
                 matched.instance = path.ledger.number(place);
                 let mut earlier = path.ledger.requests[..place].iter();
                 self.changes.has_equal_calls |=
@@ -235,6 +250,7 @@ impl<'a> Matcher<'a> {
                     let doubt = doubts::reused_key(step, call, &path.ledger, place);
                     self.changes.doubts.extend(doubt.map(|it| (call.line, it)));
                 }
+
                 let request = &mut path.ledger.requests[place];
                 is_first = request.progress < Progress::Uncertain;
                 request.progress = request.progress.max(Progress::Uncertain);
@@ -246,6 +262,7 @@ impl<'a> Matcher<'a> {
             }
             own => path.has_handover |= own.is_some_and(|it| it.role == Role::Handover),
         }
+
         let is_same = |it: &Matched| {
             self.recording.calls[it.call].name == call.name
                 && (it.instance, it.blind, &it.scope)
@@ -260,6 +277,7 @@ impl<'a> Matcher<'a> {
                 quoted(&own.name)
             ));
         }
+
         let next = self.recording.calls.len() + self.changes.calls.len();
         let index = *self.changes.calls.entry(matched.clone()).or_insert(next);
         if index == next {
@@ -282,16 +300,19 @@ impl<'a> Matcher<'a> {
             self.recording.declared.iter().filter(|it| it.compensation.as_ref() == Some(&own.name));
         let steps: Vec<&str> =
             served.map(|it| it.name.as_str()).chain(own.looks_up.as_deref()).collect();
+
         let key = (matched.call, ledger.clone());
         let known = self.decisions.get(&key).cloned();
         let (selection, blind) =
             known.unwrap_or_else(|| self.decide(own, matched.call, ledger, &steps));
         self.decisions.insert(key, (selection.clone(), blind));
+
         matched.blind = blind;
         let is_lookup = own.looks_up.is_some();
         if !is_lookup {
             matched.instance = 1;
         }
+
         match selection {
             Selection::All(requests) => {
                 matched.scope = Scope::All;
@@ -326,12 +347,14 @@ impl<'a> Matcher<'a> {
     ) -> (Selection, bool) {
         let (recording, values) = (self.recording, &self.values);
         values.spend(ledger.size() * (STORED + steps.len()));
+
         let call = &recording.calls[call];
         let (arguments, given) = (call.values.0, values.content(call.values.0));
         let keywords = &call.keywords;
         let comparison =
             Comparison { recording, values, ledger, declared, arguments, keywords, given };
         let selection = comparison.select(steps);
+
         let mut is_blind = false;
         if let Selection::Only(requests) = &selection {
             let filled = self.filled.entry(&declared.name).or_default();

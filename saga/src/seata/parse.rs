@@ -1,4 +1,5 @@
-//! Reads the states of a machine, as `StateMachineParserImpl` and the parsers of the state types do.
+//! Reads the states of a machine, as `StateMachineParserImpl` and the parsers of the state types
+//! do.
 
 use coordinator_workflow::Workflow;
 
@@ -10,7 +11,8 @@ use crate::{
     yaml::{Entry, Node, Value},
 };
 
-/// The maximum number of entries in a task's `Status`, `Retry`, `Catch` or `Output`, and of classes in its rules.
+/// The maximum number of entries in a task's `Status`, `Retry`, `Catch` or `Output`, and of classes
+/// in its rules.
 const MAX_ENTRIES: usize = 64;
 /// The maximum number of unknown keys that get a note each.
 const MAX_NOTES: usize = 10;
@@ -66,10 +68,12 @@ pub(super) fn chart(root: &Node) -> Result<Chart, Error> {
         return Err(states
             .error(format!("the state machine has more than {limit} states: check a part of it")));
     }
+
     let mut parser = Parser { entries, notes: Vec::new(), unknown_keys: 0 };
     parser.note_unknown_keys(root, MACHINE_KEYS);
     let start = parser.resolve(root.require("StartState", "the state machine")?, "StartState")?;
     let states: Vec<State> = entries.iter().map(|it| parser.state(it)).collect::<Result<_, _>>()?;
+
     for state in &states {
         if let Some(other) = state.task().and_then(|task| task.compensation).map(|it| &states[it])
             && other.task().is_none()
@@ -82,6 +86,7 @@ pub(super) fn chart(root: &Node) -> Result<Chart, Error> {
             ));
         }
     }
+
     for other in states.iter().filter_map(|it| it.task()?.compensation).map(|it| &states[it]) {
         if other.next.is_some() || other.handlers().next().is_some() {
             parser.note(format!(
@@ -90,6 +95,7 @@ pub(super) fn chart(root: &Node) -> Result<Chart, Error> {
             ));
         }
     }
+
     let mut nodes = entries.iter().map(|it| &it.value).chain([root]);
     let is_persistent = nodes.all(|it| flag(it, "IsPersist") != Some(false));
     Ok(Chart { states, start, is_persistent, notes: parser.notes })
@@ -167,11 +173,13 @@ impl Parser<'_> {
             it.as_sequence().is_none_or(|it| !it.is_empty())
                 && it.as_mapping().is_none_or(|it| !it.is_empty())
         };
+
         for key in unused.iter().filter(|key| field(node, key).is_some_and(is_set)) {
             self.note(format!(
                 "The `{key}` of {name} is ignored, as Seata ignores it for such a task"
             ));
         }
+
         for key in ["IsAsync", "IsForUpdate", "IsPersist"] {
             if field(node, key).is_some() && flag(node, key).is_none() {
                 self.note(format!(
@@ -179,6 +187,7 @@ impl Parser<'_> {
                 ));
             }
         }
+
         if field(node, "Loop").and_then(|it| field(it, "CompletionCondition")).is_some() {
             self.note(format!(
                 "The `CompletionCondition` of {name} is not evaluated, so every item runs"
@@ -223,6 +232,7 @@ impl Parser<'_> {
                 )));
             }
         };
+
         self.note_unknown_keys(node, keys);
         let next = if keys.contains(&"Next") { self.reference(node, "Next")? } else { None };
         Ok(State { name: entry.key.clone(), line: entry.line, next, body })
@@ -234,6 +244,7 @@ impl Parser<'_> {
                 "{subject} has a `Next`, which overrides its `Choices`: use `Default`"
             )));
         }
+
         let branch = |it: &Node| {
             let expression = it.require("Expression", "a choice")?.text("`Expression`")?;
             Ok((expression.into(), self.resolve(it.require("Next", "a choice")?, "Next")?))
@@ -246,6 +257,7 @@ impl Parser<'_> {
         let node = &entry.value;
         let text = |key| field(node, key).and_then(Node::as_str);
         self.note_unused_keys(entry, kind);
+
         let output = entries(node, "Output")?.iter();
         let mut task = Task {
             kind,
@@ -260,16 +272,19 @@ impl Parser<'_> {
                 .collect(),
             ..Task::default()
         };
+
         for rule in items(node, "Catch")? {
             rule.require("Exceptions", "a rule of `Catch`")?;
             let next = self.resolve(rule.require("Next", "a rule of `Catch`")?, "Next")?;
             task.catch.push((self.classes(rule)?, next));
         }
         check_classes(entry, task.catch.iter().map(|(classes, _)| classes))?;
+
         // The engine keeps no record of a script, so it has no status and is never compensated.
         if kind == TaskType::Script {
             return Ok(Body::Task(task));
         }
+
         task.compensation = self.reference(node, "CompensateState")?;
         task.is_for_update = flag(node, "IsForUpdate") == Some(true);
         // `LoopTaskUtils` runs a task once if it has no collection.
@@ -280,9 +295,11 @@ impl Parser<'_> {
                 quoted(&entry.key)
             ));
         }
+
         if kind != TaskType::Async {
             task.status = self.status(node, kind)?;
         }
+
         // Only `SpringBeanServiceInvoker` retries.
         if kind == TaskType::SubMachine {
             self.note(format!(
@@ -348,6 +365,7 @@ impl Parser<'_> {
             };
             map.push((test, status));
         }
+
         let tests_result = map.iter().any(|(test, _)| matches!(test, Test::Result(_)));
         if tests_result {
             self.note(
@@ -355,9 +373,11 @@ impl Parser<'_> {
                     .into(),
             );
         }
+
         let can_succeed = map.iter().any(|it| matches!(it, (Test::Result(_), Status::Succeeded)));
         if kind == TaskType::SubMachine && !tests_result {
-            // The called machine's own status applies. The test for null keeps an exception from reaching the index.
+            // The called machine's own status applies. The test for null keeps an exception from
+            // reaching the index.
             for (name, status) in
                 [("SU", Status::Succeeded), ("FA", Status::Failed), ("UN", Status::Unknown)]
             {

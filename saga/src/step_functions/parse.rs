@@ -14,7 +14,8 @@ use crate::{
     yaml::{Entry, Node},
 };
 
-/// The maximum length of a state's name. AWS allows 80 characters, but a placeholder can be longer than its value.
+/// The maximum length of a state's name. AWS allows 80 characters, but a placeholder can be longer
+/// than its value.
 const MAX_NAME: usize = 200;
 /// The maximum number of error names in the rules of one state.
 const MAX_ERRORS: usize = 100;
@@ -42,7 +43,8 @@ const TYPES: [(&str, &[&str]); 8] = [
     ("Fail", &["Error ErrorPath Cause CausePath"]),
 ];
 
-/// Parses a definition, and adds the readings that a verdict depends on to `notes`. Also returns the source of each state.
+/// Parses a definition, and adds the readings that a verdict depends on to `notes`. Also returns
+/// the source of each state.
 pub(super) fn state_machine<'a>(
     root: &'a Node,
     notes: &mut Vec<String>,
@@ -50,12 +52,14 @@ pub(super) fn state_machine<'a>(
     let mut parser = Parser { entries: Vec::new(), ids: BTreeMap::new(), branches: 0, notes };
     check_keys(root, "the definition", &[BRANCH_KEYS, "TimeoutSeconds Version"])?;
     let start = parser.declare(root, "the definition", None)?;
+
     let mut states = Vec::new();
     // Parsing a state declares the states inside it.
     while states.len() < parser.entries.len() {
         states.push(parser.state(states.len())?);
     }
     let sources = parser.entries.iter().map(|it| &it.entry.value).collect();
+
     let mut deadline = None;
     if let Some((seconds, entry)) =
         number(root, "TimeoutSeconds")?.zip(root.entry("TimeoutSeconds"))
@@ -69,6 +73,7 @@ pub(super) fn state_machine<'a>(
         let seconds = if seconds.is_finite() { seconds } else { 0.0 };
         deadline = Some(Deadline { line: entry.line, seconds });
     }
+
     let machine = StateMachine { states, start, deadline };
     let reached = machine.reach([start], |_, it| it.onward().chain(it.handlers()).collect());
     if let Some((_, state)) =
@@ -145,6 +150,7 @@ impl<'a> Parser<'a, '_> {
         if let Some(id) = known.filter(|id| self.entries[**id].branch == branch) {
             return Ok(*id);
         }
+
         let name = literal(node, subject)?.name(subject)?;
         let problem = if known.is_some() {
             "is in another branch: a transition cannot enter or leave a Parallel or Map state"
@@ -166,6 +172,7 @@ impl<'a> Parser<'a, '_> {
             let types = TYPES.map(|(name, _)| name).join("`, `");
             return Err(kind.expected("`Type`", &format!("one of `{types}`")));
         };
+
         let subject = format!("the {kind} state {}", quoted(&entry.key));
         check_keys(node, &subject, &[keys, &[COMMON_KEYS, DATA_KEYS]].concat())?;
         for key in ["Retry", "Catch", "Choices", "Branches"] {
@@ -175,6 +182,7 @@ impl<'a> Parser<'a, '_> {
                 );
             }
         }
+
         let next = node.get("Next").map(|it| self.target(it, "`Next`", branch)).transpose()?;
         let end = node.get("End").map(|it| literal(it, "`End`")?.boolean("`End`")).transpose()?;
         if !["Choice", "Succeed", "Fail"].contains(&kind) && next.is_some() == (end == Some(true)) {
@@ -182,6 +190,7 @@ impl<'a> Parser<'a, '_> {
                 entry.error(format!("{subject} needs exactly one of `Next` and `End: true`"))
             );
         }
+
         let body = match kind {
             "Task" => Body::Task(fields::task(node, &entry.key)?),
             "Parallel" => self.parallel(node, &subject, id)?,
@@ -191,12 +200,14 @@ impl<'a> Parser<'a, '_> {
             "Fail" => Body::Fail(fields::error_name(node)?, fields::error_output(node)),
             _ => Body::Pass { seconds: 0.0 },
         };
+
         let (retry, catch) = (fields::retriers(node, self.notes)?, self.catchers(node, branch)?);
         let lists = retry.iter().map(|it| &it.errors).chain(catch.iter().map(|it| &it.errors));
         if lists.map(Vec::len).sum::<usize>() > MAX_ERRORS {
             return Err(entry
                 .error(format!("{subject} names more than {MAX_ERRORS} errors: use a wildcard")));
         }
+
         let (name, line, origin) = (entry.key.clone(), entry.line, Origin::Source);
         Ok(State {
             losses: Vec::new(),
@@ -244,6 +255,7 @@ impl<'a> Parser<'a, '_> {
             return Err(node
                 .error(format!("{subject} needs exactly one of `ItemProcessor` and `Iterator`")));
         };
+
         if let Some(config) = processor.get("ProcessorConfig") {
             let name = "`ProcessorConfig`";
             check_keys(literal(config, name)?, name, &["Mode ExecutionType Comment"])?;
@@ -253,6 +265,7 @@ impl<'a> Parser<'a, '_> {
                 ));
             }
         }
+
         Ok(Body::Map(Map {
             start: self.branch(processor, "an item processor", "ProcessorConfig", id)?,
             is_sequential: number(node, "MaxConcurrency")? == Some(1.0),
@@ -268,6 +281,7 @@ impl<'a> Parser<'a, '_> {
             return Err(entry
                 .error(format!("the Choice state {name} needs at least one rule in `Choices`")));
         }
+
         let (mut targets, mut inputs) = (Vec::new(), Vec::new());
         for rule in rules {
             let next = literal(rule, "a choice rule")?.require("Next", "a choice rule")?;
@@ -276,6 +290,7 @@ impl<'a> Parser<'a, '_> {
             fields::inputs(rule, &mut own);
             inputs.push(own);
         }
+
         let default = entry.value.get("Default").map(|it| self.target(it, "`Default`", branch));
         let mut is_partial = default.is_none();
         targets.extend(default.transpose()?);
@@ -287,6 +302,7 @@ impl<'a> Parser<'a, '_> {
             ));
             is_partial = false;
         }
+
         let compares_order = rules.iter().any(fields::compares_order);
         Ok(Body::Choice(Choice { targets, is_partial, inputs, compares_order }))
     }

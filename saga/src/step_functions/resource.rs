@@ -27,7 +27,8 @@ pub(super) struct Resource {
     pub(super) row: Row,
     /// The arguments in a form that is equal for equal values.
     pub(super) arguments: Option<String>,
-    /// Whether the callee gets the whole input or the name of the state, and so can tell equal calls apart.
+    /// Whether the callee gets the whole input or the name of the state, and so can tell equal
+    /// calls apart.
     pub(super) passes_context: bool,
     /// Whether the definition says that the whole input is the payload.
     pub(super) passes_input: bool,
@@ -73,7 +74,8 @@ pub(super) fn text(node: &Node) -> String {
     node.as_str().map_or_else(|| parts.map(text).collect(), String::from)
 }
 
-/// Returns a text that is equal for two values if they are equal, whatever their format and the order of their keys.
+/// Returns a text that is equal for two values if they are equal, whatever their format and the
+/// order of their keys.
 pub(crate) fn canonical(node: &Node) -> String {
     match &node.value {
         Value::Scalar(scalar) => scalar.text.clone(),
@@ -116,6 +118,7 @@ impl Resource {
         } else {
             Pattern::Response
         };
+
         let integration = arn.split_once(":states:::").map_or("", |(_, rest)| rest);
         let integration = integration.strip_prefix("aws-sdk:").unwrap_or(integration);
         let (service, action) = integration.split_once(':').unwrap_or_default();
@@ -125,6 +128,7 @@ impl Resource {
             }
             _ => action.split('.').next().unwrap_or_default().into(),
         };
+
         let (function, payload) = match service {
             "" => (Some(resource), arguments),
             "lambda" => (argument("FunctionName"), argument("Payload")),
@@ -134,6 +138,7 @@ impl Resource {
         let constants = payload.map(constants).unwrap_or_default();
         let payload = payload.map(canonical);
         let context = ["State.Name", ": $,", ": $}", "$states.input %}"];
+
         Self {
             service: service.into(),
             constants,
@@ -171,7 +176,8 @@ impl Resource {
             .contains(&&*self.service)
     }
 
-    /// Returns whether this invokes a function or an activity directly and without parameters, so that it gets the whole input.
+    /// Returns whether this invokes a function or an activity directly and without parameters, so
+    /// that it gets the whole input.
     pub(super) const fn is_bare(&self) -> bool {
         self.service.is_empty() && self.arguments.is_none()
     }
@@ -196,7 +202,8 @@ impl Resource {
         action.is_query() || action.has("scan head") || self.action == "batchGetItem"
     }
 
-    /// Returns whether the API action changes something that stays changed. A POST may also be a query.
+    /// Returns whether the API action changes something that stays changed. A POST may also be a
+    /// query.
     pub(super) fn writes(&self) -> bool {
         let action = Name::new(&self.action);
         !self.is_message()
@@ -272,6 +279,7 @@ impl Row {
         let attributes = key.or_else(|| arguments.get("Item")).and_then(Node::as_mapping);
         let values =
             attributes.unwrap_or_default().iter().map(|it| (it.key.clone(), canonical(&it.value)));
+
         let update = arguments.get("UpdateExpression").map(text).unwrap_or_default();
         let is_keyword = |word: &str| {
             ["set", "add", "remove", "delete", "if_not_exists", "list_append"]
@@ -284,6 +292,7 @@ impl Row {
         };
         let changed =
             words().filter(|it| !it.is_empty() && !it.starts_with(':') && !is_keyword(it));
+
         Self {
             values: values.collect(),
             has_key: key.is_some(),
@@ -300,23 +309,27 @@ impl Row {
         if !key.has_key || key.values.is_empty() {
             return None;
         }
+
         let is_constant = |it: &String| !it.contains('$');
         let pairs = || key.values.iter().map(|(name, value)| (value, row.values.get(name)));
         if pairs().all(|(one, other)| Some(one) == other) {
             return Some(true);
         }
+
         let differs = |(one, other): (&String, Option<&String>)| {
             other.is_some_and(|other| one != other && is_constant(one) && is_constant(other))
         };
         pairs().any(differs).then_some(false)
     }
 
-    /// Returns whether two requests take an attribute of their key from differently named fields of the input.
+    /// Returns whether two requests take an attribute of their key from differently named fields of
+    /// the input.
     pub(super) fn has_other_key(&self, other: &Self) -> bool {
         let field = |value: &String| {
             let words = value.rsplit(|it: char| !it.is_alphanumeric() && it != '_');
             words.map(str::to_lowercase).find(|it| !it.is_empty() && it != "s" && it != "n")
         };
+
         let (key, row) = if self.has_key { (self, other) } else { (other, self) };
         key.has_key
             && key
@@ -325,7 +338,8 @@ impl Row {
                 .any(|(name, own)| row.values.get(name).is_some_and(|it| field(it) != field(own)))
     }
 
-    /// Returns whether this update leaves alone every attribute that an earlier request has written.
+    /// Returns whether this update leaves alone every attribute that an earlier request has
+    /// written.
     pub(super) fn is_beside(&self, earlier: &Self) -> bool {
         let mut written = earlier
             .changed
@@ -337,7 +351,8 @@ impl Row {
             && written.all(|it| !self.changed.contains(it.trim_end_matches(".$")))
     }
 
-    /// Returns whether this update sets every attribute that an earlier one has set, to a value of its own.
+    /// Returns whether this update sets every attribute that an earlier one has set, to a value of
+    /// its own.
     pub(super) fn overwrites(&self, earlier: &Self) -> bool {
         !earlier.is_relative
             && !self.is_relative

@@ -77,6 +77,7 @@ impl<'a> Program<'a> {
             paths::mentioned(node, is_jsonata, &mut mentioned);
             Source { node, is_jsonata, mentioned }
         };
+
         let states: Vec<Source<'_>> = nodes.iter().map(source).collect();
         // `Cause` identifies a caught error, so it is never forgotten.
         let read = states
@@ -88,10 +89,12 @@ impl<'a> Program<'a> {
         Self { machine, states, read }
     }
 
-    /// Returns the data of a new execution. It lacks the variables, and the fields that are written before they are read.
+    /// Returns the data of a new execution. It lacks the variables, and the fields that are written
+    /// before they are read.
     pub(super) fn initial(&self) -> Scope {
         let (machine, mut input, mut variables) = (self.machine, Value::PRESENT, Value::PRESENT);
         let normal = machine.onward(machine.start);
+
         for (id, Source { node, .. }) in self.states.iter().enumerate() {
             let rules = items(node, "Catch").iter().chain(items(node, "Choices"));
             for (place, writer) in [*node].into_iter().chain(rules).enumerate() {
@@ -99,6 +102,7 @@ impl<'a> Program<'a> {
                     variables =
                         variables.with(&[entry.key.trim_end_matches(".$").into()], Value::Absent);
                 }
+
                 let is_normal = place == 0 && normal.contains(&id);
                 let merged = writer.get("Output").filter(|_| !is_normal).and_then(paths::merged);
                 let merged = merged.into_iter().flatten().map(|(name, _)| vec![name.to_owned()]);
@@ -113,8 +117,9 @@ impl<'a> Program<'a> {
         Scope { input, variables, is_recovering: false }
     }
 
-    /// Returns whether a run without errors can read a field before a state has written it. If only the recovery
-    /// writes the field, a Choice that tests it does not count, because that is how a Choice detects an error.
+    /// Returns whether a run without errors can read a field before a state has written it. If only
+    /// the recovery writes the field, a Choice that tests it does not count, because that is how a
+    /// Choice detects an error.
     fn is_read_first(&self, path: &[String], counts_choices: bool) -> bool {
         let machine = self.machine;
         let writes = |id: usize| result_path(self.states[id].node).is_some_and(|it| it == path);
@@ -128,11 +133,13 @@ impl<'a> Program<'a> {
         references.any(|it| !it.is_variable && it.path.starts_with(path))
     }
 
-    /// Returns whether a state of the recovery fails at once, because it reads a value that no longer exists.
+    /// Returns whether a state of the recovery fails at once, because it reads a value that no
+    /// longer exists.
     pub(super) fn is_starved(&self, id: usize, scope: &Scope) -> bool {
         if !scope.is_recovering {
             return false;
         }
+
         let (source, state) = (&self.states[id], &self.machine.states[id]);
         let scope = source.effective(scope);
         let required = self.inputs(id, &scope, paths::required);
@@ -145,7 +152,8 @@ impl<'a> Program<'a> {
                     .any(|it| self.is_starved(*it, &source.arguments(&scope))))
     }
 
-    /// Returns whether a catcher has stored its error in a field of the execution's input that the steps read.
+    /// Returns whether a catcher has stored its error in a field of the execution's input that the
+    /// steps read.
     fn is_overwritten(&self, reference: &Reference, scope: &Scope) -> bool {
         let mut catchers = self.states.iter().flat_map(|it| items(it.node, "Catch"));
         !reference.is_variable
@@ -173,8 +181,8 @@ impl<'a> Program<'a> {
         }
     }
 
-    /// Returns the data for each branch, successor and catcher of a state, or `None` for a branch that a Choice cannot
-    /// take. Also returns whether it is possible that no rule matches.
+    /// Returns the data for each branch, successor and catcher of a state, or `None` for a branch
+    /// that a Choice cannot take. Also returns whether it is possible that no rule matches.
     pub(super) fn exits(&self, id: usize, scope: &Scope) -> (Vec<Option<Scope>>, bool) {
         let (source, state) = (&self.states[id], &self.machine.states[id]);
         let (effective, mut exits, mut may_miss) = (source.effective(scope), Vec::new(), true);
@@ -202,6 +210,7 @@ impl<'a> Program<'a> {
             let catchers = items(source.node, "Catch").iter().zip(&state.catch);
             exits.extend(catchers.map(|(node, catcher)| Some(source.caught(node, catcher, scope))));
         }
+
         let restrict = |it: Scope| Scope {
             input: it.input.simplified(&self.read),
             variables: it.variables.simplified(&self.read),
@@ -245,7 +254,8 @@ impl Source<'_> {
         }
     }
 
-    /// Evaluates a payload template or a JSONata value. Without a scope, each reference has an unknown value.
+    /// Evaluates a payload template or a JSONata value. Without a scope, each reference has an
+    /// unknown value.
     fn template(&self, node: &Node, scope: Option<&Scope>) -> Value {
         // A state that reads a missing value fails, so whatever it has read exists afterwards.
         let read = |text: &str| {
@@ -254,6 +264,7 @@ impl Source<'_> {
                 .map(|(scope, it)| scope.get(&it));
             value.filter(|it| it.exists() == Some(true)).unwrap_or(Value::PRESENT)
         };
+
         if let Some((scope, fields)) = scope.zip(paths::merged(node)).filter(|_| self.is_jsonata) {
             let value = |text: &str| match conditions::constant(text) {
                 Some(constant) => constant,
@@ -264,9 +275,11 @@ impl Source<'_> {
                 all.with(&[name.into()], value(text))
             });
         }
+
         if let Some(text) = paths::expression(node).filter(|_| self.is_jsonata) {
             return conditions::constant(text).unwrap_or_else(|| read(text));
         }
+
         match node.as_mapping() {
             _ if is_computed(node) => Value::PRESENT,
             Some(entries) => {
@@ -281,7 +294,8 @@ impl Source<'_> {
         }
     }
 
-    /// Returns the variables after the `Assign` of a state or a rule. In JSONPath, its paths refer to the result.
+    /// Returns the variables after the `Assign` of a state or a rule. In JSONPath, its paths refer
+    /// to the result.
     fn assign(&self, node: &Node, scope: &Scope) -> Value {
         let scope_of_paths = self.is_jsonata.then_some(scope);
         match node.get("Assign").map(|it| self.template(it, scope_of_paths)) {
@@ -293,7 +307,8 @@ impl Source<'_> {
         }
     }
 
-    /// Returns the output of a state, a rule or a catcher before `OutputPath`. Without a result, the input passes through.
+    /// Returns the output of a state, a rule or a catcher before `OutputPath`. Without a result,
+    /// the input passes through.
     fn output(&self, node: &Node, scope: &Scope, result: Option<Value>) -> Value {
         match (node.get("Output"), node.get("ResultPath"), result) {
             (Some(output), _, Some(result))
