@@ -1,6 +1,7 @@
 //! Classifies a state by the words in its name. Each list is a string of lowercase words.
 //!
-//! A name is only one piece of evidence. A name that these lists do not explain leads to a question, not to a guess.
+//! A name is only one piece of evidence. A name that these lists do not explain leads to a
+//! question, not to a guess.
 
 mod effect;
 mod opposites;
@@ -79,12 +80,14 @@ impl Name {
             }
             text.extend(if letter.is_alphanumeric() { *letter } else { ' ' }.to_lowercase());
         }
+
         let compounds = ["roll back", "clean up", "dead letter", "look up", "on call", "check out"];
         let mut text = format!(" {} ", text.split_whitespace().collect::<Vec<_>>().join(" "));
         for compound in compounds.into_iter().chain(["check in"]) {
             text =
                 text.replace(&format!(" {compound} "), &format!(" {} ", compound.replace(' ', "")));
         }
+
         let mut words: Vec<String> = text.split_whitespace().map(normal).collect();
         // The number in `2. BookHotel` or `Step2BookHotel` gives only the order.
         let place = usize::from(words.first().is_some_and(|it| it == "step"));
@@ -94,6 +97,7 @@ impl Name {
         {
             words.drain(..=place);
         }
+
         let is_plural = text.split_whitespace().last().is_some_and(|it| singular(it) != it);
         let is_clause = |start: &usize| {
             is_in("on upon after when if due because for", &words[*start])
@@ -102,10 +106,12 @@ impl Name {
         };
         let clause = (1..words.len()).find(is_clause);
         words.truncate(clause.unwrap_or(words.len()));
+
         let is_credit_check =
             |index: usize| words[index..].starts_with(&["credit".into(), "check".into()]);
         let verb = (0..words.len()).find(|it| is_verb(&words[*it]) && !is_credit_check(*it));
         let verb = verb.map(|it| words[it].clone());
+
         let stem: Vec<String> = words.iter().filter(|it| !is_in(FILLERS, it)).cloned().collect();
         let undone = stem.iter().filter(|it| !is_in(UNDO, it)).cloned().collect();
         let (subject, follows_failure) = (subject(&stem, verb.as_ref()), clause.is_some());
@@ -149,7 +155,8 @@ impl Name {
         first.is_some_and(|it| is_in(READ, it)) && !self.is_compound() && (!acts || self.has("log"))
     }
 
-    /// Returns whether the name is that of a query whose verb cannot mean acquiring something, as `find` can.
+    /// Returns whether the name is that of a query whose verb cannot mean acquiring something, as
+    /// `find` can.
     pub(crate) fn only_inspects(&self) -> bool {
         self.is_query() && self.verb_in("validate validation log")
     }
@@ -162,8 +169,8 @@ impl Name {
         !self.is_compound() && (self.verb_in(NOTIFY) || is_sent || is_topic)
     }
 
-    /// Returns whether a task without an effect plainly notifies or logs, so that the saga does not depend on its
-    /// result.
+    /// Returns whether a task without an effect plainly notifies or logs, so that the saga does not
+    /// depend on its result.
     pub(crate) fn only_reports(&self) -> bool {
         let logs = self.stem.first().is_some_and(|it| is_in("log logging emit", it));
         let checks = self.has("check validate validation verify");

@@ -1,7 +1,8 @@
 //! Folds a tree into reactions, by merging its equal subtrees.
 //!
-//! The model lets only tasks succeed or fail, so signals, tests and choices among sample results become branches of one
-//! choice. It is made before the function waits for a call, or after the call has returned.
+//! The model lets only tasks succeed or fail, so signals, tests and choices among sample results
+//! become branches of one choice. It is made before the function waits for a call, or after the
+//! call has returned.
 
 use std::collections::BTreeMap;
 
@@ -47,14 +48,17 @@ pub(super) fn fold(
         lookups: BTreeMap::new(),
         is_too_large: false,
     };
+
     for (index, node) in tree.nodes.iter().enumerate().rev().filter(|(_, it)| it.is_known) {
         let reaction = folder.reaction(node);
         folder.targets[index] = folder.intern(reaction);
     }
+
     let mut effects = Effects::default();
     effects.requests = tree.groups.iter().map(|it| it.iter().collect()).collect();
     effects.forgetful = tree.tasks.select(|it| it.forgets_refusal(recording)).iter().collect();
     effects.lookups = folder.lookups.into_values().collect();
+
     let Folder { mut picture, reactions: mut nodes, targets, branches, is_too_large, .. } = folder;
     if is_too_large {
         let advice = "check a part of it, or declare fewer signals and results";
@@ -64,16 +68,19 @@ pub(super) fn fold(
             format!("the saga has too many different runs: {advice}"),
         ));
     }
+
     // The root is higher than any of its subtrees, so it is the last to be added.
     if targets[0] == Target::Skip {
         nodes = vec![Reaction::default()];
     }
+
     let mut reactions = Reactions::default();
     reactions.kit = recording.kit.id().into();
     reactions.is_durable = recording.kit == Kit::Temporal;
     reactions.recovery = tree.tasks.select(|it| it.is_recovery).iter().collect();
     reactions.nodes = nodes;
     reactions.effects = Some(effects);
+
     let branches = branches.into_iter().map(|next| Branch { next, guard: None }).collect();
     reactions.choice = Some(picture.add("Inputs", 0, Kind::Choice { branches }));
     Ok((picture.finish(), reactions))
@@ -84,11 +91,13 @@ impl<'a> Folder<'a, '_> {
         if let Some(id) = self.ids.get(&reaction) {
             return Target::Node(*id);
         }
+
         let count = Some(self.reactions.len()).filter(|it| *it < Reactions::MAX_NODES);
         let Some(id) = count.and_then(|it| u16::try_from(it).ok()) else {
             self.is_too_large = true;
             return Target::Skip;
         };
+
         self.reactions.push(reaction.clone());
         self.ids.insert(reaction, id);
         Target::Node(id)
@@ -118,12 +127,14 @@ impl<'a> Folder<'a, '_> {
             reaction.lost_reply = node.lost_reply;
             return reaction;
         }
+
         let (mut signals, usual) = (Vec::new(), self.tree.usual_edge(node).map(|it| it.event));
         let mut edges: Vec<&Edge<'_>> = node.edges.iter().collect();
         edges.sort_by_key(|it| Some(it.event) != usual);
         if node.is_choice() {
             return self.choice(node, reaction, &edges);
         }
+
         for edge in edges {
             let input = match edge.event {
                 Event::Signal(name, line) => {
@@ -148,6 +159,7 @@ impl<'a> Folder<'a, '_> {
                 reaction.edges.push((input, target));
             }
         }
+
         // A kit omits a timer that cannot fire next.
         for &timer in node.pending.iter().filter(|it| self.tree.tasks.get(**it).declared.is_none())
         {
@@ -155,13 +167,15 @@ impl<'a> Folder<'a, '_> {
                 reaction.edges.push((Input::Success(timer), Target::Skip));
             }
         }
+
         // A second crash of a worker would only repeat the call once more.
         let crash = |it: &TaskId| Some(Input::Failure(*it, self.tree.tasks.get(*it).crash()?));
         reaction.edges.extend(node.pending.iter().filter_map(crash).map(|it| (it, Target::Skip)));
         self.offer(node, reaction, signals)
     }
 
-    /// Adds the outcomes of a test or a loop, with the usual one first. One that changes nothing uses no branch.
+    /// Adds the outcomes of a test or a loop, with the usual one first. If all outcomes have the
+    /// same target, no labelled branch is added.
     fn choice(&mut self, node: &Node<'a>, mut reaction: Reaction, edges: &[&Edge<'_>]) -> Reaction {
         let first = self.target(edges[0]);
         if edges.iter().all(|it| self.target(it) == first) {
@@ -171,13 +185,14 @@ impl<'a> Folder<'a, '_> {
             reaction.edges.push((Input::Branch(0), first));
             return reaction;
         }
+
         for edge in edges {
             let Event::Choice(line, value) = edge.event else { continue };
             let label = match value {
                 Chosen::Test(value) => format!("the test on line {line} is {value}"),
                 Chosen::Items(count) => crate::encoding::loop_label(line, count),
             };
-            // In a rollback, no outcome goes without saying.
+            // In a rollback, the first outcome gets a label too.
             reaction.edges.push(if reaction.edges.is_empty() && node.ahead.is_some() {
                 (Input::Branch(0), first)
             } else {
@@ -197,10 +212,12 @@ impl<'a> Folder<'a, '_> {
         if signals.is_empty() {
             return reaction;
         }
+
         if let (Some(&(wait, _)), true) = (node.calls.last(), node.pending.is_empty()) {
             reaction.edges.insert(0, (Input::Success(wait), self.waiting(signals)));
             return reaction;
         }
+
         let is_usual =
             matches!(self.tree.usual_edge(node), Some(Edge { event: Event::Signal(..), .. }));
         let silence = (Input::Branch(0), self.waiting(reaction.edges));
@@ -209,11 +226,13 @@ impl<'a> Folder<'a, '_> {
         reaction
     }
 
-    /// Returns the continuation after a task has succeeded, which is a choice if that is worth a mention.
+    /// Returns the continuation after a task has succeeded. It is a choice if the task has several
+    /// results, or is a timer whose firing is a fault or a detour.
     fn results(&mut self, node: &Node<'a>, task: TaskId) -> Target {
         if let Some(steps) = self.tree.tasks.sought(task) {
             return self.lookup(node, task, steps);
         }
+
         let request = self.tree.tasks.get(task);
         let usual = self.tree.usual_edge(node).map(|it| it.event);
         let mut own: Vec<(usize, &Edge<'_>)> = Vec::new();
@@ -224,6 +243,7 @@ impl<'a> Folder<'a, '_> {
             }
         }
         own.sort_by_key(|(_, edge)| Some(edge.event) != usual);
+
         let is_notable = |edge: &Edge<'_>| edge.is_fault || self.is_detour(node, edge);
         let name = self.picture.name(task).to_owned();
         let branches = match own[..] {
@@ -247,12 +267,14 @@ impl<'a> Folder<'a, '_> {
         self.waiting(branches)
     }
 
-    /// Returns the continuation after a lookup of these steps, in which the search takes the branch that is true.
+    /// Returns the continuation after a lookup of these steps. The search takes the branch that
+    /// matches their actual effect.
     fn lookup(&mut self, node: &Node<'a>, task: TaskId, steps: TaskSet) -> Target {
         let (name, line) = (self.picture.name(task).to_owned(), self.tree.tasks.get(task).line);
         let [found, missing] =
             ["the effect", "nothing"].map(|it| self.number(&format!("{name} finds {it}"), line));
         self.lookups.insert(task, Lookup::new(task, steps, found, missing));
+
         let branches = [(0, found), (1, missing)].map(|(index, branch)| {
             let target = match node.edges.iter().find(|it| it.event == Event::Result(task, index)) {
                 Some(edge) => self.target(edge),
@@ -289,6 +311,7 @@ impl<'a> Folder<'a, '_> {
         if known.is_none() && self.branches.len() < Workflow::MAX_RULES {
             self.branches.push(state);
         }
+
         let place = self.branches.iter().position(|it| *it == state);
         self.is_too_large |= place.is_none();
         // Without a place, the whole import fails.

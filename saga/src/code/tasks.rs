@@ -1,4 +1,4 @@
-//! Makes one task of each request in a recording.
+//! Creates one task for each request in a recording.
 
 use std::collections::BTreeMap;
 
@@ -57,6 +57,7 @@ impl Request<'_> {
         if self.crash().is_some() {
             return Some(Retrier { errors: Errors::Only(vec![CRASH.into()]), retries: Some(1) });
         }
+
         let call = self.call.filter(|it| it.attempts != Some(1))?;
         let retried = errors(call).filter(|(failure, _)| failure.retried).filter_map(|it| it.1);
         // A larger number of retries only repeats the same states.
@@ -64,14 +65,16 @@ impl Request<'_> {
         Some(Retrier { errors: Errors::Only(retried.collect()), retries: call.attempts.map(clamp) })
     }
 
-    /// Returns the index of the failure after which the engine repeats a call that has one attempt, if it can.
+    /// Returns the index of the failure after which the engine repeats a call that has one attempt,
+    /// if it can.
     pub(super) fn crash(&self) -> Option<u8> {
         let call =
             self.call.filter(|it| it.repeats && it.attempts == Some(1) && self.has_effect())?;
         u8::try_from(call.failures.iter().map(|it| self.kinds(it).len()).sum::<usize>()).ok()
     }
 
-    /// Returns whether this is a step whose service can accept an attempt after it has refused a later one.
+    /// Returns whether this is a step whose service can accept an attempt after it has refused a
+    /// later one.
     pub(super) fn forgets_refusal(&self, recording: &Recording) -> bool {
         let Some(step) = self.declared.filter(|it| it.role == Role::Step) else { return false };
         // In version 1, idempotence includes the answer to a request that was refused.
@@ -132,7 +135,8 @@ impl Request<'_> {
         u8::try_from(earlier.iter().map(|it| self.kinds(it).len()).sum::<usize>()).ok()
     }
 
-    /// Returns the name of the error with this index in the model, unless it is a refusal, which has no effect.
+    /// Returns the name of the error with this index in the model, unless it is a refusal, which
+    /// has no effect.
     pub(super) fn uncertain_error(&self, index: u8) -> Option<&str> {
         let mut failures = self.call?.failures.iter().enumerate();
         let (_, failure) = failures.find(|(own, _)| self.failure(*own) == Some(index))?;
@@ -156,7 +160,8 @@ impl Request<'_> {
     }
 }
 
-/// Returns the failures of a call with their errors. The model tells failures apart by name, so the names are unique.
+/// Returns the failures of a call with their errors. The model tells failures apart by name, so the
+/// names are unique.
 fn errors(call: &Call) -> impl Iterator<Item = (&Failure, Option<String>)> {
     let mut names = vec![CRASH.into()];
     call.failures.iter().map(move |failure| {
@@ -177,7 +182,8 @@ fn unique(name: &str, used: &mut Vec<String>) -> String {
 }
 
 impl<'a> Tasks<'a> {
-    /// Returns the task of a call that has this number in its run, or `None` if there are too many tasks.
+    /// Returns the task of a call that has this number in its run, or `None` if there are too many
+    /// tasks.
     pub(super) fn of_call(
         &mut self,
         recording: &'a Recording,
@@ -190,6 +196,7 @@ impl<'a> Tasks<'a> {
             Some(Role::NoEffect) => call.recovery,
             Some(Role::Compensation | Role::Handover) => true,
         };
+
         let key = Key {
             origin: call.name.as_deref().ok_or(call.line),
             number,
@@ -226,6 +233,7 @@ impl<'a> Tasks<'a> {
         if let Some(id) = self.ids.get(&key) {
             return Some(*id);
         }
+
         let count = Some(self.all.len()).filter(|it| *it < Workflow::MAX_TASKS)?;
         let id = TaskId(u8::try_from(count).ok()?);
         self.ids.insert(key, id);
@@ -242,7 +250,8 @@ impl<'a> Tasks<'a> {
         (0..=u8::MAX).zip(&self.all).filter(|(_, it)| test(it)).map(|(id, _)| TaskId(id)).collect()
     }
 
-    /// Returns the steps whose declaration names a task in `link`, and that are in the task's scope.
+    /// Returns the steps whose declaration names a task in `link`, and that are in the task's
+    /// scope.
     pub(super) fn linked(&self, task: TaskId, link: fn(&Declared) -> &Option<String>) -> TaskSet {
         let own = self.get(task);
         let Some(name) = own.declared.map(|it| &it.name) else { return TaskSet::EMPTY };
@@ -287,12 +296,15 @@ impl<'a> Tasks<'a> {
                 }
                 _ => workflow::Role::NoEffect,
             };
-            // A compensation runs in the service of its step, even if it cannot find the step's effect. So does a lookup.
+
+            // A compensation runs in the service of its step, even if it cannot find the step's
+            // effect. So does a lookup.
             let steps = self.sought(TaskId(id)).unwrap_or(undone);
             let host = steps.iter().next().map_or(request, |step| self.get(step)).declared;
             let other = if request.call.is_some() { "Timer" } else { "Client" };
             let service =
                 host.map(|it| it.service.clone().unwrap_or_else(|| format!("{} service", it.name)));
+
             Task {
                 name: unique(&request.name(), &mut names),
                 service: service.unwrap_or_else(|| other.into()),

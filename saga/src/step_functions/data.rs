@@ -1,8 +1,9 @@
-//! Follows the values that a definition itself sets, to find the branches that a run cannot take and the states that
-//! cannot read their input.
+//! Follows the values that a definition itself sets, to find the branches that a run cannot take
+//! and the states that cannot read their input.
 //!
-//! A state on the successful path is analysed once, with the values that all its runs share. A state of the recovery
-//! is analysed for each distinct input, and is copied where two inputs lead it to different continuations.
+//! A state on the successful path is analysed once, with the values that all its runs share. A
+//! state of the recovery is analysed for each distinct input, and is copied where two inputs lead
+//! it to different continuations.
 
 mod conditions;
 mod missing;
@@ -20,7 +21,8 @@ use super::{
 };
 use crate::{encoding::starved_name, yaml::Node};
 
-/// The maximum number of combinations of a state and an input. With more, each state is analysed once.
+/// The maximum number of combinations of a state and an input. With more, each state is analysed
+/// once.
 const MAX_VISITS: usize = 5_000;
 /// The maximum number of copies of states. With more, each state is analysed once.
 const MAX_COPIES: usize = 60;
@@ -46,8 +48,8 @@ enum Exit {
     Impossible,
 }
 
-/// Removes the impossible branches of a machine, and marks the transitions to a state that then lacks its input.
-/// `sources` has the source of each state.
+/// Removes the impossible branches of a machine, and marks the transitions to a state that then
+/// lacks its input. `sources` has the source of each state.
 pub(super) fn specialise(
     machine: &mut StateMachine,
     root: &Node,
@@ -56,6 +58,7 @@ pub(super) fn specialise(
 ) {
     let program = Program::new(machine, root, sources);
     let count = machine.states.len();
+    // If there are too many visits or copies, the second attempt shares every state.
     let plan = [shared(machine), (0..count).collect()].into_iter().find_map(|shared| {
         let mut visits = explore(machine, &program, &shared)?;
         let discards = missing::mark(machine, &program, &mut visits);
@@ -66,6 +69,7 @@ pub(super) fn specialise(
         (kept.len() - states.len() <= MAX_COPIES).then_some((visits, classes, discards))
     });
     let Some((visits, classes, discards)) = plan else { return };
+
     let losses = losses(&program, &visits, &classes);
     let mut exits = classes.keys().flat_map(|it| &visits[*it].exits);
     let is_decided = exits.any(|it| !matches!(it, Exit::To(_)));
@@ -109,7 +113,8 @@ fn losses(
     all
 }
 
-/// Returns the states that must not be copied: those that contain others, and the tasks that may be steps.
+/// Returns the states that must not be copied: those that contain others, and the tasks that may be
+/// steps.
 fn shared(machine: &StateMachine) -> States {
     let (names, successful) = (roles::names(machine), machine.successful(&States::new()));
     let is_shared = |id: &usize| match machine.states[*id].body {
@@ -145,6 +150,7 @@ fn explore(machine: &StateMachine, program: &Program<'_>, shared: &States) -> Op
             }
             index
         };
+
     enter(&mut visits, &mut pending, machine.start, program.initial());
     while let Some(index) = pending.pop_first() {
         let state = &machine.states[visits[index].state];
@@ -159,6 +165,7 @@ fn explore(machine: &StateMachine, program: &Program<'_>, shared: &States) -> Op
         let exits =
             state.onward().chain(state.handlers()).zip(scopes).enumerate().map(exit).collect();
         (visits[index].exits, visits[index].may_miss) = (exits, may_miss);
+
         if visits.len() > MAX_VISITS {
             return None;
         }
@@ -166,7 +173,8 @@ fn explore(machine: &StateMachine, program: &Program<'_>, shared: &States) -> Op
     Some(visits)
 }
 
-/// Returns a number for each reachable visit, which is the same for visits of one state that continue alike.
+/// Returns a class for each reachable visit. Visits of one state are in the same class if their
+/// continuations are equal.
 fn classes(visits: &[Visit]) -> BTreeMap<usize, usize> {
     let (mut classes, mut pending) = (BTreeMap::new(), vec![0]);
     while let Some(index) = pending.pop() {
@@ -177,6 +185,8 @@ fn classes(visits: &[Visit]) -> BTreeMap<usize, usize> {
             );
         }
     }
+
+    // Split the classes by their exits until a round no longer changes their number.
     let mut count = 0;
     loop {
         let mut numbers = BTreeMap::new();
@@ -195,8 +205,8 @@ fn classes(visits: &[Visit]) -> BTreeMap<usize, usize> {
     }
 }
 
-/// Gives each class a state. The first class of a state keeps its index, and a state without visits stays as it is.
-/// Returns the state of each class.
+/// Gives each class a state. The first class of a state keeps its index, and a state without visits
+/// stays as it is. Returns the state of each class.
 fn rebuild(
     machine: &mut StateMachine,
     visits: &[Visit],
@@ -217,6 +227,7 @@ fn rebuild(
             (visit, states.len() - 1)
         });
     }
+
     let mut guards = BTreeMap::new();
     for (visit, id) in places.values() {
         let target = |exit: &Exit| match *exit {
@@ -229,6 +240,7 @@ fn rebuild(
         };
         let targets: Vec<Option<usize>> = visit.exits.iter().map(target).collect();
         redirect(&mut states[*id], &targets, visit.may_miss);
+
         let missing = visit.missing.iter();
         states[*id].missing =
             missing.filter_map(|(exit, it)| Some((targets[*exit]?, it.clone()))).collect();
@@ -252,7 +264,8 @@ fn lost_input(reader: &State, next: usize) -> State {
     }
 }
 
-/// Replaces the branches, successors and handlers of a state. Only a Choice has targets that are `None`.
+/// Replaces the branches, successors and handlers of a state. Only a Choice has targets that are
+/// `None`.
 fn redirect(state: &mut State, targets: &[Option<usize>], may_miss: bool) {
     let branches = match &mut state.body {
         Body::Choice(choice) => {
@@ -266,6 +279,7 @@ fn redirect(state: &mut State, targets: &[Option<usize>], may_miss: bool) {
         Body::Map(map) => std::slice::from_mut(&mut map.start),
         _ => &mut [],
     };
+
     let handlers = state.catch.iter_mut().map(|it| &mut it.next);
     for (slot, target) in branches.iter_mut().chain(&mut state.next).chain(handlers).zip(targets) {
         *slot = target.unwrap_or(*slot);

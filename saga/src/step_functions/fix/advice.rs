@@ -1,4 +1,5 @@
-//! Describes the fix for each finding in words. It needs only the workflow, so it also serves where no edit is possible.
+//! Describes the fix for each finding in words. It needs only the workflow, so it also serves where
+//! no edit is possible.
 
 use coordinator_workflow::{
     Finding, FindingKind, Kind, Move, Role, StateId, TaskId, TaskSet, Workflow,
@@ -46,6 +47,7 @@ fn change(graph: &Graph<'_>, finding: &Finding) -> String {
         let is_deadline = finding.kind == FindingKind::Deadline;
         return if is_deadline { DEADLINE } else { "Add a Choice that leaves the loop" }.into();
     };
+
     let (name, steps) = (graph.name(state), graph.list(finding.applied));
     match finding.kind {
         FindingKind::UncaughtError
@@ -90,7 +92,8 @@ fn change(graph: &Graph<'_>, finding: &Finding) -> String {
     }
 }
 
-/// Returns the advice for an update that can be repeated, or that can run although it has nothing to undo.
+/// Returns the advice for an update that can be repeated, or that can run although it has nothing
+/// to undo.
 fn deduplicate(name: &str, finding: &Finding) -> String {
     if finding.missing.is_empty() {
         format!(
@@ -125,8 +128,8 @@ fn catcher(next: &str) -> String {
 }
 
 impl Graph<'_> {
-    /// Returns the state that a failure should lead to, and a sentence about it if it does not exist yet.
-    /// The rollback leaves out the `spared` steps.
+    /// Returns the state that a failure should lead to, and a sentence about it if it does not
+    /// exist yet. The rollback leaves out the `spared` steps.
     fn target(&self, state: StateId, spared: TaskSet) -> (&str, String) {
         let steps = self.exposed(state) - spared;
         if steps.is_empty() {
@@ -137,6 +140,7 @@ impl Graph<'_> {
         } else if let Some(existing) = self.rollback(steps, spared) {
             return (self.name(existing), String::new());
         }
+
         let mut last_first: Vec<TaskId> = steps.iter().collect();
         last_first.sort_by_cached_key(|step| {
             self.reach(vec![self.outermost(self.workflow.caller(*step))], Kind::successors).len()
@@ -153,7 +157,8 @@ impl Graph<'_> {
         )
     }
 
-    /// Returns the last Choice of a run that only the recovery reaches, and the branch that it takes.
+    /// Returns the last Choice of a run that only the recovery reaches, and the branch that it
+    /// takes.
     fn recovery_choice(&self, finding: &Finding) -> Option<(&str, &str)> {
         let onward = |kind: &Kind| [kind.successors(), starts(kind)].concat();
         let normal = self.reach(vec![self.workflow.definition().start], onward);
@@ -176,6 +181,7 @@ impl Graph<'_> {
         if !super::is_replaced(self.workflow, finding) || self.workflow.state(handler).line == 0 {
             return None;
         }
+
         let (name, next) = (self.name(state), field("Next", self.name(handler)));
         let change = match undo {
             Some(undo) if self.reach(vec![undo], Kind::successors).contains(&handler) => {
@@ -202,6 +208,7 @@ impl Graph<'_> {
         let is_refused = finding.errors.iter().all(|it| refusals.contains(&&**it));
         let own = TaskSet::from_iter(self.workflow.callee(state));
         let (target, addition) = self.target(outer, if is_refused { own } else { TaskSet::EMPTY });
+
         let mut text = match finding.handler {
             _ if let Some((choice, next)) = self.recovery_choice(finding) => format!(
                 "Check that `{choice}` chooses `{next}` only when it knows that {}. If so, this run cannot happen. \
@@ -244,6 +251,7 @@ impl Graph<'_> {
                 catcher(target)
             ),
         };
+
         text.push_str(&addition);
         if !is_refused {
             text.push_str(&self.spare(state, &refusals));
@@ -276,17 +284,20 @@ impl Graph<'_> {
         rows.flat_map(|it| &it.assumption.refusals).map(String::as_str).collect()
     }
 
-    /// Returns a sentence that keeps the refusals of a step away from its compensation, if it has both.
+    /// Returns a sentence that keeps the refusals of a step away from its compensation, if it has
+    /// both.
     fn spare(&self, state: StateId, refusals: &[&str]) -> String {
         let own = TaskSet::from_iter(self.workflow.callee(state));
         if refusals.is_empty() || own.iter().all(|it| self.workflow.opposites(it).is_empty()) {
             return String::new();
         }
+
         // Advice can be shared in a link.
         let name = |it: &&str| {
             if privacy::is_private(it) { "a hidden error".into() } else { error::quoted(it) }
         };
         let names = refusals.iter().map(name).collect::<Vec<_>>().join(" and ");
+
         let outer = self.outermost(state);
         let earlier = self.exposed(outer) - own;
         let next = match self.rollback(earlier, own) {
@@ -319,6 +330,7 @@ impl Graph<'_> {
     fn branch(&self, state: StateId) -> String {
         let (name, outer) = (self.name(state), self.outermost(state));
         let (target, addition) = self.target(outer, TaskSet::EMPTY);
+
         let is_partial = self
             .kind(state)
             .successors()
@@ -328,6 +340,7 @@ impl Graph<'_> {
             .reach(vec![state], Kind::successors)
             .into_iter()
             .any(|it| EngineFailure::GaveUp.is(self.workflow.state(it)));
+
         if outer != state && succeeds {
             format!(
                 "End the branch of `{name}` that gives up with a Fail state, \
@@ -361,6 +374,7 @@ impl Graph<'_> {
         } else if role == Some(&Role::NoEffect) {
             return format!("{retry}. Also catch {ALL} there, and continue the rollback");
         }
+
         let existing = workflow.task_ids().find(|it| workflow.task(*it).role == Role::Handover);
         let (alert, addition) = match existing {
             Some(task) => (self.name(workflow.caller(task)), String::new()),
@@ -369,6 +383,7 @@ impl Graph<'_> {
                 format!(". Add `{ALERT}` as a task that tells a person, for example through SNS"),
             ),
         };
+
         let catch = match finding.handler {
             None => format!("End the Catch of `{name}` with: {}", catcher(alert)),
             Some(_) => format!("Make the catchers of `{name}` lead through `{alert}`"),
