@@ -93,6 +93,7 @@ pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Proble
     if count > MOST_RUNS {
         return Err(Problem::new(format_args!("expected 1 to {MOST_RUNS} runs, found {count}")));
     }
+
     let scenarios = args.runs.iter().map(|text| scenario(text, args));
     let scenarios: Vec<Scenario> = scenarios.collect::<Result<_, _>>()?;
     for scenario in &scenarios {
@@ -108,17 +109,20 @@ pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Proble
         recover_after: args.recover_after,
         runs,
     };
+
     let status = if report.runs.iter().any(Summary::violates) {
         Status::Failed
     } else {
         let mut searches = report.runs.iter().filter_map(|it| it.search.as_ref());
         Status::inconclusive_if(searches.any(|it| it.status(false) == Status::Inconclusive))
     };
+
     let text = match (args.json, args.csv) {
         (true, _) => json(&report),
         (_, true) => report.csv(),
         _ => report.text(),
     };
+
     let constant = |it: &Scenario| matches!(it.environment.latency, Latency::Constant(_));
     let alike = args.loss == 0 && args.crash == 0 && scenarios.iter().any(constant);
     let note = alike.then(|| {
@@ -126,6 +130,7 @@ pub(crate) fn batch(args: &args::Batch, base: &BaseUrl) -> Result<Answer, Proble
             --loss 10"
             .into()
     });
+
     Ok(Answer { text, note, status })
 }
 
@@ -143,6 +148,7 @@ impl Summary {
             FaultRates { lost: args.loss, crashed: args.crash, recover_after: args.recover_after };
         let batch = Batch::new(scenario, rates, args.convention).map_err(Problem::new)?;
         let tally = on_every_core(&batch, args.seeds.clone());
+
         let share = |ending, property, Group { runs, seed }| {
             let trace = batch.run(seed);
             let check = Some(trace.digest());
@@ -150,6 +156,7 @@ impl Summary {
             let link = Link { cursor: None, view, check, scenario: trace.scenario }.address();
             Share { ending, property, runs, seed, link: base.join(&link) }
         };
+
         let search = args.search.then(|| searched(scenario, rates, base)).transpose()?;
         let variant = scenario.info().variant_of(&scenario.options);
         Ok(Self {
@@ -235,6 +242,7 @@ fn on_every_core(batch: &Batch, seeds: Range<u32>) -> Tally {
                 scope.spawn(move || batch.tally(from..to))
             })
             .collect();
+
         let mut all = Tally::default();
         for part in parts {
             all.merge(part.join().expect("a run plays to its end"));
@@ -248,6 +256,7 @@ impl Report {
         let Seeds { from, to } = self.seeds;
         let mut lines = vec![format!("Seeds {from} to {}, {} runs per column.", to - 1, to - from)];
         lines.extend(self.chances());
+
         let heads: Vec<String> = (1..)
             .zip(&self.runs)
             .map(|(number, it)| format!("{number}. {}", it.protocol))
@@ -255,6 +264,7 @@ impl Report {
         let mut rows = vec![(String::new(), heads)];
         rows.extend(self.shares());
         rows.extend(self.costs());
+
         let name = rows.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
         let width = |run: usize| rows.iter().map(|(_, cells)| cells[run].len()).max().unwrap_or(0);
         let widths: Vec<usize> = (0..self.runs.len()).map(width).collect();
@@ -264,6 +274,7 @@ impl Report {
             format!("  {title:name$}{}", cells.collect::<String>()).trim_end().to_owned()
         }));
         lines.push("\nCosts: median / 99th percentile (minimum to maximum).".into());
+
         for (number, runs) in (1..).zip(&self.runs) {
             lines.extend(runs.isolation.iter().map(|it| {
                 format!("{number}. {it} Allowed anomalies are not counted as violations.")
@@ -279,6 +290,7 @@ impl Report {
                 )
             }));
         }
+
         lines.join("\n") + "\n"
     }
 
@@ -305,15 +317,18 @@ impl Report {
         let row = |name: String, group: &dyn Fn(&Tally) -> Option<Group>| {
             (name, self.runs.iter().map(|it| it.percent(group(&it.tally))).collect())
         };
-        // If the protocols name their outcomes differently, use the terms of atomic commit: a completed saga counts as
-        // committed.
+
+        // If the protocols name their outcomes differently, use the terms of atomic commit: a
+        // completed saga counts as committed.
         let first = self.runs[0].ended;
         let alike = self.runs.iter().all(|it| it.ended.abort == first.abort);
         let ended = if alike { first } else { ProtocolFamily::AtomicCommit.info().ended };
+
         let ending =
             |ending: Ending| row(ending.name(ended).into(), &|it| it.endings.get(&ending).copied());
         let mut rows: Vec<_> = Ending::ALL.into_iter().map(ending).collect();
         rows.push(row("blocked at the end".into(), &|it| it.blocked));
+
         let violated: BTreeSet<&str> =
             self.runs.iter().flat_map(|it| it.tally.violated.keys().map(AsRef::as_ref)).collect();
         rows.extend(violated.into_iter().map(|id| {
@@ -324,6 +339,7 @@ impl Report {
         if self.runs.iter().all(|it| it.violated.is_empty()) {
             rows.push(row("any property violated".into(), &|_| None));
         }
+
         rows
     }
 

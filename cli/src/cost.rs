@@ -33,6 +33,7 @@ pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
     let trace = simulate(&scenario);
     let measures = MeasuredCosts::of(&trace, trace.len(), args.convention);
     let costs = expected(&trace, args.convention);
+
     let view = View { convention: args.convention, ..View::default() };
     let check = Some(trace.digest());
     let link = Link { scenario, cursor: Some(trace.len()), view, check };
@@ -53,6 +54,7 @@ pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
         remark: costs.remark,
         link: base.join(&link.address()),
     };
+
     Ok(Answer::fine(if args.json { json(&report) } else { report.text(protocol, variant) }))
 }
 
@@ -63,11 +65,13 @@ fn unknown(found: &str) -> Problem {
     {
         return problem;
     }
+
     if found.contains("#/") {
         return Problem::new(
             "`cost` takes a protocol, not a link: `coordinator run` prints the costs of a run",
         );
     }
+
     let variants = ProtocolId::all().flat_map(|protocol| protocol.info().variants);
     let known: Vec<String> = variants.map(|variant| format!("`{}`", variant.id)).collect();
     Problem::new(format_args!("unknown protocol `{found}`; expected one of {}", known.join(", ")))
@@ -82,10 +86,12 @@ fn described(protocol: ProtocolId, variant: &Variant, args: &Cost) -> Result<Sce
         let (protocol, found) = (info.name, args.participants as usize);
         return Err(Problem::new(Invalid::Participants { protocol, least, greatest, found }));
     };
+
     let mut options = info.options_of(variant);
     set_faults(info, &mut options, args.faults)?;
     let Cost { convention, colocated, .. } = *args;
     (info.describe)(&mut options, Described { convention, colocated });
+
     let votes = votes(args)?;
     let draft = Draft { options, votes, ..Draft::new(protocol, participants) };
     draft.build().map_err(Problem::new)
@@ -122,12 +128,14 @@ fn set_faults(
     }
 }
 
-/// Returns the votes in the order YES, READ-ONLY, NO, then applies the vote of the named participant.
+/// Returns the votes in the order YES, READ-ONLY, NO, then applies the vote of the named
+/// participant.
 fn votes(args: &Cost) -> Result<Vec<WorkOutcome>, Problem> {
     let Cost { participants, no_votes, read_only, .. } = *args;
     if args.fail_at.is_some() && (no_votes, read_only) != (0, 0) {
         return Err(Problem::new("--fail-at cannot be combined with --no-votes or --read-only"));
     }
+
     let yes = no_votes
         .checked_add(read_only)
         .and_then(|others| participants.checked_sub(others))
@@ -136,11 +144,13 @@ fn votes(args: &Cost) -> Result<Vec<WorkOutcome>, Problem> {
             "--no-votes {no_votes} and --read-only {read_only} add up to more than the {participants} participants"
         ))
     })?;
+
     let times = |count: u32, vote| (0..count).map(move |_| vote);
     let mut votes: Vec<WorkOutcome> = times(yes, WorkOutcome::Done)
         .chain(times(read_only, WorkOutcome::ReadOnly))
         .chain(times(no_votes, WorkOutcome::Refused))
         .collect();
+
     if let Some(fail_at) = args.fail_at {
         let place = usize::try_from(fail_at).ok().and_then(|place| place.checked_sub(1));
         let vote = place.and_then(|place| votes.get_mut(place)).ok_or_else(|| {
@@ -150,6 +160,7 @@ fn votes(args: &Cost) -> Result<Vec<WorkOutcome>, Problem> {
         })?;
         *vote = WorkOutcome::Refused;
     }
+
     Ok(votes)
 }
 
@@ -234,6 +245,7 @@ impl Report {
         );
         let is_ours = self.is_derived && self.formula.each().into_iter().any(Option::is_some);
         let heading = if is_ours { "formula (ours)" } else { "formula" };
+
         let mut lines = vec![
             format!(
                 "{} ({}), failure-free: N = {}{faults}, {votes}{machines}",
@@ -243,6 +255,7 @@ impl Report {
             String::new(),
             format!("  {:14}{:>8}  {heading}", "", "measured"),
         ];
+
         let names = ["messages", "delays", "forced writes", "write delays"];
         let measured = self.measured.each();
         let formulas = self.formula.each();
@@ -262,6 +275,7 @@ impl Report {
             );
             lines.push(format!("  {name:14}{measured:8}  {formula}"));
         }
+
         if is_ours {
             lines.push(
                 "\nWe derived these formulas; the convention's source does not give them.".into(),

@@ -62,7 +62,8 @@ fn program(file: impl Display, text: &str) -> Result<Program, Problem> {
     Program::parse(text).map_err(|errors| mistakes(file, &errors))
 }
 
-/// Warns of the settings that a source gives twice. `lab check` lists them with its other warnings instead.
+/// Warns of the settings that a source gives twice. `lab check` lists them with its other warnings
+/// instead.
 pub(crate) fn warn_of_overrides(file: impl Display, program: &Program) {
     program.checked().overridden_settings().for_each(|it| warn(format_args!("{file}:{it}")));
 }
@@ -122,10 +123,13 @@ pub(crate) fn check(
             "--unbounded cannot tell which statements run: remove --coverage, or use a fault budget",
         ));
     }
-    // A reduced search may skip a handler that has no effect, and a proof may count one that no run reaches.
+
+    // A reduced search may skip a handler that has no effect, and a proof may count one that no run
+    // reaches.
     let method = if args.coverage { Method::Exact } else { args.settings.method() };
     let (search, job) = search::Report::of(&args.settings.job(&query).method(method), base)?;
     let is_whole = search.job.check.search.result == SearchResult::None;
+
     let warning = |it: &Diagnostic| Warning {
         line: it.span.at.line,
         column: it.span.at.column,
@@ -136,12 +140,14 @@ pub(crate) fn check(
         column: it.at.column,
         text: program.text()[it.start as usize..it.end as usize].into(),
     };
+
     let warnings = program.checked().warnings().iter().map(warning).collect();
     let story = job.witness().map(Story::of).unwrap_or_default();
     let unreached = (args.coverage && is_whole)
         .then(|| program.checked().unreached(job.reached()).iter().map(unreached).collect());
     let (coverage, early_timeout) = (args.coverage, Story::of_early_timeout(&job));
     let checked = Checked { warnings, search, story, unreached, coverage, early_timeout };
+
     let verdict = checked.search.verdict(args.settings.strict);
     let text = checked.search.text_with(verdict, checked.details(file));
     let answer = checked.search.answer(text, &args.settings);
@@ -152,11 +158,13 @@ fn writes(args: &args::Writes, base: &BaseUrl) -> Result<Answer, Problem> {
     let program = read(&args.program.file, &args.program.properties)?;
     warn_of_overrides(&args.program.file, &program);
     let mut query = args.schedules.query(&scenario(&program)?, Origin::Lab)?;
+
     // Work failures alone never make a process read its log, so add a crash and a recovery.
     let other_faults = Budget { work_failures: 0, ..query.budget };
     if !other_faults.can_fail() {
         query.budget = Budget { crashes: 1, recoveries: 1, ..query.budget };
     }
+
     let mut search = WriteSearch::new(std::slice::from_ref(&query)).map_err(Problem::new)?;
     loop {
         match search.advance(u32::MAX) {
@@ -166,6 +174,7 @@ fn writes(args: &args::Writes, base: &BaseUrl) -> Result<Answer, Problem> {
             Err(why) => return Err(Problem::new(why)),
         }
     }
+
     let mut report = WritesReport::new(&query, &search);
     base.apply(report.writes.iter_mut().flat_map(|write| &mut write.link));
     let text = if args.json { json(&report) } else { told(&report) };
@@ -189,6 +198,7 @@ impl Checked {
         for Warning { line, column, message } in &self.warnings {
             let _ = writeln!(warnings, "{file}:{line}:{column}: warning: {message}");
         }
+
         Details {
             steps: self.story.text(),
             remarks: vec![self.early_timeout.clone(), warnings, self.coverage(file)],
@@ -232,13 +242,16 @@ fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
     let formatted = format(source.cleaned()).map_err(|errors| mistakes(&args.file, &errors))?;
     let formatted = source.in_fence(&formatted);
     let differs = formatted != source.original();
+
     if args.check {
         let note = differs.then(|| format!("`{}` is not formatted", args.file));
         return Ok(Answer { text: String::new(), note, status: Status::failed_if(differs) });
     }
+
     if args.file == "-" {
         return Ok(Answer::fine(formatted));
     }
+
     if differs {
         output::write(Path::new(&args.file), &formatted)?;
     }
@@ -250,6 +263,7 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
         let line = |it: &Template| format!("{:20}  {}\n", it.id, it.name);
         return Ok(Answer::fine(TEMPLATES.iter().map(line).collect()));
     };
+
     let template = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(id)).ok_or_else(|| {
         let known: Vec<&str> = TEMPLATES.iter().map(|template| template.id).collect();
         Problem::new(format_args!("unknown template `{id}`; expected one of {}", known.join(", ")))

@@ -22,7 +22,8 @@ use crate::{
 
 /// The width beyond which a cell no longer widens its column.
 const MAX_COLUMN: usize = 40;
-/// The number of characters that are shown of a line of a diff or of code. A minified file is a single line.
+/// The number of characters that are shown of a line of a diff or of code. A minified file is a
+/// single line.
 const MAX_LINE: usize = 240;
 
 /// Lines that belong together.
@@ -80,6 +81,7 @@ impl<'a> Text<'a> {
         let templates = source.templates.iter().map(|it| format!("--template={}", word(it)));
         let arguments: Vec<String> =
             [file].into_iter().chain(templates).chain(named).chain(bounds.flags()).collect();
+
         Self {
             file: source.file,
             assumptions: source.saved_in.as_deref(),
@@ -100,13 +102,14 @@ impl<'a> Text<'a> {
         let text = match review.machines.len() {
             _ if text.is_empty() => return text,
             1 => text,
-            // The first state machine may have another verdict than the file.
+            // The verdict of the first state machine may differ from that of the file.
             machines => format!("The file has {machines} state machines.\n\n{text}"),
         };
         verdict.headline(&text)
     }
 
-    /// Formats a review. The errors of invalid state machines belong on standard error, and are left out.
+    /// Formats a review. The errors of invalid state machines belong on standard error, and are
+    /// left out.
     pub(super) fn review(&self, review: &Review) -> String {
         let valid = review.machines.iter().filter(|it| it.report.verdict != Verdict::Invalid);
         let mut paragraphs: Vec<Paragraph> = valid.flat_map(|it| self.machine(it)).collect();
@@ -122,29 +125,36 @@ impl<'a> Text<'a> {
         } else if self.code.is_some() {
             return self.function(review);
         }
+
         let report = &review.report;
         let mut paragraphs = vec![[self.answer(review), conditions(review)].concat()];
+
         // Defects and questions are more urgent than the conditions of a pass.
         let has_passed = report.verdict == Verdict::Passed;
         paragraphs.extend(has_passed.then(|| self.manual_checks(review)));
+
         for (indices, edit) in review.defect_groups() {
             let defect =
                 |index: &usize| self.defect(index + 1, &report.defects[*index], edit.is_none());
             paragraphs.push(indices.iter().flat_map(defect).collect());
             paragraphs.extend(edit.map(|it| fix(review, it)));
         }
+
         let (of_requirements, of_defects): (Vec<&Fix>, Vec<&Fix>) =
             review.fixes.iter().partition(|it| it.defects.is_empty());
         let how_to_apply = || vec![self.how_to_apply()];
         paragraphs.extend((!of_defects.is_empty()).then(how_to_apply));
+
         paragraphs.extend(self.questions(review));
         paragraphs.extend(self.accepted_and_warnings(review));
         paragraphs.push(self.how_to_accept(review));
         paragraphs.extend((!has_passed).then(|| self.manual_checks(review)));
+
         paragraphs.push(self.requirements(review));
         paragraphs.extend(of_requirements.iter().map(|it| fix(review, it)));
         paragraphs
             .extend((of_defects.is_empty() && !of_requirements.is_empty()).then(how_to_apply));
+
         paragraphs.push(self.assumptions(&report.assumptions));
         paragraphs.push(bounds(report));
         paragraphs.push(links("Defect", (1..).zip(&report.defects)));
@@ -182,6 +192,7 @@ impl<'a> Text<'a> {
         let FindingReport { line, message, fix, failures, depends_on, link, .. } = defect;
         let mut lines = vec![format!("{}: defect {number}: {message}.", self.place(*line))];
         lines.extend(self.quotation(*line));
+
         let mut add = |label: &str, text: &str| lines.push(format!("  {label:6}{text}"));
         if failures.is_empty() {
             add("When:", if self.code.is_some() { "no call fails" } else { "no task fails" });
@@ -189,6 +200,7 @@ impl<'a> Text<'a> {
         for (place, failure) in failures.iter().enumerate() {
             add(if place == 0 { "When:" } else { "then" }, failure);
         }
+
         if !depends_on.is_empty() {
             let choices = depends_on.join(", ");
             add(
@@ -199,14 +211,16 @@ impl<'a> Text<'a> {
         if has_advice {
             add("Fix:", &format!("{fix}."));
         }
+
         match link {
-            // The link follows the bounds.
+            // Links are listed after the bounds.
             Some(_) => {}
             None if self.code.is_some() => add("Run:", "too long for a link"),
             None => {
                 add("Run:", &format!("coordinator saga run {} --finding {number}", self.arguments));
             }
         }
+
         lines
     }
 
@@ -223,13 +237,15 @@ impl<'a> Text<'a> {
         if paragraphs.is_empty() {
             return paragraphs;
         }
+
         let needs_file = self.assumptions.is_none()
             && review.questions[0].claim == coordinator_saga::Question::IS_SAGA;
         let heading = match self.assumptions {
             Some(path) => {
                 format!("To answer, put this in {path}, and keep one word of `yes or no`:")
             }
-            // A named file is never asked this, so `--save-assumptions` would not write the question.
+            // A named file is never asked this, so `--save-assumptions` would not write the
+            // question.
             None if needs_file => format!(
                 "To answer, put this in {}{}, and keep one word of `yes or no`:",
                 self.file,
@@ -240,6 +256,7 @@ impl<'a> Text<'a> {
                     .into()
             }
         };
+
         // A JSON string is a YAML key, whatever it contains.
         let keys = ["  answers:".into(), format!("    {}:", Value::from(&*review.report.name))];
         let answers = review
@@ -287,7 +304,8 @@ impl<'a> Text<'a> {
     }
 }
 
-/// Returns the lines below the conclusion: the caveats, and the roles on which a pass of pasted code relies.
+/// Returns the lines below the conclusion: the caveats, and the roles on which a pass of pasted
+/// code relies.
 fn conditions(review: &MachineReview) -> Paragraph {
     let mut lines = Vec::new();
     if review.has_unwatched_outage {
