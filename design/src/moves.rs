@@ -1,7 +1,8 @@
 //! The outcomes of one move of a call stack, with every fault that can happen during it.
 //!
-//! A move is one transaction or publish, followed by code that nobody can observe. Its outcomes therefore depend only
-//! on the stack and on the values of the role at its top, which lets the search compute them once.
+//! A move is one transaction or publish, followed by code that nobody can observe. Its outcomes
+//! therefore depend only on the stack and on the values of the role at its top, which lets the
+//! search compute them once.
 
 use alloc::{format, vec, vec::Vec};
 
@@ -27,7 +28,8 @@ pub enum Origin {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Stack {
     pub(crate) origin: Origin,
-    /// Each frame with the id of its run. The search sets every id to 0, so that equal states look equal.
+    /// Each frame with the id of its run. The search sets every id to 0, so that equal states look
+    /// equal.
     pub(crate) frames: Vec<(u32, Frame)>,
 }
 
@@ -95,27 +97,32 @@ impl<'a> Move<'a> {
     ) -> Result<Self, Halt> {
         let mut this = Self { design, open: Vec::new(), outcomes: Vec::new(), operations: 0 };
         let mut start = Outcome { last_run, ..Outcome::default() };
+
         let frame = &stack.top().1;
         let is_request = stack.origin == Origin::Late || stack.frames.len() > 1;
         let arrives = is_request && !frame.has_begun();
         if arrives {
             this.receive(&mut start, stack);
         }
+
         // The restart of a callee's role leaves its caller at the start of `else`.
         let leads_here =
             |op: &Op| matches!(op.kind, OpKind::Call { otherwise, .. } if otherwise == frame.next);
         if let Some(call) = design.handler_of(&frame.message).code.iter().position(leads_here) {
             this.crash_before_else(&start, stack, call);
         }
+
         let has_turn = !(arrives && this.arrives_separately(&frame.message));
         this.run(&start, stack, has_turn.then_some(values))?;
         while let Some((outcome, stack)) = this.open.pop() {
             this.run(&outcome, &stack, None)?;
         }
+
         Ok(this)
     }
 
-    /// Returns whether a guard or a crash can tell a request on its way from one that has arrived.
+    /// Returns whether a guard or a crash can distinguish a request in flight from one that has
+    /// arrived.
     fn arrives_separately(&self, request: &Message) -> bool {
         self.design.handler_of(request).is_watched || self.design.role_of(request).has_memory()
     }
@@ -158,6 +165,7 @@ impl<'a> Move<'a> {
                 let role = self.design.handler_of(&frame.message).role;
                 outcome.acts.extend(advance.acts(role, *run, outcome.last_run));
             }
+
             let Advance { frame, values: after, stop, line, blocks, operations, .. } = advance;
             *stack.top_mut() = frame;
             self.operations +=
@@ -167,10 +175,12 @@ impl<'a> Move<'a> {
             {
                 return Err(Halt::Limit(Limit::Step(line)));
             }
+
             outcome.blocks.extend(blocks);
             if values.is_some() {
                 outcome.values = Some(after);
             }
+
             match stop {
                 Stop::Pause => self.park(outcome, stack),
                 Stop::Commit(_) => self.proceed(outcome, stack, line),
@@ -210,17 +220,20 @@ impl<'a> Move<'a> {
             );
             return Err(Halt::error(self.design.next_op(&caller.top().1).span, message));
         }
+
         let (run, frame) = (outcome.last_run, self.design.frame(request.clone()));
         let (mut arrived, mut deeper) = (outcome.clone(), caller.clone());
         deeper.frames.push((run, frame.clone()));
         self.receive(&mut arrived, &deeper);
         self.crash(&arrived, &deeper, handler.line);
+
         self.time_out(&outcome, caller, line, Timeout::RequestLost);
         if self.arrives_separately(&request) {
             self.park(outcome.clone(), deeper);
         } else {
             self.open.push((arrived, deeper));
         }
+
         let role = self.design.role_of(&caller.top().1.message);
         if !role.assumes(Assumption::NoLateCalls) && !outcome.abandoned.contains(&request) {
             let mut late = outcome;
@@ -235,9 +248,11 @@ impl<'a> Move<'a> {
     fn reply(&mut self, outcome: Outcome, mut stack: Stack, value: Option<Value>) {
         stack.frames.pop();
         let Some((_, caller)) = stack.frames.last() else { return self.outcomes.push(outcome) };
+
         let line = self.design.next_op(caller).span.at.line;
         self.crash(&outcome, &stack, line);
         self.time_out(&outcome, &stack, line, Timeout::ReplyLost);
+
         self.design.answer(stack.top_mut(), value);
         self.open.push((outcome, stack));
     }
@@ -251,7 +266,8 @@ impl<'a> Move<'a> {
         }
     }
 
-    /// Adds the outcome in which the top frame alone dies. A role with memory dies only in [`restart`].
+    /// Adds the outcome in which the top frame alone dies. A role with memory dies only in
+    /// [`restart`].
     fn crash(&mut self, outcome: &Outcome, stack: &Stack, line: u32) {
         let frame = &stack.top().1;
         let role = self.design.role_of(&frame.message);
@@ -262,8 +278,9 @@ impl<'a> Move<'a> {
         }
     }
 
-    /// Adds the outcome in which a caller dies after the callee of the instruction `call` has crashed or failed. Where
-    /// calls can be late, the caller's death on sending leads to the same states.
+    /// Adds the outcome in which a caller dies after the callee of the instruction `call` has
+    /// crashed or failed. Where calls can be late, the caller's death on sending leads to the same
+    /// states.
     fn crash_before_else(&mut self, outcome: &Outcome, caller: &Stack, call: usize) {
         let message = &caller.top().1.message;
         if self.design.role_of(message).assumes(Assumption::NoLateCalls) {
@@ -284,7 +301,8 @@ impl<'a> Move<'a> {
     }
 }
 
-/// Returns whether the crash of a whole role ends a frame. A request that is still on its way survives.
+/// Returns whether the crash of a whole role ends a frame. A request that is still in flight
+/// survives.
 pub(crate) fn dies(design: &Design, frame: &Frame, role: usize) -> bool {
     frame.has_begun() && design.handler_of(&frame.message).role == role
 }
@@ -296,6 +314,7 @@ pub(crate) fn restart(design: &Design, stack: &Stack, role: usize) -> Outcome {
     if pieces[0].is_empty() && stack.origin == Origin::Event {
         outcome.requeued = Some(stack.root().clone());
     }
+
     for (index, frames) in pieces.iter().enumerate().filter(|(_, frames)| !frames.is_empty()) {
         let mut piece = Stack { origin: stack.origin, frames: frames.to_vec() };
         if index > 0 {
@@ -307,5 +326,6 @@ pub(crate) fn restart(design: &Design, stack: &Stack, role: usize) -> Outcome {
         }
         outcome.stacks.push(piece);
     }
+
     outcome
 }

@@ -32,8 +32,10 @@ impl Compiler<'_> {
     pub(super) fn design(&mut self, source: &str) -> Compiled<Design> {
         let title = self.header()?;
         let everywhere = self.assumptions(Place::Design)?;
+
         while self.cursor.eat("role") {
             let names = self.list(|this| this.cursor.name("a role"))?;
+            // `role A, B { … }` compiles the same body once for each name.
             let start = self.cursor;
             for name in names {
                 self.cursor = start;
@@ -45,13 +47,16 @@ impl Compiler<'_> {
                 .cursor
                 .expected("a role, such as `role Orders { }`", &["role", "assume"]));
         }
+
         let mut rules = Vec::new();
         while rules.is_empty() || self.cursor.peek().kind != Kind::End {
             rules.push(self.rule(rules.len())?);
         }
+
         for &handler in &self.watched {
             self.handlers[handler].is_watched = true;
         }
+
         Ok(Design {
             source: source.into(),
             title,
@@ -72,6 +77,7 @@ impl Compiler<'_> {
             if self.cursor.eat("1") {
                 return Ok(self.cursor.quoted("a title")?.content());
             }
+
             let version = self.cursor.peek();
             if version.kind == Kind::Number && !version.text.starts_with('0') {
                 let message = "This design was made by a newer version of Coordinator. \
@@ -79,6 +85,7 @@ impl Compiler<'_> {
                 return Err(error(version.span, message));
             }
         }
+
         Err(error(first.span, "Start the design with a header such as `design 1 \"My design\"`."))
     }
 
@@ -105,12 +112,14 @@ impl Compiler<'_> {
                 format!("There are two roles `{}`. Merge them, or rename one.", name.text);
             return Err(error(name.span, message));
         }
+
         let role = self.roles.len();
         self.check_room(role, Design::MAX_ROLES, "roles")?;
         self.cursor.take("{")?;
         let assumptions = [everywhere, &self.assumptions(Place::Role(role))?].concat();
         self.roles.push(Role { name: name.text.into(), variables: Vec::new(), assumptions });
         self.role = Some(role);
+
         while !self.cursor.eat("}") {
             self.body = Body::default();
             let line = self.cursor.peek().span.at.line;
@@ -132,6 +141,7 @@ impl Compiler<'_> {
         if !self.cursor.eat("=") {
             return Err(self.cursor.expected("`=` and an initial value", &[]));
         }
+
         let (expr, values) = (self.expression()?, self.roles[role].initial());
         types::check_initial(&expr, &values)?;
         let initial =
@@ -142,6 +152,7 @@ impl Compiler<'_> {
                     error(expr.span, format!("This value is too large to compute. {remedy}"))
                 }
             })?;
+
         self.roles[role].variables.push(Variable { name, initial, is_memory });
         Ok(())
     }
@@ -155,19 +166,23 @@ impl Compiler<'_> {
             let problem = format!("`{}` already has `{}`.", self.roles[role].name, name.text);
             return Err(error(name.span, problem + " Merge the two, or rename one."));
         }
+
         if !is_job && self.cursor.eat("(") {
             self.list_until(")", |this| this.new_name().and_then(|name| this.add_local(name)))?;
         }
         let ranges =
             if is_job && self.cursor.eat("for") { self.list(Self::range)? } else { Vec::new() };
         self.signatures.push(Signature { role, name, parameters: self.body.locals.len() });
+
         self.body.is_in_guard = true;
         let guard = (is_job && self.cursor.eat("when")).then(|| self.expression()).transpose()?;
         self.body.is_in_guard = false;
         guard.iter().try_for_each(|it| check_running(it, false))?;
+
         self.body.may_time_out = !self.roles[role].assumes(Assumption::NoTimeouts);
         self.block()?;
         self.emit(self.cursor.previous().span, OpKind::Return(None));
+
         self.handlers.push(Handler {
             role,
             name: name.content(),
@@ -199,16 +214,20 @@ impl Compiler<'_> {
                 "This `}` closes nothing. Remove it, or add the missing `{`.",
             ));
         }
+
         let Some(kind) = self.cursor.choose(&RULES) else {
             let what = "a rule, such as `always \"label\": condition`";
             return Err(self.cursor.expected(what, &["always", "eventually", "role"]));
         };
         self.check_room(index, MAX_RULES, "rules")?;
+
         let name = self.cursor.quoted("a label")?.content();
         self.cursor.take(":")?;
         let condition = self.expression()?;
         let reads = take(&mut self.body.mentions);
-        // These wait for the second pass, since a syntax error may have cut the condition short.
+
+        // These checks wait for the second pass, since a syntax error may have cut the condition
+        // short.
         if self.outline.is_some() && reads.is_empty() {
             let message =
                 "This rule reads no value, so it cannot change. Use a `Role.value` in it.";
@@ -217,6 +236,7 @@ impl Compiler<'_> {
             let message = "Nothing can change the values in this rule. Add a job to a role.";
             return Err(error(condition.span, message));
         }
+
         let lines = (start.at.line, self.cursor.previous().span.at.line);
         Ok(Rule { kind, name, lines, reads, added_reads: 0, condition })
     }
@@ -224,8 +244,8 @@ impl Compiler<'_> {
 
 /// Rejects a guard that a running handler could make true.
 ///
-/// The search lets a handler die only straight after a step. That covers a later death only if the handler's absence
-/// never keeps a job from starting.
+/// The search lets a handler die only straight after a step. That covers a later death only if the
+/// handler's absence never keeps a job from starting.
 fn check_running(expr: &Expr, is_negated: bool) -> Compiled {
     match &expr.kind {
         ExprKind::Running(_) if is_negated => Ok(()),

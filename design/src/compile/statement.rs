@@ -43,6 +43,7 @@ impl Compiler<'_> {
     pub(super) fn block(&mut self) -> Compiled {
         let (line, may_time_out) = (self.cursor.peek().span.at.line, self.body.may_time_out);
         self.cursor.take("{")?;
+
         let start = self.cursor.peek().span;
         for assumption in self.assumptions(self.role.map_or(Place::Design, Place::Block))? {
             if assumption != Assumption::NoTimeouts {
@@ -55,15 +56,18 @@ impl Compiler<'_> {
                 self.patient_blocks.push(line);
             }
         }
+
         let first = self.cursor.peek().span;
         let index = self.blocks.binary_search(&first.at).unwrap_or_else(|end| {
             self.blocks.push(first.at);
             end
         });
         self.emit(first, OpKind::Block(index));
+
         while !self.cursor.eat("}") {
             self.nested(Self::statement)?;
         }
+
         self.body.may_time_out = may_time_out;
         Ok(())
     }
@@ -127,6 +131,7 @@ impl Compiler<'_> {
         let has_label = self.cursor.peek().kind == Kind::Quoted;
         let label = if has_label { self.cursor.advance().content() } else { String::new() };
         let span = self.cursor.since(span);
+
         self.emit(span, OpKind::Begin);
         self.body.commit = Some(Op { span, kind: OpKind::Commit { label } });
         self.block()?;
@@ -146,13 +151,15 @@ impl Compiler<'_> {
         Ok(test)
     }
 
-    /// Reads any `else` of an `if` or a call. A loop reads `else if`, so that a long chain needs no stack.
+    /// Reads any `else` of an `if` or a call. A loop reads `else if`, so that a long chain needs no
+    /// stack.
     fn otherwise(&mut self, mut test: usize) -> Compiled {
         let mut exits = Vec::new();
         loop {
             let span = self.body.code[test].span;
             exits.push(self.emit(span, OpKind::Jump(0)));
             self.land(test);
+
             if self.cursor.eat("else") {
                 if self.cursor.is("if") {
                     test = self.branch()?;
@@ -164,6 +171,7 @@ impl Compiler<'_> {
             }
             break;
         }
+
         for exit in exits {
             self.land(exit);
         }
@@ -178,12 +186,14 @@ impl Compiler<'_> {
             self.block()?;
             exits.push(self.emit(span, OpKind::Jump(0)));
         }
+
         if exits.len() == 1 {
             return Err(error(
                 span,
                 "`either` needs a second branch. Add `or { }` after the first.",
             ));
         }
+
         for exit in exits {
             self.land(exit);
         }
@@ -202,10 +212,12 @@ impl Compiler<'_> {
         let name = self.cursor.name("a message")?;
         let mut arguments =
             if self.cursor.eat("(") { self.list_until(")", Self::expression)? } else { Vec::new() };
+
         if !self.cursor.peek().text.eq_ignore_ascii_case("to") {
             let message = "Name the receiver after the message, as in `NAME(a) to Role`.";
             return Err(error(self.cursor.since(start), message));
         }
+
         self.cursor.take("to")?;
         let role = self.cursor.name("a role")?;
         self.fetch(self.cursor.since(start), &mut arguments);
@@ -218,6 +230,7 @@ impl Compiler<'_> {
         if !self.cursor.is("}") {
             return Err(self.cursor.expected("`}`, since `return` must be last in its block", &[]));
         }
+
         let span = self.cursor.since(start);
         if let Some(commit) = self.body.commit.clone() {
             self.hold(span, value.as_mut_slice());
@@ -225,6 +238,7 @@ impl Compiler<'_> {
         } else {
             self.fetch(span, value.as_mut_slice());
         }
+
         self.emit(span, OpKind::Return(value));
         Ok(())
     }
@@ -234,17 +248,20 @@ impl Compiler<'_> {
         let Some(operator) = self.cursor.choose(&ASSIGNMENTS) else {
             return Err(self.cursor.expected_any(&ASSIGNMENTS.map(|(_, sign)| sign)));
         };
+
         if let (ExprKind::Local(local), None) = (&old.kind, operator)
             && self.cursor.is("call")
         {
             return self.call(Some(*local));
         }
+
         let mut value = self.expression()?;
         let span = self.cursor.since(start);
         if let Some(operator) = operator {
             let kind = ExprKind::Binary(operator, Box::new(old.clone()), Box::new(value));
             value = Expr { span, kind };
         }
+
         let kind = match old.kind {
             ExprKind::Local(local) => OpKind::Let { local, value },
             ExprKind::Variable(variable) => OpKind::Store { variable, value },
