@@ -1,6 +1,7 @@
 //! The source formatter: one item per line, two-space indentation and one space between words.
 //!
-//! A single-line block stays on one line if it fits. Comments are preserved, and consecutive blank lines are merged.
+//! A single-line block stays on one line if it fits. Comments are preserved, and consecutive blank
+//! lines are merged.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -22,12 +23,14 @@ const CONTINUATION: usize = 4;
 /// [`Program::MAX_LENGTH`].
 pub fn format(source: &str) -> Result<String, Vec<Diagnostic>> {
     Program::parse(source)?;
+
     let items = parser::parse(source).items;
     let mut tokens = lexer::tokens(source);
     tokens.retain(|token| token.text != ";" && token.kind != TokenKind::End);
     let braces = braces(&tokens);
     let begins_item =
         tokens.iter().map(|token| items.binary_search(&token.span.start).is_ok()).collect();
+
     let text =
         Printer { source, tokens, braces, begins_item, out: String::new(), column: 0 }.print();
     if text.len() > Program::MAX_LENGTH {
@@ -37,6 +40,7 @@ pub fn format(source: &str) -> Result<String, Vec<Diagnostic>> {
         );
         return Err(vec![Diagnostic::error(Span::default(), message)]);
     }
+
     Ok(text)
 }
 
@@ -78,6 +82,7 @@ fn braces(tokens: &[Token<'_>]) -> Vec<Brace> {
             },
             _ => {}
         }
+
         if token.kind != TokenKind::Comment {
             before = token.text;
         }
@@ -98,9 +103,9 @@ struct Printer<'a> {
 
 impl Printer<'_> {
     fn print(mut self) -> String {
-        // Whether each block around a token has an item a line.
+        // Whether each enclosing block is laid out with one item per line.
         let mut open = vec![];
-        // Whether the last block had an item a line: then one behind `else` has, too.
+        // Whether the last closed block had one item per line. If so, its `else` block does too.
         let mut was_open = false;
         for place in 0..self.tokens.len() {
             let token = self.tokens[place];
@@ -112,6 +117,7 @@ impl Printer<'_> {
             } else {
                 self.separate(place, &open);
             }
+
             self.write(token.text);
             if let Brace::Opens(end) = self.braces[place] {
                 open.push(
@@ -119,6 +125,7 @@ impl Printer<'_> {
                 );
             }
         }
+
         self.out.push('\n');
         self.out
     }
@@ -131,6 +138,7 @@ impl Printer<'_> {
         let comment = self.tokens[place].kind == TokenKind::Comment;
         let lines = self.lines_before(place);
         let begins_item = self.begins_item[place];
+
         if (begins_item && !in_line) || (comment && lines > 0) {
             let opens = matches!(self.braces[before], Brace::Opens(_));
             if lines > 1 && !opens {
@@ -138,12 +146,15 @@ impl Printer<'_> {
             }
             return self.begin_line(indent);
         }
+
         if self.tokens[before].kind == TokenKind::Comment {
             return self.begin_line(indent + CONTINUATION);
         }
+
         if begins_item && !matches!(self.braces[before], Brace::Opens(_)) {
             self.write(";");
         }
+
         if self.has_blank_before(place) {
             if self.column + 1 + width(self.tokens[place].text) > WIDTH && !comment && !in_line {
                 return self.begin_line(indent + CONTINUATION);
@@ -189,6 +200,7 @@ impl Printer<'_> {
                 + usize::from(self.has_blank_before(place))
                 + usize::from(semicolon)
         };
+
         places.clone().all(|place| self.lines_before(place) == 0)
             && self.column + places.map(length).sum::<usize>() <= WIDTH
     }

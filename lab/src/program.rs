@@ -89,15 +89,18 @@ impl Program {
             );
             return Err(vec![Diagnostic::error(Span::default(), message)]);
         }
+
         let Tree { protocol, declarations_are_whole, mut errors, overrides, .. } =
             parser::parse(source);
-        // Where a declaration could not be read, every use of it would seem wrong.
+        // Skip the checks if a declaration failed to parse, since each use of it would be reported
+        // as an error.
         let checked = declarations_are_whole.then(|| check::check(&protocol, &mut errors));
         let Some(checked) = checked.filter(|_| errors.is_empty()) else {
             errors.sort_by_key(|error| error.span.start);
             errors.truncate(Self::MAX_DIAGNOSTICS);
             return Err(errors);
         };
+
         let Checked {
             name,
             judge,
@@ -129,6 +132,7 @@ impl Program {
         if let Some(error) = program.last_resource_error() {
             return Err(vec![error]);
         }
+
         program.warnings = lint::warnings(&program, overrides);
         Ok(program)
     }
@@ -188,7 +192,8 @@ impl Program {
         &self.warnings
     }
 
-    /// Returns the [warnings](Self::warnings) about declarations that give one setting two different values.
+    /// Returns the [warnings](Self::warnings) about declarations that give one setting two
+    /// different values.
     pub fn overridden_settings(&self) -> impl Iterator<Item = &Diagnostic> {
         // Every other warning is about the protocol, and refers to a concept.
         self.warnings.iter().filter(|warning| warning.concept.is_none())
@@ -225,6 +230,7 @@ impl Program {
         let role = self.roles.iter().position(has_role).and_then(|role| u8::try_from(role).ok());
         let mut node =
             Node { role: role.unwrap_or(u8::MAX), state: 0, values: [].into(), failure: None };
+
         let result = match self.run(context, &mut node, log, out) {
             Some(run) => run.boot(),
             None => Err(Failure { at: Position::default(), reason: Reason::Foreign }),
@@ -233,7 +239,8 @@ impl Program {
         node
     }
 
-    /// Handles one input. If the handler fails, its earlier effects remain in `out` and `node` is marked broken.
+    /// Handles one input. If the handler fails, its earlier effects remain in `out` and `node` is
+    /// marked broken.
     pub fn step(&self, context: &Context, node: &mut Node, input: Input<'_>, out: &mut Outbox) {
         if node.failure.is_some() {
             return;
@@ -283,7 +290,8 @@ impl Program {
         names.zip(node.values.iter().copied()).filter(|(_, value)| !empty.contains(value)).collect()
     }
 
-    /// Formats a message for diagrams, with its arguments in parentheses. `name` supplies the process names.
+    /// Formats a message for diagrams, with its arguments in parentheses. `name` supplies the
+    /// process names.
     pub fn message_text(&self, message: &Message, name: &dyn Fn(u8) -> String) -> String {
         let info = self.messages.get(usize::from(message.declaration));
         self.text(info.map_or("?", |info| &info.name), &message.arguments, name)
@@ -315,7 +323,8 @@ impl Program {
         }
     }
 
-    /// Returns the possible results of `perform prepare`: YES, NO and, if `prepare read` has a handler, READ.
+    /// Returns the possible results of `perform prepare`: YES, NO and, if `prepare read` has a
+    /// handler, READ.
     pub fn votes(&self) -> Vec<Outcome> {
         let read = Event::Finished(WorkKind::Prepare, Outcome::ReadOnly);
         let mut handlers = self.code.iter().flat_map(|code| &code.handlers);
@@ -325,8 +334,9 @@ impl Program {
         votes.chain(reads.then_some(Outcome::ReadOnly)).collect()
     }
 
-    /// Returns whether the processes of a role differ only in name, so that a search may use symmetry reduction. This
-    /// holds if no handler or timer depends on process order and there is no last resource.
+    /// Returns whether the processes of a role differ only in name, so that a search may use
+    /// symmetry reduction. This holds if no handler or timer depends on process order and there is
+    /// no last resource.
     pub fn interchangeable(&self) -> bool {
         self.code.iter().all(RoleCode::is_symmetric)
             && !self.awaits.iter().any(|awaits| awaits.any(&Expression::orders))

@@ -21,12 +21,14 @@ impl Lints<'_, '_> {
             let mut hears =
                 handlers.iter().filter(|handler| handler.events.iter().any(answers)).peekable();
             let Some(first) = hears.peek().map(|handler| handler.span) else { continue };
+
             let answered = hears.fold(0, |states, handler| states | handler.states);
             let missing: Vec<&str> =
                 self.states_in(!answered).map(|(_, state)| state.name.as_str()).collect();
             if missing.is_empty() {
                 continue;
             }
+
             let states = missing.join(", ");
             let text = format!(
                 "`{0}` can arrive late or twice, but it is not handled in {states}. If that is intended, add \
@@ -42,7 +44,8 @@ impl Lints<'_, '_> {
         }
     }
 
-    /// Warns about results of local work that no handler matches, since the process would then wait forever.
+    /// Warns about results of local work that no handler matches, since the process would then wait
+    /// forever.
     pub(super) fn unhandled_results(&mut self) {
         let results = [
             (WorkKind::Prepare, Outcome::Done, "prepare", "yes", "vote"),
@@ -51,6 +54,7 @@ impl Lints<'_, '_> {
             (WorkKind::Step, Outcome::Refused, "step", "refused", "local-transaction"),
             (WorkKind::Compensate, Outcome::Done, "compensate", "done", "compensation"),
         ];
+
         for (kind, outcome, name, word, concept) in results {
             let performs = self.ways.iter().flat_map(Path::statements).find(
                 |statement| matches!(statement.kind, StatementKind::Perform { work, .. } if work == kind),
@@ -82,6 +86,7 @@ impl Lints<'_, '_> {
                 never.push((handler.span, lines.collect::<Vec<_>>()));
             }
         }
+
         for (span, lines) in never {
             let why = match &*lines {
                 [] => "its states are unreachable.".into(),
@@ -100,7 +105,8 @@ impl Lints<'_, '_> {
     }
 }
 
-/// Returns warnings for messages that are never sent, or are sent to a role that never handles them.
+/// Returns warnings for messages that are never sent, or are sent to a role that never handles
+/// them.
 pub(super) fn undelivered(program: &Program) -> Vec<Diagnostic> {
     let ways: Vec<Path<'_>> = program.code.iter().flat_map(paths).collect();
     let hears = |role: Option<Role>, message: u8| {
@@ -111,12 +117,14 @@ pub(super) fn undelivered(program: &Program) -> Vec<Diagnostic> {
             events.any(|event| *event == Event::Message(message))
         })
     };
+
     let mut sent = 0_u64;
     let mut unheard = vec![];
     let mut warnings = vec![];
     for statement in ways.iter().flat_map(Path::statements) {
         let StatementKind::Send { message, to, .. } = &statement.kind else { continue };
         sent |= 1 << message;
+
         let role = addressed(to);
         if !hears(role, *message) && !unheard.contains(&(role, *message)) {
             unheard.push((role, *message));
@@ -128,12 +136,14 @@ pub(super) fn undelivered(program: &Program) -> Vec<Diagnostic> {
             warnings.push(Diagnostic::warning(statement.span, text, "state-machine"));
         }
     }
+
     for (place, message) in program.messages().iter().enumerate() {
         if sent & (1 << place) == 0 {
             let text = format!("No process sends `{}`.", message.name);
             warnings.push(Diagnostic::warning(message.span, text, "state-machine"));
         }
     }
+
     warnings
 }
 

@@ -46,7 +46,8 @@ impl Body<'_, '_, '_, '_> {
             StatementKind::Disarm(timer) => Code::Disarm(self.timer(*timer)?),
             StatementKind::Goto(state) => Code::Goto(self.state(*state)?),
             StatementKind::Let { name, value } => {
-                // The name is given even if its value is wrong, so that its uses are not wrong as well.
+                // Declare the name even if its value is invalid, so that its uses cause no further
+                // errors.
                 let found = self.expression(value);
                 let kind = found.as_ref().map_or(Kind::Processes, |(kind, _)| *kind);
                 let place = Place::Local(self.declare(*name, kind));
@@ -77,7 +78,8 @@ impl Body<'_, '_, '_, '_> {
         })
     }
 
-    /// Checks `perform`. `prepare` applies to the whole transaction; other work takes a step number.
+    /// Checks `perform`. `prepare` applies to the whole transaction; other work takes a step
+    /// number.
     fn perform(
         &mut self,
         span: Span,
@@ -119,6 +121,7 @@ impl Body<'_, '_, '_, '_> {
             }
             return Err(self.tell(error));
         };
+
         let (mut value_kind, mut new) = self.expression(value)?;
         if let Some(operator) = operator {
             let left = Box::new(Expression::Place(place));
@@ -126,6 +129,7 @@ impl Body<'_, '_, '_, '_> {
             value_kind = self.operation(span, operator, kind, value_kind)?;
             new = Expression::Binary { operator, left, right: Box::new(new) };
         }
+
         if kind != value_kind {
             let message = format!(
                 "`{}` holds {}, but this value is {}.",
@@ -135,6 +139,7 @@ impl Body<'_, '_, '_, '_> {
             );
             return Err(self.complain(value.span, message));
         }
+
         Ok(Code::Assign { place, value: new })
     }
 
@@ -152,7 +157,9 @@ impl Body<'_, '_, '_, '_> {
             );
             return Err(self.complain(call.name.span, message));
         }
+
         let pairs = call.arguments.iter().zip(parameters);
+        // Check every argument before returning, so that all errors are reported.
         let arguments: Vec<_> =
             pairs.map(|(it, parameter)| self.expect(it, parameter.kind)).collect();
         arguments.into_iter().collect()
