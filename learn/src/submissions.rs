@@ -1,7 +1,7 @@
 //! Grades a class's answer links against the teacher's task.
 //!
-//! An answer link contains a copy of its task, which a student can edit. That copy is only compared with the teacher's
-//! task, and the run is replayed against the teacher's goal and rules.
+//! An answer link contains a copy of its task, which a student can edit. That copy is only compared
+//! with the teacher's task, and the run is replayed against the teacher's goal and rules.
 
 mod paste;
 #[cfg(test)]
@@ -122,6 +122,7 @@ impl Assignment {
             }
             _ => return Err(AssignmentError::NotATask),
         };
+
         let (link, title) = TaskLink::parse_with_title(&code)?;
         let (task, start) = link.block()?;
         Ok(Self { task, start, title, code })
@@ -156,10 +157,12 @@ impl Assignment {
             details,
             run: None,
         };
+
         let run = match self.run_of(&submission.target) {
             Ok(run) => run,
             Err((mark, details)) => return row(mark, details),
         };
+
         let trace = simulate(&run).with_shop_names();
         let (mark, details) = match self.task.judge(&trace) {
             Err(error) => (Mark::Failed, format!("The goal does not apply to this run: {error}.")),
@@ -167,7 +170,8 @@ impl Assignment {
                 let facts = missed_goal::instead(&self.task.goal, &trace).unwrap_or_default();
                 (Mark::Failed, format!("The goal is not reached: {}.", facts.join("; ")))
             }
-            // The player drops the later faults when a student acts before them, so this may be an honest answer.
+            // The player drops the later faults when a student acts before them, so this may be an
+            // honest answer.
             Ok(_) if !self.keeps_starting_faults(&trace) => (
                 Mark::NeedsReview,
                 "The run reaches the goal, but leaves out or prevents a fault that the task starts with."
@@ -175,11 +179,12 @@ impl Assignment {
             ),
             Ok(_) => (Mark::Passed, String::new()),
         };
+
         Row { faults: Some(Score::of(&trace).faults), run: Some(run), ..row(mark, details) }
     }
 
-    /// Returns whether a run lists each starting intervention, and whether those that take effect in the starting run
-    /// still do.
+    /// Returns whether a run lists each starting intervention, and whether those that take effect
+    /// in the starting run still do.
     fn keeps_starting_faults(&self, answer: &Trace) -> bool {
         let start = simulate(&self.start);
         self.start.interventions.iter().all(|wanted| {
@@ -196,6 +201,7 @@ impl Assignment {
     fn run_of(&self, target: &Target) -> Result<Scenario, (Mark, String)> {
         let unreadable = |why: &str| (Mark::Unreadable, why.to_owned());
         let damaged = || unreadable("The link is damaged or incomplete. Ask for it again.");
+
         let code = match target {
             Target::Nothing => return Err(unreadable("This line has no link.")),
             Target::Other => return Err(unreadable("This link is not an answer or a run.")),
@@ -213,12 +219,14 @@ impl Assignment {
             }
             Target::Run(run) => run,
         };
+
         let run = run::read(code).map_err(|error| match error {
             RunError::Link(_, LinkError::Protocol(id)) if id == "lab" || id == "program" => {
                 unreadable("This link is a run of a program, not an answer to this task. It opens in the Lab.")
             }
             _ => damaged(),
         })?;
+
         let broken = judge::against_the_rules(self.task.may.as_deref(), &self.start, &run);
         if broken.is_empty() {
             Ok(run)
@@ -227,7 +235,8 @@ impl Assignment {
         }
     }
 
-    /// Names the first part in which another task differs. Titles, instructions and notes do not count.
+    /// Names the first part in which another task differs. Titles, instructions and notes do not
+    /// count.
     fn difference(&self, other: &TaskLink) -> Option<&'static str> {
         let is_same_run = run::read(&other.run).is_ok_and(|start| {
             let mut draft = start.draft();
@@ -237,6 +246,7 @@ impl Assignment {
         let goal = |text| judge::expression(text, &self.start).ok();
         let may = self.task.may.as_deref().unwrap_or_default();
         let includes = |all: &[String], some: &[String]| some.iter().all(|it| all.contains(it));
+
         if !is_same_run {
             Some("a different starting run")
         } else if goal(&other.goal) != goal(&self.task.goal) {
