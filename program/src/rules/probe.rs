@@ -1,8 +1,9 @@
 //! Gives each process that a learner writes every sequence of inputs that the specification allows.
 //!
-//! The other processes do not run, so they cannot hide a mistake. A process restarts wherever it is at rest, with and
-//! without its unforced records, and must then follow the same rules as before. Sequences with few repeated messages,
-//! timeouts and restarts come first, so the limits cut off only unusual ones.
+//! The other processes do not run, so they cannot hide a mistake. A process restarts wherever it is
+//! at rest, with and without its unforced records, and must then follow the same rules as before.
+//! Sequences with few repeated messages, timeouts and restarts come first, so the limits cut off
+//! only unusual ones.
 
 #![expect(
     clippy::disallowed_types,
@@ -33,11 +34,12 @@ use super::{
 use crate::Session;
 pub(super) use survey::Sample;
 
-/// The maximum number of situations of one process, and of inputs in one sequence. The second limit is below the
-/// number of values that a session allows a counter to take.
+/// The maximum number of situations of one process, and of inputs in one sequence. The second limit
+/// is below the number of values that a session allows a counter to take.
 const MAX_SITUATIONS: usize = 12_000;
 const MAX_INPUTS: usize = 24;
-/// The maximum number of new requests of all searches together, which is well below the limit of a session.
+/// The maximum number of new requests of all searches together, which is well below the limit of a
+/// session.
 const MAX_REQUESTS: usize = 30_000;
 
 /// The search of all processes of some runs.
@@ -53,7 +55,8 @@ pub(crate) struct Probe {
     pub(crate) situations: u64,
     /// Whether a limit has cut off a sequence.
     pub(crate) is_cut_off: bool,
-    /// The message types that were not tried everywhere, because the program adds fields of its own to them.
+    /// The message types that were not tried everywhere, because the program adds fields of its own
+    /// to them.
     pub(crate) untried: BTreeSet<&'static str>,
     pub(crate) warning: Option<Finding>,
     pub(crate) finding: Option<Finding>,
@@ -69,11 +72,13 @@ struct Search {
     /// The first request of the process, from which the others differ only in `state` and `input`.
     request: Value,
     may_restart: bool,
-    /// The number of requests of the session at which this search stops. It is set when the search starts.
+    /// The number of requests of the session at which this search stops. It is set when the search
+    /// starts.
     max_requests: Option<usize>,
     situations: Vec<Situation>,
     seen: HashSet<Watched>,
-    /// The number of unusual inputs, the number of inputs and the index of each situation that is still to be tried.
+    /// The number of unusual inputs, the number of inputs and the index of each situation that is
+    /// still to be tried.
     queue: BinaryHeap<Reverse<(usize, usize, usize)>>,
 }
 
@@ -97,15 +102,18 @@ impl Probe {
                 else {
                     continue;
                 };
+
                 // The acceptors have the same code and get the same inputs.
                 if request["role"] == "acceptor" && request["node"] != "a1" {
                     continue;
                 }
+
                 watched.react(None, &request["input"], &reply);
                 pending.push(Search::new(scenario.clone(), request, watched));
             }
         }
         pending.reverse();
+
         let (bodies, untried) = (bodies(session), BTreeSet::new());
         Self {
             task,
@@ -124,7 +132,7 @@ impl Probe {
 
     /// Drops the searches of all other processes.
     fn keep_only(&mut self, name: &str) {
-        // One acceptor stands for the others.
+        // Only one acceptor is probed, and it represents the others.
         self.pending.retain(|it| {
             it.request["node"] == name || it.request["role"] == "acceptor" && name.starts_with('a')
         });
@@ -141,10 +149,13 @@ impl Probe {
     /// Tries about this number of situations, and returns whether the search has finished.
     pub(crate) fn advance(&mut self, session: &Session, situations: u32) -> bool {
         let Some(mut search) = self.pending.pop() else { return true };
-        // One search may use a third of the remaining requests, so that it leaves some for the others.
+
+        // One search may use a third of the remaining requests, so that it leaves some for the
+        // others.
         let share =
             self.max_requests.saturating_sub(session.calls()) / (self.pending.len() + 1).min(3);
         let max_requests = *search.max_requests.get_or_insert_with(|| session.calls() + share);
+
         for _ in 0..situations {
             let Some(Reverse((unusual, length, index))) = search.queue.pop() else {
                 return self.pending.is_empty();
@@ -156,6 +167,7 @@ impl Probe {
                 self.is_cut_off = true;
                 continue;
             }
+
             self.situations += 1;
             if self.expand(session, &mut search, (unusual, length, index)).is_none() {
                 self.pending.clear();
@@ -170,11 +182,13 @@ impl Probe {
                 return self.pending.is_empty();
             }
         }
+
         self.pending.push(search);
         false
     }
 
-    /// Tries every input in one situation. Returns `None` if a rule is broken or the session has failed.
+    /// Tries every input in one situation. Returns `None` if a rule is broken or the session has
+    /// failed.
     fn expand(
         &mut self,
         session: &Session,
@@ -183,12 +197,14 @@ impl Probe {
     ) -> Option<()> {
         let before = search.situations[index].watched.clone();
         search.request["state"] = Value::clone(&before.process.variables);
+
         for (allowed, input) in self.inputs(search, index) {
             // Restarts come last.
             if allowed == Input::Restart {
                 search.request["state"] = Value::Null;
             }
             search.request["input"] = input.clone();
+
             // The state comes from a canonical reply, so it needs no sorting.
             let reply: Value = serde_json::from_str(
                 &session.reply(&serde_json::to_string(&search.request).ok()?)?,
@@ -197,6 +213,7 @@ impl Probe {
             let reply = before.effective(&input, reply);
             let mut watched = before.clone();
             let breaches = watched.react(Some(&allowed), &input, &reply);
+
             let step =
                 || Step { before: before.clone(), input: input.clone(), reply: reply.clone() };
             if let Some(samples) = &mut self.samples {
@@ -214,6 +231,7 @@ impl Probe {
                 self.warning
                     .get_or_insert_with(|| search.finding(self.task, index, step(), breach));
             }
+
             if watched.monitor.is_some()
                 && (index == 0 || watched != before)
                 && search.seen.insert(search.key(&watched))
@@ -230,6 +248,7 @@ impl Probe {
                 search.situations.push(Situation { watched, origin: Some((index, input, reply)) });
             }
         }
+
         Some(())
     }
 
@@ -242,6 +261,7 @@ impl Probe {
         if index == 0 {
             return vec![(Input::Start, json!({ "start": true }))];
         }
+
         let mut inputs = Vec::new();
         for allowed in monitor.role().inputs(process) {
             let input = match &allowed {
@@ -263,8 +283,10 @@ impl Probe {
             };
             inputs.extend(input.map(|it| (allowed, it)));
         }
+
         let timeout = |(name, again)| (Input::Timeout, json!({ "timeout": name, "again": again }));
         inputs.extend(process.timers.iter().map(timeout));
+
         if search.may_restart && monitor.role().may_restart() {
             let given = |length| {
                 let log = &process.log[..length];
@@ -276,23 +298,27 @@ impl Probe {
                     .map(|it| (Input::Restart, json!({ "boot": given(it) }))),
             );
         }
+
         inputs
     }
 
-    /// Returns the body of a message. If the program adds fields of its own, only it knows their values, so the message
-    /// is tried only if this sender always gives them the same ones.
+    /// Returns the body of a message. If the program adds fields of its own, only it knows their
+    /// values, so the message is tried only if this sender always gives them the same ones.
     fn body(&mut self, [from, to]: [&str; 2], kind: &'static str, fields: &Value) -> Option<Value> {
         let mut plain = fields.clone();
         plain["type"] = kind.into();
+
         let names = |it: &Value| it.as_object().map_or(0, serde_json::Map::len);
         let mut of_kind = self.bodies.iter().filter(|it| it.0[2] == kind).flat_map(|it| it.1);
         if of_kind.all(|it| names(it) <= names(&plain)) {
             return Some(plain);
         }
+
         let sent = self.bodies.get(&[from, to, kind].map(String::from)).into_iter().flatten();
         if let [body] = sent.filter(|it| has_fields(it, fields)).collect::<Vec<_>>()[..] {
             return Some(body.clone());
         }
+
         self.untried.insert(kind);
         None
     }
@@ -319,7 +345,8 @@ impl Search {
         })
     }
 
-    /// Returns what distinguishes a situation. Repeated records do not, or else retries would never end.
+    /// Returns what distinguishes a situation. Repeated records do not, or else retries would never
+    /// end.
     fn key(&self, watched: &Watched) -> Watched {
         let mut key = watched.clone();
         let (stable, unforced) = watched.process.log.split_at(watched.process.stable);
@@ -329,6 +356,7 @@ impl Search {
         {
             log.clear();
         }
+
         key.process.stable = log.len();
         key.process.log = [log, without_repeats(unforced)].concat();
         key
@@ -340,6 +368,7 @@ impl Search {
             input: input.clone(),
             reply: reply.clone(),
         };
+
         let mut history: Vec<_> = [last].into_iter().chain(self.origins(index).map(step)).collect();
         history.reverse();
         let name = self.request["node"].as_str().unwrap_or_default().into();
@@ -369,6 +398,7 @@ fn bodies(session: &Session) -> Bodies {
     // The keys of a request are sorted, so its input and its receiver come first.
     let head = |request: &str| Some(format!("{}}}", request.split_once(r#","nodes":{"#)?.0));
     let heads: BTreeSet<_> = session.requests().iter().filter_map(|it| head(it)).collect();
+
     let mut bodies = Bodies::new();
     for request in heads.iter().filter_map(|it| serde_json::from_str::<Value>(it).ok()) {
         let (input, to) = (&request["input"], &request["node"]);
@@ -379,5 +409,6 @@ fn bodies(session: &Session) -> Bodies {
                 .push(input["body"].clone());
         }
     }
+
     bodies
 }

@@ -33,11 +33,13 @@ pub(crate) fn first_in_run(session: &Session, task: u8, run: &Scenario) -> Optio
     let scenario =
         Draft { program: Some(session.program().clone()), ..run.draft() }.build().ok()?;
     let trace = simulate_prefix(&scenario, MAX_STEPS);
+
     let mut processes: BTreeMap<String, (Watched, Vec<Step>)> = BTreeMap::new();
     for (cursor, (request, reply)) in exchanges(&trace) {
         let [request, reply] =
             [request, reply].map(|it| serde_json::from_str::<Value>(&it).unwrap_or_default());
         let (name, input) = (request["node"].as_str()?, &request["input"]);
+
         if cursor == 0 {
             if let Some(mut watched) = Watched::new(task, &trace.setup, name) {
                 watched.react(None, input, &reply);
@@ -45,6 +47,7 @@ pub(crate) fn first_in_run(session: &Session, task: u8, run: &Scenario) -> Optio
             }
             continue;
         }
+
         let Some((watched, history)) = processes.get_mut(name).filter(|it| it.0.monitor.is_some())
         else {
             continue;
@@ -52,9 +55,11 @@ pub(crate) fn first_in_run(session: &Session, task: u8, run: &Scenario) -> Optio
         if let Some((log, last)) = input["boot"].as_array().zip(history.last()) {
             forget_unwritten(watched, &last.before, log);
         }
+
         let reply = watched.effective(input, reply);
         history.push(Step { before: watched.clone(), input: input.clone(), reply: reply.clone() });
         let breaches = watched.react(watched.recognise(input).as_ref(), input, &reply);
+
         if let Some(breach) = breaches.into_iter().find(|it| !it.is_warning) {
             let plain = Draft { interventions: Vec::new(), ..scenario.draft() }.build().ok()?;
             let needs_restart = history.iter().any(Step::is_restart)
@@ -72,10 +77,12 @@ pub(crate) fn first_in_run(session: &Session, task: u8, run: &Scenario) -> Optio
             return Some((finding, Link { cursor: Some(cursor), ..Link::new(recorded(scenario)) }));
         }
     }
+
     None
 }
 
-/// Returns the first rule that a run with a runtime error breaks, if one of these grades has such a run.
+/// Returns the first rule that a run with a runtime error breaks, if one of these grades has such a
+/// run.
 pub(crate) fn rule_of_error(
     session: &Session,
     task: &Task,
@@ -85,6 +92,7 @@ pub(crate) fn rule_of_error(
         Runs::Rules(number) => Some(number),
         _ => None,
     })?;
+
     let (check, grade) =
         task.checks.iter().zip(grades).find(|(_, grade)| grade.mark == Mark::Failed)?;
     let run = grade.run.as_ref().filter(|_| grade.because == "RUNS" && !check.baseline)?;
@@ -117,7 +125,9 @@ impl RunSearch {
         let (restarts, failures) =
             (count(Step::is_restart), count(|it| it.input["outcome"] == "failed"));
         let least = format!("goal=violated(RUNS)&work-failures={failures}");
-        // Each search has its further faults, the crashes of other processes, and whether it only samples runs.
+
+        // Each entry has the additional faults, the number of crashes of other processes, and
+        // whether to sample runs instead of searching them all.
         let searches = [
             ("", 0, false),
             ("&losses=1", 0, false),
@@ -126,6 +136,7 @@ impl RunSearch {
             ("&losses=1", 1, true),
             ("&async&timeouts=3&duplicates=1&losses=2", 0, true),
         ];
+
         let tripwire = Tripwire {
             inner: session.replies(),
             finding: finding.clone(),
@@ -134,6 +145,7 @@ impl RunSearch {
         };
         let draft =
             Draft { program: session.with_replies(Arc::new(tripwire)), ..finding.scenario.draft() };
+
         let allowed = Task::numbered(finding.task).map(Task::faults).unwrap_or_default();
         let grader = |(more, others, is_random): &(&str, usize, bool)| {
             let crashes = restarts + others;
@@ -145,10 +157,12 @@ impl RunSearch {
             {
                 return None;
             }
+
             if finding.task == STORE_TASK {
                 (settings.budget.losses, settings.budget.duplicates) = (0, 0);
             }
             settings.budget.all_votes = true;
+
             let query = Query { limits: LIMITS, ..settings.of(draft.clone().build().ok()?) };
             let requirement = Requirement::default();
             let requirement = if *is_random {
@@ -158,6 +172,7 @@ impl RunSearch {
             };
             Grader::new(vec![requirement]).ok()
         };
+
         Self {
             graders: searches.iter().rev().filter_map(grader).collect(),
             task: finding.task,
@@ -180,10 +195,11 @@ impl RunSearch {
     }
 }
 
-/// A program that reports an error where one of its processes breaks a rule, so that a search can look for that.
+/// A program that reports an error where one of its processes breaks a rule, so that a search can
+/// look for that.
 ///
-/// It adds the number of a [`Watched`] to the state of that process. A crash loses the number, so after one, the
-/// process is followed only if it restarts as it does in the finding.
+/// It adds the number of a [`Watched`] to the state of that process. A crash loses the number, so
+/// after one, the process is followed only if it restarts as it does in the finding.
 struct Tripwire {
     inner: Arc<dyn Replies>,
     finding: Finding,
@@ -200,9 +216,11 @@ impl Tripwire {
         if !text.contains(&format!(r#","node":"{}","nodes":"#, self.finding.name)) {
             return self.inner.reply(text);
         }
+
         let mut request: Value = serde_json::from_str(text).ok()?;
         let (all, numbers) = &mut *lock(&self.watched);
         let (state, input) = (request["state"].take(), request["input"].clone());
+
         let restart = |input: &Value| self.finding.history.iter().rfind(|it| it.input == *input);
         let empty_boot = json!({ "boot": [] });
         let watched = if input == empty_boot {
@@ -219,9 +237,11 @@ impl Tripwire {
         } else {
             state["watched"].as_u64().and_then(|it| all.get(usize::try_from(it).ok()?)).cloned()
         };
+
         request["state"] = state["variables"].clone();
         let mut reply: Value =
             serde_json::from_str(&self.inner.reply(&canonical(&request))?).ok()?;
+
         let mut number = None;
         if let Some(mut watched) = watched {
             if watched
@@ -231,6 +251,7 @@ impl Tripwire {
             {
                 return Some(r#"{"error":"A rule is broken."}"#.into());
             }
+
             if watched.monitor.is_some()
                 && (all.len() < MAX_WATCHED || numbers.contains_key(&watched))
             {
@@ -240,6 +261,7 @@ impl Tripwire {
                 }));
             }
         }
+
         reply["state"] = json!({ "variables": reply["state"].take(), "watched": number, "is_blank": input == empty_boot });
         Some(canonical(&reply).into())
     }
