@@ -1,4 +1,5 @@
-//! Renders pages as HTML that works without JavaScript. Interactive blocks carry their definition as JSON.
+//! Renders pages as HTML that works without JavaScript. Interactive blocks carry their definition
+//! as JSON.
 
 mod blocks;
 mod course;
@@ -27,7 +28,7 @@ pub(crate) use lists::{exercises, list, search, shell};
 struct Frame<'a> {
     title: &'a str,
     summary: &'a str,
-    /// `../` for a page in a folder of its own.
+    /// The relative path to Learn: `../` for a page in a subfolder.
     to_learn: &'a str,
     /// The `<head>` tags that load the application's styles and wasm module.
     head_tags: &'a str,
@@ -51,7 +52,8 @@ impl Frame<'_> {
         self.document("Learn", &main_element(main))
     }
 
-    /// Renders a page with `body` between the header and the footer. `area` follows the title in the browser's tab.
+    /// Renders a page with `body` between the header and the footer. `area` follows the title in
+    /// the browser's tab.
     fn document(&self, area: &str, body: &str) -> String {
         let (title, summary) = (escaped(self.title), escaped(self.summary));
         let to_learn = self.to_learn;
@@ -60,6 +62,7 @@ impl Frame<'_> {
         let link =
             |name| format!(r#"<link rel="alternate" type="application/json" href="{name}">"#);
         let data = self.data.as_deref().map_or_else(String::new, link);
+
         format!(
             r##"<!doctype html>
 <html lang="en" data-root="{to_root}" data-mounts="learn">
@@ -114,6 +117,7 @@ pub(crate) fn editions(
     let mut add = |address: String, place: Option<Place<'_>>| {
         editions.push((address, self::page(page, body, place, references, figures, &head_tags)));
     };
+
     for place in Path::all().iter().filter_map(|path| path.place(page)) {
         add(place.path.address(&page.slug), Some(place));
     }
@@ -122,6 +126,7 @@ pub(crate) fn editions(
             add(address.into(), None);
         }
     }
+
     editions
 }
 
@@ -137,6 +142,7 @@ pub(crate) fn page(
     let front = &page.front;
     let is_lesson = course::is_lesson(page);
     let mut main = opening(page, body, on_path);
+
     let mut exercises = 0;
     let mut places = BTreeMap::<&str, usize>::new();
     for (index, piece) in body.pieces.iter().enumerate() {
@@ -158,6 +164,7 @@ pub(crate) fn page(
                     references,
                     figures,
                 };
+
                 exercises += usize::from(blocks::exercise(block).is_some());
                 let html = writer.block(block, is_lesson.then_some(exercises));
                 main +=
@@ -165,10 +172,12 @@ pub(crate) fn page(
             }
         }
     }
+
     main += if page.kind == Kind::Interview { "</div></details>" } else { "" };
     let mut main = layout::arrange(page, &main);
     main += &course::next_step(page, on_path, references.pages);
     main += &foot(page, on_path, references);
+
     let data = (page.kind == Kind::Stage).then(|| format!("{}.json", page.slug));
     let (title, summary) = (&front.title, &front.summary);
     // Progress is saved under the page's own name, whichever URL shows it.
@@ -186,6 +195,7 @@ fn opening(page: &Page, body: &Body, on_path: Option<Place<'_>>) -> String {
     } else if !is_lesson {
         main += &crumbs(page);
     }
+
     let _ = writeln!(main, "<h1>{}</h1>", escaped(&heading(page)));
     let summary = format!("<p class=\"summary\">{}</p>", escaped(&front.summary));
     // An interview question's summary gives the answer away, so it is hidden along with the answer.
@@ -195,11 +205,13 @@ fn opening(page: &Page, body: &Body, on_path: Option<Place<'_>>) -> String {
     if !is_lesson {
         main += &summary;
     }
+
     if layout::is_sheet(page) {
         main += r#"<div class="sheet-button" data-live="print"></div>"#;
     } else if !is_lesson && !layout::has_cards(page) {
         main += &contents(body);
     }
+
     main
 }
 
@@ -259,6 +271,7 @@ fn foot(page: &Page, on_path: Option<Place<'_>>, references: &References<'_>) ->
             let _ = write!(foot, r#"<div><h2>{label}</h2><ul class="chips">{links}</ul></div>"#);
         }
     };
+
     let of_kind = |kind: Kind| references.pages.iter().filter(move |it| it.kind == kind);
     let named = |kind: Kind, names: &[String]| -> Vec<&Page> {
         names.iter().filter_map(|name| of_kind(kind).find(|it| it.is_called(name))).collect()
@@ -268,12 +281,14 @@ fn foot(page: &Page, on_path: Option<Place<'_>>, references: &References<'_>) ->
         let uses = |it: &&Page| it.front.concepts.iter().any(|name| page.is_called(name));
         of_kind(kind).filter(|_| page.kind == Kind::Concept).filter(uses).collect()
     };
+
     leads_to("Prerequisites", named(Kind::Task, &front.needs));
     leads_to("Related tasks", users(Kind::Task));
     leads_to("Interview questions", users(Kind::Interview));
     let near = front.near.iter().filter(|near| !front.concepts.contains(near));
     let concepts: Vec<String> = front.concepts.iter().chain(near).cloned().collect();
     leads_to("Concepts", named(Kind::Concept, &concepts));
+
     if !front.sources.is_empty() {
         let sources = items(front.sources.iter().map(|source| escaped(source)));
         let _ = write!(foot, r#"<div><h2>Sources</h2><ul class="sources">{sources}</ul></div>"#);
@@ -281,10 +296,12 @@ fn foot(page: &Page, on_path: Option<Place<'_>>, references: &References<'_>) ->
     if on_path.is_none() && !catalogue::is(page) {
         foot += &neighbours(page, references.pages);
     }
+
     format!(r#"<footer class="foot">{foot}</footer>"#)
 }
 
-/// Links to the adjacent pages in the ordinary order. In the course, the box above the footer has the next one.
+/// Links to the adjacent pages in the ordinary order. In the course, the box above the footer has
+/// the next one.
 fn neighbours(page: &Page, pages: &[Page]) -> String {
     let order: Vec<&Page> = if course::is_lesson(page) {
         course::lessons(pages.iter())

@@ -1,4 +1,5 @@
-//! The "Implement it" section of a task page, and the task's definition for the Lab. Both come from `program/tasks`.
+//! The "Implement it" section of a task page, and the task's definition for the Lab. Both come from
+//! `program/tasks`.
 
 use coordinator_learn::{
     course::Lesson,
@@ -36,6 +37,7 @@ pub(crate) fn insert(
     complaints: &mut Vec<Complaint>,
 ) -> Option<ProgramTask> {
     let task = Task::all().iter().find(|task| page.kind == Kind::Task && task.page == page.slug)?;
+
     let markdown = Page { text: task.specification.clone(), ..page.clone() };
     let (specification, errors) = read_body(&markdown, references);
     let file = format!("program/tasks/{:02}.toml", task.number);
@@ -44,6 +46,7 @@ pub(crate) fn insert(
     if page.front.number != Some(task.number.into()) {
         complaints.push(page.complaint(1, format!("{file} has a different `number`")));
     }
+
     let task = definition(task, &specification);
 
     let recap = format!(r#"<h2 id="{RECAP}">"#);
@@ -55,6 +58,7 @@ pub(crate) fn insert(
         complaints.push(page.complaint(1, "a task must end with `## Recap`"));
         return None;
     };
+
     html.insert_str(offset, &section(&task, references.pages));
     let index = body.sections.iter().take_while(|section| section.id != RECAP).count();
     body.sections.insert(index, Section { id: ID.into(), is_main: true, words: HEADING.into() });
@@ -71,6 +75,7 @@ fn definition(task: &Task, specification: &Body) -> ProgramTask {
         say: check.labelled(),
         baseline: check.baseline,
     });
+
     ProgramTask {
         number: task.number,
         page: task.page.clone(),
@@ -84,7 +89,8 @@ fn definition(task: &Task, specification: &Body) -> ProgramTask {
     }
 }
 
-/// Returns the file from which the Lab reads a task. It has one field more than the frozen [`ProgramTask`].
+/// Returns the file from which the Lab reads a task. It has one field more than the frozen
+/// [`ProgramTask`].
 pub(crate) fn json(task: &ProgramTask) -> serde_json::Result<String> {
     let mut file = serde_json::to_value(task)?;
     file["has_crashes"] = Task::numbered(task.number).is_ok_and(Task::has_crashes).into();
@@ -99,6 +105,7 @@ fn section(task: &ProgramTask, pages: &[Page]) -> String {
         let url = pages.iter().find(is_it).map(Page::address).unwrap_or_default();
         format!(r#"<a href="{TO_LEARN}{url}#{ID}">task {number}</a>"#)
     };
+
     let check = |check: &TaskCheck| {
         let baseline = task.baseline.filter(|_| check.baseline).map(link);
         let note =
@@ -107,6 +114,7 @@ fn section(task: &ProgramTask, pages: &[Page]) -> String {
         format!("<li><code>{name}</code> {say}{}</li>", note.unwrap_or_default())
     };
     let checks: String = task.checks.iter().map(check).collect();
+
     let continues = task.continues.map(link).map_or_else(String::new, |it| {
         format!(" You can begin with the starter code or with your own solution to {it}.")
     });
@@ -118,6 +126,7 @@ fn section(task: &ProgramTask, pages: &[Page]) -> String {
              built-in two-phase commit.</p>"
         )
     });
+
     let answers = for_each_language(|language| {
         let (id, name) = (language.id(), language.name());
         let source = escaped(task.answer.get(language));
@@ -125,6 +134,7 @@ fn section(task: &ProgramTask, pages: &[Page]) -> String {
             r#"<details><summary>Show the model answer in {name}</summary><pre><code class="language-{id}">{source}</code></pre></details>"#
         )
     });
+
     format!(
         r#"<h2 id="{ID}">{HEADING}</h2>
 <section class="block implement" aria-labelledby="{ID}" data-task="{number}"><h3>{title}</h3>
@@ -148,6 +158,7 @@ fn buttons(number: u8) -> String {
             r#"<a class="button" href="{TO_ROOT}lab.html#/program/{slot}">Write it in {name}</a>"#
         )
     });
+
     let stage = Lesson::numbered(number).and_then(|lesson| lesson.stages.first());
     let stage = stage.map(|stage| {
         format!(
@@ -162,6 +173,7 @@ fn stages(number: u8, pages: &[Page]) -> String {
     let Some(lesson) = Lesson::numbered(number).filter(|it| !it.stages.is_empty()) else {
         return String::new();
     };
+
     let links = |names: &[&str]| {
         let named = pages.iter().filter(|it| it.kind == Kind::Stage && names.contains(&&*it.slug));
         let link = |it: &Page| {
