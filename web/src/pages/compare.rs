@@ -1,5 +1,5 @@
-//! The Compare page: tables of failures, costs and isolation levels, and a view that plays several protocols under one
-//! fault list. Only this page loads its chunk.
+//! The Compare page: tables of failures, costs and isolation levels, and a view that plays several
+//! protocols under one fault list. Only this page loads its chunk.
 
 pub mod action;
 pub mod batch;
@@ -76,6 +76,7 @@ fn SideBySide() -> Html {
     let (theme, on_theme) = use_theme();
     use_address(&state);
     use_focus_on_screen(state.is_presented(), ());
+
     let dispatch = state.dispatcher();
     let in_all = use_callback(dispatch.clone(), |action, dispatch| {
         dispatch.dispatch(Action::All(action));
@@ -85,9 +86,11 @@ fn SideBySide() -> Html {
     use_run_keys(!state.is_presented(), &in_all);
     use_playback(&state, &in_all);
     use_auto_dismiss(state.notice.as_ref(), &in_all);
+
     if state.is_presented() {
         return html! { <>{ shown::presentation(&state, &in_all) }{ live_line(&state) }</> };
     }
+
     let pane = |(place, pane): (usize, &state::Pane)| {
         let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
         html! {
@@ -97,6 +100,7 @@ fn SideBySide() -> Html {
                 dispatch={dispatch.clone()} />
         }
     };
+
     let like: Vec<_> = state.panes.iter().map(|it| it.under.clone()).collect();
     let settings = state.batch.unwrap_or_else(|| Settings::of(state.lineup.faults_of()));
     html! {
@@ -153,6 +157,7 @@ fn tabs(state: &UseReducerHandle<State>) -> Html {
             </button>
         }
     };
+
     html! {
         <div class="front" role="group" aria-label="Visible run">
             { for state.panes.iter().enumerate().map(tab) }

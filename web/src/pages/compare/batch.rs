@@ -42,11 +42,13 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
             focus::give_first("#many-runs");
         }
     });
+
     let counts = &*batch.counts;
     let is_current = counts.settings == Some(settings)
         && counts.protocols.iter().map(|it| &it.like).eq(like.iter().map(|it| &it.scenario));
     let note = (!is_current && counts.settings.is_some())
         .then_some("The comparison has changed. Simulate the runs again to update these results.");
+
     let (words, onclick) = if counts.running {
         let batch = batch.clone();
         ("Stop".into(), Callback::from(move |_: MouseEvent| batch.stop()))
@@ -58,6 +60,7 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
         });
         (format!("Simulate {} runs of each", grouped(settings.runs.into())), start)
     };
+
     html! {
         <section class="batch" aria-labelledby="many-runs">
             <h2 id="many-runs" tabindex="-1">{ "Many runs" }</h2>

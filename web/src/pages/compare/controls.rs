@@ -34,6 +34,7 @@ pub(super) fn top_bar(
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()))
     };
+
     let first = state.lineup.faults_of();
     let code = Link::new(first.clone()).code();
     let tools = html! {
@@ -68,10 +69,12 @@ fn slider(state: &State, in_all: &Dispatch) -> Html {
             in_all.dispatch(RunAction::Seek(row));
         }
     });
+
     let parting = state.parting_row().map(|row| {
         let thousandths = row * 1_000 / state.end().max(1);
         format!("{}.{}%", thousandths / 10, thousandths % 10)
     });
+
     html! {
         <div class="scrubber">
             <style>{ include_str!("slider.css") }</style>
@@ -100,11 +103,13 @@ pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
             dispatch.dispatch(Action::Lock(Lock::ALL.get(place).copied().unwrap_or_default()));
         })
     };
+
     let drawings = ["network", "sequence"].map(AttrValue::from).to_vec();
     let ondrawing = {
         let dispatch = dispatch.clone();
         Callback::from(move |place: usize| dispatch.dispatch(Action::Diagram(place == 1)))
     };
+
     let add = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Add));
     html! {
         <div class="choices">

@@ -41,7 +41,8 @@ impl Reducible for Played {
         match action {
             Action::All(RunAction::Dismiss) => next.walk(&RunAction::Dismiss),
             Action::All(action) => next.play(&action),
-            // An embedded comparison has no fault menu, so a request for one only selects the target.
+            // An embedded comparison has no fault menu, so a request for one only selects the
+            // target.
             Action::In(
                 place,
                 RunAction::OpenMenu(MenuRequest { target, .. }) | RunAction::Select(target),
@@ -67,6 +68,7 @@ pub struct FrameProps {
 pub fn Frame(props: &FrameProps) -> Html {
     let played = use_reducer(|| Played::of(&props.address));
     let state = &played.0;
+
     let in_all = use_callback(played.dispatcher(), |action, played| {
         played.dispatch(Action::All(action));
     });
@@ -74,9 +76,11 @@ pub fn Frame(props: &FrameProps) -> Html {
     let on_run = use_callback(played.dispatcher(), |(place, action), played| {
         played.dispatch(Action::In(place, action));
     });
+
     use_playback(state, &in_all);
     use_effect_with(theme_of(&props.address), |theme| use_theme::apply(*theme));
     use_run_keys(true, &in_all);
+
     html! {
         <>
             <style>{ presentation::STYLE }{ shown::STYLE }</style>

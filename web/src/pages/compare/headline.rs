@@ -40,10 +40,12 @@ fn scenario(state: &State) -> String {
     if !title.is_empty() {
         return title.into();
     }
+
     let source = &state.panes[state.lineup.source()];
     if let Some(headline) = examples::headline(&source.state.run) {
         return headline.into();
     }
+
     let mut clauses = clauses(source);
     if clauses.is_empty() {
         return source.state.run.title();
@@ -74,6 +76,7 @@ fn clauses(pane: &Pane) -> Vec<String> {
         };
         Some((*step, clause))
     });
+
     let mut happened: Vec<_> = happened.collect();
     happened.sort_by_key(|(step, _)| *step);
     let repeats = happened.chunk_by(|a, b| a.1 == b.1);

@@ -54,11 +54,13 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
             dispatcher.dispatch(Action::All(RunAction::Play));
         }
     });
+
     use_effect_with((), |()| {
         redirect_to_lab(&page::fragment());
     });
     use_pasted_link(follow);
     use_way_back(state, url.clone());
+
     // Leave a URL that could not be parsed in the address bar until its notice is gone.
     let settled = !state.playing && state.notice.is_none();
     let address = settled.then(|| whole_address(state));
@@ -73,6 +75,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
         });
         move || drop(timer)
     });
+
     let title = match state.lineup.title() {
         "" => format!("Compare {}", state.names()),
         title => title.into(),

@@ -1,4 +1,5 @@
-//! The table of isolation levels by anomalies, which the model checker fills in while the page is open.
+//! The table of isolation levels by anomalies, which the model checker fills in while the page is
+//! open.
 
 mod answer;
 mod results;
@@ -41,6 +42,7 @@ pub(super) fn IsolationTable() -> Html {
     let url = use_hash_change(move |fragment| setter.set(compare::isolation_cell(&fragment)));
     use_pasted_link(follow);
     use_page_title(TITLE);
+
     let shown = *selected;
     let results = use_results(shown.shards);
     let is_chosen = use_mut_ref(|| compare::selected_cell(&page::fragment()).is_some());
@@ -50,12 +52,14 @@ pub(super) fn IsolationTable() -> Html {
             show_selection();
         }
     });
+
     let select = Callback::from(move |cell: LevelCell| {
         // The URL holds the selection, so that Back returns to it after a run.
         url.replace(&compare::isolation_of_cell(cell));
         is_chosen.replace(cell.shards == shown.shards);
         selected.set(cell);
     });
+
     let row = Level::ALL.iter().position(|it| *it == shown.level);
     html! {
         <div class="app">
@@ -117,6 +121,7 @@ fn table(results: &Results, shown: LevelCell, select: &Callback<LevelCell>) -> H
             </td>
         }
     };
+
     let cells = LevelCell::all();
     html! {
         <table aria-labelledby="isolation-title">

@@ -10,8 +10,8 @@ pub(super) fn live_line(state: &State) -> Html {
     html! { <p class="visually-hidden" role="status" aria-live="polite">{ spoken(state) }</p> }
 }
 
-/// Describes each run's latest step, the author's note and the first difference. Returns nothing during playback, when
-/// announcements would interrupt each other.
+/// Describes each run's latest step, the author's note and the first difference. Returns nothing
+/// during playback, when announcements would interrupt each other.
 fn spoken(state: &State) -> String {
     if state.playing {
         return String::new();
@@ -23,12 +23,15 @@ fn spoken(state: &State) -> String {
         let step = before.filter(|_| moved);
         let step = step.map(|step| narrate::step(&pane.state.run.trace, step));
         let note = Some(state.note_of(place)).filter(|note| moved && !note.is_empty());
+
         let parted = state.parted.as_ref().map(|parted| &parted[place]);
         let parted = parted.filter(|it| state.row_of(place, it.cursor) == state.row);
         let parted = parted.map(|it| format!("First difference: {}", it.sentence));
+
         let words: Vec<String> = [step, note, parted].into_iter().flatten().collect();
         (!words.is_empty()).then(|| format!("{}: {}", name_of(pane), words.join(" ")))
     };
+
     let nothing = before.is_none().then(|| "Nothing has happened yet.".to_owned());
     let said = state.panes.iter().enumerate().filter_map(of_run);
     nothing.into_iter().chain(said).collect::<Vec<_>>().join(" ")

@@ -37,6 +37,7 @@ pub(super) fn Overview() -> Html {
     let url = use_hash_change(move |fragment| setter.set(compare::selected_cell(&fragment)));
     use_pasted_link(follow);
     use_page_title(TITLE);
+
     let find = |id: &str| answers.iter().find(|it| it.id.eq_ignore_ascii_case(id));
     let shown = selected.as_deref().and_then(find).or_else(|| find(FIRST_CELL));
     use_effect_with((*selected).clone(), |selected| {
@@ -44,10 +45,12 @@ pub(super) fn Overview() -> Html {
             show_selection();
         }
     });
+
     // On a phone, the explanation follows its protocol's row.
     let row = PROTOCOLS
         .iter()
         .position(|it| shown.is_some_and(|cell| cell.protocol.variant == it.variant));
+
     let select = Callback::from(move |id: String| {
         // The URL holds the selection, so that Back returns to it after a run.
         url.replace(&compare::overview_of_cell(&id));
@@ -56,6 +59,7 @@ pub(super) fn Overview() -> Html {
         }
         selected.set(Some(id));
     });
+
     html! {
         <div class="app">
             <style>{ STYLE }</style>
@@ -120,6 +124,7 @@ fn table(answers: &[Answer], shown: Option<&Answer>, select: &Callback<String>) 
             </td>
         }
     };
+
     html! {
         <table aria-labelledby="every-order">
             <thead>

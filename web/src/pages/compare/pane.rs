@@ -64,6 +64,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
     let state = &pane.state;
     let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+
     let on_run = {
         let dispatch = dispatch.clone();
         use_callback(place, move |action: RunAction, place| {
@@ -71,6 +72,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
         })
     };
     let on_run = Dispatch::Pane(on_run);
+
     let past = PastOf::shown(state);
     let name = name_of(&pane);
     html! {
@@ -116,6 +118,7 @@ fn head(props: &PaneProps) -> Html {
     let chosen = variants.iter().position(|it| it.id == variant.id).unwrap_or(variants.len());
     let mut choices: Vec<AttrValue> = variants.iter().map(|it| it.name.into()).collect();
     choices.extend((chosen == variants.len()).then(|| name_of(&pane).into()));
+
     let onchange = {
         let dispatch = dispatch.clone();
         Callback::from(move |chosen: usize| {
@@ -125,6 +128,7 @@ fn head(props: &PaneProps) -> Html {
         })
     };
     let remove = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Remove(place)));
+
     let id = AttrValue::from(format!("protocol-{}", place + 1));
     let name = format!("Protocol of run {}", place + 1);
     html! {
@@ -188,6 +192,7 @@ fn faults(props: &PaneProps) -> Html {
             }
         }
     };
+
     let (order, faults): (Vec<_>, Vec<_>) =
         pane.under.faults.iter().zip(&*pane.fates).partition(|(it, _)| it.nature == Nature::Order);
     let glyph = |it: &(&ListedFault, &FaultFate)| match it {
@@ -195,6 +200,7 @@ fn faults(props: &PaneProps) -> Html {
         (it, _) if it.nature == Nature::Order => Icon::On,
         _ => Icon::Bolt,
     };
+
     let listed = |these: &[(&ListedFault, &FaultFate)]| {
         html! {
             <ul>
@@ -210,6 +216,7 @@ fn faults(props: &PaneProps) -> Html {
             </ul>
         }
     };
+
     html! {
         if !pane.fates.is_empty() {
             <div class="faults">

@@ -29,7 +29,8 @@ use crate::{
 
 /// The name of exported files, without the extension.
 const FILE: &str = "comparison";
-/// The maximum link length shown on a slide, in characters (two lines). Longer links are only stored in the file.
+/// The maximum link length shown on a slide, in characters (two lines). Longer links are only
+/// stored in the file.
 const LONGEST: usize = 340;
 
 /// The properties of [`Showing`].
@@ -57,6 +58,7 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
             is_open.set(true);
         })
     };
+
     // The sheet to export is rendered only until it has been converted to an image.
     let drawn = use_state(|| None::<Drawn>);
     let draw = |to: Drawn| {
@@ -67,11 +69,13 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
         let drawn = drawn.setter();
         Callback::from(move |()| drawn.set(None))
     };
+
     let dispatcher = state.dispatcher();
     let onchange = Callback::from(move |event: Event| {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
         dispatcher.dispatch(Action::Title(input.map(|it| it.value()).unwrap_or_default()));
     });
+
     let png = saving::pixels(format!("{FILE}.png"), dispatch);
     let svg = saving::text(format!("{FILE}.svg"), "image/svg+xml", dispatch);
     let dialog = is_open.then(|| {
@@ -95,6 +99,7 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
         let onclose = Callback::from(move |_: Event| is_open.set(false));
         html! { <ShareDialog title="Share this comparison" {link} {fields} {downloads} {embed} {onclose} /> }
     });
+
     html! {
         <>
             { share_button(open) }
@@ -150,6 +155,7 @@ fn Sheet(props: &SheetProps) -> Html {
             move || drop(timer)
         });
     }
+
     html! {
         <div class="sheet-place" inert=true aria-hidden="true">
             <style>{ presentation::STYLE }{ shown::STYLE }</style>

@@ -78,7 +78,8 @@ pub(super) fn runs(state: &State, on_run: Option<&OnRun>) -> Html {
 struct ShownRunProps {
     place: usize,
     run: Rc<RunState>,
-    /// The author's note for this step. If it is empty, the caption or the outcome is shown instead.
+    /// The author's note for this step. If it is empty, the caption or the outcome is shown
+    /// instead.
     note: String,
     /// The run's behaviour at the first difference.
     parting: Option<Parting>,
@@ -91,12 +92,14 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     let ShownRunProps { run: state, note, parting, .. } = props;
     let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+
     let tools = (props.place, props.on_run.clone());
     let dispatch = use_callback(tools, |action: RunAction, (place, on_run)| {
         if let Some(on_run) = on_run {
             on_run.emit((*place, action));
         }
     });
+
     let parted = parting.as_ref().filter(|it| it.cursor <= cursor);
     let caption = match cursor {
         _ if !note.is_empty() => note.clone(),
@@ -108,6 +111,7 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     // The names of the other stores include their levels.
     let level =
         (Level::of(&run.trace.setup) == Some(Level::Serialisable)).then_some(" (serialisable)");
+
     html! {
         <section class={classes!("shown-run", crowded)} aria-label={run.protocol()}>
             <h2>{ run.protocol() }{ level }</h2>

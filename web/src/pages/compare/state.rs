@@ -51,7 +51,8 @@ pub struct State {
     pub front: usize,
     /// The current notice.
     pub notice: Option<Notice>,
-    /// The notice about a run of the URL that only the Lab can show, and the Lab's URL for that run.
+    /// The notice about a run of the URL that only the Lab can show, and the Lab's URL for that
+    /// run.
     skipped: Option<(Notice, String)>,
     past: Vec<Rc<Lineup>>,
     future: Vec<Rc<Lineup>>,
@@ -79,6 +80,7 @@ impl State {
         let notice = (!complaints.is_empty()).then(|| Notice::that_stays(complaints.join(" ")));
         let skipped =
             notice.clone().and_then(|notice| Some((notice, url_of_source(&decoded(address))?)));
+
         let mut state = Self {
             lineup: Rc::new(lineup),
             panes: vec![],
@@ -96,6 +98,7 @@ impl State {
             past: vec![],
             future: vec![],
         };
+
         state.play_lineup();
         state.stand(row);
         if presented {
@@ -104,7 +107,8 @@ impl State {
         state
     }
 
-    /// Returns the Lab's URL for the run that the current notice is about, if only the Lab can show it.
+    /// Returns the Lab's URL for the run that the current notice is about, if only the Lab can show
+    /// it.
     pub(super) fn lab_url(&self) -> Option<String> {
         let (notice, url) = self.skipped.as_ref()?;
         (self.notice.as_ref() == Some(notice)).then(|| url.clone())
@@ -122,7 +126,8 @@ impl State {
         self.panes.iter().map(name_of).collect::<Vec<_>>().join(" · ")
     }
 
-    /// Returns the author's title, or else describes the shared fault if there is exactly one and it occurs.
+    /// Returns the author's title, or else describes the shared fault if there is exactly one and
+    /// it occurs.
     pub fn title(&self) -> String {
         let title = self.lineup.title();
         if !title.is_empty() {
@@ -170,12 +175,14 @@ impl State {
         let (Some(now), Some(next)) = (self.rows.get(row), self.rows.get(row + 1)) else {
             return 0;
         };
+
         let moving =
             self.panes.iter().zip(now.iter().zip(next)).filter(|(_, (now, next))| now < next);
         let waits = moving.map(|(pane, (now, _))| {
             pane.state.run.timeline.step_ms(*now, pane.state.speed_percent())
         });
-        // A caption stays while the other runs reach their frames, so each run needs only part of its time.
+        // A caption remains visible while the other runs reach their frames, so each run needs only
+        // part of its usual delay.
         waits.max().unwrap_or(0) * 2 / 3
     }
 
@@ -210,9 +217,11 @@ impl State {
             let fates = Side { trace: &state.run.trace, faults: &under.faults }.fates().into();
             Pane { state, under: Rc::new(under), fates }
         });
+
         let (panes, past) = (runs.collect(), self.past());
         self.panes = panes;
         self.show_past(past.as_ref());
+
         let traces: Vec<&Trace> = self.panes.iter().map(|it| &it.state.run.trace).collect();
         self.measures = Rc::new(measures(&traces));
         self.parted = divergence(&traces).map(Rc::new);
@@ -269,6 +278,7 @@ impl State {
             self.notice = Some(Notice::that_stays(RunState::NOT_RECORDED));
             return;
         }
+
         let before = core::mem::replace(&mut self.lineup, Rc::new(next));
         if self.past.len() == MOST_UNDONE {
             self.past.remove(0);
@@ -276,6 +286,7 @@ impl State {
         self.past.push(before.clone());
         self.future.clear();
         self.replay(&before);
+
         if !lost.is_empty() {
             let words = format!(
                 "These faults no longer apply, so they were removed from the comparison: {}. Use Undo to restore them.",
@@ -300,6 +311,7 @@ impl State {
         let Some(pane) = self.panes.get(place).filter(|pane| !pane.state.is_stale(&action)) else {
             return;
         };
+
         if let RunAction::ShowPast(process) = action {
             let of = process.map(|process| (pane.state.run.clone(), process));
             self.diagram |= of.is_some();
@@ -308,16 +320,20 @@ impl State {
         if matches!(action, RunAction::Select(_) | RunAction::OpenMenu(_) | RunAction::Seek(_)) {
             self.front = place;
         }
+
         let (before, under) = (pane.state.clone(), pane.under.clone());
-        // A run that has ended before the others counts as playing, so that a choice in it interrupts them too.
+        // A run that has ended before the others counts as playing, so that an action in it also
+        // interrupts them.
         let mut after =
             Rc::new(RunState { playing: self.playing, ..(*before).clone() }).reduce(action);
         let goes_on = after.playing;
+
         // Move the pane's notice to the comparison, which shows one notice for all panes.
         let notice = after.notice.clone();
         if notice.is_some() {
             Rc::make_mut(&mut after).notice = None;
         }
+
         if after.run.scenario() != before.run.scenario() {
             let shown = self.panes.clone();
             self.change(|lineup| lineup.act(place, &under, after.run.scenario()));
@@ -327,6 +343,7 @@ impl State {
             self.playing = goes_on;
             return self.stand(self.row);
         }
+
         if after.cursor != before.cursor {
             self.go(self.row_of(place, after.cursor));
         }
@@ -336,7 +353,8 @@ impl State {
         self.notice = notice.or_else(|| self.notice.take());
     }
 
-    /// Returns a notice if a fault in the pane `place` has changed steps that other panes had already shown.
+    /// Returns a notice if a fault in the pane `place` has changed steps that other panes had
+    /// already shown.
     fn rewound(&self, shown: &[Pane], place: usize) -> Option<Notice> {
         let has_changed = |(index, (old, new)): &(usize, (&Pane, &Pane))| {
             let past = old.state.run.trace.events_until(old.state.cursor);
@@ -381,7 +399,7 @@ impl Reducible for State {
                     next.past.push(before);
                 }
             }
-            // The list of a run that was just removed can still be on screen.
+            // The protocol selector of a run that was just removed can still be on screen.
             Action::Choose(place, _) if place >= next.panes.len() => {}
             Action::Choose(place, variant) => {
                 let mut refused = None;

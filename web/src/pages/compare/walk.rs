@@ -128,7 +128,8 @@ impl State {
         shown.find_map(|it| Some((it.run.clone(), it.past_of?)))
     }
 
-    /// Shows the causal past of a process and of its counterparts in the other runs. `None` hides it.
+    /// Shows the causal past of a process and of its counterparts in the other runs. `None` hides
+    /// it.
     pub(super) fn show_past(&mut self, of: Option<&ProcessOfRun>) {
         for pane in &mut self.panes {
             let here = &pane.state.run.trace.setup;
@@ -139,7 +140,8 @@ impl State {
         }
     }
 
-    /// Toggles the causal past of the active run's selected process, or else of the process that acted last.
+    /// Toggles the causal past of the active run's selected process, or else of the process that
+    /// acted last.
     fn toggle_past(&mut self) {
         let of = self.past().is_none().then(|| {
             let there = self.panes[self.front].state.clone().reduce(RunAction::TogglePast);

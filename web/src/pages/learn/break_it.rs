@@ -58,6 +58,7 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     let edits = use_mut_ref(|| 0_usize);
     let hints_home = use_node_ref();
     use_focus_rescued(&hints_home, seen.len());
+
     let resume = use_memo((), |()| match answer {
         Some(answer) => Some(Link { cursor: Some(END), ..Link::new(answer.clone()) }),
         None => Link::parse_without_program(&saved(id, address.as_deref())?).ok(),
@@ -73,6 +74,7 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
             place.set(Some(at));
         })
     };
+
     let start = match run::read(&task.start) {
         Ok(start) => start,
         Err(error) => return broken(&error.to_string()),
@@ -85,6 +87,7 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
         Ok(judged) => judged,
         Err(error) => return broken(&error.to_string()),
     };
+
     let solved = judged.is_solved();
     let has_tried = solved || *edits.borrow() + seen.len() >= TRIES;
     html! {
@@ -123,7 +126,8 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     }
 }
 
-/// Saves the run when it is edited or reaches the goal. Later experiments do not replace a solution.
+/// Saves the run when it is edited or reaches the goal. Later experiments do not replace a
+/// solution.
 fn save(
     BreakItProps { task, id, address, .. }: &BreakItProps,
     before: &Place,
@@ -136,6 +140,7 @@ fn save(
     } else {
         return;
     };
+
     let link = Link { cursor: Some(*cursor), ..Link::new(run.scenario().clone()) };
     match address {
         Some(task) => storage::keep_in_tab(ATTEMPT_KEY, &format!("{task} {}", link.code())),
@@ -177,6 +182,7 @@ fn hints(task: &Break, place: Option<&Place>, seen: &UseStateHandle<Vec<String>>
         None => None,
     };
     let next = hint.and_then(|hint| hint.rungs().find(|rung| !seen.iter().any(|it| it == rung)));
+
     let more = next.map(|rung| {
         let (seen, rung) = (seen.clone(), rung.to_owned());
         Callback::from(move |_: MouseEvent| {
@@ -185,6 +191,7 @@ fn hints(task: &Break, place: Option<&Place>, seen: &UseStateHandle<Vec<String>>
             seen.set(all);
         })
     });
+
     html! {
         <>
             <ol aria-live="polite">
@@ -206,11 +213,13 @@ fn scores(task: &Break, place: Option<&Place>) -> Html {
     let solution = task.solution.as_deref().and_then(|reference| run::read(reference).ok());
     let (Some(place), Some(solution)) = (place, solution) else { return html! {} };
     let (own, known) = (Score::of(&place.run.trace), Score::of(&simulate(&solution)));
+
     // Published formulas apply only to runs without faults, such as the starting run.
     let start = run::read(&task.start).ok().map(|start| simulate(&start));
     let published = start.map(|start| formulas::expected(&start, Convention::RStar));
     let published = published.unwrap_or_default();
     let has_formula = published.messages.is_some() || published.forced_writes.is_some();
+
     let row = |name: &'static str, own: u32, known: u32, formula: Option<&Formula>| {
         let formula = formula.map(|it| format!("{} = {}", it.expression, it.value));
         html! {
@@ -220,6 +229,7 @@ fn scores(task: &Break, place: Option<&Place>) -> Html {
             </tr>
         }
     };
+
     html! {
         <table class="scores" tabindex="0">
             <thead><tr><td></td><th scope="col">{ "Your run" }</th><th scope="col">{ "Sample solution" }</th>
@@ -243,6 +253,7 @@ fn own(place: Option<&Place>, task: Option<&AttrValue>) -> Html {
             <p><a class="to-run" {href} target="_blank" rel="noopener">{ "Link to your answer (send it to the task’s author)" }</a></p>
         };
     }
+
     let href = format!("{}{}", page::root(), run::address(solved.scenario(), solved.digest));
     html! { <p><a class="to-run" {href}>{ "Open your run in Play" }</a></p> }
 }

@@ -32,6 +32,7 @@ pub(super) fn CompareRows(props: &CompareRowsProps) -> Html {
                 chosen.set(names.iter().filter(|it| is_left(it)).cloned().collect());
             })
         };
+
         html! {
             <label class="pick">
                 <input type="checkbox" {checked} disabled={is_fixed} {onchange} />
@@ -39,6 +40,7 @@ pub(super) fn CompareRows(props: &CompareRowsProps) -> Html {
             </label>
         }
     };
+
     let aspects = compare.aspects(&chosen);
     let (equal, different): (Vec<&Aspect<'_>>, Vec<_>) =
         aspects.iter().partition(|it| it.is_equal());
@@ -72,6 +74,7 @@ fn table(chosen: &[String], aspects: &[&Aspect<'_>]) -> Html {
                 </td>
             }
         };
+
         html! {
             <>
                 if is_first {
@@ -84,6 +87,7 @@ fn table(chosen: &[String], aspects: &[&Aspect<'_>]) -> Html {
             </>
         }
     };
+
     html! {
         <table class="aspects">
             <thead>

@@ -1,4 +1,5 @@
-//! The learner's place in the course: the Start or Continue button, a task's progress rail and its closing message.
+//! The learner's place in the course: the Start or Continue button, a task's progress rail and its
+//! closing message.
 
 use coordinator_learn::{
     course::{Lesson, Tally, Task, recommended_task},
@@ -13,7 +14,8 @@ use crate::{
     platform::{focus, page, progress, solutions, storage},
 };
 
-/// Returns the saved progress with its programs, and renders again when it changes.
+/// Returns the saved progress, including its programs, and re-renders the component when it
+/// changes.
 #[hook]
 fn use_record() -> Record {
     use_progress().and_then(|_| solutions::load_record()).unwrap_or_default()
@@ -25,6 +27,7 @@ pub(super) fn Continue() -> Html {
     let record = use_record();
     let links = anchors(".course a[data-exercises]:not([data-extra])");
     let may_skip = !progress::takes_every_task();
+
     let task = |link: &HtmlAnchorElement| {
         let mut tally = progress::tally(&record, link);
         if progress::is_implemented(&record, link) {
@@ -33,6 +36,7 @@ pub(super) fn Continue() -> Html {
         Task { tally, is_fast: may_skip && link.has_attribute("data-fast") }
     };
     let tasks: Vec<Task> = links.iter().map(task).collect();
+
     let next = recommended_task(&tasks, links.iter().position(progress::is_last_task));
     let next = next.map(|index| {
         let is_reached =
@@ -41,6 +45,7 @@ pub(super) fn Continue() -> Html {
         extra.unwrap_or_else(|| links[index].clone())
     });
     use_effect_with(next.clone(), |next| mark_current(next.clone()));
+
     let has_started =
         progress::takes_fast_track() || tasks.iter().any(|task| task.tally.is_started());
     let (href, label) = match next {
@@ -54,6 +59,7 @@ pub(super) fn Continue() -> Html {
         Some(first) => (first.href(), "Start the course".to_owned()),
     };
     let done = tasks.iter().filter(|task| task.tally.done == task.tally.total).count();
+
     html! {
         <>
             <a class={classes!("button", has_started.then_some("continues"))} {href}>{ label }</a>
@@ -116,6 +122,7 @@ fn exercises(record: &Record) -> (Vec<Exercise>, Tally) {
         title: block.get_attribute("data-exercise").unwrap_or_default(),
         grade: record.grade(&progress::name_of(&block.id())),
     };
+
     let all: Vec<Exercise> = focus::stops("[data-exercise]").iter().map(exercise).collect();
     let count = |grade| all.iter().filter(|it| it.grade == grade).count();
     let tally = Tally { done: count(Grade::Done), wrong: count(Grade::Wrong), total: all.len() };
@@ -127,6 +134,7 @@ fn exercises(record: &Record) -> (Vec<Exercise>, Tally) {
 pub(super) fn Rail() -> Html {
     let record = use_record();
     let ((exercises, tally), has_code) = (exercises(&record), is_implemented(&record));
+
     let step = |(Exercise { href, title, grade }, number): (Exercise, usize)| {
         let (class, mark, state) = match grade {
             Grade::Open => ("is-open", number.to_string(), "not done"),
@@ -136,6 +144,7 @@ pub(super) fn Rail() -> Html {
         let label = format!("{title}, {state}");
         html! { <li key={number}><a {href} {class} title={label.clone()} aria-label={label}>{ mark }</a></li> }
     };
+
     html! {
         <>
             <ol>{ for exercises.into_iter().zip(1..).map(step) }{ for task().map(|_| implementation(has_code)) }</ol>
@@ -176,6 +185,7 @@ pub(super) fn Finish() -> Html {
     let ((exercises, tally), has_code) = (exercises(&record), is_implemented(&record));
     let (is_solved, total) = (tally.done == tally.total, tally.total);
     let is_task = task().is_some();
+
     use_effect_with(is_task && (has_code || is_solved), |is_complete| {
         if *is_complete {
             storage::request_persistence();
@@ -192,6 +202,7 @@ pub(super) fn Finish() -> Html {
         (false, true) => format!("You solved all {total} exercises. You can still write the code:"),
         (false, false) => "To complete the task, solve the remaining exercises or implement it. You can also return later.".into(),
     };
+
     html! {
         <>
             if has_code || is_solved {

@@ -16,7 +16,7 @@ use crate::{
 
 /// The folder of the questions.
 const FOLDER: &str = "interview";
-/// The choice of topic that asks only the questions of the page's short path.
+/// The name of the topic that contains only the questions on the page's short path.
 const SHORT_PATH: &str = "The 30-minute path";
 /// The lengths of a day and a minute, in milliseconds.
 const DAY: f64 = 86_400_000.0;
@@ -70,12 +70,14 @@ pub(super) fn Drill() -> Html {
     } else {
         all.iter().filter(|it| topic.is_empty() || it.topic == *topic).cloned().collect()
     };
+
     let mut topics = vec![SHORT_PATH.to_owned()];
     for Question { topic, .. } in all.iter() {
         if !topic.is_empty() && !topics.contains(topic) {
             topics.push(topic.clone());
         }
     }
+
     let setter = topic.setter();
     let onchange =
         move |event: Event| setter.set(event.target_unchecked_into::<HtmlSelectElement>().value());
@@ -108,6 +110,7 @@ fn Round(RoundProps { questions }: &RoundProps) -> Html {
     let stage = use_state_eq(|| Stage::Idle);
     let home = use_node_ref();
     use_focus_on_stage(&home, &stage);
+
     let record = match progress::load() {
         Ok(record) => record,
         Err(error) => {
@@ -115,6 +118,7 @@ fn Round(RoundProps { questions }: &RoundProps) -> Html {
         }
     };
     let deck = deck(questions, &record);
+
     let ask = {
         let (stage, all, deck) = (stage.clone(), questions.len(), deck.clone());
         Callback::from(move |_: MouseEvent| {
@@ -127,6 +131,7 @@ fn Round(RoundProps { questions }: &RoundProps) -> Html {
             }
         })
     };
+
     let inside = match &*stage {
         Stage::Idle => html! {
             <button type="button" class="primary" onclick={ask}>{ "Ask me a question" }</button>
@@ -151,6 +156,7 @@ fn Round(RoundProps { questions }: &RoundProps) -> Html {
             answered(&questions[*place], answer, next)
         }
     };
+
     html! {
         <div ref={home}>
             <p>{ state_of(&deck, questions.len()) }</p>
@@ -180,6 +186,7 @@ fn asked(question: &Question, place: usize, stage: &UseStateHandle<Stage>) -> Ht
             });
         })
     };
+
     html! {
         <>
             <h3 tabindex="-1">{ &question.words }</h3>
@@ -224,6 +231,7 @@ fn grading(
             stage.set(Stage::Rated(place, answer.clone(), rating));
         })
     };
+
     html! {
         <div class="player-row" role="group" aria-label="Did you know the answer?">
             <button type="button" class="primary" onclick={rate(true)}>{ "I knew it" }</button>
@@ -272,6 +280,7 @@ fn LongAnswer(props: &LongAnswerProps) -> Html {
             }
         });
     }
+
     html! {
         <details class="drill-long" ontoggle={move |_| was_opened.set(true)}>
             <summary>{ "Full answer, with follow-up questions" }</summary>
@@ -308,6 +317,7 @@ fn questions() -> Vec<Question> {
             link.get_attribute("data-number").and_then(|it| it.parse().ok()).unwrap_or(u32::MAX);
         Some(Question { name, words: link.text_content()?, address, topic, number })
     };
+
     let mut all: Vec<_> = focus::stops(".pages a[href]").into_iter().filter_map(question).collect();
     all.sort_by_key(|question| question.number);
     all

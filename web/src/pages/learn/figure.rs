@@ -30,10 +30,12 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
     });
     let home = use_node_ref();
     use_focus_rescued(&home, *live);
+
     let begin = {
         let live = live.clone();
         Callback::from(move |_: MouseEvent| live.set(true))
     };
+
     let Figure { run, at, caption, beside, beside_caption } = &props.figure;
     if !*live {
         let picture = Html::from_html_unchecked(format!("<div>{}</div>", props.as_it_came).into());
@@ -45,6 +47,7 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
             </>
         };
     }
+
     let starts_at_end = props.is_player && !props.is_opening && beside.is_none();
     // On a page with a Fix it exercise, a figure must not name the fix.
     let offer = if focus::stops(".block.fix").is_empty() { Offer::Fix } else { Offer::Nothing };
@@ -60,6 +63,7 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
             },
             Err(error) => broken(&error.to_string()),
         };
+
     html! {
         <div ref={home} tabindex="-1" class={classes!(beside.is_some().then_some("two-live"))}>
             { one(run, at.or(starts_at_end.then_some(END)), caption.as_ref()) }

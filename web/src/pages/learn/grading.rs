@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::{platform::page, routes, run::model::labels, widgets::controls::share::CopyButton};
 
-/// The time for which grading may keep the page from responding, in milliseconds.
+/// The longest time for which grading may block the page, in milliseconds.
 const SLICE: f64 = 50.0;
 
 /// Returns the link to the task in this page's URL, or an empty string.
@@ -30,6 +30,7 @@ pub(super) fn Grading() -> Html {
         Ok::<_, String>((task.summary(), Rc::new(task)))
     });
     let paste = use_memo((*answers).clone(), |text| Paste::read(text));
+
     let (set_link, set_answers) = (link.setter(), answers.setter());
     let on_link = move |event: InputEvent| {
         set_link.set(event.target_unchecked_into::<HtmlInputElement>().value());
@@ -37,6 +38,7 @@ pub(super) fn Grading() -> Html {
     let on_answers = move |event: InputEvent| {
         set_answers.set(event.target_unchecked_into::<HtmlTextAreaElement>().value());
     };
+
     html! {
         <div class="grading">
             <label for="grading-task">{ "Your task’s link" }</label>
@@ -82,6 +84,7 @@ fn use_rows(props: &ResultsProps) -> Rc<Vec<Row>> {
     let graded = use_state(|| (props.clone(), Rc::new(Vec::<Row>::new())));
     // Rows of an earlier task or paste must never be shown for this one.
     let rows = if graded.0 == *props { graded.1.clone() } else { Rc::default() };
+
     let (setter, before) = (graded.setter(), rows.clone());
     use_effect_with((props.clone(), rows.len()), move |(props, count)| {
         let (props, is_done) = (props.clone(), *count == props.paste.submissions.len());
@@ -98,6 +101,7 @@ fn use_rows(props: &ResultsProps) -> Rc<Vec<Row>> {
         let timer = (!is_done).then(|| Timeout::new(0, grade_more));
         move || drop(timer)
     });
+
     rows
 }
 
@@ -105,6 +109,7 @@ fn use_rows(props: &ResultsProps) -> Rc<Vec<Row>> {
 fn Results(props: &ResultsProps) -> Html {
     let (rows, total) = (use_rows(props), props.paste.submissions.len());
     let is_done = rows.len() == total;
+
     let count = |mark: &Mark| {
         let count = rows.iter().filter(|row| row.mark == *mark).count();
         (count > 0).then(|| format!("{}: {count}", mark.label()))
@@ -114,6 +119,7 @@ fn Results(props: &ResultsProps) -> Html {
     } else {
         format!("Grading: {} of {total}", rows.len())
     };
+
     let task = page::absolute(&routes::learn::task(props.task.code()));
     html! {
         <div class="grading-results">

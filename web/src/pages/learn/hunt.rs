@@ -34,10 +34,12 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
         let place = place.clone();
         Callback::from(move |at: Place| place.set(Some(at)))
     };
+
     let scenario = match hunt.of(&hunt.suspects[*chosen]) {
         Ok(scenario) => scenario,
         Err(error) => return broken(&error.to_string()),
     };
+
     // Ignore a position that the player reported for the previously selected implementation.
     let here = place.as_ref().filter(|at| at.run.scenario().options == scenario.options);
     let judged = here.map(|Place { run, cursor }| judge::goal(&hunt.goal, &run.trace, *cursor));
@@ -45,6 +47,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
         Ok(judged) => judged,
         Err(error) => return broken(&error.to_string()),
     };
+
     let is_unmasked = judged.as_ref().is_some_and(judge::Judged::is_solved);
     if is_unmasked && !unmasked.contains(&chosen) {
         let mut all = (*unmasked).clone();
@@ -52,6 +55,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
         save(props, &all);
         unmasked.set(all);
     }
+
     let all = hunt.suspects.len().saturating_sub(1);
     let done = unmasked.len() == all;
     let suspect = |(nth, letter): (usize, char)| {
@@ -70,6 +74,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
             </label>
         }
     };
+
     html! {
         <>
             <p class="ask" id={format!("{id}-ask")}>{ rich(&hunt.ask) }</p>

@@ -66,8 +66,8 @@ pub(super) struct PlayerProps {
     /// Whether playback starts automatically.
     #[prop_or_default]
     pub(super) play: bool,
-    /// Whether the player also says why things happen. Until an exercise is solved, the remarks, the author's notes, the
-    /// conclusion and the link to Play would all give away its answer.
+    /// Whether the player also says why things happen. Until an exercise is solved, the remarks,
+    /// the author's notes, the conclusion and the link to Play would all give away its answer.
     #[prop_or(true)]
     pub(super) explains: bool,
     /// The actions that the conclusion offers. `None` hides it.
@@ -134,6 +134,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     let dispatch = Dispatch::from(state.dispatcher());
     use_playback(&state, &dispatch);
     use_auto_dismiss(state.notice.as_ref(), &dispatch);
+
     let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
     {
@@ -142,6 +143,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
             on_place.emit(Place { run: run.clone(), cursor: *cursor });
         });
     }
+
     let onkeydown = {
         let dispatch = dispatch.clone();
         Callback::from(move |event: KeyboardEvent| {
@@ -151,10 +153,12 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
             }
         })
     };
+
     use_remembered_details("coordinator-learn-details", state.view.panel, &dispatch);
     let first = use_memo((), |()| first_run(props));
     let root = use_node_ref();
     use_exclusive_playback(&root, state.playing, &dispatch);
+
     let buttons = (
         cursor == 0,
         cursor == run.end(),
@@ -168,9 +172,10 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     use_focus_rescued(&focus_home, buttons);
     let (setter, focused) = (focus_home.setter(), root.clone());
     let onfocusin = move |_| setter.set(focused.clone());
+
     html! {
         <div ref={root} class={classes!("player", (!props.explains).then_some("is-question"))} role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
-            // Another level is a fix, which must not give away the answer of an exercise.
+            // Choosing another isolation level would reveal the fix, so exercises do not offer it.
             if props.conclusion == Some(Offer::Fix) {
                 <Levels run={run.clone()} dispatch={dispatch.clone()} />
             }
@@ -203,6 +208,7 @@ fn controls(state: &State, first: &Scenario, opens: bool, dispatch: &Dispatch) -
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()))
     };
+
     let is_open = state.details().diagram;
     let toggle = Action::ShowPanel(Details { panel: None, diagram: !is_open }.number());
     let changed = run.scenario() != first;
@@ -213,6 +219,7 @@ fn controls(state: &State, first: &Scenario, opens: bool, dispatch: &Dispatch) -
             dispatch.dispatch(Action::Open { link, play: false });
         })
     };
+
     html! {
         <div class="player-controls">
             { beat_controls(state, (0, run.end()), dispatch) }

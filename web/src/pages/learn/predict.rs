@@ -49,12 +49,15 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
         Phase::Submitted(guess) | Phase::Restored(guess) => Some(guess),
         Phase::Editing | Phase::Invalid | Phase::Missed(_) => None,
     };
+
     let (form, result) = (use_node_ref(), use_node_ref());
     use_focus_rescued(if guess.is_some() { &result } else { &form }, guess);
+
     let scenario = match run::read(&predict.run) {
         Ok(scenario) => scenario,
         Err(error) => return broken(&error.to_string()),
     };
+
     let onsubmit = {
         let (props, value, phase, scenario) =
             (props.clone(), value.clone(), phase.setter(), scenario.clone());
@@ -67,6 +70,7 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
             phase.set(if is_first_miss { Phase::Missed(guess) } else { Phase::Submitted(guess) });
         })
     };
+
     let retry = {
         let (value, phase) = (value.setter(), phase.setter());
         Callback::from(move |_: MouseEvent| {
@@ -74,6 +78,7 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
             phase.set(Phase::Editing);
         })
     };
+
     let play = matches!(*phase, Phase::Submitted(_));
     html! {
         <>
@@ -122,12 +127,14 @@ fn fields(
             set_phase.set(Phase::Submitted(guess));
         }
     };
+
     let disabled = matches!(phase, Phase::Submitted(_) | Phase::Restored(_));
     let setter = value.setter();
     let set = Callback::from(move |text| setter.set(text));
     let labels = listed(predict.choices.iter().map(|choice| &*choice.say));
     let missing =
         if predict.answer.is_some() { "Enter a whole number" } else { "Choose an answer" };
+
     html! {
         <>
             <p class="ask" id={format!("{id}-ask")}>{ rich(&predict.ask) }</p>
@@ -165,6 +172,7 @@ fn reason(PredictionProps { predict, reasons, .. }: &PredictionProps, guess: i64
         let reason = reasons.get(usize::try_from(guess).ok()?)?;
         return (!reason.is_empty()).then(|| rich(reason));
     }
+
     let trace = simulate(&run::read(&predict.run).ok()?).with_shop_names();
     predict.miscount(guess, &trace).ok()?.map(Html::from)
 }

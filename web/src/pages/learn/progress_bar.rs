@@ -51,6 +51,7 @@ pub(super) fn SavedProgress() -> Html {
     let record = use_progress();
     let setter = said.setter();
     let act = Callback::from(move |now: Said| setter.set(now));
+
     // The button that was pressed may have disappeared.
     use_focus_rescued(&line, (*said).clone());
     {
@@ -61,6 +62,7 @@ pub(super) fn SavedProgress() -> Html {
             }
         });
     }
+
     let buttons = buttons(record.as_ref(), &act);
     html! {
         <section class="progress" aria-label="Your progress">
@@ -102,6 +104,7 @@ fn buttons(record: Result<&Record, &RecordError>, act: &Callback<Said>) -> Html 
             }
         })
     };
+
     let readable = record.is_ok();
     html! {
         <div class="player-row">
@@ -139,6 +142,7 @@ fn copy(act: &Callback<Said>) {
             "The link could not be created. Save your progress as a file instead.",
         ));
     };
+
     let act = act.clone();
     let shown = link.clone();
     let done = move |copied| {
@@ -169,6 +173,7 @@ fn of_address() -> Option<String> {
     let fragment = page::fragment();
     let text = fragment.strip_prefix(PROGRESS)?;
     let path = window.location().pathname().ok()?;
+
     // If this fails, the record stays in the URL. Importing it again changes nothing.
     let _ = window.history().ok()?.replace_state_with_url(&JsValue::NULL, "", Some(&path));
     let decoded = js_sys::decode_uri_component(text).map(String::from);
@@ -185,6 +190,7 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
         });
     };
     files::read(file, Callback::from(done));
+
     // Clear the input, so that the same file can be selected again.
     input.set_value("");
 }
@@ -214,6 +220,7 @@ fn add(from: &str, other: Result<Record, RecordError>) -> Said {
             count(unknown, "program", "programs")
         ),
     };
+
     let added = other.and_then(|other| {
         let before = solutions::load_record()?;
         Ok((before.with_import(other)?, before))
@@ -241,7 +248,8 @@ fn add(from: &str, other: Result<Record, RecordError>) -> Said {
     }
 }
 
-/// Counts the challenges whose mark an import added or changed. The text is empty if there are none.
+/// Counts the challenges whose mark an import added or changed. The text is empty if there are
+/// none.
 fn imported_marks(before: &Record, after: &Record) -> String {
     match after.marks().filter(|(id, mark)| before.mark(id) != Some(*mark)).count() {
         0 => String::new(),
@@ -256,6 +264,7 @@ fn imported_programs(before: &Record, after: &Record) -> String {
     if changed.is_empty() {
         return String::new();
     }
+
     let merged = if changed.iter().any(|(name, _)| before.contains_key(*name)) {
         " Where you already had one, the newer version is in the editor and the other is under Files."
     } else {
@@ -293,6 +302,7 @@ fn change(before: Record, after: Record, words: &str) -> Said {
     if let Err(why) = solutions::save_record(&after) {
         return Said::badly(format!("{words} {why}"));
     }
+
     if !progress::remember_change(Some(&Change::new(before, after).compacted())) {
         return Said::badly(format!("{words} Browser storage is full, so you cannot undo this."));
     }
@@ -308,6 +318,7 @@ fn undo() -> Said {
             Ok(records) => records,
             Err(error) => return Said::badly(format!("Nothing was changed: {error}.")),
         };
+
     // Storage may not have room for both the change and the programs that it restores.
     progress::remember_change(None);
     let Err(why) = solutions::save_record(&earlier) else {
@@ -315,6 +326,7 @@ fn undo() -> Said {
             "Your earlier progress has been restored. Anything you solved since then still counts.",
         );
     };
+
     // If the partly restored record leaves no room to save the change, roll the restore back.
     let is_kept = progress::remember_change(Some(&change)) || {
         let _ = solutions::save_record(&now);

@@ -9,6 +9,7 @@ pub(super) fn with_display_names(checked: &Checked, run: &str) -> Checked {
     let mut checked = checked.clone();
     let Ok(scenario) = run::read(run) else { return checked };
     let trace = simulate(&scenario).with_shop_names();
+
     let Checked { report, properties, bounds, .. } = &mut checked;
     let texts = [&mut report.sentence, &mut report.covered]
         .into_iter()
@@ -18,6 +19,7 @@ pub(super) fn with_display_names(checked: &Checked, run: &str) -> Checked {
     for text in texts {
         *text = renamed(text, &trace.setup);
     }
+
     checked
 }
 

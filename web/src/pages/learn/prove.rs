@@ -1,8 +1,9 @@
 //! An exercise in which the learner predicts the result of an exhaustive search, then runs it.
 //!
-//! Any verdict on a yes or a no reveals the answer, so a prediction is graded only by the search. Before that, the
-//! learner can look for a run by hand and change the prediction. A claim that its page has already given away is stated
-//! instead, and the learner only runs the search.
+//! Any verdict on a yes-or-no question reveals the answer, so a prediction is graded only by the
+//! search. Until then, the learner can look for a run by hand and change the prediction. If the
+//! page has already revealed the claim, it is stated instead of asked, and the learner only runs
+//! the search.
 
 use coordinator_core::{
     explore::{Query, SearchSettings},
@@ -65,12 +66,14 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     let (attempt, home) = (use_state_eq(|| 0_u32), use_node_ref());
     let wants_trial = use_state_eq(|| false);
     use_focus_rescued(&home, (*attempt, *wants_trial));
+
     let (scenario, settings) = match (run::read(&prove.run), prove.settings()) {
         (Ok(scenario), Ok(settings)) => (scenario, settings),
         (Err(error), _) => return broken(&error.to_string()),
         (_, Err(error)) => return broken(&error.to_string()),
     };
     let code = Link::new(scenario.clone()).code();
+
     let setter = guess.setter();
     let choose = Callback::from(move |index| setter.set(Some(index)));
     let on_proved = {
@@ -83,6 +86,7 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
             graded.set(Some(checked));
         })
     };
+
     let retry = {
         let (guess, graded, attempt) = (guess.setter(), graded.setter(), attempt.clone());
         Callback::from(move |_: MouseEvent| {
@@ -91,9 +95,11 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
             attempt.set(attempt.wrapping_add(1));
         })
     };
+
     let setter = wants_trial.setter();
     let on_try = (!*wants_trial && graded.is_none() && !is_stated)
         .then(|| Callback::from(move |_: MouseEvent| setter.set(true)));
+
     let query = settings.clone().of(scenario);
     let is_testing = *wants_trial && graded.is_none();
     html! {
@@ -172,9 +178,11 @@ struct ProofSearchProps {
     settings: SearchSettings,
     guess: Option<usize>,
     is_graded: bool,
-    /// Called when the search confirms the claim, with the prediction that was chosen when it started.
+    /// Called when the search confirms the claim, with the prediction that was chosen when it
+    /// started.
     on_proved: Callback<usize>,
-    /// Opens the player for a trial by hand, unless it is already open or too late.
+    /// Opens the player for a trial by hand. `None` if the player is already open, the prediction
+    /// has been graded, or the claim is stated.
     on_try: Option<Callback<MouseEvent>>,
 }
 
@@ -194,6 +202,7 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
     let (chosen, answer) = (use_state(ChosenRun::default), use_node_ref());
     let stage = &search.state.stage;
     use_focus_rescued(&answer, core::mem::discriminant(stage));
+
     let expected = if prove.finds { SearchResult::Found } else { SearchResult::None };
     let proved = matches!(stage, Stage::Done(checked) if checked.report.result == expected);
     let submitted = use_state_eq(|| None);
@@ -202,6 +211,7 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
             on_proved.emit(*checked);
         }
     });
+
     let in_check = routes::check(&page::root(), &code, &prove.explicit_query());
     let (starter, stopper) = (search.clone(), search.clone());
     let begin = Callback::from(move |_: MouseEvent| {
@@ -209,6 +219,7 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
         starter.start(code.clone(), settings.clone());
     });
     let stop = Callback::from(move |_: MouseEvent| stopper.stop());
+
     html! {
         <div>
             // Focusing the whole report would scroll the conclusion out of view.
@@ -256,6 +267,7 @@ fn done(checked: &Checked, id: &str, chosen: &UseStateHandle<ChosenRun>) -> Html
     let report = &checked.report;
     let link = chosen.link.as_ref().or(report.link.as_ref());
     let run = link.and_then(|link| Some(Link::parse_without_program(link).ok()?.scenario));
+
     let player = format!("[data-proof=\"{id}\"]");
     let (setter, clicks) = (chosen.setter(), chosen.clicks.wrapping_add(1));
     let runs = Counterexamples {
@@ -265,6 +277,7 @@ fn done(checked: &Checked, id: &str, chosen: &UseStateHandle<ChosenRun>) -> Html
             setter.set(ChosenRun { link: Some(link), clicks });
         }),
     };
+
     html! {
         <div class="answered">
             <p role="status"><strong>{ &report.sentence }</strong></p>

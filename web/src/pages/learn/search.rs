@@ -26,8 +26,10 @@ pub(super) fn Search() -> Html {
     let all = use_state_eq(|| false);
     let is_asked = !query.trim().is_empty();
     let directory = use_directory(is_asked);
+
     // On its own page, the field is what the user came for.
     use_effect_with((), |()| _ = focus::is_lost() && focus::give_first(".search-page input"));
+
     let ask = {
         let (query, all) = (query.clone(), all.clone());
         Callback::from(move |words: String| {
@@ -45,10 +47,12 @@ pub(super) fn Search() -> Html {
             link.click();
         }
     });
+
     let example = |words: &'static str| {
         let onclick = ask.reform(move |_: MouseEvent| words.to_owned());
         html! { <button key={words} type="button" class="plain" {onclick}>{ words }</button> }
     };
+
     html! {
         <section class="search" role="search">
             <input type="search" aria-label="Ask a question" value={(*query).clone()} {oninput} {onkeydown}

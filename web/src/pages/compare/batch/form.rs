@@ -61,6 +61,7 @@ pub(super) fn form(
         });
         field((id, name), about, error_at(id), number_field(id, value, (0, most), onchange))
     };
+
     let rates = settings.rates;
     let setup = run.setup();
     let names = setup.workers().into_iter().map(|id| setup.name(id).to_owned().into());

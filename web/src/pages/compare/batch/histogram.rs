@@ -20,17 +20,20 @@ pub struct Histograms {
 }
 
 impl Histograms {
-    /// Builds histograms with the narrowest bars that cover all distributions. A `None` entry has no runs.
+    /// Builds histograms with the narrowest bars that cover all distributions. A `None` entry has
+    /// no runs.
     pub fn of(distributions: &[Option<&Distribution>]) -> Option<Self> {
         let known = || distributions.iter().copied().flatten();
         let least = known().map(|it| it.least.0).min()?;
         let greatest = known().map(|it| it.greatest.0).max()?;
+
         // A bar is at least as wide as a bucket of the distribution, so that it never splits one.
         let mut widths = (0..).flat_map(|power| [1, 2, 5].map(|it| it * 10_u32.pow(power)));
         let count = |width: u32| greatest / width - least / width + 1;
         let fits = |width: &u32| *width >= precision(greatest) && count(*width) <= MOST_BARS;
         let width = widths.find(fits)?;
         let from = least / width * width;
+
         let bars = |distribution: Option<&Distribution>| {
             let mut bars = vec![None::<Group>; bounded(count(width))];
             for (value, group) in distribution.iter().flat_map(|it| it.buckets()) {
@@ -41,6 +44,7 @@ impl Histograms {
             }
             bars
         };
+
         Some(Self { from, width, bars: distributions.iter().copied().map(bars).collect() })
     }
 

@@ -36,6 +36,7 @@ impl BatchHandle {
         let dispatcher = self.counts.dispatcher();
         let protocols: Vec<_> =
             like.iter().map(|it| Counted::new(&settings, it.scenario.clone())).collect();
+
         // Interleave the protocols in chunks of seeds, so that they all advance at the same rate.
         let parts = (0..settings.runs).step_by(PART as usize).flat_map(|from| {
             let seeds = (from, settings.runs.min(from + PART));
@@ -45,6 +46,7 @@ impl BatchHandle {
             })
         });
         let parts: VecDeque<_> = parts.collect();
+
         dispatcher.dispatch(News::Asked(settings, protocols, js_sys::Date::now()));
         let heard = Callback::from(move |news| match news {
             PoolNews::Taken(_) => {}

@@ -61,13 +61,16 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
             </tr>
         }
     };
-    // If the protocols name their outcomes differently, use those of atomic commit: completed counts as committed.
+
+    // If the protocols name their outcomes differently, use those of atomic commit: completed
+    // counts as committed.
     let terms: Vec<_> = protocols.iter().map(|it| it.like.info().ended()).collect();
     let alike = terms.iter().all(|it| it.abort == terms[0].abort);
     let ended = if alike { terms[0] } else { ProtocolFamily::AtomicCommit.info().ended };
     let ending = |it: Ending| row(it.name(ended).into(), &|tally| tally.endings.get(&it).copied());
     let mut rows: Vec<Html> = Ending::ALL.into_iter().map(ending).collect();
     rows.push(row("blocked at the end".into(), &|tally| tally.blocked));
+
     let title = |id: &str| {
         protocols.iter().find_map(|it| it.runs.property_title(id)).unwrap_or_else(|| id.into())
     };
@@ -79,6 +82,7 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
     rows.extend(violated.into_iter().map(|id| {
         row(format!("{} violated", title(id)), &|tally| tally.violated.get(id).copied())
     }));
+
     let allowed = |it: &Counted| Promise::of(&it.like.setup()).map(Promise::allowed_in_words);
     if protocols.iter().any(|it| allowed(it).is_some()) {
         rows.push(html! {
@@ -88,6 +92,7 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
             </tr>
         });
     }
+
     rows
 }
 
@@ -128,6 +133,7 @@ fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
     if all.iter().flatten().all(|it| it.greatest.0 == 0) {
         return None;
     }
+
     let histograms = Histograms::of(&all)?;
     let cells = protocols.iter().zip(&all).zip(&histograms.bars);
     let cells = cells.map(|((protocol, distribution), bars)| match distribution {
@@ -139,6 +145,7 @@ fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
             </td>
         },
     });
+
     Some(html! {
         <tr key={quantity.id.to_string()}>
             <th scope="row">{ quantity.name.to_string() }</th>
@@ -147,7 +154,8 @@ fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
     })
 }
 
-/// Renders bars that link to their first run. They form one tab stop, and arrow keys move between them.
+/// Renders bars that link to their first run. They form one tab stop, and arrow keys move between
+/// them.
 fn histogram(protocol: &Counted, histograms: &Histograms, bars: &[Option<Group>]) -> Html {
     let first = bars.iter().position(Option::is_some);
     let most = histograms.most_runs();
@@ -161,6 +169,7 @@ fn histogram(protocol: &Counted, histograms: &Histograms, bars: &[Option<Group>]
                 title={format!("{words}. Opens the run with seed {seed}.")} aria-label={words}></a>
         }
     };
+
     html! {
         <div class="histogram" role="group" aria-label="Histogram of runs" onkeydown={Callback::from(|event| walk(&event))}>
             { for bars.iter().enumerate().map(bar) }
@@ -168,7 +177,7 @@ fn histogram(protocol: &Counted, histograms: &Histograms, bars: &[Option<Group>]
     }
 }
 
-/// Goes to the next or the previous bar.
+/// Moves the focus to the next or the previous bar.
 fn walk(event: &KeyboardEvent) {
     let step: fn(&Element) -> Option<Element> = match event.key().as_str() {
         "ArrowLeft" => Element::previous_element_sibling,
@@ -176,6 +185,7 @@ fn walk(event: &KeyboardEvent) {
         _ => return,
     };
     event.prevent_default();
+
     let mut bar = event.target().and_then(|it| it.dyn_into::<Element>().ok());
     while let Some(next) = bar.as_ref().and_then(step) {
         if next.has_attribute("href") {

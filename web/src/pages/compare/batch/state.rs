@@ -75,7 +75,8 @@ impl Counted {
     ///
     /// # Panics
     ///
-    /// If the settings are invalid for the run. The form and the URL parser never produce such settings.
+    /// If the settings are invalid for the run. The form and the URL parser never produce such
+    /// settings.
     pub fn new(settings: &Settings, like: Scenario) -> Self {
         let run = settings.apply(&like).expect("form and address keep the latency possible");
         let batch = Batch::new(&run, settings.rates, CONVENTION);

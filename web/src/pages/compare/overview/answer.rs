@@ -27,8 +27,8 @@ pub(super) struct Verdict {
 }
 
 impl Verdict {
-    /// Describes a result. `saga` is the ending of the example run, if the protocol is a saga: its searches cover
-    /// neither isolation nor whether it finishes.
+    /// Describes a result. `saga` is the ending of the example run, if the protocol is a saga: its
+    /// searches cover neither isolation nor whether it finishes.
     const fn of(safe: Option<bool>, blocking: Option<bool>, saga: Option<Ending>) -> Self {
         let (class, words, reply) = match (safe, blocking, saga) {
             (None, ..) => ("is-neutral", "Not known", "The search did not finish."),
@@ -78,10 +78,12 @@ impl Answer {
         let row = ROWS.iter().find(|it| it.variant == protocol.variant);
         let row = row.expect("the fault matrix has a row for each protocol");
         let report = CellReport::stored(row, failure.class).expect("every cell is stored");
+
         let example = case.example(protocol.variant);
         let is_saga = example.info().family == ProtocolFamily::Saga;
         let saga = is_saga.then(|| Ending::of_run(&Run::of(&example).trace));
         let verdict = Verdict::of(report.safe, report.blocking, saga);
+
         let id = format!("{}.{}", protocol.variant, failure.class.id());
         Self { id, protocol, failure, verdict, case, row, report, is_saga }
     }
@@ -91,7 +93,8 @@ impl Answer {
         format!("{}, {}", self.protocol.name, self.failure.name.to_lowercase())
     }
 
-    /// Describes the search for this cell. The fault matrix describes its whole class, which includes two crashes.
+    /// Describes the search for this cell. The fault matrix describes its whole class, which
+    /// includes two crashes.
     fn searched(&self) -> String {
         let Self { protocol, failure, row, report, is_saga, .. } = self;
         let class = failure.class;
@@ -99,6 +102,7 @@ impl Answer {
             FaultClass::CrashStop => "One crash at any point. The process stays down.",
             _ => class.about(),
         })];
+
         if report.safe == Some(false) {
             sentences.push("The search found a run that ends with conflicting outcomes.".into());
         } else if *is_saga {
@@ -124,6 +128,7 @@ impl Answer {
             };
             sentences.extend(exception.map(String::from));
         }
+
         sentences.join(" ")
     }
 
@@ -133,6 +138,7 @@ impl Answer {
         let run = Run::of(&case.example(protocol.variant));
         let watch = routes::watch(&Link::new(run.scenario().clone()));
         let condition = failure.name.to_lowercase();
+
         html! {
             <div class={classes!("cell-answer", verdict.class)}>
                 <h4>{ format!("Is {} safe if {condition}? {}", protocol.noun, verdict.reply) }</h4>

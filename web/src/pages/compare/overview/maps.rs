@@ -71,14 +71,17 @@ fn MapRow(MapRowProps { name, variant, messages, source }: &MapRowProps) -> Html
         let draft = as_variant(&FIRST.scenario(), variant).expect("the variant is built in");
         Run::of(&draft.build().expect("every commit protocol can run the first transaction"))
     });
+
     let process = run.trace.setup.leaders().into_iter().next().unwrap_or(ProcessId(0));
     let result = use_crash_map(&MapQuery::adding(run.clone(), process, false), source);
+
     let played = run.clone();
     let on_play = Callback::from(move |(map, step): (Rc<CrashMap>, u32)| {
         let scenario = map.scenario(&played.trace, step).expect("the map has replayed this crash");
         let link = Link { cursor: Some(step + 1), ..Link::new(scenario) };
         page::navigate(&routes::watch(&link));
     });
+
     let blocking = result.as_ref().and_then(|it| it.as_deref().ok()).map(blocking);
     let label = format!("Crash map of {name}");
     html! {
