@@ -1,7 +1,7 @@
 //! Explains a run: its beats, its outcome, the cause of that outcome, and its fix or safeguards.
 //!
-//! Every sentence is derived from the events of the run or from a replay, so users' programs are explained in the same
-//! way as the built-in protocols. All steps in this module count from 1.
+//! Every sentence is derived from the events of the run or from a replay, so users' programs are
+//! explained in the same way as the built-in protocols. All steps in this module count from 1.
 //!
 //! ```
 //! use coordinator_core::{scenario::entry, simulate::simulate, story::{Ending, Explanation}};
@@ -243,9 +243,11 @@ impl Explanation {
         if let Some(link) = &self.continuation {
             writeln!(f, "  Continue: {link}")?;
         }
+
         for warning in &self.warnings {
             writeln!(f, "Warning: {}", warning.sentence)?;
         }
+
         write!(f, "\n{}{advice}", self.reasons())?;
         writeln!(f, "\nWhat happens:")?;
         for Beat { first_step, last_step, title, caption, .. } in &self.beats {

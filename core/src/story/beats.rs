@@ -1,8 +1,9 @@
 //! Groups the steps of a run into beats.
 //!
-//! A beat is one round of messages: the work and log writes of the senders, the sends, and the deliveries. The next
-//! beat begins when a receiver reacts, or when a timer fires. Each fault and the violation have their own beat,
-//! and rounds that only repeat earlier messages or keep the books are folded into the one before.
+//! A beat is one round of messages: the work and log writes of the senders, the sends, and the
+//! deliveries. The next beat begins when a receiver reacts, or when a timer fires. Each fault and
+//! the violation have their own beat, and rounds that only repeat earlier messages or do
+//! bookkeeping are merged into the previous beat.
 
 mod design;
 mod store;
@@ -83,6 +84,7 @@ impl Beat {
         if let Some(narrator) = DesignNarrator::of(trace, &[]) {
             return narrator.beats();
         }
+
         let verdict = Verdict::at(trace, trace.len());
         let is_early = continued(trace).is_some();
         Self::judged(trace, &verdict, Store::of(trace, &verdict).as_ref(), is_early)
@@ -140,6 +142,7 @@ impl Beat {
             let room = MAX_WORDS.saturating_sub(word_count(verdict) + word_count(others));
             Caption::fitted(trace, steps.clone(), room)
         };
+
         let (caption, is_last) = (fitted(""), steps.end == trace.len());
         let title = match caption.title() {
             Some(_) if is_last && is_endless && only_retries(trace, steps.clone()) => {
@@ -149,11 +152,13 @@ impl Beat {
             None if trace.events.iter().any(|it| it.new_decision().is_some()) => Title::Finish,
             None => Title::Silence,
         };
+
         let kind = match (breach, fault(trace, steps.start)) {
             (Some(_), _) => BeatKind::Violation,
             (_, Some(fault)) => BeatKind::Fault(fault.kind()),
             _ => BeatKind::Round,
         };
+
         let own = within_limit(&[&caption.text(), verdict]);
         Self {
             first_step: steps.start + 1,
@@ -248,6 +253,7 @@ fn within_limit(parts: &[&str]) -> String {
     while parts.len() > 1 && parts.iter().copied().map(word_count).sum::<usize>() > MAX_WORDS {
         parts.remove(0);
     }
+
     let whole = parts.join(" ");
     let words: Vec<_> = whole.split_whitespace().collect();
     if words.len() > MAX_WORDS { format!("{}…", words[..MAX_WORDS].join(" ")) } else { whole }
@@ -262,7 +268,8 @@ fn ranges(trace: &Trace, violation: Option<u32>) -> Vec<Range<u32>> {
             if is_alone(round.start) || fault(trace, last.start).is_some() {
                 return false;
             }
-            // The last beat stays apart, so that the consequence does not displace a description.
+            // The last beat stays separate, so that the consequence does not displace a
+            // description.
             let is_quiet = caption::is_quiet(trace, round.clone())
                 && (round.end < trace.len() || caption::is_quiet(trace, last.clone()));
             is_quiet
@@ -294,6 +301,7 @@ pub(super) fn violating_step(trace: &Trace, verdict: &Verdict) -> Option<(u32, &
     let id = outcome::violation(verdict)?.id;
     let mut monitor = Monitor::asked_at(trace, 0, &[id]);
     let bit = monitor.properties().iter().position(|(info, _)| info.id == id)?;
+
     let is_violated = |step: &u32| {
         monitor.see_step(trace, *step);
         monitor.violated(&trace.setup) >> bit & 1 == 1
@@ -320,6 +328,7 @@ fn rounds(trace: &Trace, is_alone: impl Fn(u32) -> bool) -> Vec<Range<u32>> {
         }
         round.add(trace, step);
     }
+
     rounds.extend((!trace.is_empty()).then(|| round.start..trace.len()));
     rounds
 }
@@ -393,6 +402,7 @@ fn fold_retries(
                 is_repeat &= !sent.insert((*from, *to, name));
             }
         }
+
         match folded.last_mut() {
             Some(last) if is_waiting && is_idle && is_repeat => last.end = round.end,
             _ => {
@@ -401,6 +411,7 @@ fn fold_retries(
             }
         }
     }
+
     folded
 }
 

@@ -75,6 +75,7 @@ impl Fix {
         if !matches!(ending, Ending::Violated | Ending::Anomaly | Ending::Blocked) {
             return None;
         }
+
         let run = Broken { trace, verdict, ending, faults: Faults::of(trace)? };
         run.without_mistakes().or_else(|| run.as_variant())
     }
@@ -117,11 +118,13 @@ impl Broken<'_> {
         let mut sets = all.chunks(1).chain((all.len() > 1).then_some(&all[..]));
         sets.find_map(|set| {
             let choices = set.iter().fold(run.draft(), |run, it| it.removed_from(&run));
-            // The right rules may be slower, so that a crash at a given time comes too early for the other faults.
+            // The right rules may be slower, so that a crash at a given time comes too early for
+            // the other faults.
             let replays = [self.faults.under(&choices), self.faults.aligned_under(&choices)];
             if replays.iter().flatten().any(|replay| replay.ending == Ending::Violated) {
                 return None;
             }
+
             let mended = replays.into_iter().filter_map(|replay| self.if_mended(replay));
             let replay = mended.min_by_key(|replay| replay.untriggered.len())?;
 
@@ -138,8 +141,8 @@ impl Broken<'_> {
 
     /// Returns the nearest variant that finishes, or else the nearest that blocks instead of violating a property.
     fn as_variant(&self) -> Option<Fix> {
-        // A variant is replayed without the mistakes. It must not get the credit for their removal, or hide
-        // one that could still break a blocked run.
+        // A variant is replayed without the mistakes. It must not get the credit for their removal,
+        // or hide one that could still break a blocked run.
         let corrected = Variation::without_mistakes(self.trace);
         if corrected
             .is_some_and(|replay| self.ending == Ending::Blocked || replay.ending != self.ending)
@@ -169,9 +172,11 @@ impl Broken<'_> {
             Ending::Blocked | Ending::Undecided => self.ending != Ending::Blocked,
             _ => true,
         };
-        // Another variant may put a participant on another machine, where a crash no longer reaches it.
+        // Another variant may put a participant on another machine, where a crash no longer reaches
+        // it.
         let has_same_crashes = crashed_workers(&replay.trace) == crashed_workers(self.trace);
-        // A partition is not the same if the variant has more processes, and those can still reach both sides.
+        // A partition is not the same if the variant has more processes, and those can still reach
+        // both sides.
         let has_same_cuts = total_cuts(&replay.trace) >= total_cuts(self.trace);
         let has_needed_faults = || {
             replay.has_all_faults()
@@ -179,6 +184,7 @@ impl Broken<'_> {
                     && self.ending == Ending::Violated
                     && recurs_without(self.trace, &self.verdict, &replay.untriggered))
         };
+
         (is_better && has_same_crashes && has_same_cuts && has_needed_faults()).then_some(replay)
     }
 
@@ -190,6 +196,7 @@ impl Broken<'_> {
         let absent = &replay.untriggered;
         let faults = self.noun(absent).map(|it| format!(" and the {it}")).unwrap_or_default();
         let scenario = as_written(self.trace, &replay.trace);
+
         Fix {
             wrong: wrong.into(),
             right: right.into(),
@@ -243,6 +250,7 @@ impl Broken<'_> {
             (Decision::Abort, true) => "is rolled back",
             (Decision::Abort, false) => "aborts",
         };
+
         let end = match ending {
             Ending::Committed => format!("{every} {unit} {}", verb(Decision::Commit)),
             Ending::Aborted => format!("{every} {unit} {}", verb(Decision::Abort)),
@@ -257,6 +265,7 @@ impl Broken<'_> {
             }
             _ => return "no guarantee is broken, but the run ends without an outcome".into(),
         };
+
         let restored = outcome::violation(&self.verdict)
             .filter(|it| verdict.property(it.id).is_some_and(|it| it.ruling == Ruling::Holds));
         match restored.and_then(|it| guarantee(self.trace, it)) {
@@ -280,6 +289,7 @@ fn guarantee(broken: &Trace, property: &Property) -> Option<&'static str> {
     {
         return Some("no compensation is skipped");
     }
+
     Some(match property.id {
         "AC1" => "nobody disagrees",
         "AC2" | "S6" => "the outcome never changes",

@@ -20,7 +20,8 @@ use crate::{
 pub(super) enum Disturbance<'a> {
     /// `is_repeated` says that it happened more than once to the same receiver.
     Message { mishap: Mishap, name: &'a str, from: ProcessId, to: ProcessSet, is_repeated: bool },
-    /// `missed` is the first message that the partition stopped, and the receivers that never got it.
+    /// `missed` is the first message that the partition stopped, and the receivers that never got
+    /// it.
     Partition {
         from: ProcessSet,
         to: ProcessSet,
@@ -52,6 +53,7 @@ impl<'a> Disturbance<'a> {
                 is_repeated: false,
             })
         };
+
         match fault(trace, step)? {
             Fault::Drop(_) => of_message(Mishap::Lost),
             Fault::Duplicate(_) => of_message(Mishap::Duplicated),
@@ -63,7 +65,7 @@ impl<'a> Disturbance<'a> {
         }
     }
 
-    /// Returns one disturbance that says the same as this one and a later one, if there is one.
+    /// Merges this disturbance with a later one, if a single disturbance can describe both.
     pub(super) fn merged(self, later: Self) -> Option<Self> {
         match (self, later) {
             (
@@ -159,11 +161,13 @@ fn cut_off(trace: &Trace, step: u32) -> Option<(&str, ProcessSet)> {
     let first = stopped(trace, step).next()?;
     // A request that recovery repeats to others says little about the outcome.
     let name = (first.phase != Phase::Recovery).then_some(&*first.name)?;
+
     let arrived = |it: &&MessageView| it.name == name && matches!(it.fate, Fate::Received(_));
     let reached = trace.messages.iter().filter(arrived).map(|message| message.to);
     // A process does not miss the echo of its own announcement.
     let senders = trace.messages.iter().filter(|sent| sent.name == name && sent.vote.is_none());
     let reached: ProcessSet = reached.chain(senders.map(|sent| sent.from)).collect();
+
     let lost = stopped(trace, step).filter(|it| it.name == name);
     let missed = lost.map(|it| it.to).collect::<ProcessSet>().without(reached);
     (!missed.is_empty()).then_some((name, missed))

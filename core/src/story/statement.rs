@@ -1,4 +1,5 @@
-//! The statements of a cause. They are selected, compared and merged as data, and become sentences only at the end.
+//! The statements of a cause. They are selected, compared and merged as data, and become sentences
+//! only at the end.
 
 pub(super) mod predicate;
 mod wording;
@@ -51,7 +52,8 @@ pub(super) enum Statement<'a> {
     Crashed(Crashed<'a>),
     CrashedTogether(ProcessSet),
     Disturbed(Disturbance<'a>),
-    /// Some faults that have no statement, each with the index of its step, and whether there are even more.
+    /// Some faults that have no statement, each with the index of its step, and whether there are
+    /// even more.
     MoreFaults(Vec<(u32, Fault)>, bool),
     Store(store::Fact<'a>),
     Saga(saga::Fact<'a>),
@@ -66,7 +68,7 @@ pub(super) enum Statement<'a> {
     },
     Standstill(Standstill),
     Compared(Comparison<'a>),
-    /// Statements that share one place in the list.
+    /// Statements that share one entry in the list.
     Several(Vec<Self>),
     Ended,
 }
@@ -92,6 +94,7 @@ impl Statement<'_> {
         let setup = &trace.setup;
         let wait =
             |has_no_timer: &bool| if *has_no_timer { "; it has no timer running" } else { "" };
+
         let words = match self {
             Self::Reacted { who, predicate, has_no_timer } => {
                 format!("{} {}{}", subject(setup, *who), predicate.words(trace), wait(has_no_timer))
@@ -137,6 +140,7 @@ impl Statement<'_> {
             }
             Self::Ended => return narrate::end(trace),
         };
+
         words + "."
     }
 }

@@ -26,7 +26,7 @@ pub(super) fn subject(setup: &Setup, set: ProcessSet) -> String {
     counted(setup, set, ["Both", "All"]).unwrap_or_else(|| setup.display_names(set))
 }
 
-/// Describes a group by its size, if that reads better than its names.
+/// Describes a group by its size, if that reads better than a list of names.
 fn counted(setup: &Setup, set: ProcessSet, [both, all]: [&str; 2]) -> Option<String> {
     let role = setup.processes[set.into_iter().next()?.index()].role;
     let peers = setup.with_role(role);
@@ -35,6 +35,7 @@ fn counted(setup: &Setup, set: ProcessSet, [both, all]: [&str; 2]) -> Option<Str
         && setup.script.transactions.is_empty()
         && matches!(role, Role::Participant | Role::Acceptor);
     let noun = if setup.is_shop() && role == Role::Participant { "database" } else { role.name() };
+
     Some(match set.len() {
         2 if is_whole_role => format!("{both} {noun}s"),
         3 if is_whole_role => format!("{all} three {noun}s"),

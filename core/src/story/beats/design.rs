@@ -15,10 +15,12 @@ impl DesignNarrator<'_> {
                 || before < step && [violation, self.run.repeats_from()].contains(&Some(step))
         };
         let mut captions = self.design.captions(&self.acts, &is_break).into_iter().peekable();
+
         let mut beats = Vec::<Beat>::new();
         for step in 0..trace.len() {
             let own = iter::from_fn(|| captions.next_if(|it| self.steps[it.acts.start] == step));
             let (titles, texts): (Vec<_>, Vec<_>) = own.map(|it| (it.title, it.text)).unzip();
+
             let kind = fault(trace, step).map_or(BeatKind::Round, |it| BeatKind::Fault(it.kind()));
             let event = trace.events_of(step).first();
             let continues = |last: &Beat| {
@@ -27,6 +29,7 @@ impl DesignNarrator<'_> {
                 self.run.is_bookkeeping(step)
                     || texts.is_empty() && (is_reply || !self.run.acts(step).is_empty())
             };
+
             if !beats.last().is_some_and(continues) {
                 // The step that begins the run needs no beat of its own.
                 let start = beats.pop_if(|_| step == 1 && kind == BeatKind::Round);
@@ -47,6 +50,7 @@ impl DesignNarrator<'_> {
                     complete_at: step + 1,
                 });
             }
+
             let beat = beats.last_mut().expect("the first step begins a beat");
             beat.last_step = step + 1;
             if !self.run.acts(step).is_empty() {
@@ -55,6 +59,7 @@ impl DesignNarrator<'_> {
             if violation == Some(step + 1) {
                 (beat.kind, beat.title) = (BeatKind::Violation, "Rule broken".into());
             }
+
             if step + 1 == trace.len() {
                 let repeats = self.run.repeats_from().map_or("", |_| "This can repeat for ever. ");
                 let closing = [beat.caption.clone(), [repeats, &self.ending().1].concat()];

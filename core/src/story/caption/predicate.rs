@@ -1,4 +1,4 @@
-//! Puts an action into words, to follow the name of its process.
+//! Formats an action as the predicate that follows the name of its process.
 
 use alloc::{
     borrow::Cow,
@@ -148,6 +148,7 @@ impl Subject<'_> {
             (_, false) => format!(" for saga {}", saga + 1),
         };
         let (undo, _) = work_words(self.trace, self.who, Work::Compensate(step));
+
         match change {
             Change::Effect { undoes, is_repeat } => {
                 let work = if undoes { Work::Compensate(step) } else { Work::Step(step) };
@@ -165,6 +166,7 @@ impl Subject<'_> {
         let receivers =
             if to.is_empty() { String::new() } else { format!(" to {}", group(setup, to)) };
         let asker = if setup.leaders().len() > 1 { &receivers } else { "" };
+
         match meaning {
             Meaning::Vote if self.gives_up() => {
                 let whom = if to.is_empty() { "a transaction".into() } else { group(setup, to) };
@@ -196,7 +198,8 @@ impl Subject<'_> {
         }
     }
 
-    /// Returns whether the group consists of shards whose NO follows a timeout, rather than a request to vote.
+    /// Returns whether the group consists of shards whose NO follows a timeout, rather than a
+    /// request to vote.
     fn gives_up(&self) -> bool {
         let trace = self.trace;
         let times_out = |event: &Event| matches!(event, Event::TimedOut { process, .. } if self.who.contains(*process));
@@ -219,6 +222,7 @@ impl Subject<'_> {
         let vote = |are_yes| {
             format!("send{s} {its} {} to {}", if are_yes { "YES" } else { "NO" }, whom("acceptors"))
         };
+
         match message {
             PaxosMessage::BeginAndStore => vote(true),
             PaxosMessage::Store(Votes { ballot: 0, are_yes }) => vote(are_yes),
@@ -244,7 +248,8 @@ impl Subject<'_> {
         }
     }
 
-    /// Returns a phrase for how often the group sends a message, which is empty if it does so for the first time.
+    /// Returns a phrase for how often the group sends a message, which is empty if it does so for
+    /// the first time.
     fn repeats(
         &self,
         name: &str,
@@ -264,6 +269,7 @@ impl Subject<'_> {
                 *counts.entry((*from, *to)).or_insert(0) += 1;
             }
         }
+
         match (counts.values().min(), counts.values().max()) {
             (Some(2), Some(2)) => if is_retry { " twice more" } else { " twice" }.into(),
             (Some(least), Some(most @ 3..)) if least == most => {
@@ -285,6 +291,7 @@ fn work_words(trace: &Trace, who: ProcessSet, work: Work) -> (&'static str, Stri
     if let Some((verb, object)) = shop_action(trace, step, undoes) {
         return (verb, object.into());
     }
+
     let is_own = who.into_iter().all(|id| saga::is_own_step(trace, id, work));
     (if undoes { "compensate" } else { "execute" }, saga::step_noun(trace, step, is_own))
 }

@@ -1,4 +1,4 @@
-//! Fills the few statements of a cause, in the order of their importance.
+//! Selects the few statements of a cause, in order of importance.
 
 use alloc::{vec, vec::Vec};
 
@@ -41,7 +41,8 @@ pub(super) struct Selection<'a> {
     chosen: Vec<(Subject, Placed<'a>)>,
     /// The statements that follow the chronological ones.
     closing: Vec<Placed<'a>>,
-    /// A fault that has no place of its own, and the step of the fault whose place it shares.
+    /// A fault that has no statement of its own, and the step of the fault whose statement it
+    /// shares.
     sharing: Option<((Subject, Placed<'a>), u32)>,
     crashes: Vec<(u32, Crash<'a>)>,
 }
@@ -85,8 +86,8 @@ impl<'a> Selection<'a> {
         self.crashes.extend(crashes);
     }
 
-    /// Says how a correct run made up for its faults. Any remaining places go to the faults that it survived, each
-    /// together with its recovery.
+    /// Describes how a correct run recovered from its faults. Any remaining room goes to the faults
+    /// that it survived, each together with its recovery.
     fn add_recoveries(&mut self, Blame { necessary, survived, lines }: Blame<'_>) {
         let is_fine = !self.is_wrong() && self.run.waiting().is_empty();
         let acts = |link: &Link<'_>| match link {
@@ -126,7 +127,8 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// Adds a family's own account. `inputs` are the restarts and early timeouts that the outcome needs.
+    /// Adds a family's own account. `inputs` are the restarts and early timeouts that the outcome
+    /// needs.
     pub(super) fn add_chain(
         &mut self,
         Chain { essential, optional }: Chain<'a>,
@@ -135,11 +137,12 @@ impl<'a> Selection<'a> {
         comparison: Option<Placed<'a>>,
     ) {
         let Run { trace, reactions, .. } = self.run;
-        // If nothing is wrong, the comparison is the point of the account. Otherwise the mistake is.
+        // In a correct run, the comparison matters most. Otherwise the mistake does.
         let (early, late) = if self.is_wrong() { (None, comparison) } else { (comparison, None) };
         let needed = essential.len().min(ENOUGH + usize::from(self.is_wrong()));
         let was_blocked = !self.is_wrong() && unblocked(trace).is_some();
         let reserved = needed + usize::from(early.is_some()) + usize::from(was_blocked);
+
         // The chain of a saga or a store names the work that failed.
         let is_told = |step: &u32| {
             (saga::is_built_in(trace) || Level::of(&trace.setup).is_some())
@@ -148,11 +151,13 @@ impl<'a> Selection<'a> {
         let faults: Vec<u32> =
             blame.necessary.iter().copied().filter(|step| !is_told(step)).collect();
         self.add_faults(&faults, blame.lines, self.room().saturating_sub(reserved).min(MAX_FAULTS));
+
         self.closing.extend(early.filter(|_| self.has_room()));
         for link in essential {
             self.add_link(link);
         }
         self.add_unblocking();
+
         // The chain of a saga has its own retries and restarts.
         if !saga::is_built_in(trace) {
             self.add_recoveries(blame);
@@ -162,11 +167,13 @@ impl<'a> Selection<'a> {
                 self.add(*index, true);
             }
         }
+
         for link in optional {
             if self.chosen.len() < ENOUGH {
                 self.add_link(link);
             }
         }
+
         self.closing.extend(late.filter(|_| self.has_room()));
     }
 
@@ -183,12 +190,14 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// Says that processes were blocked until a restart or a healed network, if the run then ends correctly.
+    /// Says that processes were blocked until a restart or a healed network, if the run then ends
+    /// correctly.
     fn add_unblocking(&mut self) {
         let Run { trace, reactions, .. } = self.run;
         let Some((who, ticks, step)) = unblocked(trace).filter(|_| !self.is_wrong()) else {
             return;
         };
+
         let (repair, restart, line) = match (fault(trace, step), self.run.at(step)) {
             (Some(Fault::Heal), _) => (Subject::Fault(step), None, None),
             (Some(Fault::Recover(_)), Some(index)) => {
@@ -202,11 +211,12 @@ impl<'a> Selection<'a> {
             _ => return,
         };
         self.chosen.retain(|(it, _)| *it != repair);
+
         let is_partition =
             |it: &Statement<'_>| matches!(it, Statement::Disturbed(Disturbance::Partition { .. }));
         let mut told = self.chosen.iter().chain(self.sharing.iter().map(|(it, _)| it));
         let is_named = told.any(|(_, it)| it.statement.parts().iter().any(is_partition));
-        // A healed network means nothing to a reader who has not heard of the partition.
+        // Mention that the network healed only if a statement has introduced the partition.
         if self.has_room() && (restart.is_some() || is_named) {
             let statement = Statement::Unblocked { who, ticks, restart };
             self.chosen.push((repair, Placed::new(statement, step, line)));
@@ -223,12 +233,14 @@ impl<'a> Selection<'a> {
         let is_wrong = self.is_wrong();
         let (early, late) = if is_wrong { (None, comparison) } else { (comparison, None) };
 
-        // A correct run is decided by its leader, and by the process that aborted first, if that is another.
+        // A correct run is decided by its leader, and by the process that aborted first, if that is
+        // another.
         let mut first = decisive[..decisive.len().min(if is_wrong { 1 } else { 2 })].to_vec();
         first.dedup();
         let room = self.room().saturating_sub(first.len()).min(MAX_FAULTS);
         self.add_faults(blame.necessary, blame.lines, room);
         self.add_all(&first, true);
+
         if let Some(deviation) = self.deviation {
             self.add(deviation.reaction, true);
         }
@@ -236,12 +248,15 @@ impl<'a> Selection<'a> {
         if let Some(last) = decisive.first().filter(|_| is_wrong) {
             self.add_all(&self.run.reversal(*last), true);
         }
+
         self.closing.extend(early.filter(|_| self.has_room()));
         self.add_unblocking();
+
         let is_fine = !is_wrong && self.run.waiting().is_empty();
         let count = self.chosen.len();
         self.add_recoveries(blame);
         let has_recovered = self.chosen.len() > count;
+
         self.add_all(restarts, true);
         let interrupted: Vec<_> =
             self.crashes.iter().filter_map(|(_, it)| it.interrupted()).collect();
@@ -250,15 +265,18 @@ impl<'a> Selection<'a> {
         if !has_recovered {
             self.add_all(near, false);
         }
+
         if is_fine {
             let count = self.chosen.len();
             self.add_all(far, false);
             return self.chosen.truncate(count.max(ENOUGH));
         }
+
         for index in decisive.iter().chain(near).filter(|it| !interrupted.contains(it)) {
             self.split(*index);
         }
         self.closing.extend(late.filter(|_| self.has_room()));
+
         for index in far.iter().take(MAX_SUSPECTS) {
             if self.chosen.len() < 2 || (is_wrong && self.run.reactions[*index].handler.is_some()) {
                 self.add(*index, false);
@@ -266,7 +284,8 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// Gives the effects of a chosen reaction their own statement, if there is room and they have another line.
+    /// Gives the effects of a chosen reaction their own statement, if there is room and they have
+    /// another line.
     fn split(&mut self, index: usize) {
         let (trace, reaction) = (self.run.trace, &self.run.reactions[index]);
         let line = reaction.helper_line(trace).filter(|_| self.has_room());
@@ -291,7 +310,8 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// Adds a reaction if there is room and it says something new. A handler is named twice only if that `is_needed`.
+    /// Adds a reaction if there is room and it says something new. A handler is named twice only if
+    /// that `is_needed`.
     fn add(&mut self, index: usize, is_needed: bool) {
         let reactions = self.run.reactions;
         let handler = reactions[index].handler.filter(|_| self.is_wrong() && !is_needed);
@@ -301,6 +321,7 @@ impl<'a> Selection<'a> {
             }
             Subject::Fault(_) | Subject::Other => false,
         };
+
         if self.has_room() && !self.chosen.iter().any(is_known) {
             self.push(index, self.describe(index));
         }
@@ -313,6 +334,7 @@ impl<'a> Selection<'a> {
         {
             placed.statement = Statement::Deviated(*who, predicate.clone(), omitted);
         }
+
         if self.has_room()
             && !self.chosen.iter().any(|(_, it)| it.statement.covers(&placed.statement))
         {
@@ -327,6 +349,7 @@ impl<'a> Selection<'a> {
         if let Some((fact, step)) = saga::together(self.run, reaction) {
             return Placed::new(Statement::Saga(fact), step, reaction.line(trace));
         }
+
         let (mut who, mut step) = (ProcessSet::one(reaction.process), reaction.main_step());
         let beat =
             self.beats.iter().map(Beat::steps).find(|it| it.contains(&step)).unwrap_or_default();
@@ -334,6 +357,7 @@ impl<'a> Selection<'a> {
             self.crashes.iter().any(|(_, it)| it.interrupted() == Some(index))
                 || self.deviation.is_some_and(|it| it.reaction == index)
         };
+
         // The other predicates read the same for one process and for several.
         let is_interrupt = matches!(predicate.input,
             Some(Input::TimedOut { timer, .. }) if trace.scenario.info().is_interrupt(timer));
@@ -349,11 +373,13 @@ impl<'a> Selection<'a> {
                 }
             }
         }
+
         let has_no_timer = who.len() == 1 && self.has_no_timer(index);
         Placed::new(Statement::Reacted { who, predicate, has_no_timer }, step, reaction.line(trace))
     }
 
-    /// Returns whether this is the last reaction of a program's process that waits forever because it has no timer.
+    /// Returns whether this is the last reaction of a program's process that waits forever because
+    /// it has no timer.
     fn has_no_timer(&self, index: usize) -> bool {
         let Run { trace, reactions, .. } = self.run;
         let id = reactions[index].process;
@@ -361,6 +387,7 @@ impl<'a> Selection<'a> {
         if !is_last || !trace.setup.has_source() || !self.run.waiting().contains(id) {
             return false;
         }
+
         let end = &trace.snapshot(trace.len()).processes[id.index()];
         end.up && end.timers.is_empty()
     }
@@ -369,11 +396,13 @@ impl<'a> Selection<'a> {
         Predicate::of(self.run.trace, &self.run.reactions[index], self.senders(index))
     }
 
-    /// Returns the sender of a reaction's message, and those of equal messages that the process collected before it acted.
+    /// Returns the sender of a reaction's message, and those of equal messages that the process
+    /// collected before it acted.
     fn senders(&self, index: usize) -> ProcessSet {
         let Run { trace, reactions, .. } = self.run;
         let reaction = &reactions[index];
         let Some(message) = reaction.message(trace) else { return ProcessSet::EMPTY };
+
         let earlier = reactions[..index].iter().rev().filter(|it| it.process == reaction.process);
         let earlier = earlier
             .take_while(|it| it.is_idle() && !reaction.is_idle())
@@ -381,7 +410,8 @@ impl<'a> Selection<'a> {
         earlier.filter(|it| it.name == message.name).chain([message]).map(|it| it.from).collect()
     }
 
-    /// Joins the fault without a place to the one before it, unless another statement belongs between them.
+    /// Joins the `sharing` fault to the statement before it, unless another statement belongs
+    /// between them.
     fn place_sharing(&mut self) {
         let Some(((subject, late), step)) = self.sharing.take() else { return };
         let between = self.chosen.iter().filter(|(_, it)| (step..=late.step).contains(&it.step));
@@ -410,6 +440,7 @@ impl<'a> Selection<'a> {
         let trace = self.run.trace;
         self.place_sharing();
         self.shorten_recoveries();
+
         for (step, crash) in &self.crashes {
             let position = |wanted| self.chosen.iter().position(|(subject, _)| *subject == wanted);
             let placed = crash.interrupted().and_then(|it| position(Subject::Reaction(it)));
@@ -418,11 +449,13 @@ impl<'a> Selection<'a> {
                 self.chosen[at].1.statement = Statement::Crashed(crash.statement(true));
             }
         }
+
         self.chosen.sort_by_key(|(subject, it)| match subject {
             Subject::Reaction(_) => (it.step, 0),
             Subject::Fault(_) => (it.step, 1),
             Subject::Other => (it.step, 2),
         });
+
         let harmful = self.crashes.iter().filter(|(_, it)| it.loses_record());
         let decisive = self.deviation.iter().map(|it| &it.reaction).chain(&suspects.decisive);
         let mut wanted = harmful
@@ -430,11 +463,13 @@ impl<'a> Selection<'a> {
             .chain(decisive.map(|it| Subject::Reaction(*it)));
         let focus = wanted.find_map(|wanted| self.chosen.iter().position(|(it, _)| *it == wanted));
         let focus = self.chosen.iter().position(|(_, it)| it.is_harmful()).or(focus);
+
         let all = self.chosen.into_iter().map(|(_, it)| it).chain(self.closing);
         let mut statements: Vec<_> = all.map(|it| it.cause(trace)).collect();
         if statements.is_empty() {
             statements.push(Placed::new(Statement::Ended, trace.len() - 1, None).cause(trace));
         }
+
         let mark = |it: &Cause| {
             let (kind, text) = (SourceMarkKind::Cause, it.sentence.clone());
             Some(SourceMark { line: it.line?, step: it.step, kind, text })

@@ -1,4 +1,5 @@
-//! The statements about Paxos Commit, and their words. Acceptors store votes; they never store a decision.
+//! The statements about Paxos Commit, and their wording. Acceptors store votes; they never store a
+//! decision.
 
 use alloc::{format, string::String};
 
@@ -144,6 +145,7 @@ fn held(trace: &Trace, who: ProcessSet, has_voted: bool, holders: ProcessSet) ->
         let (them, who) = (agree(who, "it", "them"), subject(setup, who));
         return format!("{who} had not voted, so the acceptors held no vote from {them}");
     }
+
     let holders = if holders.is_empty() {
         "no acceptor".into()
     } else {

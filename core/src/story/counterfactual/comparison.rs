@@ -36,24 +36,25 @@ enum Removed {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Difference {
     SameViolation,
-    /// It has a violation, which the faults prevent.
+    /// The replay has a violation, which the faults prevent.
     Violation,
-    /// It has the same decisions, and no violation.
+    /// The replay has the same decisions, and no violation.
     NoViolation,
     SameOutcome,
-    /// It aborts too, because this participant cannot prepare.
+    /// The replay aborts too, because this participant cannot prepare.
     SameRefusal(ProcessId),
-    /// It has the same decisions, and releases every lock.
+    /// The replay has the same decisions, and releases every lock.
     Released,
-    /// It has the same decisions, and more processes learn them.
+    /// The replay has the same decisions, and more processes learn them.
     Known,
-    /// It has the same decisions, and these processes are not blocked.
+    /// The replay has the same decisions, and these processes are not blocked.
     Learned(ProcessSet),
     OtherOutcome,
 }
 
 impl<'a> Comparison<'a> {
-    /// Compares a run with `calm`, which lacks the faults of these steps. Returns `None` if that shows nothing.
+    /// Compares a run with `calm`, its replay without the faults at the steps `faults`. Returns
+    /// `None` if the comparison is uninformative.
     pub(in crate::story) fn of(
         trace: &Trace,
         verdict: &Verdict,
@@ -62,6 +63,7 @@ impl<'a> Comparison<'a> {
     ) -> Option<Self> {
         let calm_verdict = Verdict::at(calm, calm.len());
         let (here, there) = (Outcome::of(trace, verdict), Outcome::of(calm, &calm_verdict));
+
         let are_timeouts =
             faults.iter().all(|it| matches!(fault(trace, *it), Some(Fault::Fire { .. })));
         let removed = match (faults.len(), fault(trace, *faults.first()?)?) {
@@ -69,6 +71,7 @@ impl<'a> Comparison<'a> {
             _ if are_timeouts => Removed::Timeouts,
             _ => Removed::Several,
         };
+
         let decides_alike =
             outcome::decisions(trace, verdict) == outcome::decisions(calm, &calm_verdict);
         let ends_alike = decides_alike && here.ending == there.ending;
@@ -99,6 +102,7 @@ impl<'a> Comparison<'a> {
             _ if ends_alike => return None,
             _ => Difference::OtherOutcome,
         };
+
         Some(Self { removed, difference, calm })
     }
 
@@ -108,6 +112,7 @@ impl<'a> Comparison<'a> {
             Removed::Timeouts => "early timeouts",
             Removed::Several => "faults",
         };
+
         match self.difference {
             Difference::SameViolation => {
                 format!("The same guarantee would have been broken without the {faults}")

@@ -1,4 +1,4 @@
-//! The statements about the built-in sagas, and their words.
+//! The statements about the built-in sagas, and their wording.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -44,7 +44,8 @@ pub(in crate::story) enum Fact<'a> {
         had_reply: bool,
         next: Next<'a>,
     },
-    /// A service did not repeat the work for a message that it had handled before, or whose work `is_running`.
+    /// A service did not repeat the work for a message that it had handled before, or whose work
+    /// `is_running`.
     Recognised {
         who: ProcessId,
         name: &'a str,
@@ -63,7 +64,8 @@ pub(in crate::story) enum Fact<'a> {
     Late(ProcessId, Job),
     Repeated(ProcessId, Job),
     FalseReplies(ProcessSet),
-    /// A process restarted with nothing to send. `retry` is the first repeated message that it then received.
+    /// A process restarted with nothing to send. `retry` is the first repeated message that it then
+    /// received.
     Restarted {
         who: ProcessId,
         retry: Option<&'a str>,
@@ -120,7 +122,7 @@ pub(in crate::story) enum Next<'a> {
 pub(in crate::story) enum Guard {
     Tombstone,
     Nothing,
-    /// Nothing can, because the step is running.
+    /// No guard is possible, because the step is already running.
     TooLate,
 }
 
@@ -290,6 +292,7 @@ fn gave_up(trace: &Trace, who: ProcessId, name: &str, had_reply: bool, next: Nex
         (false, true) => format!("{who} gave up on {name}"),
         (false, false) => format!("{who} got no reply to {name} in time"),
     };
+
     match next {
         Next::Undo(it) if !had_reply => {
             format!("{start}. The step might have run, so it sent {}", message(trace, it))

@@ -16,7 +16,7 @@ use crate::{
     vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
 };
 
-/// The maximum number of different facts to keep, since only a few can be told.
+/// The maximum number of distinct facts to keep. An explanation can include only a few.
 const MAX_FACTS: usize = 200;
 
 /// A fact, with the index of its reaction and of the step that shows it.
@@ -26,7 +26,7 @@ pub(super) struct Entry<'a> {
     pub(super) fact: Fact<'a>,
 }
 
-/// The facts of a run in their order, and what is needed to recognise further ones.
+/// The facts of a run in order, and the state needed to recognise further ones.
 pub(super) struct History<'a> {
     trace: &'a Trace,
     pub(super) entries: Vec<Entry<'a>>,
@@ -77,6 +77,7 @@ impl<'a> History<'a> {
             }
             _ => None,
         });
+
         let fact = match reaction.input {
             Event::Recovered { .. } => {
                 Some(sent.map_or(Fact::Restarted { who, retry: None }, |(name, ..)| {
@@ -98,6 +99,7 @@ impl<'a> History<'a> {
         if let Some(fact) = fact {
             self.add(reaction.main_step(), fact);
         }
+
         for &(step, event) in &reaction.events {
             let fact = match *event {
                 Event::Noted { note, .. } => self.note(reaction, note, sent.map(|it| it.0)),
@@ -114,6 +116,7 @@ impl<'a> History<'a> {
                 self.add(step, fact);
             }
         }
+
         self.remember(reaction, sent.map(|(name, ..)| name));
     }
 
@@ -126,6 +129,7 @@ impl<'a> History<'a> {
             let calls = (trace.setup.saga_message(name), trace.setup.saga_message(&message.name));
             *had_reply |= matches!(calls, (Some(SagaMessage::Command(own)), Some(SagaMessage::Reply(call, _))) if own == call);
         }
+
         memory.sent = sent.map(|name| (name, false)).or(memory.sent);
         memory.is_working &=
             matches!(reaction.input, Event::Received { .. } | Event::TimedOut { .. });
@@ -144,7 +148,7 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Adds a fact, or counts it in an earlier one.
+    /// Adds a fact, or merges it into an earlier one that it repeats.
     fn add(&mut self, step: u32, fact: Fact<'a>) {
         for known in &mut self.entries {
             match (&mut known.fact, &fact) {
@@ -198,6 +202,7 @@ impl<'a> History<'a> {
             }
             None => reaction.decision.map(|_| Next::End)?,
         };
+
         Some(Fact::GaveUp { who, name, had_reply, next })
     }
 
@@ -206,6 +211,7 @@ impl<'a> History<'a> {
         let (trace, who) = (self.trace, reaction.process);
         let own = trace.setup.workers().into_iter().position(|it| it == who)?;
         let message = reaction.message(trace)?;
+
         let (name, received) = (&*message.name, &mut self.processes[who.index()].received);
         for entry in
             self.entries.iter_mut().filter(|_| message.again && message.phase != Phase::Receipt)
@@ -216,8 +222,10 @@ impl<'a> History<'a> {
                 *retry = Some(name);
             }
         }
+
         let is_known = received.contains(&(message.from, name));
         received.extend((!is_known).then_some((message.from, name)));
+
         let (saga, undoes) = match trace.setup.saga_message(name)? {
             SagaMessage::Command(Call::Step(_)) => (message.from.0, false),
             SagaMessage::Command(Call::Compensation(_)) => (message.from.0, true),
@@ -226,6 +234,7 @@ impl<'a> History<'a> {
             }
             _ => return None,
         };
+
         let Memory { is_working, started_by, .. } = self.processes[who.index()];
         if is_working && started_by == Some((message.from, name)) {
             let fact = Fact::Recognised { who, name, is_running: true };
@@ -236,12 +245,14 @@ impl<'a> History<'a> {
             && !reaction.has(|it| {
                 matches!(it, Event::Wrote { .. } | Event::WorkBegan { .. } | Event::Noted { .. })
             });
+
         let job = Job { saga, step: u8::try_from(own).ok().filter(|_| only_answers)?, undoes };
         let says_done =
             reaction.has(|it| matches!(it, Event::Sent { name, .. } if is_success(trace, name)));
         if self.settled.contains(&(job, true)) && !says_done {
             return Some(Fact::TurnedAway { who, name });
         }
+
         (is_known && self.effects.contains(&job)).then_some(Fact::Recognised {
             who,
             name,
@@ -273,6 +284,7 @@ impl<'a> History<'a> {
                         Stock::SoldOut { pending: self.pending(reaction, saga) },
                     ));
                 }
+
                 let deed =
                     Deed { step, undoes: false, outcome: WorkOutcome::Refused, is_void: false };
                 Some(Fact::Unsuccessful {
@@ -309,6 +321,7 @@ impl<'a> History<'a> {
         if !has_tombstone && self.effects.contains(&job) {
             return Fact::FalseReplies(ProcessSet::one(who));
         }
+
         self.settled.push((job, has_tombstone));
         let is_running =
             self.processes[who.index()].is_working && reaction.message(trace).is_some();
@@ -325,6 +338,7 @@ impl<'a> History<'a> {
         if self.effects.contains(&job) {
             return Fact::Repeated(who, job);
         }
+
         let own = Job { undoes: false, ..job };
         let later = self.effects.iter().skip_while(|it| **it != own).skip(1);
         let is_open = |it: &&Job| {
@@ -332,10 +346,12 @@ impl<'a> History<'a> {
         };
         let erased = later.filter(is_open).map(|it| it.saga).next();
         let pending = self.pending(reaction, job.saga);
+
         self.effects.push(job);
         if self.settled.iter().any(|(it, _)| *it == job) {
             return Fact::Late(who, job);
         }
+
         let is_locked =
             reaction.has(|it| matches!(it, Event::Noted { note: Note::Marked { .. }, .. }));
         match self.stock(reaction) {
@@ -345,7 +361,8 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Returns another saga that has reserved an item at this service, and has neither released it nor ended.
+    /// Returns another saga that has reserved an item at this service, and has neither released it
+    /// nor ended.
     fn pending(&self, reaction: &Reaction<'_>, saga: u8) -> Option<u8> {
         let is_pending = |it: &&Job| {
             it.saga != saga

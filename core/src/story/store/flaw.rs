@@ -21,8 +21,9 @@ pub(in crate::story) enum Flaw {
 }
 
 impl Flaw {
-    /// Returns the flaw of a built-in store's run. If the verdict has a violation, this is the flaw behind it, or `None`
-    /// if the property is not about isolation. Otherwise a run that ends blocked is about its blocking, and has none.
+    /// Returns the flaw of a built-in store's run. If the verdict has a violation, this is the flaw
+    /// behind it, or `None` if the property is not about isolation. A run that ends blocked without
+    /// a violation has no flaw, because its explanation is about the blocking.
     pub(in crate::story) fn of(trace: &Trace, verdict: &Verdict) -> Option<Self> {
         let is_told = verdict.blocked.is_empty() || violation(verdict).is_some();
         is_told.then(|| Self::even_if_blocked(trace, verdict))?
@@ -32,6 +33,7 @@ impl Flaw {
     pub(in crate::story) fn even_if_blocked(trace: &Trace, verdict: &Verdict) -> Option<Self> {
         Level::of(&trace.setup)?;
         let all = Occurrence::all(trace, trace.len());
+
         let first = |is_match: &dyn Fn(&Occurrence) -> bool| {
             let found = all.iter().copied().find(is_match)?;
             // Of several lost updates, the last one leaves the final value.
@@ -44,6 +46,7 @@ impl Flaw {
         };
         let is_dirty = |it: &Occurrence| it.anomaly == Anomaly::DirtyRead;
         let among_committed = || first(&|it| !is_dirty(it)).or_else(|| Self::cycle(trace));
+
         let Some(property) = violation(verdict) else {
             return among_committed().or_else(|| first(&is_dirty));
         };

@@ -14,8 +14,8 @@ pub(in crate::story) struct Difference<'a> {
     pub(in crate::story) process: ProcessId,
     /// The step of the first run in which the process takes the input, counted from 0.
     pub(in crate::story) step: u32,
-    /// The effects in the first run, without those with which both reactions begin or end. Each is a sent message, a log write,
-    /// the start of local work or a decision, with its step.
+    /// The effects in the first run, except for the prefix and suffix that both reactions share.
+    /// Each is a sent message, a log write, the start of local work or a decision, with its step.
     pub(in crate::story) here: Vec<(u32, &'a Event)>,
     /// The effects in the second run, likewise.
     pub(in crate::story) there: Vec<(u32, &'a Event)>,
@@ -47,14 +47,16 @@ struct Reaction<'a> {
     effects: Vec<(u32, &'a Event)>,
 }
 
-/// Returns the differences between two runs that have the same processes, in the order of the first run. The nth time that a
-/// process takes an input is compared with the nth time in the other run. An input that only one run has is a consequence of an
-/// earlier difference, and is not reported.
+/// Returns the differences between two runs that have the same processes, in the order of the first
+/// run. The nth time that a process takes an input is compared with the nth time in the other run.
+/// An input that only one run has is a consequence of an earlier difference, and is not reported.
 pub(in crate::story) fn differences<'a>(here: &'a Trace, there: &'a Trace) -> Vec<Difference<'a>> {
     let mut others = reactions(there);
     let compare = |own: Reaction<'a>| {
         let is_twin = |it: &Reaction<'_>| (it.process, it.input) == (own.process, own.input);
         let other = others.remove(others.iter().position(is_twin)?);
+
+        // Remove the effects with which both reactions begin or end.
         let (mut here, mut there) = (&own.effects[..], &other.effects[..]);
         while let ([(_, one), rest @ ..], [(_, other), others @ ..]) = (here, there)
             && effect(one) == effect(other)
@@ -66,6 +68,7 @@ pub(in crate::story) fn differences<'a>(here: &'a Trace, there: &'a Trace) -> Ve
         {
             (here, there) = (rest, others);
         }
+
         let Reaction { process, step, .. } = own;
         (here.len() + there.len() > 0).then(|| Difference {
             process,
@@ -74,6 +77,7 @@ pub(in crate::story) fn differences<'a>(here: &'a Trace, there: &'a Trace) -> Ve
             there: there.into(),
         })
     };
+
     reactions(here).into_iter().filter_map(compare).collect()
 }
 
@@ -87,6 +91,7 @@ fn reactions(trace: &Trace) -> Vec<Reaction<'_>> {
     let new = |process, input, step| Reaction { process, input, step, effects: Vec::new() };
     let mut all: Vec<_> = trace.setup.ids().map(|id| new(id, Input::Start, 0)).collect();
     let mut latest: Vec<usize> = (0..all.len()).collect();
+
     for step in 0..trace.len() {
         for event in trace.events_of(step) {
             let Some(process) = event.process() else { continue };
