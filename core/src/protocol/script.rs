@@ -1,4 +1,5 @@
-//! Scripts for protocols with several transactions: lists of operations, and their textbook notation.
+//! Scripts for protocols with several transactions: lists of operations, and their textbook
+//! notation.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -123,8 +124,8 @@ impl ScriptInfo {
         self.parse(self.default).expect("the default of a protocol is a script")
     }
 
-    /// Parses a script in textbook notation, such as `T1: r(x) w(y)`. Transactions are separated by newlines or `;`,
-    /// and the names `T1:`, `T2:` are optional.
+    /// Parses a script in textbook notation, such as `T1: r(x) w(y)`. Transactions are separated by
+    /// newlines or `;`, and the names `T1:`, `T2:` are optional.
     ///
     /// # Errors
     /// If the script is invalid for this protocol. The error names the word and its position.
@@ -138,6 +139,7 @@ impl ScriptInfo {
             }
             transactions.push(self.transaction(number, line)?);
         }
+
         let script = Script { transactions };
         self.check(&script)?;
         Ok(script)
@@ -151,6 +153,7 @@ impl ScriptInfo {
                 return Err(ScriptError::Name { found: quoted(name.trim()), expected: number });
             }
         };
+
         let mut operations = vec![];
         for word in words.split([' ', '\t', '\r', ',']).filter(|word| !word.is_empty()) {
             let place = operations.len() + 1;
@@ -174,6 +177,7 @@ impl ScriptInfo {
             let (found, example) = (quoted(word), self.example());
             return Err(ScriptError::Shape { transaction, place, found, example });
         };
+
         let known = |kind, words: &[&str], found: &str| {
             let at = words.iter().position(|word| word.eq_ignore_ascii_case(found));
             at.and_then(|at| u8::try_from(at).ok()).ok_or_else(|| ScriptError::Word {
@@ -202,6 +206,7 @@ impl ScriptInfo {
         if found > most {
             return Err(ScriptError::Transactions { most, found });
         }
+
         for (transaction, operations) in (1..).zip(&script.transactions) {
             if operations.is_empty() {
                 return Err(ScriptError::Idle { transaction, example: self.example() });

@@ -19,7 +19,7 @@ use crate::{
 /// The protocol id of all designs.
 pub(crate) const DESIGN: &str = "design";
 
-/// The metadata common to all designs. No family describes them, so `family` means nothing.
+/// The metadata common to all designs. No family describes them, so `family` is meaningless here.
 pub(crate) const ANY_DESIGN: ProtocolInfo = ProtocolInfo {
     id: DESIGN,
     name: "Service design",
@@ -50,7 +50,8 @@ pub(crate) struct Turn {
     pub(crate) handler: usize,
     /// The label of the handler's message.
     pub(crate) label: String,
-    /// The position among the message's unfinished runs, oldest first, or `None` to start a job or deliver an event.
+    /// The position among the message's unfinished runs, oldest first, or `None` to start a job or
+    /// deliver an event.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) run: Option<usize>,
     /// The branch of each `either` on the way.
@@ -75,7 +76,8 @@ pub(crate) struct Schedule {
 }
 
 impl Schedule {
-    /// Returns whether the design has what the schedule names. Otherwise its `may` jobs would silently never start.
+    /// Returns whether the rule and the handlers that the schedule names exist in the design.
+    /// Otherwise its `may` jobs would silently never start.
     fn fits(&self, design: &Design) -> bool {
         let is_named = |turn: &Turn| {
             let rest = turn.label.strip_prefix(&design.handlers().get(turn.handler)?.name)?;
@@ -110,17 +112,20 @@ impl Program {
     pub(crate) fn with_schedule(design: Design, schedule: Option<Schedule>) -> Self {
         let file = File { design: VERSION, source: design.source().into(), schedule };
         let text = serde_json::to_string(&file).expect("it is plain data") + "\n";
+
         let processes: Vec<_> = (design.roles().iter().zip(0..))
             .map(|(it, host)| Process { name: it.name.clone().into(), role: Role::Service, host })
             .collect();
         let roles = bounded(processes.len());
         let info = ProtocolInfo { participants: (roles, roles), ..ANY_DESIGN };
+
         let program = lab::Program::without_code(design.title());
         let scheduled = Scheduled { design, schedule: file.schedule, processes, text };
         Self::with_info(info, program, Content::Design(Box::new(scheduled)))
     }
 
-    /// Parses a design's source or its [text](Self::text). Returns `None` for another kind of program.
+    /// Parses a design's source or its [text](Self::text). Returns `None` for another kind of
+    /// program.
     pub(crate) fn read_design(text: &str) -> Option<Result<Self, String>> {
         let parse = |source: &str| Design::parse(source).map_err(|errors| first_error(&errors));
         let Some(fields) = text.trim_start().strip_prefix('{') else {
@@ -128,6 +133,7 @@ impl Program {
             let first = words.find(|word| !word.starts_with(['#', '/']))?;
             return (first == DESIGN).then(|| parse(text).map(|it| Self::with_schedule(it, None)));
         };
+
         fields.trim_start().starts_with("\"design\"").then(|| {
             let file = File::read(text)
                 .map_err(|why| format!("`program` is not a valid design: {why}"))?;
@@ -151,11 +157,13 @@ impl File {
         struct Header {
             design: u32,
         }
+
         let Header { design: version } =
             serde_json::from_str(text).map_err(|it| format!("{it}"))?;
         if version != VERSION {
             return Err(format!("version {version} needs a newer release"));
         }
+
         let file: Self = serde_json::from_str(text).map_err(|it| format!("{it}"))?;
         if file.schedule.as_ref().is_some_and(|it| it.turns.len() > MAX_DESIGN_STEPS as usize) {
             return Err(format!("a schedule can have at most {MAX_DESIGN_STEPS} turns"));

@@ -37,11 +37,12 @@ pub(crate) const ANY_WORKFLOW: ProtocolInfo = ProtocolInfo {
     ..ANY_PROGRAM
 };
 
-/// The length of the timers for a deadline and a cancellation. A run reaches it only if nothing else can happen.
+/// The duration of the deadline and cancellation timers, in timeouts. They fire only if nothing
+/// else can happen.
 pub(crate) const INTERRUPT_TIMEOUTS: u8 = u8::MAX;
 
-/// The latest version of the model. Version 2 adds the reactions of recorded code, version 3 their effects, and version 4
-/// their lost replies.
+/// The latest version of the model. Version 2 adds the reactions of recorded code, version 3 their
+/// effects, and version 4 their lost replies.
 const VERSION: u32 = 4;
 
 /// Returns the earliest version that can store a model.
@@ -57,11 +58,12 @@ fn version_of(reactions: Option<&Reactions>) -> u32 {
 const PLAIN_ASSUMPTIONS: &str = "The function saves no state, so it does not continue after a crash. Services are \
     idempotent unless declared otherwise, and reject a request that its compensation has overtaken.";
 
-/// The decisions of a run that no fault expresses, in the way that votes are for other protocols.
+/// The decisions of a run that no fault expresses. They correspond to the votes of other protocols.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Decisions {
-    /// Each task, attempt (counted from 0) and index of a failure. A timeout only takes its error name from here.
+    /// Each task, attempt (counted from 0) and index of a failure. A timeout only takes its error
+    /// name from here.
     pub(crate) failures: Vec<(TaskId, u16, u8)>,
     /// The branches taken. Those of one choice apply to its visits in order.
     pub(crate) choices: Vec<(StateId, u8)>,
@@ -96,6 +98,7 @@ impl Program {
         let version = version_of(reactions.as_ref());
         let file = File { workflow: version, definition, reactions, decisions };
         let text = serde_json::to_string(&file).expect("it is plain data") + "\n";
+
         let reply = |id| TimerInfo {
             awaits: Cow::Owned(format!("the reply to {}", workflow.task(id).name)),
             timeouts: 1,
@@ -103,10 +106,12 @@ impl Program {
         let interrupts = ["the deadline", "a cancellation"];
         let interrupts = interrupts.map(|it| TimerInfo::new(it, INTERRUPT_TIMEOUTS));
         let timers = workflow.task_ids().map(reply).chain(interrupts).collect();
+
         let services = bounded(workflow.services().len());
         let assumptions = if is_plain { PLAIN_ASSUMPTIONS } else { ANY_WORKFLOW.assumptions };
         let participants = (services, services);
         let info = ProtocolInfo { assumptions, timers, participants, ..ANY_WORKFLOW };
+
         let program = lab::Program::without_code(&file.definition.name);
         let plan = Plan { workflow, decisions: file.decisions, text };
         Self::with_info(info, program, super::Content::Workflow(Box::new(plan)))
@@ -124,21 +129,25 @@ impl Program {
         struct Header {
             workflow: u32,
         }
+
         if !Self::is_workflow_text(text) {
             return Err("Lab programs cannot run here: open this one in the Lab".into());
         }
+
         let invalid =
             |why: &dyn core::fmt::Display| format!("`program` is not a valid workflow: {why}");
         let Header { workflow: version } = serde_json::from_str(text).map_err(|it| invalid(&it))?;
         if !(1..=VERSION).contains(&version) {
             return Err(invalid(&format_args!("version {version} needs a newer release")));
         }
+
         let file: File = serde_json::from_str(text).map_err(|it| invalid(&it))?;
         if version != version_of(file.reactions.as_ref()) {
             return Err(invalid(
                 &"a model has `reactions` from version 2, `effects` from version 3, and `lost_reply` from version 4",
             ));
         }
+
         let workflow = match file.reactions {
             None => Workflow::new(file.definition),
             Some(reactions) => Workflow::with_reactions(file.definition, reactions),
@@ -151,9 +160,11 @@ impl Program {
         self.plan().map(|plan| &plan.workflow)
     }
 
-    /// Describes the error replies and choices that a workflow's run prescribes. They are not interventions.
+    /// Describes the error replies and choices that a workflow's run prescribes. They are not
+    /// interventions.
     pub fn prescribed(&self) -> Vec<String> {
         let Some(Plan { workflow, decisions, .. }) = self.plan() else { return Vec::new() };
+
         let is_reply = |(task, _, failure): &&(TaskId, u16, u8)| {
             let task = workflow.definition().tasks.get(usize::from(task.0));
             let failure = task.and_then(|it| it.failures.get(usize::from(*failure)));
@@ -162,8 +173,10 @@ impl Program {
         let failures = decisions.failures.iter().filter(is_reply);
         let failures =
             failures.map(|&(task, _, failure)| Move::Finish { task, failure: Some(failure) });
+
         let states = workflow.definition().states.len();
         let choices = decisions.choices.iter().filter(|it| usize::from(it.0.0) < states);
+
         let moves = failures.chain(choices.map(|&(state, branch)| Move::Choose { state, branch }));
         Run { moves: moves.collect(), ..Run::default() }.describe(workflow)
     }

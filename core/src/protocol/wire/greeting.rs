@@ -1,4 +1,5 @@
-//! Parses the greeting, in which a program declares its roles, states, messages, records and timers.
+//! Parses the greeting, in which a program declares its roles, states, messages, records and
+//! timers.
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
@@ -136,7 +137,8 @@ pub(crate) enum LogMode {
     Compacted,
     /// Every record.
     Full,
-    /// As `Compacted`, and the program declares that the omitted records would not change its reply.
+    /// As `Compacted`, and the program declares that the omitted records would not change its
+    /// reply.
     IgnoresRepeats,
 }
 
@@ -177,9 +179,11 @@ impl Declarations {
                 "`wire` is {found}, but this version of Coordinator needs {VERSION}."
             ));
         }
+
         let known =
             ["wire", "name", "judge", "roles", "messages", "records", "timers", "log", "source"];
         only_fields(greeting, &known, "the greeting")?;
+
         let name = greeting["name"].as_str().map(|name| shortened(name, 80));
         let (family, roles) = word(JUDGES, &greeting["judge"], "`judge`")?;
         let declarations = Self {
@@ -200,6 +204,7 @@ impl Declarations {
                     .ok_or_else(|| format!("{at} must be an integer from 1 to 255."))
             })?,
         };
+
         declarations.check_roles()?;
         Ok(declarations)
     }
@@ -256,12 +261,14 @@ impl Declarations {
             awaits: Cow::Owned(name.clone()),
             timeouts: *timeouts,
         };
+
         let mut states: Vec<Cow<'static, str>> = Vec::new();
         for (name, _) in self.roles.iter().flat_map(|role| &role.states) {
             if !states.iter().any(|known| known == name) {
                 states.push(Cow::Owned(name.clone()));
             }
         }
+
         let reads = self.messages.iter().any(|(_, kind)| kind.1 == Some(WorkOutcome::ReadOnly));
         let is_store = self.family == ProtocolFamily::Transactions;
         ProtocolInfo {
@@ -302,6 +309,7 @@ fn declared_roles(
 fn state(value: &Value, at: &str, ends_saga: bool) -> Result<StateDeclaration, String> {
     let text =
         value.as_str().ok_or_else(|| format!("{at} must be a string, such as \"undecided\"."))?;
+
     let (mut knows, mut locks, mut notes) = (Vec::new(), false, Vec::new());
     for clause in text.split(',').map(str::trim).filter(|it| !it.is_empty()) {
         match word(CLAUSES, &clause.into(), at)? {
@@ -314,6 +322,7 @@ fn state(value: &Value, at: &str, ends_saga: bool) -> Result<StateDeclaration, S
             Clause::Emits(note) => notes.push(note),
         }
     }
+
     let outcome_status = match knows[..] {
         [] => OutcomeStatus::Undecided,
         [only] => only,
@@ -324,13 +333,15 @@ fn state(value: &Value, at: &str, ends_saga: bool) -> Result<StateDeclaration, S
             ));
         }
     };
+
     if let (OutcomeStatus::Decided(decision), true) = (outcome_status, ends_saga) {
         notes.push(Note::Ended { transaction: 0, decision });
     }
     Ok(StateDeclaration { outcome_status, locks, notes })
 }
 
-/// Parses an optional object of declarations, sorted by name. `parse` receives a value and its quoted path.
+/// Parses an optional object of declarations, sorted by name. `parse` receives a value and its
+/// quoted path.
 fn table<T>(
     value: &Value,
     path: &str,
@@ -345,6 +356,7 @@ fn table<T>(
             ));
         }
     };
+
     let is_allowed = |it: char| it.is_ascii_alphanumeric() || matches!(it, '-' | '_');
     let entry = |(name, value): (&String, &Value)| {
         if name.is_empty() || name.len() > MAX_NAME || !name.chars().all(is_allowed) {
@@ -358,7 +370,7 @@ fn table<T>(
     fields.into_iter().map(entry).collect()
 }
 
-/// Looks up a word, ignoring case. An error calls it `at`.
+/// Looks up a word, ignoring case. `at` names the field in an error.
 pub(super) fn word<T: Copy>(words: Words<T>, value: &Value, at: &str) -> Result<T, String> {
     let text = value.as_str().unwrap_or_default();
     let found = words.iter().find(|(word, _)| word.eq_ignore_ascii_case(text));
@@ -368,7 +380,8 @@ pub(super) fn word<T: Copy>(words: Words<T>, value: &Value, at: &str) -> Result<
     })
 }
 
-/// Fails unless `value` is an object whose keys are all known, so that a misspelt field is not ignored.
+/// Fails unless `value` is an object whose keys are all known, so that a misspelt field is not
+/// ignored.
 pub(super) fn only_fields(value: &Value, known: &[&str], at: &str) -> Result<(), String> {
     let fields = value.as_object().ok_or_else(|| format!("Expected an object for {at}."))?;
     fields.keys().find(|key| !known.contains(&key.as_str())).map_or(Ok(()), |key| {

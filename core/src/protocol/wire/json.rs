@@ -12,7 +12,8 @@ use serde_json::{Map, Value};
 const MAX_BYTES: usize = 8 * 1024;
 const MAX_DEPTH: usize = 16;
 
-/// Formats a value without spaces, with the keys of objects sorted, and with each `$set` sorted and free of duplicates.
+/// Formats a value without spaces, with the keys of objects sorted, and with each `$set` sorted and
+/// free of duplicates.
 pub fn canonical(value: &Value) -> String {
     let list = |items: Vec<String>| format!("[{}]", items.join(","));
     match value {
@@ -33,7 +34,8 @@ pub fn canonical(value: &Value) -> String {
     }
 }
 
-/// Returns the fields in the order of their keys, even if another crate enables `serde_json/preserve_order`.
+/// Returns the fields in the order of their keys, even if another crate enables
+/// `serde_json/preserve_order`.
 pub(super) fn sorted(fields: &Map<String, Value>) -> Vec<(&String, &Value)> {
     let mut fields: Vec<_> = fields.iter().collect();
     fields.sort_unstable_by_key(|(key, _)| *key);
@@ -49,7 +51,8 @@ fn tagged<'a>(value: &'a Value, tag: &str) -> Option<&'a Vec<Value>> {
     value.as_object().filter(|fields| fields.len() == 1)?.get(tag)?.as_array()
 }
 
-/// Returns the canonical form of a state, body or record, which an error calls `subject`.
+/// Returns the canonical form of a state, body or record if it is within the limits. `subject`
+/// names the value in an error.
 pub(super) fn limited(value: &Value, subject: &str) -> Result<String, String> {
     check(value, MAX_DEPTH).map_err(|problem| format!("{subject} {problem}."))?;
     let text = canonical(value);
@@ -73,19 +76,22 @@ fn check(value: &Value, depth: usize) -> Result<(), String> {
     }
 }
 
-/// Formats a value for a reader, without quotation marks or the tags that kits use for sets, tuples and maps.
+/// Formats a value for a reader, without quotation marks or the tags that kits use for sets, tuples
+/// and maps.
 pub(super) fn display(value: &Value) -> String {
     let joined = |items: &[Value]| items.iter().map(display).collect::<Vec<_>>().join(", ");
     let entry = |entry: &Value| match entry.as_array().map(Vec::as_slice) {
         Some([key, value]) => format!("{}: {}", display(key), display(value)),
         _ => display(entry),
     };
+
     if let Some(members) = set(value) {
         return format!("{{{}}}", joined(members));
     }
     if let Some(items) = tagged(value, "$tuple") {
         return format!("({})", joined(items));
     }
+
     let pairs = tagged(value, "$map").or_else(|| tagged(value, "$object"));
     let entries: Vec<String> = match (value, pairs) {
         (_, Some(entries)) => entries.iter().map(entry).collect(),

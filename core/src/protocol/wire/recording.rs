@@ -1,7 +1,7 @@
 //! The replies that one run needs, stored so that the run can be replayed without its program.
 //!
-//! A recording is JSON lines: the greeting, and then one `[request, reply]` per line. It is data only, and replies are
-//! validated when they are used, exactly like those of a running program.
+//! A recording is JSON lines: the greeting, and then one `[request, reply]` per line. It is data
+//! only, and replies are validated when they are used, exactly like those of a running program.
 
 use alloc::{collections::BTreeMap, format, string::String, sync::Arc, vec::Vec};
 use core::sync::atomic::{AtomicU32, Ordering};
@@ -28,12 +28,15 @@ impl Recording {
         if text.len() > Self::MAX_LENGTH {
             return Err(format!("The recording is longer than {} bytes.", Self::MAX_LENGTH));
         }
+
         let mut lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty());
         let parse = |number: u32, line| {
             serde_json::from_str::<Value>(line).map_err(|_| format!("Line {number} is not JSON."))
         };
+
         let (number, greeting) = lines.next().ok_or("The recording is empty.")?;
         let greeting = parse(number, greeting)?;
+
         let mut exchanges = Vec::new();
         for (number, line) in lines {
             match parse(number, line)?.as_array().map(Vec::as_slice) {
@@ -47,6 +50,7 @@ impl Recording {
                 }
             }
         }
+
         Self::of(&greeting, exchanges)
     }
 
@@ -57,16 +61,19 @@ impl Recording {
     ) -> Result<External, String> {
         let declarations = Declarations::parse(greeting)?;
         let replies: BTreeMap<_, _> = exchanges.into_iter().collect();
+
         let mut text = canonical(greeting) + "\n";
         for (request, reply) in &replies {
             text.extend(["[", request, ",", reply, "]\n"]);
         }
+
         let is_bare = |name: &&String| {
             let body = format!(r#""body":{{"type":"{name}"}}"#);
             replies.values().any(|reply| reply.contains(&body))
         };
         let types = declarations.messages.iter().map(|(name, _)| name);
         let bare_messages = types.filter(is_bare).cloned().collect();
+
         Ok(External {
             declarations,
             step_limit: replies.get(STEP_LIMIT).and_then(|limit| steps(limit)),

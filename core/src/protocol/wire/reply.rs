@@ -102,6 +102,7 @@ impl State {
             name: shortened(name, MAX_NAME).into(),
             value: FactValue::Word(display(value).into()),
         };
+
         let mut all: Vec<Fact> = empty.map(fact).chain(self.status.facts.clone()).collect();
         all.sort_by(|a, b| a.name.cmp(&b.name));
         all
@@ -127,11 +128,12 @@ pub(crate) struct Reply {
     pub(crate) entry_notes: Vec<Note>,
     /// The source line of the handler.
     pub(crate) line: Option<u32>,
-    /// The timers for which `awaits` has failed. Such a failure counts only if the reply leaves its timer running.
+    /// The timers for which `awaits` has failed. Such a failure counts only if the reply leaves its
+    /// timer running.
     pub(crate) awaits_failures: Vec<(u8, Failure)>,
 }
 
-/// The information that is needed to validate one process's reply.
+/// The context needed to validate one process's reply.
 #[derive(Clone, Copy)]
 struct Reader<'a> {
     declarations: &'a Declarations,
@@ -153,11 +155,14 @@ impl Reply {
             move |message: String| Failure { line, message: shortened(&message, MAX_MESSAGE) }
         };
         let handler = line(&reply);
+
         if let Some(error) = reply.get("error").filter(|it| !it.is_null()) {
             return Err(at(handler)(display(error)));
         }
+
         let reader = Reader { declarations, setup, next_attempt: attempt.saturating_add(1) };
         let (state, entry_notes) = reader.state(&reply, me).map_err(at(handler))?;
+
         let mut effects = Vec::new();
         for effect in listed_effects(&reply).map_err(at(handler))? {
             let line = line(effect).or(handler);
@@ -170,6 +175,7 @@ impl Reply {
                 return Err(at(line)(message));
             }
         }
+
         let awaits_failures = reader.awaits_failures(&reply["awaits"], handler);
         Ok(Self { state, effects, entry_notes, line: handler, awaits_failures })
     }
@@ -195,6 +201,7 @@ impl Reader<'_> {
         let (_, (name, declared)) = declared(known, &reply["is"], "state")?;
         let variables = reply["state"].as_object().ok_or("`state` must be an object.")?;
         let json = limited(&reply["state"], "The state")?;
+
         let shown =
             sorted(variables).into_iter().filter(|(key, value)| *key != "state" || *value != name);
         let status = Status {
@@ -203,6 +210,7 @@ impl Reader<'_> {
             locks: declared.locks,
             facts: shown.filter_map(|(name, value)| self.fact(name, value)).collect(),
         };
+
         let state = State { json, status, awaits: self.awaits(&reply["awaits"])? };
         Ok((state, declared.notes.clone()))
     }
@@ -212,6 +220,7 @@ impl Reader<'_> {
         if is_empty(value) {
             return None;
         }
+
         let number = value.as_u64().and_then(|it| u32::try_from(it).ok()).map(FactValue::Number);
         let processes = set(value).and_then(|_| self.processes(value).ok());
         let value = number
@@ -223,6 +232,7 @@ impl Reader<'_> {
     fn awaits(self, value: &Value) -> Result<Vec<ProcessSet>, String> {
         let entries =
             value.as_object().ok_or("`awaits` must be an object, even if it is empty.")?;
+
         let mut awaits = vec![ProcessSet::EMPTY; self.declarations.timers.len()];
         for (timer, processes) in entries {
             let processes = match processes["error"] {

@@ -72,6 +72,7 @@ fn request(
             setup.with_role(it.role).into_iter().map(|id| format!("\"{}\"", setup.name(id)));
         format!(r#""{}":[{}]"#, it.name, joined(names))
     }));
+
     let role = declarations.role(setup.processes[me.index()].role).map_or("", |it| it.name);
     let (node, script) = (setup.name(me), script(setup));
     format!(
@@ -84,6 +85,7 @@ fn script(setup: &Setup) -> String {
     if setup.script.transactions.is_empty() {
         return String::new();
     }
+
     let operation = |it: &Operation| {
         let word =
             |words: &[&'static str], index| words.get(usize::from(index)).copied().unwrap_or("");

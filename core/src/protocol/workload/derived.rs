@@ -5,7 +5,8 @@ use alloc::{vec, vec::Vec};
 use super::{Formula, Key, Operand, Statement, Sum, Term, Workload};
 use crate::protocol::{Operation, Script};
 
-/// The keys of scripts without values. Links encode their order, and users' stores have the first three.
+/// The keys of scripts without values. Links encode their order, and users' stores have the first
+/// three.
 pub(super) const NAMES: [&str; Workload::MAX_KEYS] =
     ["x", "y", "z", STOCK, BALANCE, SHIPMENT, "a", "b"];
 
@@ -30,14 +31,16 @@ pub(super) fn key(index: u8, name: &str) -> Key {
 pub(super) fn formula(key: &Key, keys: &[Key], transaction: u8, earlier: &[Statement]) -> Formula {
     let is_checkout = keys.iter().any(|it| [STOCK, SHIPMENT].contains(&it.name()));
     let unit = if key.is_money { 10 } else { 1 };
-    // The change after a read, and the change from the initial value without one. Outside the shop, the second differs
-    // between transactions, so that a value shows who wrote it.
+    // `step` is the change after a read, and `blind` is the change from the initial value without
+    // one. Outside the shop, `blind` differs between transactions, so that a value identifies its
+    // writer.
     let (step, blind) = match key.name() {
         STOCK => (-1, -1),
         SHIPMENT => (1, 1),
         BALANCE if is_checkout => (-PRICE, -PRICE),
         _ => (unit, 10 * unit * (i64::from(transaction) + 1)),
     };
+
     let number = |it: i64| Term { is_negative: it < 0, operand: Operand::Number(it.abs()) };
     let terms = if earlier.iter().any(|it| it.key() == key.index) {
         vec![Term { is_negative: false, operand: Operand::Key(key.index) }, number(step)]
@@ -47,11 +50,13 @@ pub(super) fn formula(key: &Key, keys: &[Key], transaction: u8, earlier: &[State
     Formula { key: key.index, sum: Sum(terms), condition: None, is_derived: true }
 }
 
-/// Returns the workload of a script without values, or `None` if the script is empty or not such a script.
+/// Returns the workload of a script without values, or `None` if the script is empty or not such a
+/// script.
 pub(super) fn workload(script: &Script) -> Option<Workload> {
     let is_used = |index| script.transactions.iter().flatten().any(|it| it.object == index);
     let used = (0..).zip(NAMES).filter(|(index, _)| is_used(*index));
     let keys: Vec<Key> = used.map(|(index, name)| key(index, name)).collect();
+
     let mut transactions = Vec::new();
     for (transaction, operations) in (0..Workload::MAX_TRANSACTIONS).zip(&script.transactions) {
         let mut statements = Vec::new();
@@ -66,6 +71,7 @@ pub(super) fn workload(script: &Script) -> Option<Workload> {
         }
         transactions.push(statements);
     }
+
     (!keys.is_empty()).then_some(Workload {
         keys,
         transactions,

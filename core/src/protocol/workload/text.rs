@@ -28,6 +28,7 @@ impl Sum {
             } else if term.is_negative {
                 text.push(minus);
             }
+
             let operand = operand(term.operand);
             if !text.is_empty() && operand.starts_with(minus) {
                 text.extend(["(", &operand, ")"]);
@@ -40,12 +41,14 @@ impl Sum {
 }
 
 impl Workload {
-    /// Formats the sum of a formula for display: `balance + $10`, or `$100 + $10` if `values` is given.
+    /// Formats the sum of a formula for display: `balance + $10`, or `$100 + $10` if `values` is
+    /// given.
     pub(crate) fn sum_text(&self, formula: &Formula, values: Option<&dyn Fn(u8) -> i64>) -> String {
         self.shown(&formula.sum, self.is_money(formula.key), values)
     }
 
-    /// Formats a condition for display: `checking + savings ≥ $150`, or `$100 + $100 ≥ $150` if `values` is given.
+    /// Formats a condition for display: `checking + savings ≥ $150`, or `$100 + $100 ≥ $150` if
+    /// `values` is given.
     pub fn condition_text(
         &self,
         condition: &Condition,
@@ -114,6 +117,7 @@ impl fmt::Display for Workload {
         for key in self.keys.iter().filter(|key| key.is_declared) {
             lines.push(format!("{} = {}", key.name, amount(key.initial, key.is_money, '-')));
         }
+
         for (number, statements) in (1..).zip(&self.transactions) {
             let words: Vec<String> = statements.iter().map(|it| self.statement_text(it)).collect();
             let has_label = !self.unlabelled.contains(&(number - 1));
@@ -122,10 +126,12 @@ impl fmt::Display for Workload {
                 self.original_of(number - 1).map(|original| format!("retry T{}", original + 1));
             lines.push(label + &retry.unwrap_or_else(|| words.join(" ")));
         }
+
         if !self.order.is_empty() {
             let turns: Vec<String> = self.order.iter().map(|it| format!("T{}", it + 1)).collect();
             lines.push(format!("order: {}", turns.join(" ")));
         }
+
         f.write_str(&lines.join(if f.alternate() { "\n" } else { "; " }))
     }
 }

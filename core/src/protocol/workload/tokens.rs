@@ -21,14 +21,15 @@ const COMPARISONS: [(&str, Comparison); 11] = [
 /// The words that formulas and message names put next to a key.
 const RESERVED: [&str; 3] = ["if", "for", "by"];
 
-/// The unread rest of a line.
+/// The unread remainder of a line.
 #[derive(Clone, Copy)]
 pub(super) struct Tokens<'a>(pub(super) &'a str);
 
 impl<'a> Tokens<'a> {
     /// Returns the next token, which is empty at the end of the line.
     ///
-    /// A word includes letters of any alphabet, and a number includes separators, so that an error can quote all of it.
+    /// A word includes letters of any alphabet, and a number includes separators, so that an error
+    /// can quote all of it.
     pub(super) fn peek(self) -> &'a str {
         let rest = self.0.trim_start();
         let is_digit = |it: &str| it.starts_with(|it: char| it.is_ascii_digit());
@@ -37,6 +38,7 @@ impl<'a> Tokens<'a> {
                 || it == '_'
                 || (matches!(it, '.' | ',') && is_digit(rest) && is_digit(&rest[at + 1..]))
         };
+
         let last = rest.char_indices().take_while(in_word).last();
         last.or_else(|| rest.char_indices().next())
             .map_or("", |(at, it)| &rest[..at + it.len_utf8()])
@@ -88,6 +90,7 @@ impl<'a> Tokens<'a> {
         if !name.starts_with(|it: char| it.is_alphanumeric() || it == '_') {
             return Err(self.unexpected(expected));
         }
+
         let starts_well = name.starts_with(|it: char| it.is_ascii_alphabetic());
         if !starts_well || !name.is_ascii() || name.len() > Workload::MAX_NAME {
             return Err(Problem::Name(quoted(name)));
@@ -95,6 +98,7 @@ impl<'a> Tokens<'a> {
         if RESERVED.iter().any(|it| it.eq_ignore_ascii_case(name)) {
             return Err(Problem::Reserved(name.into()));
         }
+
         Ok(self.take())
     }
 

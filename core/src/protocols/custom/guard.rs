@@ -1,4 +1,5 @@
-//! Stops a process of a custom protocol when it does something that the simulator or the search cannot follow.
+//! Stops a process of a custom protocol when it does something that the simulator or the search
+//! cannot follow.
 
 use alloc::vec::Vec;
 use core::marker::PhantomData;
@@ -50,9 +51,11 @@ impl<P: Protocol> Machine for Guarded<P> {
         if node.is_halted {
             return;
         }
+
         let counts = matches!(input, Input::Timeout(timer) if counts_attempts::<P>(inner(cx), &node.state, timer));
         let (state, effects) = react::<P>(inner(cx), &node.state, input);
         let effects = if counts { Err(COUNTS_ATTEMPTS) } else { validated::<P>(cx.setup, effects) };
+
         if Self::emit(effects, out) {
             node.state = state;
         } else {
@@ -112,8 +115,8 @@ fn validated<P: Protocol>(setup: &Setup, effects: Effects<P>) -> Result<Effects<
     error.map_or(Ok(effects), Err)
 }
 
-/// Returns whether the reaction to a retry depends on its number. A search caps that number at 1, so it would miss a
-/// protocol that gives up at the third retry.
+/// Returns whether the reaction to a retry depends on its number. A search caps that number at 1,
+/// so it would miss a protocol that gives up at the third retry.
 fn counts_attempts<P: Protocol>(
     cx: Context<'_, P>,
     state: &P::Node,
@@ -128,6 +131,7 @@ fn counts_attempts<P: Protocol>(
         }
         (state, effects)
     };
+
     timer.attempt > 0 && {
         let first = capped(1);
         (2..=u8::MAX).any(|attempt| capped(attempt) != first)

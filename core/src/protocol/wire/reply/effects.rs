@@ -48,11 +48,13 @@ impl Reader<'_> {
             return Err(format!("{effect} is not an effect; expected one of the keys {keys}."));
         };
         only_fields(effect, &[&[kind, "line"], others].concat(), "an effect")?;
+
         let (value, again) = match &effect["again"] {
             Value::Null => (&effect[kind], false),
             Value::Bool(again) => (&effect[kind], *again),
             other => return Err(format!("`again` is {}; expected true or false.", quoted(other))),
         };
+
         match kind {
             "dest" => {
                 let to = self.process(value)?;
@@ -103,6 +105,7 @@ impl Reader<'_> {
                 declare another purpose."
                 .into());
         }
+
         let step = value["step"].as_u64().and_then(|step| u8::try_from(step).ok());
         step.filter(|step| *step < self.setup.participants).ok_or_else(|| {
             let (found, last) = (quoted(&value["step"]), self.setup.participants.saturating_sub(1));
@@ -115,6 +118,7 @@ impl Reader<'_> {
         if self.declarations.family != ProtocolFamily::Transactions {
             return Err(format!("The effect `{kind}` is allowed only if `judge` is `store`."));
         }
+
         let transaction = self.transaction(&effect["transaction"])?;
         let key = || {
             let found = (0..).zip(SCRIPT.objects).find(|(_, key)| effect[kind] == **key);
@@ -123,6 +127,7 @@ impl Reader<'_> {
                 format!("There is no key {}; expected one of {known}.", quoted(&effect[kind]))
             })
         };
+
         Ok(match kind {
             "read" => {
                 let writer = Some(&effect["writer"]).filter(|it| !it.is_null());
@@ -148,7 +153,8 @@ impl Reader<'_> {
     }
 }
 
-/// Validates a message body or record. Its label is its type, followed by the values of its other fields.
+/// Validates a message body or record. Its label is its type, followed by the values of its other
+/// fields.
 fn body<K: Copy>(
     table: &[(String, K)],
     value: &Value,
@@ -159,6 +165,7 @@ fn body<K: Copy>(
         value.as_object().ok_or_else(|| format!("A {noun} must be an object with a `type`."))?;
     let (_, (name, kind)) = declared(table, &value["type"], &format!("{noun} type"))?;
     let json = limited(value, &format!("The {noun}"))?.into();
+
     let others = sorted(fields).into_iter().filter(|(key, _)| *key != "type");
     let values: Vec<String> = others.map(|(_, value)| display(value)).collect();
     let label = if values.is_empty() {
