@@ -1,7 +1,8 @@
 //! An exhaustive search of the failures of a workflow.
 //!
-//! States are visited in order of cost (Dijkstra's algorithm), so the first run to a finding has the fewest failures.
-//! Nothing counts the iterations of a loop, so a loop adds finitely many states and is covered without a bound.
+//! States are visited in order of cost (Dijkstra's algorithm), so the first run to a finding has
+//! the fewest failures. Nothing counts the iterations of a loop, so a loop adds finitely many
+//! states and is covered without a bound.
 
 mod lanes;
 mod moves;
@@ -35,13 +36,14 @@ const OVERHEAD: u64 = 96;
 /// The number of states after which the reductions are worth their analysis.
 const REDUCE_AFTER: u32 = 2_000;
 
-/// The failures that a search injects, and its limit. A deadline or a cancellation may happen in addition.
+/// The failures that a search injects, and its limit. A deadline or a cancellation may happen in
+/// addition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bounds {
     /// The number of forward tasks that may fail. Each may fail on every attempt.
     pub steps: u8,
-    /// The number of attempts that may fail among compensations and the other tasks of the recovery. One of them may
-    /// be the start of an [outage](Search::without_outage).
+    /// The number of attempts that may fail among compensations and the other tasks of the
+    /// recovery. One of them may be the start of an [outage](Search::without_outage).
     pub compensations: u8,
     /// The approximate limit on memory, in bytes.
     pub bytes: u64,
@@ -58,7 +60,8 @@ impl Default for Bounds {
 pub struct SearchResult {
     /// The defects and then the requirements, each with the fewest failures first.
     pub findings: Vec<Finding>,
-    /// Whether every state within the bounds was visited. If not, the absence of a defect proves nothing.
+    /// Whether every state within the bounds was visited. If not, the absence of a defect proves
+    /// nothing.
     pub is_complete: bool,
     /// The number of states visited.
     pub states: u32,
@@ -129,7 +132,8 @@ impl Node {
     }
 }
 
-/// Returns the state whose error has just ended the execution, unless that was a task's error or an interruption.
+/// Returns the state whose error has just ended the execution, unless that was a task's error or an
+/// interruption.
 fn exit(workflow: &Workflow, system: &System, log: &Log) -> Option<StateId> {
     system.execution.ending().filter(|it| *it == Ending::Failed)?;
     let entered = |event: &Event| if let Event::Entered(it) = event { Some(*it) } else { None };
@@ -176,6 +180,7 @@ impl Search {
             collector: Collector::default(),
             has_outage: true,
         };
+
         let state = State {
             exit: exit(&search.workflow, &system, &log),
             system,
@@ -188,9 +193,11 @@ impl Search {
         search
     }
 
-    /// Leaves out the runs in which a compensation fails on every attempt. Call this before the search advances.
+    /// Leaves out the runs in which a compensation fails on every attempt. Call this before the
+    /// search advances.
     ///
-    /// By default such an outage counts as one of the failed attempts that [`Bounds::compensations`] allows.
+    /// By default such an outage counts as one of the failed attempts that
+    /// [`Bounds::compensations`] allows.
     #[must_use]
     pub const fn without_outage(mut self) -> Self {
         self.has_outage = false;
@@ -204,6 +211,7 @@ impl Search {
             if self.bytes > self.bounds.bytes {
                 return true;
             }
+
             let cost = *cheapest.key();
             let Some(edge) = cheapest.get_mut().pop_front() else {
                 cheapest.remove();
@@ -216,8 +224,8 @@ impl Search {
         false
     }
 
-    /// Starts the reductions if the search has become large. Call this only between two costs, when the images of all
-    /// visited states have been visited too.
+    /// Starts the reductions if the search has become large. Call this only between two costs, when
+    /// the images of all visited states have been visited too.
     fn start_reductions(&mut self) {
         let states = self.states();
         if self.reduce_after.take_if(|it| states >= *it).is_some()
@@ -236,6 +244,7 @@ impl Search {
             counter.use_up(&mut state);
             times += counter.remaining();
         }
+
         match edge.next {
             Move::Finish { task, .. } if edge.attempts == Attempts::Outage => {
                 let Some(attempts) = self.exhaust(&mut state, task, edge.next, &mut log) else {
@@ -254,6 +263,7 @@ impl Search {
                 state.system.apply(&self.workflow, next, &mut log);
             }
         }
+
         state.exit = exit(&self.workflow, &state.system, &log);
         self.reduce(&mut state);
         if !self.has_new_reliance(&log)
@@ -292,13 +302,15 @@ impl Search {
         }
     }
 
-    /// Returns the findings that those in the result stand for: one for each cause and step, with repetitions.
+    /// Returns the variants of the findings in the result: one for each cause and step, including
+    /// repetitions.
     pub fn variants(&self) -> Vec<Finding> {
         self.collector.findings(&self.workflow, &|it| self.run(it), true)
     }
 
-    /// Returns the defects that recorded code would have if a lost reply or a failed alert were one, or else their
-    /// [variants](Self::variants). Earlier releases reported them, so users may have accepted them.
+    /// Returns the defects that recorded code would have if lost replies and failed alerts counted
+    /// as defects, or their [variants](Self::variants) if `are_variants` is set. Earlier releases
+    /// reported them, so users may have accepted them.
     pub fn unexcused(&self, are_variants: bool) -> Vec<Finding> {
         let run = |witness| self.run(witness);
         let collector = self.collector.unexcused.as_ref();
@@ -315,12 +327,14 @@ impl Search {
         self.completed(Run { moves, loses_late_requests: witness.loses_late_requests })
     }
 
-    /// Continues a run without further failures, because a requirement is found before its run ends.
+    /// Continues a run without further failures, because a requirement is found before its run
+    /// ends.
     fn completed(&self, run: Run) -> Run {
         crate::Script::default().continue_run(&self.workflow, run.clone()).unwrap_or(run)
     }
 
-    /// Discards the parts of a state that cannot lead to a new finding. They would multiply the states of a long saga.
+    /// Discards the parts of a state that cannot lead to a new finding. They would multiply the
+    /// states of a long saga.
     fn reduce(&self, state: &mut State) {
         let workflow = &self.workflow;
         state.failing =
@@ -340,14 +354,16 @@ impl Search {
             self.is_truncated |= execution.history.stop == Some(Stop::Unrecorded);
             return;
         }
+
         let key = self.key(state);
         let known = self.visited.len();
         self.visited.entry(key.clone()).or_insert(cost);
         let is_new = self.visited.len() > known;
-        // A move can rely on a service even if it leads to a known state.
+        // A move can add a requirement on a service even if it leads to a known state.
         if !is_new && !self.has_new_reliance(log) {
             return;
         }
+
         let node = self.states();
         let witness = Witness { node, symmetry: None, cost, loses_late_requests: false };
         self.bytes += key.len() as u64 + OVERHEAD;
@@ -357,6 +373,7 @@ impl Search {
             self.bytes += encoding.len() as u64;
         }
         self.nodes.push(Node { encoding, origin });
+
         self.record(log, witness);
         if is_new {
             self.expand(node, state, cost);
@@ -365,6 +382,9 @@ impl Search {
         if is_new_ending {
             self.judge(state, witness);
         }
+
+        // Only one state of each orbit is expanded, so the findings of its images are recorded
+        // here.
         for index in 0..self.symmetries.len() {
             let by = &self.symmetries[index];
             let witness = Witness { symmetry: Some(index), ..witness };

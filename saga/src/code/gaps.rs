@@ -14,7 +14,8 @@ use crate::{Error, error::quoted};
 /// The maximum number of gaps in a review.
 pub(super) const MAX_GAPS: usize = 20;
 
-/// Returns the gaps, with the most basic first. `difference` is the one between the two recordings, if any.
+/// Returns the gaps, with the most basic first. `difference` is the one between the two recordings,
+/// if any.
 pub(super) fn find(
     recording: &Recording,
     tree: &Tree<'_>,
@@ -33,6 +34,7 @@ pub(super) fn find(
             gaps.push(gap);
         }
     }
+
     let limit = Workflow::MAX_TASKS;
     let overflow = format!(
         "the saga makes more than {limit} different requests: check it with a smaller input"
@@ -41,6 +43,7 @@ pub(super) fn find(
     if !gaps.is_empty() && has_bad_sample(tree) {
         gaps.extend(without_success(recording, tree));
     }
+
     // Each later gap is usually a consequence of an earlier one.
     if gaps.is_empty() {
         gaps.extend(difference);
@@ -51,7 +54,9 @@ pub(super) fn find(
         gaps.extend(routine_handover(tree));
         gaps.extend(further_request(recording, tree));
     }
-    // The calls of pasted code are not the user's claims, and the bounds list the lines that no run reached.
+
+    // The calls of pasted code are not the user's claims, and the bounds list the lines that no run
+    // reached.
     if gaps.is_empty() && !recording.pasted {
         let unreached = recording.declared.iter().filter(|it| !is_reached(it, tree, bounds));
         gaps.extend(unreached.map(|it| never_called(recording, it)));
@@ -59,6 +64,7 @@ pub(super) fn find(
     if gaps.is_empty() {
         gaps.extend(without_failure(recording, tree, bounds));
     }
+
     if recording.unconfirmed {
         let message = "the roles of the calls are only proposed: correct or confirm them";
         gaps.push(Error::new(0, 0, message));
@@ -66,16 +72,19 @@ pub(super) fn find(
     gaps
 }
 
-/// Returns whether the run without faults is known to end badly, and no other run without faults succeeds.
+/// Returns whether the run without faults is known to end badly, and no other run without faults
+/// succeeds.
 pub(super) fn has_bad_sample(tree: &Tree<'_>) -> bool {
     tree.nodes[0].ahead.is_none()
         && tree.usual_run(0).last().is_some_and(|it| it.is_known && it.end.is_some())
 }
 
-/// Reports a check that has nothing to find, because no call has an effect or no failure reaches the code.
+/// Reports a check that has nothing to find, because no call has an effect or no failure reaches
+/// the code.
 fn without_failure(recording: &Recording, tree: &Tree<'_>, bounds: Bounds) -> Option<Error> {
     let is_excluded = bounds.steps == 0 && recording.calls.iter().any(|it| !it.failures.is_empty());
     let has_fault = tree.nodes.iter().flat_map(|it| &it.edges).any(|it| it.is_fault);
+
     let message = if recording.pasted && tree.nodes.iter().all(|it| it.called.is_empty()) {
         "no call has an effect, so nothing was checked: say which calls have one"
     } else if has_fault || is_excluded || recording.infallible {
@@ -94,6 +103,7 @@ pub(super) fn difference(first: &Recording, second: &Recording) -> Option<Error>
     if first == second {
         return None;
     }
+
     let call = first.calls.iter().zip(&second.calls).find(|(one, other)| one != other);
     let (line, effect) = match call {
         Some((one, other)) if one.name == other.name && one.arguments != other.arguments => {
@@ -103,6 +113,7 @@ pub(super) fn difference(first: &Recording, second: &Recording) -> Option<Error>
         Some((one, _)) => (one.line, "made another call here".into()),
         None => (first.line, "ended a run differently".into()),
     };
+
     let advice = Words::of(Some(first.kit)).determinism;
     let message =
         format!("the saga is not deterministic, because a second process {effect}: {advice}");
@@ -113,6 +124,7 @@ fn without_success(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
     if tree.nodes[0].ahead.is_some() {
         return None;
     }
+
     let declare = if recording.pasted {
         "check which lines report a failure or a refusal"
     } else {
@@ -132,19 +144,23 @@ fn without_success(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
         Some(End::Failed { line, .. }) => (*line, format!(": {declare}")),
         _ => (0, format!(": {declare}")),
     };
+
     let line = if line == 0 { recording.line } else { line };
     Some(Error::new(line, 0, format!("the run without faults does not succeed{ending}")))
 }
 
-/// Finds a run without faults that returns part-way. Only a test of success shows whether it has given up.
+/// Finds a run without faults that returns part-way. Only a test of success shows whether it has
+/// given up.
 fn early_return(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
     let names = |node: &Node<'_>| -> BTreeSet<&str> {
         let steps = node.called.iter().filter_map(|it| tree.tasks.get(it).declared);
         steps.filter(|it| !it.optional).map(|it| it.name.as_str()).collect()
     };
+
     let is_success = |it: &&Node<'_>| !it.has_fault && matches!(it.end, Some(End::Succeeded {}));
     let runs: BTreeSet<BTreeSet<&str>> = tree.nodes.iter().filter(is_success).map(names).collect();
     let all: BTreeSet<&str> = runs.iter().flatten().copied().collect();
+
     let partial = runs.iter().filter(|it| !it.is_empty() && !recording.judged);
     let step = quoted(partial.flat_map(|it| all.difference(it)).next()?);
     let message = format!(
@@ -168,11 +184,13 @@ fn routine_handover(tree: &Tree<'_>) -> Option<Error> {
     })
 }
 
-/// Finds a request that only a fault or a result leads to, while an earlier one of its step stays in effect.
+/// Finds a request that only a fault or a result leads to, while an earlier one of its step stays
+/// in effect.
 fn further_request(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
     let retried = tree.retried_by_test();
     let (node, task) = tree.nodes.iter().find_map(|it| Some((it, tree.surplus(it, retried)?)))?;
     let request = tree.tasks.get(task);
+
     let refusal = match (node.has_fault, recording.pasted) {
         (true, _) => "",
         (false, true) => ", mark the test that finds a refusal",

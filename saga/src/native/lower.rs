@@ -1,7 +1,8 @@
 //! Translates a saga file into states.
 //!
-//! The steps are the lanes of one parallel state. An error in any of them leads to the rollback, unless the pivot may
-//! have taken effect. In that case, or if a compensation fails, the saga hands over or fails.
+//! The steps are the lanes of one parallel state. An error in any of them leads to the rollback,
+//! unless the pivot may have taken effect. In that case, or if a compensation fails, the saga hands
+//! over or fails.
 
 use coordinator_workflow::{
     Branch, Catcher, Definition, Errors, Failure, FailureKind, Guard, Interrupt, Kind, Lane,
@@ -21,6 +22,7 @@ pub(super) fn definition(name: &str, saga: &Saga<'_>, order: &Order) -> Definiti
     let mut builder = Builder { tasks: Vec::new(), states: Vec::new() };
     let (lanes, pivot) = builder.steps(saga, order);
     let failed = builder.state("Failed", 0, Kind::Fail { error: "SagaFailed".into() });
+
     let handover = saga
         .handover
         .as_ref()
@@ -40,18 +42,21 @@ pub(super) fn definition(name: &str, saga: &Saga<'_>, order: &Order) -> Definiti
         rollbacks.push((scope, state));
         state
     };
+
     let mut handler = rollback(&mut builder, saga.scope);
     if let Some(task) = pivot {
         let branch = |next, started| Branch { next, guard: Some(Guard { task, started }) };
         let branches = vec![branch(handler, false), branch(handover.unwrap_or(failed), true)];
         handler = builder.state("Past the pivot?", 0, Kind::Choice { branches });
     }
+
     let mut interrupt = |Stop { line, scope }| Interrupt {
         line,
         handler: scope.map(|scope| rollback(&mut builder, scope)),
     };
     let deadline = saga.deadline.map(&mut interrupt);
     let cancellation = saga.cancellation.map(interrupt);
+
     let steps = Kind::Parallel { lanes, retry: Vec::new(), catch: catch(handler), next: None };
     let start = builder.state("Steps", 0, steps);
     let Builder { tasks, states } = builder;
@@ -59,12 +64,14 @@ pub(super) fn definition(name: &str, saga: &Saga<'_>, order: &Order) -> Definiti
 }
 
 impl Builder {
-    /// Adds the steps, whose tasks are numbered like their lanes, and then their compensations. Returns the pivot too.
+    /// Adds the steps, whose tasks are numbered like their lanes, and then their compensations.
+    /// Returns the pivot too.
     fn steps(&mut self, saga: &Saga<'_>, order: &Order) -> (Vec<Lane>, Option<TaskId>) {
         let lane_of = |step: usize| {
             (0..=u8::MAX).zip(&order.sorted).find(|(_, it)| **it == step).map(|(lane, _)| lane)
         };
         let pivot = saga.steps.iter().position(|it| it.is_pivot);
+
         let mut lanes = Vec::new();
         for &index in &order.sorted {
             let step = &saga.steps[index];
@@ -81,6 +88,7 @@ impl Builder {
             self.tasks[usize::from(task.0)].interruptible = true;
             lanes.push(Lane { start, after: order.direct(index).filter_map(lane_of).collect() });
         }
+
         for (step, &index) in (0..=u8::MAX).zip(&order.sorted) {
             let Some(call) = &saga.steps[index].compensation else { continue };
             let (_, state) =
@@ -109,6 +117,7 @@ impl Builder {
             interruptible: false,
             role,
         });
+
         // A larger limit is clamped like any other above the maximum.
         let clamp = |retries: u64| u8::try_from(retries).unwrap_or(u8::MAX).min(MAX_RETRIES);
         let retries = call.policy.retries.map(clamp);

@@ -90,15 +90,18 @@ pub(super) fn next_token(text: &str, start: usize) -> usize {
     text.len() - rest.len()
 }
 
-/// Returns the layout of each document that is a mapping. The text must have been parsed without an error.
+/// Returns the layout of each document that is a mapping. The text must have been parsed without an
+/// error.
 pub(super) fn documents(text: &str) -> Option<Vec<Layout>> {
     // A carriage return alone ends a line for the parser, but not for the functions above.
     if text.matches('\r').count() != text.matches("\r\n").count() {
         return None;
     }
+
     let masked = json::mask(text).unwrap_or_else(|| text.into());
     let indented = builder::indented(masked.clone());
     let events: Vec<_> = Parser::new_from_str(&indented).collect::<Result<_, _>>().ok()?;
+
     let mut first = 0;
     let line = |(old, new): (&str, &str)| {
         let start = first;
@@ -108,6 +111,7 @@ pub(super) fn documents(text: &str) -> Option<Vec<Layout>> {
     let alias = |(event, _): &(Event<'_>, Span)| {
         if let Event::Alias(anchor) = event { Some(*anchor) } else { None }
     };
+
     let mut reader = Reader {
         text,
         offsets: text.char_indices().map(|(offset, _)| offset).collect(),
@@ -115,6 +119,7 @@ pub(super) fn documents(text: &str) -> Option<Vec<Layout>> {
         aliased: events.iter().filter_map(alias).collect(),
         events: events.into_iter(),
     };
+
     let mut documents = Vec::new();
     while let Some(event) = reader.events.next() {
         if matches!(event.0, Event::MappingStart(..)) {
@@ -128,7 +133,8 @@ struct Reader<'a> {
     text: &'a str,
     /// The byte offset of each character.
     offsets: Vec<usize>,
-    /// For each line, the index of its first character, and the number of spaces added for the parser.
+    /// For each line, the index of its first character, and the number of spaces added for the
+    /// parser.
     lines: Vec<(usize, usize)>,
     aliased: BTreeSet<usize>,
     events: IntoIter<(Event<'a>, Span)>,
@@ -168,6 +174,7 @@ impl<'a> Reader<'a> {
             }
             _ => return None,
         };
+
         let is_shared = self.aliased.contains(&anchor);
         Some(Layout { start, end: end.max(start), form, is_shared, items: Vec::new() })
     }
@@ -193,16 +200,19 @@ impl<'a> Reader<'a> {
             end = value.end;
             items.push(Item { key, start: first, value });
         };
+
         // The parser ends a collection at its trailing comma, if it has one.
         let has_comma = self.text[closing..].starts_with(',');
         let closing = if has_comma { next_token(self.text, closing + 1) } else { closing };
-        // The parser also ends a list without indentation whose first item is in brackets, but not at a bracket.
+        // The parser also ends a list without indentation whose first item is in brackets, but not
+        // at a bracket.
         let is_flow = is_flow && self.text[closing..].starts_with([']', '}']);
         let (form, end) = if is_flow {
             (Form::Flow { is_list }, closing + 1)
         } else {
             (Form::Block { is_list }, end)
         };
+
         let start = if is_flow { start } else { items.first()?.start };
         let is_shared = self.aliased.contains(&anchor);
         Some(Layout { start, end: end.max(start), form, is_shared, items })

@@ -17,12 +17,13 @@ pub(super) enum Context {
     Inline,
 }
 
-/// Whether a collection is a list, whether it is an item of one, and its number of levels up to [`MAX_HEIGHT`].
+/// Whether a collection is a list, whether it is an item of one, and its number of levels up to
+/// [`MAX_HEIGHT`].
 type Shape = (bool, bool, usize);
 
 const MAX_HEIGHT: usize = 3;
 
-/// The habits of a file.
+/// The formatting conventions of a file.
 pub(super) struct Style<'a> {
     text: &'a str,
     pub(super) newline: &'static str,
@@ -61,7 +62,7 @@ impl<'a> Style<'a> {
         style
     }
 
-    /// Records the habits of a value, and returns its height.
+    /// Records the formatting conventions of a value, and returns its height.
     fn learn(&mut self, layout: &Layout, is_item: bool) -> usize {
         let (text, own) = (self.text, &self.text[layout.start..layout.end]);
         let (Form::Block { is_list } | Form::Flow { is_list }) = layout.form else {
@@ -69,6 +70,7 @@ impl<'a> Style<'a> {
                 [usize::from(own.starts_with('\'')) + 2 * usize::from(own.starts_with('"'))] += 1;
             return 0;
         };
+
         let mut height = 1;
         for item in &layout.items {
             let child = item.value.items.first().filter(|it| starts_line(text, it.start));
@@ -83,6 +85,7 @@ impl<'a> Style<'a> {
             }
             height = height.max(1 + self.learn(&item.value, is_list)).min(MAX_HEIGHT);
         }
+
         if !layout.items.is_empty() {
             let is_inline = matches!(layout.form, Form::Flow { .. }) && !own.contains('\n');
             *self.inline.entry((is_list, is_item, height)).or_default() +=
@@ -123,7 +126,8 @@ impl<'a> Style<'a> {
         }
     }
 
-    /// Returns a scalar, or a collection in brackets. With an indentation, each of its items has its own line.
+    /// Returns a scalar, or a collection in brackets. With an indentation, each of its items has
+    /// its own line.
     pub(super) fn value(&self, node: &Node, indent: Option<&str>, context: Context) -> String {
         let tag = node.tag.as_ref().map(|it| format!("!{it} ")).unwrap_or_default();
         let (open, close) = match &node.value {
@@ -132,11 +136,13 @@ impl<'a> Style<'a> {
             Value::Sequence(_) => ('[', ']'),
             Value::Mapping(_) => ('{', '}'),
         };
+
         if let Some(indent) = indent {
             let (inner, newline) = (format!("{indent}{}", self.step.unwrap_or("  ")), self.newline);
             let lines = self.lines(node, &inner, Context::Flow);
             return format!("{tag}{open}{newline}{inner}{lines}{newline}{indent}{close}");
         }
+
         let items = children(node).map(|(key, it)| self.item(key, it, "", Context::Inline));
         let items = items.collect::<Vec<_>>().join(&format!(",{}", self.gap));
         let is_padded = open == '{' && !items.is_empty() && self.is_padded.unwrap_or(!self.is_json);
@@ -159,7 +165,8 @@ impl<'a> Style<'a> {
 
     fn scalar(&self, scalar: &Scalar, context: Context) -> String {
         let text = &scalar.text;
-        // A copy of a value keeps its type, and a placeholder without quotes may stand for any type.
+        // A copy of a value keeps its type, and a placeholder without quotes may stand for any
+        // type.
         let is_bare = if self.is_json {
             text.starts_with("${") && self.text.contains(&format!(":{}{text}", self.gap))
         } else {
@@ -180,6 +187,7 @@ impl<'a> Style<'a> {
             && !text.ends_with([' ', ':'])
             && !text.contains(": ")
             && !reserved.contains(&&*text.to_lowercase());
+
         if is_word && !self.is_json && (!is_value || plain >= single + double) {
             text.into()
         } else {
@@ -188,7 +196,8 @@ impl<'a> Style<'a> {
     }
 }
 
-/// Returns a string in quotes, which are single ones only if `preferred` says so and they need no escapes.
+/// Returns a string in quotes, which are single ones only if `preferred` says so and they need no
+/// escapes.
 pub(super) fn quote(text: &str, preferred: char) -> String {
     if preferred == '\'' && !text.contains(|it: char| it == '\'' || it.is_control()) {
         format!("'{text}'")

@@ -46,6 +46,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
             if let Some(is_undecided) = self.workflow.flow.is_undecided(state) {
                 self.history.is_undecided = is_undecided;
             }
+
             let kind = self.kind(state);
             let retries = vec![0; kind.retriers().len()];
             let progress = match kind {
@@ -58,13 +59,15 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                 Kind::Compensate { .. } => self.compensate(state, Progress::Next(None)),
                 Kind::Fail { error } => Progress::Raised(error),
             };
+
             let Progress::Next(following) = progress else { return progress };
             next = following;
         }
         Progress::Next(None)
     }
 
-    /// Gives an input, which is a failure or a branch, to the part of a thread that waits at `target`.
+    /// Gives an input, which is a failure or a branch, to the part of a thread that waits at
+    /// `target`.
     pub(super) fn resume(
         &mut self,
         thread: Thread,
@@ -124,6 +127,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
             history.succeeded = history.succeeded - undone;
             history.rolled_back = history.rolled_back | undone;
         }
+
         history.causes.retain(|it| !matches!(it, Cause::Failure { task: own, .. } if *own == task));
         self.events.push(Event::Called(task));
         Thread::Calling { state: self.workflow.caller(task), retries }
@@ -141,14 +145,17 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                 self.history.succeeded | (TaskSet::one(task) & self.workflow.steps());
             return Progress::Next(next);
         };
+
         let details = &self.workflow.task(task).failures[usize::from(failure)];
         if details.clears {
             self.history.started.remove(task);
         }
+
         let error = details.error.as_deref();
         if error.is_some_and(|error| self.retry(state, &mut retries, error)) {
             return self.call(task, retries);
         }
+
         self.history.causes.push(Cause::Failure { task, failure, handler: None });
         error.map_or(Progress::Next(next), |error| self.catch(state, error))
     }
@@ -159,6 +166,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         let Some((retrier, count)) = rules.find(|(rule, _)| rule.errors.contains(error)) else {
             return false;
         };
+
         match retrier.retries {
             Some(limit) if *count >= limit => return false,
             Some(_) => *count += 1,
@@ -239,6 +247,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                     ended = TaskSet::EMPTY;
                 }
             }
+
             let has_ended = |lane: &u8| ended.contains(TaskId(*lane));
             let ready = (0..=u8::MAX).zip(kind.lanes()).find(|(index, lane)| {
                 !has_ended(index)
@@ -270,6 +279,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                 Progress::Endless => return progress,
                 Progress::Next(_) => {}
             }
+
             let steps = match scope {
                 Scope::Started => self.history.started,
                 Scope::Completed => self.history.succeeded,

@@ -14,7 +14,8 @@ use crate::{
     control::{Control, Properties},
 };
 
-/// The calls in progress with their lines, oldest first, and then the pending choice if there is one.
+/// The calls in progress with their lines, oldest first, and then the pending choice if there is
+/// one.
 type Running = Vec<(u32, Thread)>;
 type Failed = (TaskId, TaskSet);
 
@@ -101,12 +102,13 @@ impl Control for Reactions {
 }
 
 impl<'a> Interpreter<'a, '_> {
-    /// Carries out a reaction. `failed` is the task whose failure it follows, with the tasks that were called before
-    /// it. A call of that task is a retry, which keeps its place among them.
+    /// Carries out a reaction. `failed` is the task whose failure it follows, with the tasks that
+    /// were called before it. A call of that task is a retry, which keeps its place among them.
     fn react(&mut self, node: u16, mut running: Running, failed: Option<Failed>) -> Progress<'a> {
         let workflow = self.workflow;
         let Some(own) = reaction(workflow, node) else { return self.stop(Stop::Unrecorded) };
         self.abandon(&mut running, own.abandons.iter().copied().collect());
+
         let older = failed.map_or(0, |(_, older)| {
             running.iter().filter(|(_, it)| !(it.calls(workflow) & older).is_empty()).count()
         });
@@ -124,6 +126,7 @@ impl<'a> Interpreter<'a, '_> {
             let place = if is_retry { older } else { running.len() };
             running.insert(place, (line, self.first_attempt(task)));
         }
+
         if let Some(end) = &own.end {
             self.abandon(&mut running, workflow.task_ids().collect());
             self.events.push(Event::Entered(end.state()));
@@ -134,6 +137,7 @@ impl<'a> Interpreter<'a, '_> {
                 End::Stuck(_) | End::FailedTask(_) => Progress::Endless,
             };
         }
+
         let branches: Vec<u8> = own.edges.iter().filter_map(|(input, _)| input.branch()).collect();
         let choice = workflow.reactions().and_then(|it| it.choice).filter(|_| !branches.is_empty());
         running.extend(choice.map(|state| (0, Thread::Choosing { state, branches })));
@@ -155,6 +159,7 @@ impl<'a> Interpreter<'a, '_> {
         let Some(place) = place.filter(|it| !is_choosing || it + 1 == running.len()) else {
             return Progress::Waiting(Thread::Reacting { node, running });
         };
+
         let (line, thread) = running.remove(place);
         let (Thread::Calling { mut retries, .. }, Some(task)) =
             (thread, self.workflow.callee(target))
@@ -162,18 +167,22 @@ impl<'a> Interpreter<'a, '_> {
             return self.take_branch((node, running), target, input.unwrap_or_default());
         };
         let Some(failure) = input else { return self.follow(node, running, Input::Success(task)) };
+
         let failures = &self.workflow.task(task).failures;
         let error = failures[usize::from(failure)].error.as_deref();
+        // Failures that raise the same error share the edge of the first of them.
         let alike =
             (0..failure).zip(failures).find(|it| error.is_some() && it.1.error.as_deref() == error);
         let input = Input::Failure(task, alike.map_or(failure, |it| it.0));
+
         let again = if error.is_some_and(|error| self.retry(target, &mut retries, error)) {
             self.calling(task, retries)
         } else if self.target(node, input) == Some(Target::Retry) {
             self.events.push(Event::Retried { state: target, is_limited: false });
             self.first_attempt(task)
         } else {
-            // A recording does not show whether an error was caught, so every failure counts as handled.
+            // A recording does not show whether an error was caught, so every failure counts as
+            // handled.
             let mut catchers = self.workflow.state(target).kind.catchers().iter();
             let catcher = catchers.find(|it| error.is_some_and(|error| it.errors.contains(error)));
             let handler = Some(catcher.map_or(target, |it| it.next));
@@ -249,14 +258,16 @@ impl<'a> Interpreter<'a, '_> {
 }
 
 impl Execution {
-    /// Returns the line from which an awaited task was called. Recorded code can call a task from several lines.
+    /// Returns the line from which an awaited task was called. Recorded code can call a task from
+    /// several lines.
     pub fn line_of(&self, workflow: &Workflow, task: TaskId) -> u32 {
         let state = workflow.caller(task);
         let call = self.running().iter().find(|(_, thread)| waits_at(thread, state));
         call.map_or_else(|| workflow.state(state).line, |(line, _)| *line)
     }
 
-    /// Returns whether an execution of recorded code has stopped at an input that its recording lacks.
+    /// Returns whether an execution of recorded code has stopped at an input that its recording
+    /// lacks.
     pub const fn has_left_recording(&self) -> bool {
         matches!(self.history.stop, Some(Stop::Skipped | Stop::Unrecorded))
     }
@@ -280,7 +291,8 @@ impl Execution {
         self.node().and_then(|it| reaction(workflow, it)).map_or(&[], |it| &it.limits)
     }
 
-    /// Returns the step whose [error](Reaction::lost_reply) the ending of recorded code only passes on.
+    /// Returns the step whose [error](Reaction::lost_reply) the ending of recorded code only passes
+    /// on.
     pub fn lost_reply(&self, workflow: &Workflow) -> Option<TaskId> {
         reaction(workflow, self.node()?)?.lost_reply
     }
