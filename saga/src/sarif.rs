@@ -17,13 +17,15 @@ use crate::{
 const SCHEMA: &str =
     "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 
-/// Formats the report or error of each file as one SARIF log. Paths should be relative to the root of the repository.
+/// Formats the report or error of each file as one SARIF log. Paths should be relative to the root
+/// of the repository.
 ///
-/// A defect has the level `error`, and a requirement has the level `note`. A state machine that is not a saga is also a
-/// `note`. An invalid definition or an inconclusive search is a `warning`, and marks the invocation as unsuccessful.
+/// A defect has the level `error`, and a requirement has the level `note`. A state machine that is
+/// not a saga is also a `note`. An invalid definition or an inconclusive search is a `warning`, and
+/// marks the invocation as unsuccessful.
 ///
-/// A report has no source and no questions, so each region is a whole line, and a fingerprint changes with its message.
-/// [`SarifLog`] has neither limitation.
+/// A report has no source and no questions, so each region is a whole line, and a fingerprint
+/// changes with its message. [`SarifLog`] has neither limitation.
 pub fn sarif(files: &[(&str, Result<&Report, &Error>)]) -> String {
     let mut log = SarifLog::default();
     for (path, outcome) in files {
@@ -43,8 +45,9 @@ pub fn sarif(files: &[(&str, Result<&Report, &Error>)]) -> String {
 
 /// A SARIF log of any number of files, with the fields that GitHub's code scanning requires.
 ///
-/// The levels are those of [`sarif`]. An open question is a `warning`, and leaves the invocation successful. A
-/// fingerprint depends on the path, the state machine, the rule and the name of the state, but not on the layout.
+/// The levels are those of [`sarif`]. An open question is a `warning`, and leaves the invocation
+/// successful. A fingerprint depends on the path, the state machine, the rule and the name of the
+/// state, but not on the layout.
 #[derive(Clone, Debug, Default)]
 pub struct SarifLog {
     rules: BTreeMap<String, Rule>,
@@ -87,6 +90,7 @@ impl SarifLog {
             if gaps.is_empty() && (*stopped_early || questions.is_empty()) {
                 self.add_verdict(&file, report);
             }
+
             for Error { line, message, .. } in gaps {
                 self.is_incomplete = true;
                 let entry = Entry::new(rules::unchecked_code(), escape(message), *line);
@@ -100,10 +104,12 @@ impl SarifLog {
                     Entry { machine: &report.name, subject: &caution.message, ..entry },
                 );
             }
+
             self.add_findings(&file, report, subjects);
             for finding in accepted {
                 self.add_accepted(&file, &report.name, finding);
             }
+
             for warning in warnings {
                 let entry = Entry::new(rules::unused_assumption(), escape(warning), report.line);
                 self.add(&file, Entry { machine: &report.name, subject: warning, ..entry });
@@ -133,6 +139,7 @@ impl SarifLog {
                 result["suppressions"] = json!([]);
             }
         }
+
         let driver = json!({
             "name": "Coordinator",
             "version": env!("CARGO_PKG_VERSION"),
@@ -196,6 +203,7 @@ impl SarifLog {
         let hash = crc32fast::hash([&file.uri, machine, &rule.id, subject].join("\0").as_bytes());
         // The count keeps results distinct even if their hashes collide.
         let count = self.hashes.entry(hash).and_modify(|it| *it += 1).or_insert(1);
+
         let location = json!({
             "artifactLocation": { "uri": file.uri },
             "region": file.region(line, column, subject),
@@ -227,6 +235,7 @@ fn message(finding: &FindingReport) -> String {
         _ = write!(text, "\nDepends on the conditions of {}.", finding.depends_on.join(", "));
     }
     _ = write!(text, "\nFix: {}.", finding.fix);
+
     // A review tool cannot follow a link that is relative to the site.
     let link = finding
         .link

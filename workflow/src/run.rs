@@ -86,11 +86,13 @@ impl Script {
             system.apply(workflow, *next, &mut log);
         }
         log.events.clear();
+
         let mut requests: VecDeque<TaskId> = system.pending(workflow).iter().collect();
         while !system.is_final(workflow) {
             if moves.len() >= MAX_MOVES {
                 return Err(EndlessRun);
             }
+
             for event in log.events.drain(..) {
                 match event {
                     Event::Called(task) => requests.push_back(task),
@@ -98,6 +100,7 @@ impl Script {
                     _ => {}
                 }
             }
+
             let execution = &system.execution;
             let is_due = |(interruption, task): &mut (Interruption, TaskId)| {
                 requests.contains(task) && execution.may_interrupt(workflow, *interruption)
@@ -125,6 +128,7 @@ impl Script {
             } else {
                 Move::Interrupt(Interruption::Deadline)
             };
+
             system.apply(workflow, next, &mut log);
             moves.push(next);
         }
@@ -153,6 +157,7 @@ impl Run {
         if !self.loses_late_requests {
             system.deliver_late_requests(workflow, &mut log);
         }
+
         let repeated = log.reliances.iter().filter(|(kind, _)| *kind == FindingKind::NotIdempotent);
         let doubled = system.excesses(workflow).filter_map(|it| it.iter().last());
         Outcome {
@@ -179,7 +184,8 @@ impl Run {
         choices
     }
 
-    /// Describes the failures, interruptions and choices in order, such as `ChargeCard is refused (Declined)`.
+    /// Describes the failures, interruptions and choices in order, such as
+    /// `ChargeCard is refused (Declined)`.
     pub fn describe(&self, workflow: &Workflow) -> Vec<String> {
         let is_notable = |it: &&Move| {
             !matches!(it, Move::Finish { failure: None, .. }) && !workflow.is_usual(**it)

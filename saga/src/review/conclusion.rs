@@ -32,7 +32,8 @@ pub(crate) fn conclude(
 ) -> MachineReview {
     let mut review = assess(origin, settings, results, decisions);
     if review.report.verdict == Verdict::Passed && !settings.strict {
-        // The requirements cannot tell, because they include accepted outages and omit those of other readings.
+        // The requirements cannot tell, because they include accepted outages and omit those of
+        // other readings.
         let strict = assess(origin, Settings { strict: true, ..settings }, results, decisions);
         review.has_unwatched_outage = strict.report.verdict != Verdict::Passed;
     }
@@ -50,6 +51,7 @@ fn assess(
     let (Some(workflow), Some(first)) = (machine.workflow(), results.first()) else {
         return review;
     };
+
     let importer = formats::importer(format, workflow);
     let is_defect = |it: &Finding| {
         it.kind.is_defect() || (settings.strict && it.kind == FindingKind::MustAlert)
@@ -59,6 +61,7 @@ fn assess(
     let is_searched = results.len() == readings(machine).count();
     let is_certain =
         |it: &Finding| is_searched && questions::is_common(workflow, it, &outcomes, answers);
+
     let (covered, others) = refine(importer, workflow, &first.findings, &decisions.accepted);
     let found = covered.into_iter().chain(others).map(|found| manual::reword(workflow, found));
     let (defects, mut requirements): (Vec<_>, Vec<_>) = found.partition(is_defect);
@@ -67,6 +70,7 @@ fn assess(
     requirements.sort_by_key(|finding| {
         is_on_people(finding.kind) || finding.kind == FindingKind::MustDeliverAlert
     });
+
     let describe = |it: &Finding| FindingReport::new(importer, workflow, it, machine);
     for defect in defects {
         if let Some(acceptance) = covering(&decisions.accepted, workflow, &defect).cloned() {
@@ -77,11 +81,13 @@ fn assess(
             review.findings.push(defect);
         }
     }
+
     // Only an acceptance that the report lists applies to the other readings.
     let listed: Vec<_> = review.accepted.iter().map(|it| it.acceptance.clone()).collect();
     let outcomes = if listed.is_empty() { outcomes } else { outcomes_without(&listed) };
     review.questions = questions::open(answers, &outcomes, workflow.has_more_alternatives());
     questions::add_refusals(&mut review.questions, workflow, &review.findings, answers);
+
     review.services = services(workflow, &requirements);
     review.manual_checks = manual::list(workflow, &requirements);
     review.readings = results.len();
@@ -96,6 +102,7 @@ fn assess(
     report.states = results.iter().map(|it| it.states).fold(0, u32::saturating_add);
     report.bounds.splice(..0, stated_bounds(importer, workflow, settings));
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
+
     let pass = Pass::new(machine, workflow, &requirements, decisions.waivers.as_deref());
     decisions.warn_of_unused(&mut review, workflow, &requirements);
     judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
@@ -127,8 +134,9 @@ fn outcomes(
     readings(machine).zip(results).map(outcome).collect()
 }
 
-/// Returns the accepted findings and the others, with their precise causes. They are separated before repetitions are
-/// dropped, so that a copy of a state which leaves other steps applied cannot hide behind an accepted one.
+/// Returns the accepted findings and the others, with their precise causes. They are separated
+/// before repetitions are dropped. Otherwise, an accepted finding could hide that of a copy of its
+/// state which leaves other steps applied.
 fn refine(
     importer: &dyn Importer,
     workflow: &Workflow,
@@ -178,7 +186,8 @@ fn judge<'a>(
     }
 }
 
-/// Adds the reasons why some runs of code were not checked. Its search is incomplete, so it has not passed.
+/// Adds the reasons why some runs of code were not checked. Its search is incomplete, so it has not
+/// passed.
 pub(crate) fn add_gaps(review: &mut MachineReview, gaps: &[Error]) {
     let Some(first) = gaps.first() else { return };
     review.gaps = gaps.into();
@@ -251,6 +260,7 @@ fn services(workflow: &Workflow, requirements: &[Finding]) -> Vec<ServiceRequire
         });
         ServiceRequirements { service: service.clone(), requirements: own.collect() }
     };
+
     let others = [
         ("Your process", FindingKind::MustNotCrash),
         ("The caller", FindingKind::MustCheckOutcome),
@@ -285,9 +295,11 @@ fn stated_bounds(
             ),
         },
     ];
+
     if outage && bounds.compensations > 0 {
         stated.push("A failing compensation may instead fail on every attempt".into());
     }
+
     let definition = workflow.definition();
     stated.extend(definition.deadline.map(|_| "The deadline may pass in addition".into()));
     stated.extend(definition.cancellation.map(|_| "The user may cancel in addition".into()));

@@ -73,7 +73,8 @@ fn extends(class: &str, ancestor: &str) -> bool {
     std::iter::successors(Some(class), parent).any(|it| it == ancestor)
 }
 
-/// Returns whether a request that ends with this class never reached the service (`ExceptionUtils`).
+/// Returns whether a request that ends with this class never reached the service
+/// (`ExceptionUtils`).
 fn is_connect(class: &str) -> bool {
     class.contains("ConnectException")
 }
@@ -83,10 +84,11 @@ fn is_network(class: &str) -> bool {
     class == TIMEOUT || is_connect(class) || names.iter().any(|it| class.contains(it))
 }
 
-/// Returns whether a class reports a failure of the call itself, after which the service may have done the work.
+/// Returns whether a class reports a failure of the call itself, after which the service may have
+/// done the work.
 ///
-/// Only the application can know that it has refused a request, so no class of the JDK's I/O or of a client library
-/// counts as a refusal, whatever status the definition gives it.
+/// Only the application can know that it has refused a request, so no class of the JDK's I/O or of
+/// a client library counts as a refusal, whatever status the definition gives it.
 pub(super) fn is_transport(class: &str) -> bool {
     let packages = "java.net. java.io. java.rmi. java.sql. java.util.concurrent. javax.net. javax.ws.rs. \
         jakarta.ws.rs. org.apache.dubbo. com.alibaba.dubbo. com.alipay.sofa. com.taobao.hsf. com.netflix. feign. \
@@ -97,7 +99,8 @@ pub(super) fn is_transport(class: &str) -> bool {
         || Name::new(name).has("rpc remote remoting transport network socket connection http io")
 }
 
-/// Returns the possible verdicts (`ServiceTaskHandlerInterceptor`). The entries for results are tried too, with null.
+/// Returns the possible verdicts (`ServiceTaskHandlerInterceptor`). The entries for results are
+/// tried too, with null.
 fn verdicts(task: &Task, class: &str) -> Vec<Verdict> {
     let mut possible = Vec::new();
     for (test, status) in &task.status {
@@ -115,6 +118,7 @@ fn verdicts(task: &Task, class: &str) -> Vec<Verdict> {
             return possible;
         }
     }
+
     possible.push(if is_connect(class) { Verdict::Cleared } else { Verdict::Compensated });
     possible
 }
@@ -124,6 +128,7 @@ fn kinds(task: &Task, class: &str, refusals: &[String]) -> &'static [FailureKind
         matches!(test, Test::Exception(own) if own == class) && *status == Status::Failed
     };
     let is_general = [EXCEPTION, RUNTIME].contains(&class);
+
     if refusals.iter().any(|it| it == class) {
         &[FailureKind::Refused]
     } else if is_connect(class) || class.contains("ConnectTimeout") {
@@ -139,13 +144,15 @@ fn kinds(task: &Task, class: &str, refusals: &[String]) -> &'static [FailureKind
     }
 }
 
-/// Returns the classes that a task can throw: some for the unlisted ones, and those that its rules name.
+/// Returns the classes that a task can throw: those that its rules name, and a few that represent
+/// all others.
 fn classes<'a>(task: &'a Task, refusals: &'a [String]) -> Vec<&'a str> {
     let general: &[&str] = match task.kind {
         TaskType::Service => &[RUNTIME, EXCEPTION, TIMEOUT, CONNECT],
         TaskType::Script | TaskType::SubMachine => &[RUNTIME],
         TaskType::Async => return Vec::new(),
     };
+
     let retried = task.retry.iter().map(|(classes, _)| classes);
     let rules = retried.chain(task.catch.iter().map(|(classes, _)| classes));
     let tested = task
@@ -165,6 +172,7 @@ fn results(task: &Task) -> Vec<Failure> {
         })
     };
     let has = |wanted| entries().any(|(_, status)| status == wanted);
+
     let mut failures = Vec::new();
     if has(Status::Failed) || task.kind == TaskType::SubMachine {
         failures.push(failure(FailureKind::Refused, has(Status::Failed)));
@@ -174,6 +182,7 @@ fn results(task: &Task) -> Vec<Failure> {
             [FailureKind::Failed, FailureKind::FailedAfterEffect].map(|it| failure(it, false)),
         );
     }
+
     let is_total = entries().any(|(test, _)| test.given(&|_| None) == Truth::Known(true));
     if has(Status::Succeeded) && !has(Status::Failed) && !has(Status::Unknown) && !is_total {
         failures.push(Failure {
@@ -184,11 +193,13 @@ fn results(task: &Task) -> Vec<Failure> {
     failures
 }
 
-/// Lists the failures of a task. `refusals` are the classes that the user has declared to have no effect.
+/// Lists the failures of a task. `refusals` are the classes that the user has declared to have no
+/// effect.
 pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
     let (mut failures, mut seen) = (results(task), Vec::new());
     let (mut repeated, mut caught) =
         (vec![Vec::new(); task.retry.len()], vec![Vec::new(); task.catch.len()]);
+
     for class in classes(task, refusals) {
         let matches = |ancestors: &[String]| ancestors.iter().any(|it| extends(class, it));
         let retrier = task
@@ -196,6 +207,7 @@ pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
             .iter()
             .position(|(classes, _)| matches(classes) || (classes.is_empty() && is_network(class)));
         let catcher = task.catch.iter().position(|(classes, _)| matches(classes));
+
         for verdict in verdicts(task, class) {
             let (error, catcher) = match verdict {
                 Verdict::Throws => (format!("{BROKEN_STATUS} after {class}"), None),
@@ -222,6 +234,7 @@ pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
             }
         }
     }
+
     let retriers = repeated.into_iter().zip(&task.retry).filter(|(errors, _)| !errors.is_empty());
     let retry = retriers.map(|(errors, (_, retries))| Retrier {
         errors: Errors::Only(errors),
@@ -230,11 +243,13 @@ pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
     Behaviour { failures, retry: retry.collect(), caught }
 }
 
-/// Lists the failures of a compensation that a trigger runs. Any status but `SU` stops the rollback, whatever its
-/// `Catch` (`TaskStateRouter`), and the server resumes the rollback of a persistent machine (`SagaResourceManager`).
+/// Lists the failures of a compensation that a trigger runs. Any status but `SU` stops the
+/// rollback, whatever its `Catch` (`TaskStateRouter`), and the server resumes the rollback of a
+/// persistent machine (`SagaResourceManager`).
 pub(super) fn of_compensation(task: &Task, is_persistent: bool) -> Behaviour {
     let mut behaviour = behaviour(task, &[]);
     behaviour.caught.clear();
+
     // The engine takes an asynchronous compensation to have succeeded.
     if task.kind != TaskType::Async {
         for failure in &mut behaviour.failures {
@@ -243,6 +258,7 @@ pub(super) fn of_compensation(task: &Task, is_persistent: bool) -> Behaviour {
             });
         }
     }
+
     if is_persistent {
         behaviour.retry = vec![Retrier { errors: Errors::ALL, retries: None }];
     }

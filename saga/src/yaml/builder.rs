@@ -26,6 +26,7 @@ pub(super) fn documents(source: &str) -> Result<Vec<Node>, Error> {
         let line = number(source[..offset].split('\n').count());
         return Err(Error::new(line, 0, "the file has a NUL character, so it is not YAML or JSON"));
     }
+
     let json = json::to_yaml(&source);
     let language = if json.is_some() { "JSON" } else { "YAML" };
     build_with_indents(&mut json.unwrap_or(source), language)
@@ -48,18 +49,21 @@ fn build_with_indents(text: &mut String, language: &'static str) -> Result<Vec<N
     }
 }
 
-/// Indents a line inside brackets if the error is about its indentation, and returns whether it did. The
-/// specification forbids such lines, but the parsers of AWS and Python accept them, so they occur in real templates.
+/// Indents a line inside brackets if the error is about its indentation, and returns whether it
+/// did. The specification forbids such lines, but the parsers of AWS and Python accept them, so
+/// they occur in real templates.
 fn indent(text: &mut String, error: &Error) -> bool {
     let problems = ["", " in flow construct"];
     let problem = error.message.strip_prefix("invalid YAML: invalid indentation");
     let lines = text.split_inclusive('\n').take(error.line.saturating_sub(1) as usize);
     let start = lines.map(str::len).sum();
     let is_closing = text[start..].trim_start_matches(' ').starts_with([']', '}']);
-    // Any other line may be the next entry after an unclosed bracket, which is better reported where it is.
+    // Any other line may be the next entry after an unclosed bracket, which is better reported
+    // where it is.
     let follows_separator = text[..start].trim_end().ends_with([',', '[', '{']);
     let is_inside =
         problem.is_some_and(|it| problems.contains(&it)) && (is_closing || follows_separator);
+
     if is_inside {
         text.insert_str(start, "  ");
     }
@@ -74,6 +78,7 @@ fn build(text: &str, language: &'static str) -> Result<Vec<Node>, Error> {
         copies: 0,
         language,
     };
+
     let mut documents = Vec::new();
     loop {
         match builder.next()? {
@@ -108,6 +113,7 @@ impl<'a> Builder<'a> {
         if error.info().contains("recursion limit") {
             return too_deep(error.marker());
         }
+
         let line = self.lines.get(error.marker().line().saturating_sub(1)).unwrap_or(&"");
         let hint = if line.trim_start_matches(' ').starts_with('\t') {
             "; indent with spaces, not tabs"
@@ -132,6 +138,7 @@ impl<'a> Builder<'a> {
         if depth > MAX_DEPTH {
             return Err(too_deep(&span.start));
         }
+
         let (value, anchor, tag) = match event {
             Event::Alias(anchor) => return self.alias(anchor, &span.start, depth),
             Event::Scalar(text, style, anchor, tag) => {
@@ -144,6 +151,7 @@ impl<'a> Builder<'a> {
             Event::MappingStart(anchor, tag) => (self.mapping(depth + 1)?, anchor, tag),
             _ => return Err(error_at(&span.start, "expected a value")),
         };
+
         let tag = tag.as_deref().filter(|it| !Tag::is_yaml_core_schema(it));
         let node = Node {
             line: number(span.start.line()),
@@ -151,6 +159,7 @@ impl<'a> Builder<'a> {
             tag: tag.map(|it| it.suffix.clone()),
             value,
         };
+
         if anchor != 0 {
             count_copy(&mut self.copies, &node, &span.start, depth)?;
             self.anchors.insert(anchor, node.clone());
@@ -187,6 +196,7 @@ impl<'a> Builder<'a> {
             let Value::Scalar(Scalar { text, is_plain, .. }) = &key.value else {
                 return Err(key.error("a key must be text; put a `{{…}}` placeholder in quotes"));
             };
+
             if let Some(first) = lines.insert(text.clone(), key.line) {
                 let key_text = quoted(text);
                 let message = format!("duplicate key {key_text}: it is already on line {first}");
@@ -195,6 +205,7 @@ impl<'a> Builder<'a> {
                 }
                 repeated_comment.get_or_insert_with(|| key.error(message));
             }
+
             let first = self.next()?;
             let mut value = self.node(first, depth)?;
             if value.is_null() {
@@ -216,12 +227,14 @@ impl<'a> Builder<'a> {
         merge(entries, lines.into_keys().collect()).map(Value::Mapping)
     }
 
-    /// Finds where each later line of the source begins in a scalar, by matching their visible characters.
+    /// Finds where each later line of the source begins in a scalar, by matching their visible
+    /// characters.
     fn breaks(&self, text: &str, style: ScalarStyle, span: Span) -> Vec<usize> {
         let (first, last) =
             (span.start.line().saturating_sub(1), span.end.line().saturating_sub(1));
         let mut visible = text.char_indices().filter(|(_, it)| !it.is_whitespace()).peekable();
         let mut breaks = Vec::new();
+
         for (index, line) in self.lines.get(first..last).unwrap_or_default().iter().enumerate() {
             let skipped = match (index, style) {
                 (1.., _) => 0,
@@ -244,7 +257,8 @@ impl<'a> Builder<'a> {
     }
 }
 
-/// Replaces a merge key with the entries of its mappings. A mapping's own keys win, and then the earlier mappings.
+/// Replaces a merge key with the entries of its mappings. A mapping's own keys win, and then the
+/// earlier mappings.
 fn merge(entries: Vec<(bool, Entry)>, mut keys: BTreeSet<String>) -> Result<Vec<Entry>, Error> {
     let mut result = Vec::with_capacity(entries.len());
     for (is_merge, entry) in entries {
@@ -276,6 +290,7 @@ fn count_copy(copies: &mut usize, node: &Node, marker: &Marker, depth: usize) ->
             }
         }
     }
+
     if *copies > MAX_COPIES {
         return Err(error_at(
             marker,

@@ -43,7 +43,8 @@ type Key = (FindingKind, Option<StateId>);
 #[derive(Default)]
 pub(crate) struct Collector {
     findings: BTreeMap<Key, Evidence>,
-    /// The steps that each cause is known to leave applied or missing. Further failures are not blamed for them.
+    /// The steps that each cause is known to leave applied or missing. Further failures are not
+    /// blamed for them.
     explained: BTreeMap<Cause, TaskSet>,
     outages: outages::Outages,
     variants: variants::Variants,
@@ -75,6 +76,7 @@ impl Collector {
         if system.execution.ending() == Some(Ending::Endless) {
             return self.add_endless(workflow, system, witness);
         }
+
         let Some(ending) = system.half_done(workflow) else { return };
         let HalfDone { applied, missing } = ending;
         let causes = &system.execution.history.causes[..];
@@ -82,11 +84,13 @@ impl Collector {
             causes.split_last().map_or((None, causes), |(last, rest)| (Some(*last), rest));
         let mut unexplained = variants::wrong(ending) - self.explained_by(earlier);
         let mut blamed = self.variants.blamed(workflow, (cause, earlier), ending);
+
         if let Some(cause) = cause.filter(|_| earlier.is_empty()) {
             let known = self.explained.entry(cause).or_default();
             *known = *known | applied | missing;
             self.variants.add_effect(cause, ending);
         }
+
         let pivot =
             (workflow.pivots() & (applied | system.execution.history.started)).iter().next();
         if pivot.is_none() && missing.is_empty() {
@@ -101,6 +105,7 @@ impl Collector {
                 blamed.remove(step);
             }
         }
+
         let key = |steps: TaskSet| {
             steps.iter().next().map(|it| attribute(workflow, system, (pivot, cause), missing, it))
         };
@@ -109,16 +114,19 @@ impl Collector {
                 if missing.is_empty() { (blamed, missing) } else { (applied, blamed) };
             self.variants.add(key, witness, cause, HalfDone { applied, missing });
         }
+
         let Some(key) = key(unexplained) else { return };
         let applied = if missing.is_empty() { unexplained } else { applied };
         let evidence = self.entry(key, witness, cause);
-        // Of equally simple runs, the one that leaves the most steps applied shows the consequence best.
+        // Of equally simple runs, the one that leaves the most steps applied shows the consequence
+        // best.
         if (evidence.applied | evidence.missing).is_empty()
             || (witness.cost <= evidence.witness.cost && applied.len() > evidence.applied.len())
         {
             (evidence.witness, evidence.cause) = (witness, cause);
             (evidence.applied, evidence.missing) = (applied, missing);
         }
+
         if let Some(Cause::Failure { task, failure, .. }) = cause
             && key.1 == Some(workflow.caller(task))
             && let Some(error) = &workflow.task(task).failures[usize::from(failure)].error
@@ -128,7 +136,8 @@ impl Collector {
         }
     }
 
-    /// Adds a step that has no compensation. A later task's failure shows that more simply than the step's own.
+    /// Adds a step that has no compensation. A run in which a later task fails shows this more
+    /// simply than one in which the step itself fails.
     fn add_uncompensated(
         &mut self,
         workflow: &Workflow,
@@ -142,14 +151,16 @@ impl Collector {
         let evidence =
             self.entry((FindingKind::NoCompensation, Some(workflow.caller(step))), witness, cause);
         evidence.applied = TaskSet::one(step);
-        // The edits of a definition start from the step's own handler, so its run must stay the step's own.
+        // The edits of a definition start from the step's own handler, so its run must stay the
+        // step's own.
         let may_move = workflow.control().properties().declares_outcome;
         if may_move && is_plain && is_own(evidence.cause) && witness.cost <= evidence.witness.cost {
             (evidence.witness, evidence.cause) = (witness, cause);
         }
     }
 
-    /// Adds the defect of an execution that never ends. Code may wait for a person to whom it has handed over.
+    /// Adds the defect of an execution that never ends. Code may wait for a person to whom it has
+    /// handed over.
     fn add_endless(&mut self, workflow: &Workflow, system: &System, witness: Witness) {
         let key = match system.execution.end(workflow) {
             Some(End::Stuck(_)) if system.ledger.is_handed_over(workflow) => return,
@@ -160,6 +171,7 @@ impl Collector {
                 return;
             }
         };
+
         let cause = system.execution.history.causes.last().copied();
         let applied = system.ledger.applied(workflow);
         self.variants.add(key, witness, cause, HalfDone { applied, missing: TaskSet::EMPTY });
@@ -183,7 +195,8 @@ impl Collector {
         })
     }
 
-    /// Returns the defects and then the requirements, each with the fewest failures first, or else their variants.
+    /// Returns the defects and then the requirements, each with the fewest failures first. If
+    /// `are_variants` is set, returns their variants instead.
     pub(crate) fn findings(
         &self,
         workflow: &Workflow,
@@ -214,6 +227,7 @@ impl Collector {
                 handler,
             }
         };
+
         let mut findings: Vec<Finding> = if are_variants {
             self.variants.iter().chain(self.outages.variants(workflow)).map(finding).collect()
         } else {
@@ -269,7 +283,8 @@ fn key_of(workflow: &Workflow, cause: Cause) -> Key {
     }
 }
 
-/// Attributes an ending in which the pivot may have taken effect, so that compensation is not the remedy.
+/// Attributes an ending in which the pivot may have taken effect, so that compensation is not the
+/// remedy.
 fn after_pivot(workflow: &Workflow, system: &System, pivot: TaskId, cause: Cause) -> Key {
     match key_of(workflow, cause) {
         key @ (FindingKind::FailedCompensation | FindingKind::Deadline, _) => key,

@@ -1,4 +1,5 @@
-//! Static analysis of the control flow: which states can complete the saga, and which steps lie ahead of them.
+//! Static analysis of the control flow: which states can complete the saga, and which steps lie
+//! ahead of them.
 
 use alloc::{vec, vec::Vec};
 
@@ -11,7 +12,8 @@ use crate::{Catcher, Definition, Kind, Role, State, StateId, TaskId, TaskSet};
 /// Facts about each state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Flow {
-    /// Whether the state's lane can end successfully without an error, a compensation or a handover.
+    /// Whether the state's lane can end successfully without an error, a compensation or a
+    /// handover.
     completes: Vec<bool>,
     /// Whether the state lies on such a path from the start.
     forward: Vec<bool>,
@@ -28,7 +30,8 @@ pub(super) fn at<T: Copy>(values: &[T], id: StateId) -> T {
     values[usize::from(id.0)]
 }
 
-/// Applies a monotonic rule to every state until nothing changes. Later states go first, since most edges lead forward.
+/// Applies a monotonic rule to every state until nothing changes. Later states go first, since most
+/// edges lead forward.
 pub(super) fn fixed_point<T: Copy + PartialEq>(
     states: &[State],
     initial: T,
@@ -52,7 +55,8 @@ fn onward(kind: &Kind) -> impl Iterator<Item = StateId> {
     kind.successors().into_iter().chain(kind.lanes().iter().map(|lane| lane.start))
 }
 
-/// Returns, for each top-level forward state, whether a choice, a check or a catcher can still make the saga give up.
+/// Returns, for each top-level forward state, whether a choice, a check or a catcher can still make
+/// the saga give up.
 fn undecided(
     definition: &Definition,
     completes: &[bool],
@@ -67,6 +71,7 @@ fn undecided(
         onward(kind).any(|id| !at(completes, id) || at(values, id))
             || matches!(kind, Kind::Task { task, catch, .. } if catch.iter().any(rolls_back) || is_check(task))
     });
+
     let (mut undecided, mut pending) = (vec![None; states.len()], vec![definition.start]);
     while let Some(id) = pending.pop() {
         let index = usize::from(id.0);
@@ -83,6 +88,7 @@ fn iterated(states: &[State]) -> TaskSet {
         let own = if let Kind::Task { task, .. } = kind { Some(*task) } else { None };
         onward(kind).fold(TaskSet::from_iter(own), |all, id| all | at(reached, id))
     });
+
     let again = |State { kind, .. }: &State| {
         let lanes = kind.lanes().iter().map(|lane| at(&reached, lane.start));
         let own = if let Kind::Task { task, .. } = kind { Some(*task) } else { None };
@@ -97,6 +103,7 @@ impl Flow {
         let states = &definition.states;
         let contents = contents(definition)?;
         let repeatable = repeatable(definition, &contents);
+
         let distance = fixed_point(states, None, |distance: &[Option<u16>], _, kind| {
             let next = kind.successors();
             let least = next.iter().filter_map(|id| at(distance, *id)).min();
@@ -105,6 +112,7 @@ impl Flow {
         if let Some(index) = distance.iter().position(Option::is_none) {
             return Err(Invalid::at(&states[index], "leads to a loop that has no exit"));
         }
+
         let role = |kind: &Kind| match kind {
             Kind::Task { task, .. } => Some((*task, &definition.tasks[usize::from(task.0)].role)),
             _ => None,
@@ -121,6 +129,7 @@ impl Flow {
                 "starts no path that succeeds without a compensation or a handover",
             ));
         }
+
         let ahead = fixed_point(states, TaskSet::EMPTY, |ahead, index, kind| {
             let own = role(kind)
                 .filter(|(_, role)| matches!(role, Role::Step { .. }))
@@ -128,6 +137,7 @@ impl Flow {
             let all = onward(kind).fold(TaskSet::from_iter(own), |all, id| all | at(ahead, id));
             if completes[index] { all } else { TaskSet::EMPTY }
         });
+
         let (mut forward, mut pending) = (vec![false; states.len()], vec![definition.start]);
         while let Some(id) = pending.pop() {
             let index = usize::from(id.0);
@@ -135,6 +145,7 @@ impl Flow {
                 pending.extend(onward(&states[index].kind));
             }
         }
+
         let undecided = undecided(definition, &completes, &contents);
         Ok(Self {
             completes,
@@ -147,7 +158,8 @@ impl Flow {
         })
     }
 
-    /// Returns the facts for recorded code, which repeats these tasks and never makes a new request with an old task.
+    /// Returns the facts for recorded code, which repeats these tasks and never makes a new request
+    /// with an old task.
     pub(super) fn repeating(&self, repeatable: TaskSet) -> Self {
         Self { repeatable, iterated: TaskSet::EMPTY, ..self.clone() }
     }
