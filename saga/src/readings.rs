@@ -1,7 +1,8 @@
 //! The readings of a definition whose meaning is in doubt.
 //!
-//! An importer that lacks evidence calls [`Reading::ask`], and continues with the answer that it gets. [`explore`] runs
-//! the importer again for each combination of answers, so a doubt may depend on the answers to earlier ones.
+//! An importer that lacks evidence calls [`Reading::ask`], and continues with the answer that it
+//! gets. [`explore`] runs the importer again for each combination of answers, so a doubt may depend
+//! on the answers to earlier ones.
 
 use std::{
     cell::RefCell,
@@ -10,13 +11,15 @@ use std::{
 
 use crate::{Assumptions, error::printable};
 
-/// The maximum number of readings of one state machine that are searched. With more, it cannot pass.
+/// The maximum number of readings of one state machine that are searched. With more, it cannot
+/// pass.
 pub const MAX_READINGS: usize = 64;
 
-/// Something that the definition does not settle.
+/// A question that the definition does not settle.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Doubt {
-    /// The statement that a yes affirms. Assumptions files store answers under it, so its wording is frozen.
+    /// The statement that a yes affirms. Assumptions files store answers under it, so its wording
+    /// is frozen.
     pub(crate) claim: String,
     pub(crate) question: String,
     /// The evidence, without a final full stop.
@@ -28,7 +31,8 @@ pub(crate) struct Doubt {
     pub(crate) guess: bool,
     /// The answer that leads to fewer defects.
     pub(crate) lenient: bool,
-    /// Whether a yes only cuts rollbacks short, and so hides their other defects without curing them.
+    /// Whether a yes only cuts rollbacks short, and so hides their other defects without curing
+    /// them.
     pub(crate) hides_defects: bool,
 }
 
@@ -61,7 +65,8 @@ impl Doubt {
         Self::new(task, &format!("{name} has an effect"), &question, false)
     }
 
-    /// If the step may have no effect, a no is the lenient answer, because the step then needs no compensation at all.
+    /// If the step may have no effect, a no is the lenient answer, because the step then needs no
+    /// compensation at all.
     pub(crate) fn undoes(task @ (name, _): Place<'_>, step: &str, has_effect: bool) -> Self {
         let (claim, question) =
             (format!("{name} undoes {step}"), format!("Does {name} undo {step}?"));
@@ -103,7 +108,8 @@ impl Doubt {
         Self::new(task, &format!("{name} needs its input"), &question, false)
     }
 
-    /// The answer decides no role, so the doubt has no state. A yes only adds runs, which may hide others with the same cause.
+    /// The answer decides no role, so the doubt has no state. A yes only adds runs, which may hide
+    /// others with the same cause.
     pub(crate) fn drops((name, line): Place<'_>, field: &str) -> Self {
         let question = format!("Is the field {field} missing from the reply of {name}?");
         let doubt = Self::new(("", line), &format!("{name} drops {field}"), &question, false);
@@ -130,12 +136,14 @@ pub(crate) struct Reading<'a> {
 }
 
 impl Reading<'_> {
-    /// Returns whether this reading takes every guess. Only that one decides whether a workflow is a saga.
+    /// Returns whether this reading takes every guess. Only that one decides whether a workflow is
+    /// a saga.
     pub(crate) fn is_first(&self) -> bool {
         self.reversed.is_some_and(<[_]>::is_empty)
     }
 
-    /// Returns whether the user has answered no to a claim that the importer would infer without asking.
+    /// Returns whether the user has answered no to a claim that the importer would infer without
+    /// asking.
     pub(crate) fn denies(&self, doubt: Doubt) -> bool {
         self.saved.answer(self.machine, &doubt.claim).is_some() && !self.ask(doubt)
     }
@@ -146,6 +154,7 @@ impl Reading<'_> {
         if let Some(answer) = self.saved.answer(self.machine, &doubt.claim) {
             return answer;
         }
+
         let answer =
             self.reversed.map_or(doubt.lenient, |it| doubt.guess != it.contains(&doubt.claim));
         let mut asked = self.asked.borrow_mut();
@@ -181,6 +190,7 @@ pub(crate) fn explore<T>(
         let result = import(&reading);
         (reading.asked.into_inner(), result)
     };
+
     // Reversing only the doubts after the last reversed one reaches each reading once.
     let variations = |reversed: &[String], answers: &Answers| -> Vec<Vec<String>> {
         let later = answers.iter().rev().take_while(|(doubt, answer)| doubt.guess == *answer);
@@ -189,6 +199,7 @@ pub(crate) fn explore<T>(
         all.reverse();
         all
     };
+
     let first = run(Some(&[]));
     let mut pending = VecDeque::from(variations(&[], &first.0));
     let mut others = Vec::new();
@@ -200,6 +211,7 @@ pub(crate) fn explore<T>(
         pending.truncate(MAX_READINGS);
         others.push(reading);
     }
+
     let has_more = !pending.is_empty();
     if has_more {
         others.pop();

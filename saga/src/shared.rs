@@ -1,8 +1,8 @@
 //! The part of a review that a link carries beside its model.
 //!
-//! The recipient checks the model again, so an attachment can qualify a verdict but never hide a defect
-//! behind a pass: an accepted one is still listed. It holds no advice
-//! for findings, only the format and the assumptions, from which the same advice is derived.
+//! The recipient checks the model again, so an attachment can qualify a verdict but never hide a
+//! defect behind a pass: an accepted one is still listed. It holds no advice for findings, only the
+//! format and the assumptions, from which the same advice is derived.
 
 mod hiding;
 
@@ -65,7 +65,8 @@ impl Attachment {
     /// The maximum length of an encoded attachment.
     pub const MAX_LENGTH: usize = 16 << 10;
 
-    /// Describes the review of `workflow`. Names that look like an address are hidden, as they are in the workflow.
+    /// Describes the review of `workflow`. Names that look like an address are hidden, as they are
+    /// in the workflow.
     pub fn new(
         format: Format,
         workflow: &Workflow,
@@ -97,12 +98,14 @@ impl Attachment {
                 .map(|it| Acceptance { reason: String::new(), ..it.acceptance.clone() })
                 .collect(),
         };
+
         let hiding = Hiding::new(workflow, &report.assumptions);
         attachment.rewrite(|text| hiding.hide(text));
         attachment
     }
 
-    /// Returns the attachment as text for a URL. If that would be too long, it omits the assumptions and questions.
+    /// Returns the attachment as text for a URL. If that would be too long, it omits the
+    /// assumptions and questions.
     pub fn encode(&self) -> String {
         let encode = |it: &Self| {
             let json = serde_json::to_vec(it).ok().filter(|it| it.len() <= MAX_JSON)?;
@@ -110,6 +113,7 @@ impl Attachment {
                 format!("{VERSION}{}", URL_SAFE_NO_PAD.encode(compress_to_vec(&json, LEVEL)));
             (code.len() <= Self::MAX_LENGTH).then_some(code)
         };
+
         let without_rows = || Self { rows: Vec::new(), is_abridged: true, ..self.clone() };
         let bare = || Self {
             accepted: Vec::new(),
@@ -117,6 +121,7 @@ impl Attachment {
             questions: Vec::new(),
             ..without_rows()
         };
+
         let code = encode(self).or_else(|| encode(&without_rows())).or_else(|| encode(&bare()));
         code.unwrap_or_default()
     }
@@ -128,6 +133,7 @@ impl Attachment {
     pub fn decode(code: &str) -> Result<Self, Error> {
         let error = |why: &str| Error::new(0, 0, format!("the assumptions in the link {why}"));
         let damaged = || error("are damaged: check that the whole link was copied");
+
         let payload = match code.strip_prefix(VERSION) {
             Some(payload) if code.len() <= Self::MAX_LENGTH => payload,
             None if code.starts_with(|it| ('2'..='9').contains(&it)) => {
@@ -135,6 +141,7 @@ impl Attachment {
             }
             _ => return Err(damaged()),
         };
+
         let bytes = URL_SAFE_NO_PAD.decode(payload).map_err(|_| damaged())?;
         let json = decompress_to_vec_with_limit(&bytes, MAX_JSON).map_err(|_| damaged())?;
         let mut attachment: Self = serde_json::from_slice(&json).map_err(|_| damaged())?;
@@ -159,7 +166,8 @@ impl Attachment {
         self.answers.iter().map(|(claim, answer)| (&**claim, *answer))
     }
 
-    /// Prepares the check of the link's model, with its assumptions and advice. Pass each result to [`Self::qualify`].
+    /// Prepares the check of the link's model, with its assumptions and advice. Pass each result to
+    /// [`Self::qualify`].
     pub fn checker(&self, workflow: Workflow, notes: Vec<String>, settings: Settings) -> Checker {
         Checker::of_workflow(workflow, notes, settings)
             .with_import(self.format, &self.rows)
@@ -167,19 +175,22 @@ impl Attachment {
             .accepting(&self.accepted)
     }
 
-    /// Adds the open questions to the review of the link's model, which was checked with `settings`, and
-    /// withdraws the conclusions that depend on a reading which the link lacks.
+    /// Adds the open questions to the review of the link's model, which was checked with
+    /// `settings`, and withdraws the conclusions that depend on a reading which the link lacks.
     pub fn qualify(&self, review: &mut MachineReview, settings: Settings) {
         review.questions.clone_from(&self.questions);
-        // The search finds the cautions about lost replies itself, even if an older link lacks them.
+        // The search finds the cautions about lost replies itself, even if an older link lacks
+        // them.
         review.cautions.retain(|found| self.cautions.iter().all(|own| own.line != found.line));
         review.cautions.splice(..0, self.cautions.iter().cloned());
         crate::review::table::manual::add_cautions(review);
+
         let notes = &mut review.report.bounds;
         notes.extend(self.is_abridged.then(|| "The link had no room for the assumptions".into()));
         if self.readings.is_none() && self.questions.is_empty() {
             return;
         }
+
         notes.push("The link has only one reading of the uncertain assumptions".into());
         let known = self.readings.as_ref().filter(|_| settings == self.settings());
         let found = review.report.defects.len();
@@ -191,6 +202,7 @@ impl Attachment {
             review.defect_tasks.retain(|_| kept.next() == Some(true));
             review.report.defects.retain(is_certain);
         }
+
         let has_passed = known.is_some_and(|it| it.has_passed) && self.questions.is_empty();
         match (review.report.defects.len(), review.report.verdict) {
             (0, Verdict::Passed) if has_passed => {}

@@ -13,7 +13,8 @@ use super::{
 /// The maximum number of edges of a node.
 const MAX_EDGES: usize = 1_000;
 
-/// A recording whose indices are valid. Nodes have the indices that they have there, so a parent precedes its children.
+/// A recording whose indices are valid. Nodes have the indices that they have there, so a parent
+/// precedes its children.
 pub(super) struct Tree<'a> {
     pub(super) tasks: Tasks<'a>,
     pub(super) nodes: Vec<Node<'a>>,
@@ -36,7 +37,8 @@ pub(super) struct Node<'a> {
     pub(super) pending: Vec<TaskId>,
     pub(super) edges: Vec<Edge<'a>>,
     pub(super) end: Option<&'a End>,
-    /// The steps that every successful continuation without faults calls, or `None` if there is no such continuation.
+    /// The steps that every successful continuation without faults calls, or `None` if there is no
+    /// such continuation.
     pub(super) ahead: Option<TaskSet>,
     pub(super) tally: Tally,
     /// The tasks that have succeeded, and whose compensation has not been called since.
@@ -45,7 +47,8 @@ pub(super) struct Node<'a> {
     pub(super) has_undone: bool,
     pub(super) called: TaskSet,
     pub(super) has_fault: bool,
-    /// Whether the values of a further request suggest that it replaces another. Only an ending has this.
+    /// Whether the values of a further request suggest that it replaces another. Only an ending has
+    /// this.
     pub(super) has_replacement: bool,
     /// For an ending, the step whose error it only passes on.
     pub(super) lost_reply: Option<TaskId>,
@@ -104,6 +107,7 @@ impl<'a> Tree<'a> {
         let mut paths: Vec<Option<Box<Path<'_>>>> = vec![None; recording.nodes.len()];
         let mut has_parent = vec![false; paths.len()];
         *paths.first_mut().ok_or("it has no nodes")? = Some(Box::default());
+
         for (index, own) in recording.nodes.iter().enumerate() {
             let at_node = |why: &str| format!("node {index} {why}");
             for edge in &own.edges {
@@ -117,15 +121,18 @@ impl<'a> Tree<'a> {
                     ));
                 }
             }
+
             if own.edges.is_empty() == own.end.is_none() || own.edges.len() > MAX_EDGES {
                 return Err(at_node("needs either edges or an ending"));
             }
+
             let node = match paths[index].take() {
                 Some(path) => tree.resolve(recording, own, *path, &mut paths).map_err(at_node)?,
                 None => Node::default(),
             };
             tree.nodes.push(node);
         }
+
         tree.groups = tree.tasks.groups(recording);
         tree.look_ahead();
         tree.look_back();
@@ -143,6 +150,7 @@ impl<'a> Tree<'a> {
     ) -> Result<Node<'a>, &'static str> {
         let mut node =
             Node { end: own.end.as_ref(), has_replacement: own.has_replacement, ..Node::default() };
+
         node.abandons.extend(path.wait.take());
         for call in &own.abandons {
             node.abandons.push(path.finish(*call)?);
@@ -160,12 +168,14 @@ impl<'a> Tree<'a> {
             path.start(&self.tasks, *index, task);
             node.calls.push((task, call.line));
         }
+
         node.pending = path.pending.iter().map(|it| it.1).collect();
         (node.held, node.has_undone) = (path.held, path.has_undone);
         node.is_known = !matches!(own.end, Some(End::Unsupported { .. }));
         if let (Some(End::Failed { label, .. }), false) = (&own.end, path.is_troubled) {
             self.routine.insert(label);
         }
+
         let signal = own.edges.iter().find_map(|it| match it {
             recording::Edge::Signal { line, .. } => Some(*line),
             _ => None,
@@ -179,11 +189,13 @@ impl<'a> Tree<'a> {
             };
             node.calls.push((wait, line));
         }
+
         self.add_edges(own, &mut node, (&path, wait), paths)?;
         Ok(node)
     }
 
-    /// Resolves the edges of a node, given the path to it and the wait for a signal that it has started.
+    /// Resolves the edges of a node, given the path to it and the wait for a signal that it has
+    /// started.
     fn add_edges(
         &self,
         own: &'a recording::Node,
@@ -200,6 +212,7 @@ impl<'a> Tree<'a> {
             if self.is_impossible(resolved.event, path) {
                 continue;
             }
+
             next.wait = wait.filter(|_| resolved.event == Event::Cancellation);
             if let To::Node(child) = resolved.to {
                 paths[child] = Some(Box::new(next));
@@ -311,13 +324,14 @@ impl<'a> Path<'a> {
         Ok(self.pending.remove(place.ok_or("refers to a call that is not in progress")?).1)
     }
 
-    /// Returns the number of a request within the run. The search lets a task that has failed fail again at no cost,
-    /// so calls with different arguments need different tasks.
+    /// Returns the number of a request within the run. The search lets a task that has failed fail
+    /// again at no cost, so calls with different arguments need different tasks.
     fn number(&mut self, recording: &Recording, call: &'a Call) -> u32 {
         let declared = call.name.as_ref().and_then(|it| recording.declared(it));
         if !matches!(declared.map(|it| it.role), Some(Role::NoEffect | Role::Handover)) {
             return call.instance;
         }
+
         let mut number = 1;
         for other in
             self.requests.iter().filter(|it| (&it.name, it.recovery) == (&call.name, call.recovery))

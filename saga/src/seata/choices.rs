@@ -1,6 +1,7 @@
 //! Relates the branches of a choice to the status of the task whose output it tests.
 //!
-//! Each value that the status map or the choice mentions is tried as the task's result, and so is one other value.
+//! Each value that the status map or the choice mentions is tried as the task's result, and so is
+//! one other value.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +27,8 @@ pub(super) struct Correlation {
 
 /// Returns the correlation of every choice that has one, by the index of its state.
 pub(super) fn correlations(chart: &Chart, routed: &[usize]) -> BTreeMap<usize, Correlation> {
-    // The state that each one is entered from. `None` stands for several, an exception or the start.
+    // The state that each one is entered from. `None` stands for several, an exception or the
+    // start.
     let mut origins = BTreeMap::from([(chart.start, None)]);
     for &index in routed {
         let state = &chart.states[index];
@@ -36,12 +38,14 @@ pub(super) fn correlations(chart: &Chart, routed: &[usize]) -> BTreeMap<usize, C
         }
         origins.extend(state.handlers().map(|it| (it, None)));
     }
+
     let correlation = |&choice: &usize| {
         let Body::Choice { branches, .. } = &chart.states[choice].body else { return None };
         let conditions: Vec<Condition> =
             branches.iter().map(|(text, _)| Condition::parse(text)).collect();
         let paths: BTreeSet<&str> =
             conditions.iter().flat_map(Condition::comparisons).map(|(path, _)| path).collect();
+
         let earlier =
             std::iter::successors(Some(choice), |it| *origins.get(it)?).take(routed.len());
         let earlier = earlier.take_while(|it| !matches!(chart.states[*it].body, Body::Trigger));
@@ -53,7 +57,8 @@ pub(super) fn correlations(chart: &Chart, routed: &[usize]) -> BTreeMap<usize, C
     routed.iter().filter_map(correlation).collect()
 }
 
-/// Returns the expression that a task assigns to the variable at the start of a path, and the rest of the path.
+/// Returns the expression that a task assigns to the variable at the start of a path, and the rest
+/// of the path.
 fn assignment<'a>(task: &'a Task, path: &'a str) -> Option<(&'a str, &'a str)> {
     let (variable, rest) = path.strip_prefix(ROOT)?.strip_prefix('[')?.split_once(']')?;
     task.output.iter().find(|(name, _)| name == variable).map(|(_, value)| (&**value, rest))
@@ -79,9 +84,11 @@ fn correlate(index: usize, task: &Task, conditions: &[Condition]) -> Option<Corr
             known.insert(literal);
         }
     }
+
     let none = BTreeSet::new;
     let mut correlation =
         Correlation { task: index, succeeded: none(), failed: none(), unknown: none() };
+
     for values in results(literals)? {
         let variable = |path: &str| values.get(&*source(task, path)?).copied();
         let branches = candidates(conditions.iter().map(|it| it.given(&variable)));
@@ -119,7 +126,8 @@ fn results<'a>(literals: BTreeMap<&'a str, BTreeSet<&'a str>>) -> Option<Vec<Val
     Some(results)
 }
 
-/// Returns the indices of the conditions that can be the first true one. Their number stands for none.
+/// Returns the indices of the conditions that can be the first true one. The index after the last
+/// condition means that none is true.
 fn candidates(truths: impl Iterator<Item = Truth>) -> Vec<usize> {
     let mut possible = Vec::new();
     for (index, truth) in truths.chain([Truth::Known(true)]).enumerate() {

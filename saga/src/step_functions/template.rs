@@ -69,6 +69,7 @@ pub(super) fn sources(root: &Node) -> Result<Vec<Source<'_>>, Error> {
         let (name, limit) = ("StateMachine".into(), limit(root));
         return Ok(vec![Source { name, line: root.line, limit, place }]);
     }
+
     let mut sources: Vec<Source<'_>> = fragments(root).map(|it| source(it, &it.value)).collect();
     let plugin = root.get("stepFunctions");
     if let Some(machines) = plugin.unwrap_or(root).get("stateMachines") {
@@ -81,10 +82,12 @@ pub(super) fn sources(root: &Node) -> Result<Vec<Source<'_>>, Error> {
     } else if let Some(plugin) = plugin.filter(|it| it.as_str().is_some()) {
         sources.push(include(plugin));
     }
+
     let nested = root.get("resources").map(Node::one_or_many).unwrap_or_default();
     for template in [root].into_iter().chain(nested) {
         resources(entries(template.get("Resources")), &mut sources);
     }
+
     if sources.is_empty() {
         return Err(root.error(
             "the template has no state machine: open the file that defines it, \
@@ -198,6 +201,7 @@ impl<'a> Source<'a> {
                 definition.ok_or_else(|| node.error("the state machine has no definition"))?
             }
         };
+
         if node.tag.is_none() && is_definition(node) {
             return Ok(Cow::Borrowed(node));
         }
@@ -239,7 +243,8 @@ impl<'a> Text<'a> {
                 if parts.tag.is_none() && parts.as_sequence().is_some() =>
             {
                 for (index, part) in parts.one_or_many().iter().enumerate() {
-                    // A long separator between many parts would otherwise multiply the size of the file.
+                    // A long separator between many parts would otherwise multiply the size of the
+                    // file.
                     if index > 0 && self.text.len() <= yaml::MAX_BYTES {
                         self.text.push_str(separator.as_str().unwrap_or_default());
                     }
@@ -247,7 +252,8 @@ impl<'a> Text<'a> {
                 }
             }
             Some(("Ref" | "GetAtt", argument, _)) => {
-                // The name lets the importer tell which tasks call the same function or use the same table.
+                // The name lets the importer tell which tasks call the same function or use the
+                // same table.
                 let first = argument.as_sequence().and_then(<[_]>::first).unwrap_or(argument);
                 let name = text(first);
                 let name = name.replace(|it: char| !it.is_ascii_alphanumeric() && it != '.', "");

@@ -15,12 +15,13 @@ pub(super) enum Accumulation {
 
 /// Returns the thing in DynamoDB to which a Task state adds again each time that it runs.
 ///
-/// A condition counts as a guard if it tests an attribute that the update sets or removes, or tests the number for
-/// equality. An expression that is computed at run time shows nothing.
+/// A condition counts as a guard if it tests an attribute that the update sets or removes, or tests
+/// the number for equality. An expression that is computed at run time shows nothing.
 pub(super) fn accumulation(state: &Node) -> Option<Accumulation> {
     let is_dynamodb = state.get("Resource").is_some_and(|it| canonical(it).contains(":dynamodb:"));
     let request = state.get("Parameters").or_else(|| state.get("Arguments"));
     let request = request.filter(|_| is_dynamodb)?;
+
     let items = request.items("TransactItems");
     let has =
         |node: &Node, key: &str| node.get(key).or_else(|| node.get(&format!("{key}.$"))).is_some();
@@ -29,6 +30,7 @@ pub(super) fn accumulation(state: &Node) -> Option<Accumulation> {
     if has(request, "ClientRequestToken") || markers.any(|it| has(it, "ConditionExpression")) {
         return None;
     }
+
     let requests = items.iter().filter_map(|it| it.get("Update")).chain([request]);
     let updates: Vec<Update<'_>> = requests.map(Update::new).collect();
     let strongest = updates.iter().filter_map(|update| update.accumulation).max();
@@ -47,7 +49,8 @@ struct Update<'a> {
     condition: Vec<&'a str>,
 }
 
-/// Splits an expression of a request into paths, values and symbols, and resolves the placeholders of names.
+/// Splits an expression of a request into paths, values and symbols, and resolves the placeholders
+/// of names.
 fn tokens<'a>(request: &'a Node, key: &str) -> Vec<&'a str> {
     let is_symbol = |it: char| it.is_whitespace() || "=+-,()<>".contains(it);
     let text = request.str(key).filter(|it| !it.starts_with("{%")).unwrap_or_default();
@@ -65,6 +68,7 @@ impl<'a> Update<'a> {
         let mut action = Vec::new();
         let mut clause = "";
         let mut depth = 0_usize;
+
         for token in tokens(request, "UpdateExpression") {
             let keyword = ["SET", "ADD", "REMOVE", "DELETE"]
                 .into_iter()
@@ -79,6 +83,7 @@ impl<'a> Update<'a> {
                 action.push(token);
             }
         }
+
         update.add(request, clause, &action);
         update
     }
@@ -94,6 +99,7 @@ impl<'a> Update<'a> {
                 matches!(it.key.to_ascii_uppercase().trim_end_matches(".$"), "SS" | "NS" | "BS")
             })
         };
+
         let is_counter = match clause {
             "SET" => {
                 operands.contains(attribute)
@@ -102,6 +108,7 @@ impl<'a> Update<'a> {
             "ADD" => !operands.iter().any(is_set),
             _ => false,
         };
+
         let appends = operands.contains(&"list_append");
         let kind = if appends { Accumulation::List } else { Accumulation::Number };
         self.accumulation = self.accumulation.max(is_counter.then_some(kind));

@@ -1,14 +1,16 @@
 //! Symmetry reduction for lanes that behave alike, such as the items of a Map state.
 //!
-//! The search continues from one state of each orbit, but records the findings of all of them. Candidates come from
-//! walking two lanes side by side, and each is verified against the whole definition.
+//! The search continues from one state of each orbit, but records the findings of all of them.
+//! Candidates come from walking two lanes side by side, and each is verified against the whole
+//! definition.
 
 use alloc::{collections::BTreeSet, rc::Rc, vec, vec::Vec};
 
 use super::{Search, State, lanes};
 use crate::{StateId, TaskId, TaskSet, Workflow, permutation::Permutation};
 
-/// The maximum size of the group, which is that of three nested Map states. Further symmetries stay unused.
+/// The maximum size of the group, which is that of three nested Map states. Further symmetries stay
+/// unused.
 const MAX_GROUP: usize = 128;
 /// The maximum number of pairs of lanes that are tried.
 const MAX_SWAPS: usize = 64;
@@ -16,11 +18,13 @@ const MAX_SWAPS: usize = 64;
 /// The image of each state.
 type Images = Vec<StateId>;
 
-/// Returns a group of symmetries without its identity. The lanes must be [independent](lanes::are_independent).
+/// Returns a group of symmetries without its identity. The lanes must be
+/// [independent](lanes::are_independent).
 pub(super) fn group(workflow: &Workflow) -> Vec<Permutation> {
     let pairs = workflow.definition().states.iter().flat_map(|it| it.kind.lanes().windows(2));
     let swaps = pairs.filter_map(|pair| swap(workflow, pair[0].start, pair[1].start));
     let swaps: Vec<Images> = swaps.take(MAX_SWAPS).collect();
+
     let mut generators = Vec::new();
     let mut group = BTreeSet::new();
     for swap in &swaps {
@@ -34,12 +38,14 @@ pub(super) fn group(workflow: &Workflow) -> Vec<Permutation> {
             None => _ = generators.pop(),
         }
     }
+
     // The identity sorts first.
     let verify = |images| Permutation::new(workflow, images).expect("symmetries form a group");
     group.into_iter().skip(1).map(verify).collect()
 }
 
-/// Exchanges the states that two lanes reach in the same way, or returns `None` if they do not pair up.
+/// Exchanges the states that two lanes reach in the same way, or returns `None` if they do not pair
+/// up.
 fn swap(workflow: &Workflow, one: StateId, other: StateId) -> Option<Images> {
     let mut images: Images = workflow.state_ids().collect();
     let mut pending = vec![(one, other)];
@@ -58,7 +64,8 @@ fn swap(workflow: &Workflow, one: StateId, other: StateId) -> Option<Images> {
     Some(images)
 }
 
-/// Adds the swaps that keep steps with their compensations, as when a second Map state undoes the first.
+/// Adds the swaps that keep steps with their compensations, as when a second Map state undoes the
+/// first.
 fn with_opposites(workflow: &Workflow, mut images: Images, swaps: &[Images]) -> Images {
     let separated = |images: &Images| {
         let image = |task: TaskId| {
@@ -69,6 +76,7 @@ fn with_opposites(workflow: &Workflow, mut images: Images, swaps: &[Images]) -> 
         };
         workflow.task_ids().filter(is_separated).count()
     };
+
     for swap in swaps {
         let is_disjoint = (workflow.state_ids().zip(&images).zip(swap))
             .all(|((state, one), other)| state == *one || state == *other);
@@ -129,6 +137,7 @@ impl Search {
         if self.symmetries.is_empty() {
             return state.encode();
         }
+
         // These sets are cheap to permute, and rule out most images. `None` is the identity.
         let system = &state.system;
         let sets = [
@@ -139,6 +148,7 @@ impl Search {
         ];
         let all = self.symmetries.iter().map(Some).chain([None]);
         let mut least: Vec<_> = all.map(|by| (by, TaskSet::EMPTY)).collect();
+
         for set in sets {
             if least.len() == 1 {
                 break;
@@ -149,6 +159,7 @@ impl Search {
             let lowest = least.iter().map(|(_, image)| *image).min();
             least.retain(|(_, image)| Some(*image) == lowest);
         }
+
         let encodings = least
             .iter()
             .map(|(by, _)| by.map_or_else(|| state.encode(), |by| state.permuted(by).encode()));

@@ -119,6 +119,7 @@ impl Conclusion<'_> {
             }
             Self::Passed { pass, accepted } => pass.describe(*accepted),
         };
+
         let label = if self.verdict() == Verdict::Inconclusive { "Inconclusive: " } else { "" };
         (format!("{label}{summary}"), headline)
     }
@@ -190,6 +191,7 @@ impl<'a> Pass<'a> {
             let text = format!(", {conjunction} the alert's topic is still a placeholder");
             when(self.has_placeholder, &text)
         };
+
         let (summary, headline) = if accepted > 0 {
             let defects = count(accepted, "accepted defect");
             let topic = topic("but");
@@ -213,6 +215,7 @@ impl<'a> Pass<'a> {
             let crash = when(!self.survives_crash, " unless its process crashes");
             (format!("No defect within the bounds, {alert}"), format!("No defect{crash}, {alert}"))
         };
+
         let crash = ". A plain function does not survive a crash of its own process";
         let waivers = self.waivers.map(|it| format!(". This assumes, as declared, that {it}"));
         (summary + &waivers.unwrap_or_default() + &when(!self.survives_crash, crash), headline)

@@ -1,4 +1,5 @@
-//! Describes what the user must settle before a failure can be led to its step's compensation.
+//! Describes the questions that the user must settle before a failure can be routed to its step's
+//! compensation.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +14,8 @@ fn refusals<'a>(workflow: &'a Workflow, name: &str) -> BTreeSet<&'a String> {
     tasks.flat_map(|it| &it.failures).filter(|it| it.clears).flat_map(|it| &it.error).collect()
 }
 
-/// Returns whether a finding is about an error of a step that does not reach the step's compensation.
+/// Returns whether a finding is about an error of a step that does not reach the step's
+/// compensation.
 const fn is_mishandled(finding: &Finding) -> bool {
     use FindingKind::{IgnoredFailure, LostInput, SkippedCompensation, UncaughtError};
     matches!(finding.kind, UncaughtError | SkippedCompensation | IgnoredFailure | LostInput)
@@ -43,7 +45,8 @@ impl Graph<'_> {
         self.workflow.opposites(step).iter().any(|task| readings.iter().all(|it| undoes(it, task)))
     }
 
-    /// Names a state that seems to be the missing compensation of an applied step, but calls nothing.
+    /// Names a state that seems to be the missing compensation of an applied step, but calls
+    /// nothing.
     pub(super) fn stub(&self, finding: &Finding) -> Option<String> {
         if !skips_rollback(finding) && finding.kind != FindingKind::NoCompensation {
             return None;
@@ -63,7 +66,8 @@ impl Graph<'_> {
         })
     }
 
-    /// Returns the question to settle first, if the remedy would lead to a task that is only guessed to undo a step.
+    /// Returns the question to settle first, if the remedy would lead to a task that is only
+    /// guessed to undo a step.
     pub(super) fn open_compensation(&self, finding: &Finding) -> Option<String> {
         let mut unpaired =
             finding.applied.iter().filter(|step| skips_rollback(finding) && !self.is_paired(*step));
@@ -76,7 +80,8 @@ impl Graph<'_> {
         ))
     }
 
-    /// Returns the remedy for a compensation that reads the result of the step that has failed, as the notes say.
+    /// Returns the remedy for a compensation that reads the result of the step that has failed, as
+    /// the notes say.
     pub(super) fn missing_result(&self, finding: &Finding, notes: &[String]) -> Option<String> {
         let state = finding.state.filter(|_| is_mishandled(finding))?;
         let task = self.workflow.callee(state).filter(|it| finding.applied.contains(*it))?;
@@ -89,16 +94,19 @@ impl Graph<'_> {
         ))
     }
 
-    /// Names the answers that decide whether the errors of a finding may lead to the step's compensation.
+    /// Names the answers that decide whether the errors of a finding may lead to the step's
+    /// compensation.
     pub(super) fn open_refusals(&self, finding: &Finding) -> Option<String> {
         let state = finding.state.filter(|_| is_mishandled(finding))?;
         let (task, name) = (self.workflow.task(self.workflow.callee(state)?), self.name(state));
+
         let readings = self.workflow.alternatives().iter();
         let possible: BTreeSet<_> = readings.flat_map(|it| refusals(it, &task.name)).collect();
         let open = &possible - &refusals(self.workflow, &task.name);
         let errors = finding.errors.iter().filter(|it| open.contains(it));
         let claims: Vec<_> =
             errors.map(|it| format!("`{}`", Doubt::refuses((name, 0), it).claim)).collect();
+
         (!claims.is_empty()).then(|| {
             format!(
                 "First answer {} under `answers` in the assumptions. After a yes, the error must lead to a \
