@@ -117,7 +117,8 @@ fn lines(text: &str) -> Vec<&str> {
     lines
 }
 
-/// After anything but prose, a fence belongs to the input, as in a docstring or a block scalar.
+/// Returns the first block if only prose precedes it. After anything else, a fence belongs to the
+/// input, as in a docstring or a block scalar.
 fn first_block(lines: &[&str]) -> Option<Block> {
     next_block(lines, 0).filter(|block| first_other_line(&lines[..block.opening]).is_none())
 }
@@ -131,10 +132,12 @@ fn may_be_in_string(lines: &[&str], block: Block) -> bool {
 fn next_block(lines: &[&str], start: usize) -> Option<Block> {
     let (opening, marks) =
         (start..lines.len()).find_map(|index| Some((index, opening_marks(lines[index])?)))?;
+
     let is_closing = |line: &str| {
         let line = line.trim_matches(is_blank);
         line.starts_with(marks) && line.chars().all(|character| marks.starts_with(character))
     };
+
     let closing = (opening + 1..lines.len()).find(|index| is_closing(lines[*index]))?;
     Some(Block { opening, closing })
 }

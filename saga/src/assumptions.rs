@@ -79,9 +79,11 @@ pub struct Assumption {
     pub undoes: Vec<String>,
     /// Whether a repeated request has no further effect, if that is known.
     pub idempotent: Option<bool>,
-    /// The names of the errors that mean that the service has declined the request without an effect.
+    /// The names of the errors that mean that the service has declined the request without an
+    /// effect.
     pub refusals: Vec<String>,
-    /// Whether the task can report a refusal as an ordinary result, which the choice after it tests.
+    /// Whether the task can report a refusal as an ordinary result, which the choice after it
+    /// tests.
     pub result_checked: bool,
 }
 
@@ -138,21 +140,22 @@ impl AssumptionRow {
 
 type ByMachine<T> = BTreeMap<String, BTreeMap<String, T>>;
 
-/// The assumptions that a user has saved, by state machine and task, and the answers to questions. They replace what
-/// would be inferred.
+/// The assumptions that a user has saved, by state machine and task, and the answers to questions.
+/// They replace what would be inferred.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Serialized", into = "Serialized")]
 pub struct Assumptions {
     pub(crate) accepted: BTreeMap<String, Vec<Acceptance>>,
     pub(crate) roles: ByMachine<Assumption>,
     pub(crate) answers: ByMachine<bool>,
-    /// The text of each template that deploys the definition as an Express workflow, and its name there.
+    /// The text of each template that deploys the definition as an Express workflow, and its name
+    /// there.
     pub(crate) express_in: Vec<(String, String)>,
 }
 
-/// The serialized form of [`Assumptions`]: the released map of roles. Each answer is stored in it as the role `step`
-/// or `no-effect` of its claim, after a control character that no task's name can contain. An acceptance is a key
-/// too: its JSON, after another such character.
+/// The serialized form of [`Assumptions`]: the released map of roles. Each answer is stored in it
+/// as the role `step` or `no-effect` of its claim, after a control character that no task's name
+/// can contain. An acceptance is a key too: its JSON, after another such character.
 #[derive(Serialize, Deserialize)]
 #[serde(rename = "Assumptions")]
 struct Serialized(ByMachine<Assumption>);
@@ -161,8 +164,9 @@ impl Assumptions {
     /// The text to append to a definition's file name to get the name of its assumptions file.
     pub const SUFFIX: &str = ".assumptions.yaml";
 
-    /// Assumes that the state machine named `machine` in the text `template` deploys the definition as an Express
-    /// workflow. A check then applies the time limits of that type and of the template's functions. This is never saved.
+    /// Assumes that the state machine named `machine` in the text `template` deploys the definition
+    /// as an Express workflow. A check then applies the time limits of that type and of the
+    /// template's functions. This is never saved.
     pub fn deploy_as_express(&mut self, template: &str, machine: &str) {
         // A second deployment makes the functions' timeouts unknown, so a third changes nothing.
         if self.express_in.len() < 2 {
@@ -195,10 +199,12 @@ impl Assumptions {
         let (root, subject) = (yaml::parse_one(source)?, "an assumptions file");
         root.check_keys(subject, &["version", "machines", "answers", "accepted"])?;
         check_version(root.require("version", subject)?)?;
+
         let mut all = Self::default();
         if let Some(accepted) = root.get("accepted") {
             all.parse_accepted(accepted)?;
         }
+
         let machines = match root.get("answers") {
             Some(answers) => {
                 all.parse_answers(answers)?;
@@ -207,6 +213,7 @@ impl Assumptions {
             None if root.get("accepted").is_some() && root.get("machines").is_none() => &[],
             None => entries(root.require("machines", subject)?, "`machines`")?,
         };
+
         for machine in machines {
             for task in entries(&machine.value, &quoted(&machine.key))? {
                 all.set(&machine.key, &task.key, assumption(task)?);
@@ -226,6 +233,7 @@ impl Assumptions {
             "# What `coordinator saga check` assumes about each task. Unlisted tasks are inferred.\n\
              # Roles: {roles}.\nversion: 1\nmachines:\n"
         );
+
         for (machine, tasks) in &self.roles {
             _ = writeln!(text, "{}", key("  ", machine));
             for (task, Assumption { role, undoes, idempotent, refusals, result_checked }) in tasks {
@@ -261,9 +269,11 @@ fn assumption(task: &Entry) -> Result<Assumption, Error> {
     } else {
         node
     };
+
     let roles = format!("one of `{}`", TaskRole::ALL.map(TaskRole::id).join("`, `"));
     let known = role.as_str().and_then(TaskRole::from_id);
     let role = known.ok_or_else(|| role.expected(&format!("the role of {subject}"), &roles))?;
+
     let steps = node.get("undoes").map(Node::one_or_many).unwrap_or_default().iter();
     let undoes = steps.map(|it| it.name("`undoes`").map(String::from));
     let undoes: Vec<String> = undoes.collect::<Result<_, _>>()?;
@@ -274,16 +284,19 @@ fn assumption(task: &Entry) -> Result<Assumption, Error> {
             format!("{subject} has `undoes`, so its role must be `compensation`")
         }));
     }
+
     let idempotent = node.get("idempotent").map(|it| it.boolean("`idempotent`")).transpose()?;
     let errors = node.get("refusals").map(Node::one_or_many).unwrap_or_default().iter();
     let refusals = errors.map(|it| it.name("`refusals`").map(String::from));
     let refusals = refusals.collect::<Result<_, _>>()?;
     let result_checked =
         node.get("result-checked").map_or(Ok(false), |it| it.boolean("`result-checked`"))?;
+
     Ok(Assumption { role, undoes, idempotent, refusals, result_checked })
 }
 
-/// Formats a name as a YAML key with its colon. A key above YAML's limit for implicit keys needs the explicit form.
+/// Formats a name as a YAML key with its colon. A key above YAML's limit for implicit keys needs
+/// the explicit form.
 fn key(indent: &str, name: &str) -> String {
     const MAX_IMPLICIT_KEY: usize = 1_024;
     let name = scalar(name);

@@ -1,6 +1,7 @@
 //! Reads YAML and JSON into a tree whose nodes know their positions.
 //!
-//! Aliases and merge keys are expanded. Scalars stay text until a reader asks for a type, so a step may be named `no`.
+//! Aliases and merge keys are expanded. Scalars stay text until a reader asks for a type, so a step
+//! may be named `no`.
 
 mod builder;
 pub(crate) mod comments;
@@ -23,7 +24,8 @@ use crate::{
 pub const MAX_BYTES: usize = 2 << 20;
 /// The maximum depth to which mappings and lists are nested.
 pub const MAX_DEPTH: usize = 100;
-/// The maximum number of values that anchors and aliases copy. Every 64 bytes of text count as one more value.
+/// The maximum number of values that anchors and aliases copy. Every 64 bytes of text count as one
+/// more value.
 pub const MAX_COPIES: usize = 200_000;
 
 /// A value and its position.
@@ -79,7 +81,8 @@ pub(crate) fn parse_one(source: &str) -> Result<Node, Error> {
     }
 }
 
-/// Parses text that was taken from a file. `line_at` returns the file's line for a byte offset in the text.
+/// Parses text that was taken from a file. `line_at` returns the file's line for a byte offset in
+/// the text.
 pub(crate) fn parse_embedded(text: &str, line_at: &dyn Fn(usize) -> u32) -> Result<Node, Error> {
     let starts = text.match_indices('\n').map(|(offset, _)| offset + 1);
     let starts: Vec<usize> = std::iter::once(0).chain(starts).collect();
@@ -89,6 +92,7 @@ pub(crate) fn parse_embedded(text: &str, line_at: &dyn Fn(usize) -> u32) -> Resu
         let index = offsets.partition_point(|it| *it < start) + column.saturating_sub(1) as usize;
         line_at(offsets.get(index).or_else(|| offsets.last()).map_or(0, |it| *it))
     };
+
     let mut node = parse_one(text).map_err(|error| Error {
         line: place(error.line, error.column),
         column: 0,

@@ -78,7 +78,8 @@ impl Words {
     }
 }
 
-/// Returns the changes that remove the caution about a step's lost reply, given the acceptance that would cover it.
+/// Returns the changes that remove the caution about a step's lost reply, given the acceptance that
+/// would cover it.
 pub(crate) fn lost_reply_fix(
     workflow: &Workflow,
     step: &str,
@@ -98,6 +99,7 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
     let words = Words::of_workflow(workflow)?;
     let task = finding.state.and_then(|it| workflow.callee(it));
     let name = task.map_or("", |it| declared_name(workflow, it));
+
     if let Some(advice) = past_final_step(workflow, finding, &words) {
         return Some(advice);
     }
@@ -155,7 +157,8 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
     })
 }
 
-/// Returns the advice for a finding about a failing task of the recovery, or about the alert that follows it.
+/// Returns the advice for a finding about a failing task of the recovery, or about the alert that
+/// follows it.
 fn about_alert(
     workflow: &Workflow,
     finding: &Finding,
@@ -186,8 +189,8 @@ fn about_alert(
     })
 }
 
-/// Returns the advice for a run in which a rollback would go back past a step that cannot be undone. It would refund
-/// a parcel that has shipped.
+/// Returns the advice for a run in which a rollback would go back past a step that cannot be
+/// undone. It would refund a parcel that has shipped.
 fn past_final_step(workflow: &Workflow, finding: &Finding, words: &Words) -> Option<String> {
     use FindingKind as Kind;
     let advises_undo = match finding.kind {
@@ -202,6 +205,7 @@ fn past_final_step(workflow: &Workflow, finding: &Finding, words: &Words) -> Opt
         | Kind::Cancellation => true,
         _ => false,
     };
+
     let attempts = Attempt::all(workflow, finding);
     let is_final = |attempt: &Attempt| {
         attempt.failure.is_none()
@@ -241,7 +245,8 @@ fn is_retried(workflow: &Workflow, finding: &Finding, task: TaskId) -> bool {
     Attempt::all(workflow, finding).iter().filter(|attempt| attempt.task == task).count() > 1
 }
 
-/// Returns the advice for a run that ends without compensating. `failed` is the task that it is blamed on.
+/// Returns the advice for a run that ends without compensating. `failed` is the task that it is
+/// blamed on.
 fn skipped(
     workflow: &Workflow,
     finding: &Finding,
@@ -255,12 +260,14 @@ fn skipped(
     let Some(attempt @ Attempt { task: failed, .. }) = last else {
         return format!("Call {undo} on this path too");
     };
+
     let name = declared_name(workflow, failed);
     let events = finding.run.outcome(workflow).events;
     let place = |task: TaskId| events.iter().position(|it| *it == Event::Called(task));
     let has_rolled_back =
         workflow.task_ids().any(|it| !workflow.is_forward(it) && place(it).is_some());
     let is_blind = |it: TaskId| origin(workflow, it).lacks_id && place(it).is_some();
+
     if let Some(blind) = workflow.task_ids().find(|it| is_blind(*it)) {
         format!(
             "Pass {} the id of its step, which is missing in this run",
@@ -318,6 +325,7 @@ fn false_success(
             attempts.iter().skip_while(|it| !workflow.opposites(step).contains(it.task));
         later.any(|it| it.task == step && it.failure.is_none())
     };
+
     if finding.missing.iter().any(is_repeated_after_undo) {
         format!(
             "Use a new key when you call {missing} again after undoing it. Its service ignores a key that it has seen"

@@ -8,7 +8,8 @@ use coordinator_workflow::{
 use super::account::{self, Attempt};
 use crate::encoding::{self, source_name};
 
-/// Returns the findings with their precise lines and causes, and without those that repeat another for a later item.
+/// Returns the findings with their precise lines and causes, and without those that repeat another
+/// for a later item.
 pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
     let subject = |it: &Finding| it.state.map(|it| source_name(workflow, it));
     let mut refined: Vec<Finding> = Vec::new();
@@ -20,6 +21,7 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
         if let Some(headline) = account::headline(workflow, &finding) {
             finding.message = headline;
         }
+
         let is_same = |it: &Finding| {
             (it.kind, it.line, subject(it)) == (finding.kind, finding.line, subject(&finding))
         };
@@ -27,6 +29,7 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
             refined.push(finding);
         }
     }
+
     refined.sort_by_key(|finding| {
         let is_defect = finding.kind.is_defect();
         (!is_defect, is_defect && !is_plain(workflow, finding))
@@ -34,7 +37,8 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
     refined
 }
 
-/// Returns whether a defect needs at most one failure, and does not depend on the failed call taking effect.
+/// Returns whether a defect needs at most one failure, and does not depend on the failed call
+/// taking effect.
 fn is_plain(workflow: &Workflow, finding: &Finding) -> bool {
     let attempts = Attempt::all(workflow, finding).into_iter();
     let failed: TaskSet =
@@ -59,6 +63,7 @@ pub(crate) fn awaited_signal(workflow: &Workflow) -> Option<Finding> {
     let applied = before.map(|moves| Run { moves, ..Run::default() }.outcome(workflow).applied);
     let consequence =
         applied.filter(|it| !it.is_empty()).map(|it| format!(", or {}", workflow.stay_applied(it)));
+
     let state = workflow.caller(wait);
     Some(Finding {
         kind: FindingKind::MustSucceed,
@@ -86,7 +91,8 @@ pub(super) fn origin(workflow: &Workflow, task: TaskId) -> Origin {
     encoding::origin(workflow, workflow.caller(task))
 }
 
-/// Returns the line from which the run last calls the finding's task, or at which it is interrupted.
+/// Returns the line from which the run last calls the finding's task, or at which it is
+/// interrupted.
 fn line(workflow: &Workflow, finding: &Finding) -> u32 {
     let own = finding.state.and_then(|it| workflow.callee(it));
     let (mut line, mut events) = (finding.line, Vec::new());

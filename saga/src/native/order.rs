@@ -22,6 +22,7 @@ impl Order {
     pub(super) fn new(steps: &[Step<'_>]) -> Result<Self, Error> {
         let declared = (0..steps.len()).map(|index| dependencies(steps, index));
         let declared: Vec<BTreeSet<usize>> = declared.collect::<Result<_, _>>()?;
+
         let mut order = Self { sorted: Vec::new(), earlier: declared.clone() };
         let mut waiting: BTreeSet<usize> = (0..steps.len()).collect();
         while let Some(&first) = waiting.first() {
@@ -48,6 +49,7 @@ impl Order {
 fn dependencies(steps: &[Step<'_>], index: usize) -> Result<BTreeSet<usize>, Error> {
     let Some(after) = steps[index].after else { return Ok((0..index).collect()) };
     let names = || steps.iter().map(|it| it.call.name);
+
     let find = |node: &Node| {
         let name = node.as_str().ok_or_else(|| {
             node.expected("`after`", "a step or a list of steps, which may be `[]`")
@@ -61,8 +63,10 @@ fn dependencies(steps: &[Step<'_>], index: usize) -> Result<BTreeSet<usize>, Err
             node.error(format!("`after` names {}, which is not a step{hint}", quoted(name)))
         })
     };
+
     let listed: BTreeSet<usize> = after.one_or_many().iter().map(find).collect::<Result<_, _>>()?;
-    // Two listed steps are probably meant to run in parallel. Checking them in sequence would miss defects.
+    // Two listed steps are probably meant to run in parallel. Checking them in sequence would miss
+    // defects.
     let mut rest = listed.iter().filter(|it| **it != index).map(|it| &steps[*it]);
     if let Some(first) = rest.next()
         && let Some(second) = rest.find(|it| it.after.is_none())
@@ -89,6 +93,7 @@ fn cycle(
         path.push(step);
         step = *declared[step].intersection(waiting).next().expect("no waiting step is ready");
     }
+
     let members = || path.iter().skip_while(|it| **it != step).map(|it| &steps[*it]);
     let names: Vec<String> =
         members().skip(1).chain([&steps[step]]).map(|it| quoted(it.call.name)).collect();

@@ -44,6 +44,7 @@ impl Survey {
         let text = self.prepared.as_deref().unwrap_or(source).trim_start_matches('\u{feff}');
         let text =
             text.trim_end().replace("\r\n", "\n").replace('\\', r"\\").replace('\0', r"\x00");
+
         if self.prepared.is_some() {
             let text = text.replace('`', r"\`").replace("${", r"\${");
             let options = self.options(&JAVASCRIPT, &rows, saved);
@@ -61,6 +62,7 @@ const saga = new Pasted(SOURCE, {{\n{options}}});
 await saga.record();\n"
             );
         }
+
         let text = text.replace(r#"""""#, r#"\"\"\""#);
         let options = self.options(&PYTHON, &rows, saved);
         format!(
@@ -79,13 +81,15 @@ if __name__ == \"__main__\":\n    saga.record()\n"
         )
     }
 
-    /// Returns a line for each option that is not empty. A string in JSON is valid in both languages.
+    /// Returns a line for each option that is not empty. A string in JSON is valid in both
+    /// languages.
     fn options(&self, syntax: &Syntax, rows: &[Row], saved: &Roles) -> String {
         let answers = || rows.iter().filter_map(|it| Some((it, it.answers.get(it.selected)?)));
         let with = |answer: Answer| answers().filter(move |it| *it.1 == answer).map(|it| it.0);
         let name = |row: &Row| json!(row.label).to_string();
         let names = |answer| enclose('[', with(answer).map(name), ']');
         let lines = |answer| enclose('[', with(answer).map(|it| it.line.to_string()), ']');
+
         let steps = answers().filter(|it| it.1.is_step()).map(|(step, _)| {
             let undo = answers().find(|it| it.1.undone().contains(&step.label));
             format!(
@@ -94,12 +98,14 @@ if __name__ == \"__main__\":\n    saga.record()\n"
                 undo.map_or_else(|| syntax.nothing.into(), |it| name(it.0))
             )
         });
+
         let intended = answers().filter_map(|(row, answer)| {
             let Answer::Intended { other_amount, after_refusal } = *answer else { return None };
             let words = [(other_amount, "other-amount"), (after_refusal, "after-refusal")];
             let words = words.into_iter().filter(|it| it.0).map(|it| json!(it.1).to_string());
             Some(format!("{}: {}", name(row), enclose('[', words, ']')?))
         });
+
         let is_confirmed = rows.iter().all(|it| it.is_confirmed);
         let options = [
             ("function", self.function().map(|it| json!(it).to_string())),
@@ -114,6 +120,7 @@ if __name__ == \"__main__\":\n    saga.record()\n"
             ("accepted", enclose('[', saved.accepted.iter().map(|it| json!(it).to_string()), ']')),
             ("confirmed", Some(syntax.truth[usize::from(is_confirmed)].into())),
         ];
+
         let Syntax { indent, assignment, .. } = syntax;
         let line =
             |(key, value): (_, Option<_>)| Some(format!("{indent}{key}{assignment}{},\n", value?));

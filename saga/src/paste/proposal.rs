@@ -1,11 +1,12 @@
-//! Proposes the role of each call, from the runs that make it, the values that it takes, and its name.
+//! Proposes the role of each call, from the runs that make it, the values that it takes, and its
+//! name.
 
 use std::cmp::Reverse;
 
 use super::{Answer, Call, Context, Roles, Subject};
 use crate::names::Name;
 
-/// The score from which a pair needs no second look.
+/// The minimum score at which a pair counts as evident.
 const CERTAIN: u8 = 3;
 /// The first words of methods that read, test or compute.
 const READS: &str =
@@ -15,7 +16,8 @@ const WRITES: &str = "insert update upsert delete replace remove destroy merge m
     post put patch increment decrement";
 /// The methods that clean up, whatever their object is.
 const CLEAN_UP: &str = "unlink rm rmdir rmtree close aclose dispose disconnect";
-/// The objects whose `remove`, `release` and `end` clean up. On any other, those may change the saga's data.
+/// The objects whose `remove`, `release` and `end` clean up. On any other, those may change the
+/// saga's data.
 const RESOURCES: &str = "os fs lock mutex conn connection client pool";
 
 /// The role of a call, and the reason to believe it.
@@ -43,6 +45,7 @@ pub(super) fn roles(calls: &[Call], saved: &Roles) -> Vec<Proposal> {
         None => alone(call, calls),
     };
     let mut roles: Vec<Proposal> = calls.iter().map(unpaired).collect();
+
     let mut open: Vec<&Call> =
         calls.iter().zip(&roles).filter(|(_, it)| it.0.is_step()).map(|it| it.0).collect();
     for (call, role) in calls.iter().zip(&mut roles) {
@@ -53,6 +56,7 @@ pub(super) fn roles(calls: &[Call], saved: &Roles) -> Vec<Proposal> {
             *role = (answer.clone(), Basis::User);
         }
     }
+
     pair(calls, &mut roles, &open);
     roles
 }
@@ -82,7 +86,7 @@ fn alone(call: &Call, calls: &[Call]) -> Proposal {
     }
 }
 
-/// Returns what a call looks like, if only its context suggests that it leaves nothing to undo.
+/// Returns a description of a call, if only its context suggests that it leaves nothing to undo.
 pub(super) fn harmless_as(call: &Call) -> Option<&'static str> {
     match call.context? {
         Context::Select => {
@@ -102,12 +106,14 @@ fn is_named_as_clean_up(call: &Call) -> bool {
         || (is(&object, RESOURCES) && is(&method, "remove release end"))
 }
 
-/// Returns whether a call belongs to a database transaction, in which only the commit has an effect.
+/// Returns whether a call belongs to a database transaction, in which only the commit has an
+/// effect.
 fn is_uncommitted(call: &Call, calls: &[Call]) -> bool {
     !call.commits() && calls.iter().any(|other| other.shares_object(call) && other.commits())
 }
 
-/// Returns whether a call that looks like computation is the only one that a compensation on its object could undo.
+/// Returns whether a call that looks like computation is the only one that a compensation on its
+/// object could undo.
 fn lacks_await(call: &Call, calls: &[Call]) -> bool {
     let siblings = || calls.iter().filter(|other| !other.local && other.shares_object(call));
     call.unawaited
@@ -116,7 +122,8 @@ fn lacks_await(call: &Call, calls: &[Call]) -> bool {
         && siblings().any(|other| Name::new(other.parts().1).undoes())
 }
 
-/// Returns whether some method of a chain such as `db.query().filter().first` reads, and none writes.
+/// Returns whether some method of a chain such as `db.query().filter().first` reads, and none
+/// writes.
 fn only_reads(call: &Call) -> bool {
     let (object, method) = call.parts();
     let (method, skipped) = (Name::new(method), usize::from(!object.is_empty()));
@@ -129,7 +136,8 @@ fn only_reads(call: &Call) -> bool {
         && chain.iter().any(|it| it.is_query() || it.starts_with(READS))
 }
 
-/// Pairs the calls that only follow a failure with the steps that have no compensation, best pairs first.
+/// Pairs the calls that only follow a failure with the steps that have no compensation, best pairs
+/// first.
 fn pair(calls: &[Call], roles: &mut [Proposal], steps: &[&Call]) {
     let is_free = |role: &Proposal| *role == (Answer::NoEffect, Basis::Guess);
     let mut pairs = Vec::new();
@@ -143,6 +151,7 @@ fn pair(calls: &[Call], roles: &mut [Proposal], steps: &[&Call]) {
             pairs.extend(steps.iter().map(|step| (score(call, step), index, &step.name)));
         }
     }
+
     pairs.sort_by_key(|it| Reverse(it.0));
     while let Some(&(score, index, step)) = pairs.first().filter(|it| it.0 > 0) {
         let has_rival =
@@ -161,6 +170,7 @@ fn score(call: &Call, step: &Call) -> u8 {
     let shares_subject = method.subject().iter().any(|it| other.subject().contains(it));
     let (route, step_route) = (Name::new(&call.route), Name::new(&step.route));
     let shares_route = route.subject().iter().any(|word| step_route.subject().contains(word));
+
     let evidence = [
         (shares_route, 2),
         (call.takes.contains(&step.name), 2),

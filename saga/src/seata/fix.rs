@@ -58,6 +58,7 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> String {
                 format!(", where {TRIGGER} is a state `{{\"Type\": \"CompensationTrigger\"}}`"),
             ),
         };
+
     let name = source_name(workflow, state);
     match Diagnosis::new(workflow, finding).remedy(state) {
         Remedy::Manual(text) => text,
@@ -140,6 +141,7 @@ impl<'a> Diagnosis<'a> {
             self.workflow.task(task).failures.iter().all(|it| it.error.is_none())
         };
         let ending = self.entered.last().and_then(|it| SeataEnding::of(self.workflow.state(*it)));
+
         Remedy::Manual(match self.finding.kind {
             FindingKind::NoCompensation => format!(
                 "Add a `CompensateState` to {name}. If it has no effect or cannot be undone, say so in the assumptions"
@@ -170,6 +172,7 @@ impl<'a> Diagnosis<'a> {
             .iter()
             .any(|it| matches!(self.workflow.state(*it).kind, Kind::Compensate { .. }));
         let name = self.name(state);
+
         match StatusError::of(failure) {
             Some(StatusError::Broken) => Remedy::UnknownStatus(
                 "because the result is null after an exception, and an entry that reads it throws",
@@ -197,7 +200,8 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// Redirects the last branch of the run, if it was taken at or after a state and the saga then fails.
+    /// Redirects the last branch of the run, if it was taken at or after a state and the saga then
+    /// fails.
     fn branch(&self, state: StateId) -> Option<Remedy<'a>> {
         let since = &self.entered[self.entered.iter().rposition(|it| *it == state)?..];
         let is_choice = |it: &StateId| matches!(self.workflow.state(*it).kind, Kind::Choice { .. });
@@ -205,6 +209,7 @@ impl<'a> Diagnosis<'a> {
             Some(handler) => (*self.workflow.state(state).kind.successors().first()?, handler),
             None => since.windows(2).rfind(|it| is_choice(&it[0])).map(|it| (it[0], it[1]))?,
         };
+
         let choice = self.name(choice);
         self.finding.missing.is_empty().then(|| match SeataEnding::of(self.workflow.state(next)) {
             Some(SeataEnding::NoChoice) => Remedy::Branch(choice, Branch::Missing),
