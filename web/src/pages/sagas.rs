@@ -1,4 +1,5 @@
-//! The page Check my saga: the source of a definition or a function, its findings, the step graph and a run.
+//! The page Check my saga: the source of a definition or a function, its findings, the step graph
+//! and a run.
 
 mod acceptance;
 mod annotations;
@@ -71,18 +72,22 @@ pub(crate) fn Sagas() -> Html {
         state.refocus = 0;
         state
     });
+
     let (is_starting, has_source) = (state.front == Pane::Start, state.shared.is_none());
     let watched = state.played.as_ref().filter(|_| state.front == Pane::Run);
     let (send, player) = use_frame(&state, watched.map(|it| &it.state));
     let on_stop = hooks::use_check(&state);
     let annotations = use_memo(state.check.clone(), |check| Annotations::new(check));
+
     hooks::use_address(&state);
     hooks::use_run_history(&state);
     hooks::use_refocus(&state);
     hooks::use_revealed_line(&state, annotations.focus);
+
     let dispatch = use_callback(state.dispatcher(), |action, state| state.dispatch(action));
     let on_change = use_callback(dispatch.clone(), |text, to| to.emit(Action::Type(text)));
     let on_select = use_callback(dispatch.clone(), |id, to| to.emit(Action::ShowState(id)));
+
     let layout = classes!(
         "saga-parts",
         (!has_source).then_some("is-shared"),
@@ -93,6 +98,7 @@ pub(crate) fn Sagas() -> Html {
     let title = if is_starting { "Check my saga".into() } else { state.title() };
     let exported = state.played.as_ref().filter(|_| !is_starting).map(Played::exported);
     let shared = state.clone();
+
     html! {
         <Frame view={frame::SAGA_VIEW} style={STYLE} {title} {layout} front={state.front.name()}
             player={player.clone()} {exported} link={move |()| shared.share()} send={send.clone()}>
@@ -145,11 +151,13 @@ fn tabs(state: &Store) -> Vec<(&'static str, bool, Callback<MouseEvent>)> {
     panes.into_iter().flatten().map(tab).collect()
 }
 
-/// Renders the editor. It stays mounted while another pane is in front, so that it keeps its undo history.
+/// Renders the editor. It stays mounted while another pane is in front, so that it keeps its undo
+/// history.
 fn source_pane(state: &State, annotations: &Annotations, on_change: Callback<String>) -> Html {
     let error = state.check.error();
     let error = error.filter(|_| !languages::is_beside_the_point(&state.draft));
     let error = error.map(|(line, message)| (line, AttrValue::from(message.to_owned())));
+
     let language = match state.language() {
         Some(Code::Python) => Language::Python,
         Some(Code::JavaScript) => Language::TypeScript,
@@ -157,6 +165,7 @@ fn source_pane(state: &State, annotations: &Annotations, on_change: Callback<Str
     };
     let is_saga_file = language == Language::Yaml
         && state.check.review.as_ref().is_none_or(|it| it.format == Format::Saga);
+
     html! {
         <section class="saga-source" aria-label="Editor">
             <CodeEditor key={state.opened} {language} text={state.draft.source.clone()}
@@ -168,7 +177,7 @@ fn source_pane(state: &State, annotations: &Annotations, on_change: Callback<Str
     }
 }
 
-/// Like [`on`], for the components that do not follow playback and so have no [`Store`].
+/// Like [`on`], for the components that have no [`Store`] because they do not follow playback.
 fn emit<E: 'static>(dispatch: &Callback<Action>, action: Action) -> Callback<E> {
     dispatch.reform(move |_| action.clone())
 }

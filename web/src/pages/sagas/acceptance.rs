@@ -11,7 +11,7 @@ use super::{
 };
 use crate::platform::focus;
 
-/// The number of characters that the form takes.
+/// The maximum length of a reason, in characters.
 const MAX_REASON: usize = 300;
 
 #[derive(PartialEq, Properties)]
@@ -30,6 +30,7 @@ pub(super) fn Accept(props: &AcceptProps) -> Html {
             focus::give_first("#saga-reason");
         }
     });
+
     let open = is_open.clone();
     let toggle = Callback::from(move |()| {
         focus::give_first(".saga-accept");
@@ -41,12 +42,14 @@ pub(super) fn Accept(props: &AcceptProps) -> Html {
             toggle.emit(());
         }
     };
+
     let (field, finding) = (input.clone(), props.finding);
     let onsubmit = props.dispatch.reform(move |event: SubmitEvent| {
         event.prevent_default();
         let reason = field.cast::<HtmlInputElement>().map(|it| it.value());
         Action::Accept(finding, reason.unwrap_or_default())
     });
+
     html! {
         <>
             <button type="button" class="plain saga-accept" aria-expanded={is_open.to_string()} onclick={&onclick}>
@@ -88,6 +91,7 @@ pub(super) fn list(props: &FindingsProps, machine: &Machine) -> Html {
             </li>
         }
     };
+
     html! {
         if !machine.review.accepted.is_empty() {
             <ul aria-label="Accepted defects">{ for (machine.first_accepted()..).zip(&machine.review.accepted).map(card) }</ul>
@@ -95,7 +99,8 @@ pub(super) fn list(props: &FindingsProps, machine: &Machine) -> Html {
     }
 }
 
-/// Renders the warnings about saved answers and acceptances, and a button that withdraws each unmatched acceptance.
+/// Renders the warnings about saved answers and acceptances, and a button that withdraws each
+/// unmatched acceptance.
 pub(super) fn warnings(props: &FindingsProps, machine: &Machine) -> Html {
     let review = &machine.review;
     let saved = props.check.saved.iter().filter(|_| props.has_assumptions());
@@ -106,6 +111,7 @@ pub(super) fn warnings(props: &FindingsProps, machine: &Machine) -> Html {
         let name = format!("Withdraw “{}”", it.reason);
         props.button(&name, "", Action::Withdraw(it.clone()))
     });
+
     html! {
         if !review.warnings.is_empty() || !review.source_warnings.is_empty() {
             <div class="saga-card is-gap" role="group" aria-label="Warnings">

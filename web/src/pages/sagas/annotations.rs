@@ -4,7 +4,8 @@ use coordinator_saga::table::{Harm, Row};
 
 use super::check::Check;
 
-/// The number of characters of an insertion that the preview shows. A minified file has one very long line.
+/// The number of characters of an insertion that the preview shows. A minified file has one very
+/// long line.
 const MAX_PREVIEW: usize = 4_000;
 
 /// A line, its class in the editor's theme, and the text that the class displays.
@@ -19,16 +20,19 @@ pub(super) struct Annotations {
 }
 
 impl Annotations {
-    /// Marks the open row, or the selected finding and its fix, or else the first question or gap. An outdated result has no marks.
+    /// Marks the open row, or the selected finding and its fix, or else the first question or gap.
+    /// An outdated result has no marks.
     pub(super) fn new(check: &Check) -> Self {
         let error = check.error().map(|(line, _)| line);
         let Some(machine) = check.current().filter(|_| error.is_none()) else {
             return Self { lines: Vec::new(), focus: error };
         };
+
         let defects = machine.report().defects.iter();
         let mut lines: Vec<Mark> = defects.map(|it| (it.line, "has-remark", None)).collect();
         let gaps = machine.review.gaps.iter().map(|it| it.line).filter(|it| *it > 0);
         lines.extend(gaps.clone().map(|it| (it, "has-remark", None)));
+
         let question = machine.review.questions.iter().map(|it| it.line).chain(gaps).next();
         let line = check.selected_finding().map(|it| it.line).or(question).filter(|it| *it > 0);
         let is_defect = check.finding.is_some_and(|it| machine.is_defect(it));
@@ -36,10 +40,12 @@ impl Annotations {
         let mark = check.selected_row().map_or(mark, of_row);
         let line = mark.as_ref().map(|it| it.0);
         lines.extend(mark);
+
         let fix = check.finding.and_then(|it| machine.fix(it));
         let changes = fix.map(|it| preview(&it.diff)).unwrap_or_default();
         let nearest = changes.iter().map(|it| it.0).min_by_key(|it| it.abs_diff(line.unwrap_or(0)));
         lines.extend(changes);
+
         Self { lines, focus: nearest.or(line) }
     }
 }
@@ -56,7 +62,7 @@ fn of_row(row: &Row) -> Option<Mark> {
 
 /// Returns the lines that unified hunks remove, and those after which they add text.
 fn preview(diff: &str) -> Vec<Mark> {
-    // The number of the last line of the old text that has been passed.
+    // `line` is the number of the last line of the old text that the diff has passed so far.
     let (mut marks, mut line) = (Vec::<Mark>::new(), 0_u32);
     for text in diff.lines() {
         if let Some(range) = text.strip_prefix("@@ -").and_then(|it| it.split(' ').next()) {
@@ -72,6 +78,7 @@ fn preview(diff: &str) -> Vec<Mark> {
             marks.extend(text.starts_with('-').then_some((line, "removes", None)));
         }
     }
+
     for added in marks.iter_mut().filter_map(|it| it.2.as_mut()) {
         if let Some((end, _)) = added.char_indices().nth(MAX_PREVIEW) {
             added.replace_range(end.., "…");

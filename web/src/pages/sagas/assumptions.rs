@@ -54,7 +54,8 @@ fn reason(row: &AssumptionRow) -> Html {
     }
 }
 
-/// The controls of one row. Any change saves the whole row, so an uncertain one offers only a choice of its role.
+/// The controls of one row. Any change saves the whole row, so an uncertain one offers only a
+/// choice of its role.
 struct Editor<'a> {
     index: usize,
     row: &'a AssumptionRow,
@@ -119,7 +120,8 @@ impl Editor<'_> {
         steps.map(|it| &it.task).filter(|task| **task != self.row.task)
     }
 
-    /// Renders the choice of a role. A new compensation is chosen together with a step, so that none is guessed.
+    /// Renders the choice of a role. A new compensation is chosen together with a step, so that
+    /// none is guessed.
     fn role(&self) -> Html {
         let (own, is_known) = (&self.row.assumption, !self.row.is_uncertain());
         let is_compensation = is_known && own.role == TaskRole::Compensation;
@@ -128,6 +130,7 @@ impl Editor<'_> {
         let mut all: Vec<(TaskRole, Option<String>)> = roles.map(|it| (it, None)).collect();
         let steps = self.steps().filter(|_| !is_compensation);
         all.extend(steps.map(|it| (TaskRole::Compensation, Some(it.clone()))));
+
         let label = |(role, step): &(TaskRole, Option<String>)| -> AttrValue {
             step.as_ref()
                 .map_or_else(|| role_name(*role).into(), |it| format!("Undoes {it}").into())
@@ -136,6 +139,7 @@ impl Editor<'_> {
             (!is_known).then(|| UNCERTAIN.into()).into_iter().chain(all.iter().map(label));
         let choices: Vec<AttrValue> = choices.collect();
         let chosen = all.iter().position(|it| is_known && it.0 == own.role);
+
         let change = self.change(|it, (role, step): (TaskRole, Option<String>)| {
             if role != TaskRole::Compensation || step.is_some() {
                 (it.role, it.undoes) = (role, step.into_iter().collect());
@@ -180,6 +184,7 @@ impl Editor<'_> {
         let undoes = &self.row.assumption.undoes;
         // A name that is no longer a step stays in the list, so that it can be removed.
         let others = undoes.iter().filter(|name| self.steps().all(|step| step != *name));
+
         let choice = |step: &String| {
             let (checked, name) = (undoes.contains(step), step.clone());
             let onchange = self.change(move |it, _: Event| {
@@ -192,6 +197,7 @@ impl Editor<'_> {
                 </label>
             }
         };
+
         html! {
             <details class="saga-undoes">
                 <summary>{ "Undoes " }<b>{ undoes.join(", ") }</b></summary>
@@ -213,6 +219,7 @@ fn breakable(name: &str) -> Html {
         }
         previous = letter;
     }
+
     html! { <>{ for parts }{ &name[start..] }</> }
 }
 

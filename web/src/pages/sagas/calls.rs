@@ -35,6 +35,7 @@ pub(super) fn Calls(CallsProps { pasted, is_stale, dispatch }: &CallsProps) -> H
     };
     let (minor, major): (Vec<_>, Vec<_>) =
         pasted.rows.iter().enumerate().partition(|it| is_folded(it.1));
+
     let list = |rows: &[(usize, &Row)]| {
         html! { <ul>{ for rows.iter().map(|it| row(format!("saga-role-{}", it.0), it.1, dispatch)) }</ul> }
     };
@@ -43,6 +44,7 @@ pub(super) fn Calls(CallsProps { pasted, is_stale, dispatch }: &CallsProps) -> H
     } else {
         "Proposed from the code. To finish the check, correct them and confirm below the list."
     };
+
     html! {
         <section class="saga-calls" aria-labelledby="saga-calls" tabindex="-1" inert={*is_stale}>
             <h2 id="saga-calls">{ "What its calls do" }</h2>
@@ -94,7 +96,8 @@ pub(super) fn breakable(name: &str) -> Html {
     name.split_inclusive(['.', '/']).map(|part| html! { <>{ part }<wbr /></> }).collect()
 }
 
-/// Renders the choice in the head of a column: another role for its step, or another call that undoes it.
+/// Renders the choice in the head of a column: another role for its step, or another call that
+/// undoes it.
 pub(super) fn of_step(props: &FindingsProps, column: usize, step: &str) -> Option<Html> {
     let rows = &props.pasted()?.rows;
     let own = Rc::new(rows.iter().find(|row| row.label == step)?.clone());
@@ -116,6 +119,7 @@ pub(super) fn of_step(props: &FindingsProps, column: usize, step: &str) -> Optio
             dispatch.emit(action.clone());
         }
     });
+
     let id = format!("saga-column-{column}");
     Some(html! {
         <>
@@ -125,7 +129,8 @@ pub(super) fn of_step(props: &FindingsProps, column: usize, step: &str) -> Optio
     })
 }
 
-/// Renders the choice between the functions of a file: buttons until one is chosen, and then a drop-down list.
+/// Renders the choice between the functions of a file: buttons until one is chosen, and then a
+/// drop-down list.
 pub(super) fn functions(props: &FindingsProps) -> Option<Html> {
     let pasted = props.pasted().filter(|it| it.functions().count() > 1)?;
     let label = |(name, line)| format!("{name}, line {line}");
@@ -141,6 +146,7 @@ pub(super) fn functions(props: &FindingsProps) -> Option<Html> {
             </div>
         });
     };
+
     let choices: Vec<AttrValue> = pasted.functions().map(|it| label(it).into()).collect();
     let names: Vec<String> = pasted.functions().map(|it| it.0.into()).collect();
     let onchange = props.dispatch.reform(move |it: usize| {
@@ -178,7 +184,8 @@ pub(super) fn question(props: &FindingsProps, machine: &Machine) -> Option<Html>
     })
 }
 
-/// Renders the calls that are taken for a query or for clean-up, because a wrong guess of this kind hides a defect.
+/// Renders the calls that are taken for a query or for clean-up, because a wrong guess of this kind
+/// hides a defect.
 pub(super) fn guesses(props: &FindingsProps) -> Option<Html> {
     let guess =
         |row: &Row| Some(format!("{} ({}, line {})", row.label, row.harmless_as?, row.line));

@@ -33,6 +33,7 @@ pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize])
             </>
         })
     };
+
     let class = classes!(
         "saga-card",
         "saga-finding",
@@ -99,7 +100,8 @@ fn remedy(props: &FindingsProps, index: usize, finding: &FindingReport, fix: Opt
     }
 }
 
-/// Renders a diff as text, for screen readers and for screens that do not show the editor beside it.
+/// Renders a diff as text, for screen readers and for screens that do not show the editor beside
+/// it.
 fn diff(hunks: &str) -> Html {
     let line = |text: &str| match text.chars().next() {
         Some('+') => html! { <ins>{ text }</ins> },

@@ -41,7 +41,8 @@ impl Machine {
         &self.review.report
     }
 
-    /// Returns the defects, the requirements and the accepted defects. A finding is identified by its position here.
+    /// Returns the defects, the requirements and the accepted defects. A finding is identified by
+    /// its position here.
     pub(super) fn findings(&self) -> impl Iterator<Item = &FindingReport> {
         let accepted = self.review.accepted.iter().map(|it| &it.finding);
         self.report().defects.iter().chain(&self.report().requirements).chain(accepted)
@@ -103,6 +104,7 @@ impl Machine {
                 None => cards.push(vec![index]),
             }
         }
+
         cards
     }
 
@@ -113,7 +115,8 @@ impl Machine {
         FindingKey { kind: finding.kind, state, message: finding.message.clone() }
     }
 
-    /// Returns the position of the finding with the same message, or else with the same kind and state.
+    /// Returns the position of the finding with the same message, or else with the same kind and
+    /// state.
     pub(super) fn position(&self, key: &FindingKey) -> Option<usize> {
         let is_alike = |it: &FindingReport| it.kind == key.kind && self.key(it).state == key.state;
         let same = self.findings().position(|it| it.message == key.message);
@@ -243,7 +246,8 @@ impl Check {
         self.problem == Some(Problem::Obstacle(Obstacle::MissingPython))
     }
 
-    /// Takes a reply about the current revision. Returns whether the selected machine has new findings.
+    /// Handles a reply about the current revision. Returns whether the selected machine has new
+    /// findings.
     pub(super) fn hear(&mut self, answer: worker::Answer) -> bool {
         let answer = match answer {
             Ok(Reply::Progress(figures)) => {
@@ -256,10 +260,12 @@ impl Check {
             Ok(Reply::Failed(why)) | Err(why) => Err(why),
             Ok(_) => Err(Unread::Garbled.to_string()),
         };
+
         // The verdict stands even if the search for fixes fails.
         if mem::take(&mut self.is_fixing) && answer.is_err() && !self.is_stale() {
             return false;
         }
+
         let before = self.machine().filter(|_| !self.is_stale()).cloned();
         self.answered = Some(self.revision);
         (self.machines, self.review, self.states) = (Vec::new(), None, 0);
@@ -275,10 +281,12 @@ impl Check {
             Ok(Answer::BadAssumptions(error)) => Some(Problem::Assumptions(error)),
             Err(why) => Some(Problem::Worker(why)),
         };
+
         // Fixing the last defect of a machine must not switch to another one.
         if let Some(machine) = self.machine().filter(|_| !self.is_searching()) {
             self.selected = Some(machine.report().name.clone());
         }
+
         before.zip(self.machine()).is_none_or(|(before, now)| {
             (before.report(), before.is_pending) != (now.report(), now.is_pending)
         })
@@ -289,11 +297,13 @@ impl Check {
         self.machines.iter().any(|it| it.is_pending)
     }
 
-    /// Changes an assumption about the selected machine, and returns the new text of the assumptions file.
+    /// Changes an assumption about the selected machine, and returns the new text of the
+    /// assumptions file.
     pub(super) fn assume(&mut self, task: &str, assumption: Assumption) -> Option<String> {
         let name = self.machine()?.report().name.clone();
         let saved = Rc::make_mut(self.saved.as_mut()?);
         saved.set(&name, task, assumption.clone());
+
         // The table shows the change at once, so that a second change builds on it.
         let machine = self.machines.iter_mut().find(|it| it.report().name == name)?;
         let rows = &mut Rc::make_mut(machine).review.report.assumptions;
@@ -302,7 +312,8 @@ impl Check {
         Some(saved.to_yaml())
     }
 
-    /// Changes what is saved under the selected machine's name, and returns the new text of the assumptions file.
+    /// Changes what is saved under the selected machine's name, and returns the new text of the
+    /// assumptions file.
     pub(super) fn save(&mut self, change: impl FnOnce(&mut Assumptions, &str)) -> Option<String> {
         let name = self.machine()?.report().name.clone();
         let saved = Rc::make_mut(self.saved.as_mut()?);
@@ -310,7 +321,8 @@ impl Check {
         Some(if saved.is_empty() { String::new() } else { saved.to_yaml() })
     }
 
-    /// Returns an assumptions file with what the user has saved, and the open questions as comments.
+    /// Returns an assumptions file with what the user has saved, and the open questions as
+    /// comments.
     pub(super) fn assumptions_file(&self) -> Option<String> {
         Some(self.saved.as_ref()?.to_yaml_with_questions(self.review.as_ref()?))
     }

@@ -67,17 +67,20 @@ pub(super) async fn record(
     if let Some(obstacle) = Obstacle::of(language, &state.draft.source) {
         return Err(Problem::Obstacle(obstacle));
     }
+
     let program = if state.is_pasted() {
         declare(language, state, monitor).await?.into()
     } else {
         state.draft.source.clone()
     };
+
     let bounds = state.settings.bounds;
     let outputs = runner::record(language, &program, [bounds.steps, bounds.compensations], monitor);
     outputs.await.map(Input::Code).map_err(|error| problem(language, error))
 }
 
-/// Surveys a pasted function unless only its roles have changed, and returns the program that records it.
+/// Surveys a pasted function unless only its roles have changed, and returns the program that
+/// records it.
 async fn declare(language: Language, state: &Store, monitor: &Monitor) -> Result<String, Problem> {
     let draft = &state.draft;
     let survey = if let Some(known) = state.check.pasted.as_ref().filter(|it| it.describes(draft)) {
@@ -95,6 +98,7 @@ async fn declare(language: Language, state: &Store, monitor: &Monitor) -> Result
         }
         result?
     };
+
     let pasted = Rc::new(Pasted::new(draft, survey));
     state.dispatch(Action::Surveyed(state.check.revision, pasted.clone()));
     match pasted.survey.function() {
@@ -152,6 +156,7 @@ pub(super) fn instructions(props: &FindingsProps, obstacle: Obstacle) -> Html {
             None,
         ),
     };
+
     html! {
         <div class="saga-card">
             <p>{ prose(text) }</p>

@@ -42,6 +42,7 @@ pub(super) fn view(props: &FindingsProps) -> Html {
             </p>
         };
     };
+
     html! {
         <>
             <p class="saga-links">{ link("Back to the findings", None) }</p>
@@ -129,6 +130,7 @@ fn answers(props: &FindingsProps, machine: &str) -> Html {
             </div>
         }
     };
+
     html! {
         if !all.is_empty() {
             <h3>{ "Answers" }</h3>
@@ -176,12 +178,14 @@ fn settings(settings: Settings, dispatch: &Callback<Action>) -> Html {
             </div>
         }
     };
+
     let switch = |name: &'static str, checked: bool, toggle: fn(&mut Settings)| {
         let mut changed = settings;
         toggle(&mut changed);
         let onchange = emit(dispatch, Action::Configure(changed));
         html! { <label class="saga-switch"><input type="checkbox" {checked} {onchange} />{ name }</label> }
     };
+
     html! {
         <div>
             { bound("saga-steps", "Failing steps", settings.bounds.steps, |it, to| it.bounds.steps = to) }

@@ -36,7 +36,8 @@ pub(super) struct FindingsProps {
 }
 
 impl FindingsProps {
-    /// Returns whether the saga can have an assumptions file. Code declares its assumptions, and a link is read-only.
+    /// Returns whether the saga can have an assumptions file. Code declares its assumptions, and a
+    /// link is read-only.
     pub(super) fn has_assumptions(&self) -> bool {
         self.draft.as_ref().is_some_and(|it| it.language().is_none())
     }
@@ -58,7 +59,8 @@ impl FindingsProps {
         html! { <button type="button" {class} onclick={emit(&self.dispatch, action)}>{ name }</button> }
     }
 
-    /// Renders the button that selects a line in the editor, or only the number if there is no source.
+    /// Renders the button that selects a line in the editor, or only the number if there is no
+    /// source.
     pub(super) fn line(&self, line: u32) -> Html {
         let label = format!("Line {line}");
         match line {
@@ -101,6 +103,7 @@ fn machines(check: &Check, dispatch: &Callback<Action>) -> Html {
     if check.machines.len() < 2 {
         return html! {};
     }
+
     let label = |it: &Rc<Machine>| {
         let result = match it.report().verdict {
             _ if it.is_pending || check.is_stale() => "checking".into(),
@@ -115,6 +118,7 @@ fn machines(check: &Check, dispatch: &Callback<Action>) -> Html {
         };
         AttrValue::from(format!("{}: {result}", it.report().name))
     };
+
     let choices: Vec<AttrValue> = check.machines.iter().map(label).collect();
     let chosen = check.machines.iter().position(|it| Some(it) == check.machine()).unwrap_or(0);
     let passed = check.machines.iter().filter(|it| it.report().verdict == Verdict::Passed).count();
@@ -159,7 +163,8 @@ fn problem(props: &FindingsProps) -> Html {
     }
 }
 
-/// Renders the reason why a plain function needs more than a pass, with the button that plays its crash.
+/// Renders the reason why a plain function needs more than a pass, with the button that plays its
+/// crash.
 fn crash(props: &FindingsProps, index: usize, finding: &FindingReport) -> Html {
     html! {
         <div class="saga-card">
@@ -198,7 +203,8 @@ fn other_run(props: &FindingsProps) -> Html {
     message("", &text, &props.button("Watch that run", "", Action::Front(Pane::Run)))
 }
 
-/// Renders what the headline leaves to say about the verdict. `has_gap` says whether a gap explains it.
+/// Renders the explanation of the verdict that the headline omits. `has_gap` says whether a gap
+/// already explains it.
 fn summary(props: &FindingsProps, machine: &Machine, has_gap: bool) -> Html {
     let report = machine.report();
     match report.verdict {
@@ -246,9 +252,11 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
     } else {
         !gaps.is_empty()
     };
+
     let gaps = gaps.iter().take(shown);
     let gaps: Html =
         gaps.map(|gap| message("is-gap", &gap.message, &props.line(gap.line))).collect();
+
     let crashed = machine.crash().filter(|_| report.verdict == Verdict::Passed);
     let checks = manual_checks::view(props, machine, crashed.map(|(index, _)| index));
     // Without a defect, the verdict rests on these, so they come first.
@@ -313,9 +321,11 @@ pub(super) fn prose(text: &str) -> Html {
         text.split(' ').next().is_some_and(|it| it.bytes().all(|it| it.is_ascii_lowercase()));
     let text = if starts_with_word { labels::capitalized(text) } else { text.into() };
     let text = if text.ends_with(['.', '?']) { text } else { text + "." };
+
     if text.matches('`').count() % 2 == 1 {
         return html! { text };
     }
+
     let part = |(index, part): (usize, &str)| {
         if index % 2 == 1 {
             html! { <code>{ part }</code> }

@@ -28,7 +28,8 @@ use path::Tone;
 
 const STYLE: &str = include_str!("graph.css");
 
-/// The properties of [`Graph`]. The outcome, the run and the current state must belong to the workflow.
+/// The properties of [`Graph`]. The outcome, the run and the current state must belong to the
+/// workflow.
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub(super) workflow: Rc<Workflow>,
@@ -49,6 +50,7 @@ pub(super) fn Graph(props: &Props) -> Html {
     let layout = use_memo(inputs, |(workflow, run, outcome)| {
         Layout::new(workflow, run.as_deref(), outcome.as_deref())
     });
+
     let current = props.current.map(Node::State);
     let pane = use_node_ref();
     let first_failure = || layout.figures.iter().find(|it| is_failing(it));
@@ -61,6 +63,7 @@ pub(super) fn Graph(props: &Props) -> Html {
             }
         },
     );
+
     let has_run = layout.figures.iter().any(|it| it.is_visited);
     let (width, height) = (layout.width.to_string(), layout.height.to_string());
     let figure = |it: &Figure| figure(it, Some(it.node) == current, &props.on_select);
@@ -83,7 +86,8 @@ fn is_failing(figure: &Figure) -> bool {
     figure.label.lines.iter().any(|line| line.0 == Style::Note(Tone::Failed))
 }
 
-/// Centres a rectangle in the pane unless it is in view. `scrollIntoView` would also scroll the page.
+/// Centres a rectangle in the pane unless it is in view. `scrollIntoView` would also scroll the
+/// page.
 fn reveal(pane: &Element, rect: Rect, width: usize) {
     let drawn = pane.first_element_child().and_then(|it| usize::try_from(it.client_width()).ok());
     let scroll = |start: usize, size: usize, scrolled: i32, room: i32| {
@@ -92,6 +96,7 @@ fn reveal(pane: &Element, rect: Rect, width: usize) {
         let is_in_view = scrolled <= start && start + size <= scrolled + room;
         if is_in_view { scrolled } else { start - (room - size) / 2 }
     };
+
     pane.set_scroll_left(scroll(rect.x, rect.width, pane.scroll_left(), pane.client_width()));
     pane.set_scroll_top(scroll(rect.y, rect.height, pane.scroll_top(), pane.client_height()));
 }
@@ -105,6 +110,7 @@ fn figure(figure: &Figure, is_current: bool, on_select: &Callback<StateId>) -> H
         is_visited.then_some("is-visited"),
         is_current.then_some("is-current"),
     );
+
     let line = |(index, (style, text)): (usize, &(Style, String))| {
         let class = match style {
             Style::Name => classes!("step-name"),
@@ -114,6 +120,7 @@ fn figure(figure: &Figure, is_current: bool, on_select: &Callback<StateId>) -> H
         let y = PADDING + LINE_HEIGHT * index + 12;
         html! { <text {class} x="50%" y={y.to_string()}>{ text }</text> }
     };
+
     let [x, y, width, height] = [rect.x, rect.y, rect.width, rect.height].map(|it| it.to_string());
     let content = html! {
         <>
@@ -126,9 +133,11 @@ fn figure(figure: &Figure, is_current: bool, on_select: &Callback<StateId>) -> H
             <svg {x} {y} {width} {height}>{ for label.lines.iter().enumerate().map(line) }</svg>
         </>
     };
+
     let Node::State(id) = *node else {
         return html! { <g {class} role="img" aria-label={label.description.clone()}>{ content }</g> };
     };
+
     let select = on_select.clone();
     let onkeydown = move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
@@ -155,6 +164,7 @@ fn border(rect: Rect, shape: Shape, outset: usize) -> String {
         Shape::Handover | Shape::Pivot => 0,
         Shape::Step | Shape::Compensation | Shape::Plain => 5 + outset,
     };
+
     let turn =
         if shape == Shape::Choice { "L".into() } else { format!("A{radius} {radius} 0 0 1 ") };
     let [x1, x2, y1, y2] = [left + radius, right - radius, top + radius, bottom - radius];
@@ -178,7 +188,8 @@ fn arrow(arrow: &Arrow) -> Html {
     }
 }
 
-/// Returns the point at most `distance` from `from` on a horizontal or vertical line, and no further than halfway.
+/// Returns the point at most `distance` from `from` on a horizontal or vertical line, and no
+/// further than halfway.
 fn towards(from: Point, to: Point, distance: usize) -> Point {
     let step = |from: usize, to: usize| {
         let distance = distance.min(from.abs_diff(to) / 2);
@@ -187,7 +198,8 @@ fn towards(from: Point, to: Point, distance: usize) -> Point {
     (step(from.0, to.0), step(from.1, to.1))
 }
 
-/// Returns a path through the points. Its round corners show which way an edge turns where it joins another.
+/// Returns a path through the points. Its round corners show which way an edge turns where it joins
+/// another.
 fn rounded(points: &[Point]) -> String {
     let [first, .., last] = points else { return String::new() };
     let mut path = format!("M{} {}", first.0, first.1);
@@ -196,6 +208,7 @@ fn rounded(points: &[Point]) -> String {
         let [from, to] = [corner[0], corner[2]].map(|it| towards(corner[1], it, 5));
         _ = write!(path, "L{} {}Q{x} {y} {} {}", from.0, from.1, to.0, to.1);
     }
+
     // The line stops inside the arrowhead, so that a thick one does not blunt its tip.
     let end = towards(*last, points[points.len() - 2], 2);
     path + &format!("L{} {}", end.0, end.1)
@@ -220,6 +233,7 @@ fn legend(layout: &Layout, has_run: bool) -> Html {
     ];
     let kinds = kinds.into_iter().filter(|it| layout.arrows.iter().any(|a| a.edge.kind == it.0));
     let entries = kinds.map(|(kind, text)| (edge_class(kind), text));
+
     let entry = |(class, text): (&'static str, &'static str)| {
         html! {
             <li>
@@ -228,6 +242,7 @@ fn legend(layout: &Layout, has_run: bool) -> Html {
             </li>
         }
     };
+
     html! {
         <ul class="step-legend" aria-hidden="true">
             { for entries.chain(has_run.then_some(("is-taken", "this run"))).map(entry) }

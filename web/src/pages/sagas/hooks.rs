@@ -18,10 +18,11 @@ use crate::{
 
 /// The idle time after typing before the source is checked.
 const REST_MS: u32 = 250;
-/// The same for code, which takes longer to check.
+/// The idle time for code, which takes longer to check.
 const CODE_REST_MS: u32 = 600;
 
-/// Checks every revision of the input, abandoning the previous check. Returns the callback that stops a search.
+/// Checks every revision of the input, abandoning the previous check. Returns the callback that
+/// stops a search.
 #[hook]
 pub(super) fn use_check(state: &Store) -> Callback<MouseEvent> {
     let revision = state.check.revision;
@@ -37,9 +38,11 @@ pub(super) fn use_check(state: &Store) -> Callback<MouseEvent> {
             monitor.abort();
         }
     });
+
     let language = state.language().filter(|_| state.check.needs_python());
     let set_python = dispatching(state, Action::Python);
     python::use_engine(language, &state.python, set_python, ".saga-findings");
+
     use_callback((*job).clone(), |_, job| {
         job.stop();
     })
@@ -62,7 +65,8 @@ async fn check(state: Store, job: LongJob, monitor: Monitor) {
     }
 }
 
-/// Opens the URLs that the user enters, and makes a reload open the user's own file once that is shown.
+/// Opens the URLs that the user enters, and makes a reload open the user's own file once that is
+/// shown.
 #[hook]
 pub(super) fn use_address(state: &Store) {
     let dispatcher = state.dispatcher();
@@ -71,6 +75,7 @@ pub(super) fn use_address(state: &Store) {
             dispatcher.dispatch(Action::Open(content));
         }
     });
+
     use_effect_with((state.shared.is_some(), state.check.revision), move |(is_shared, _)| {
         match (!is_shared).then(|| routes::lab::parse(&page::fragment())) {
             Some(Opened::Saga(Content::Template(_))) => url.replace(&routes::saga::home()),
@@ -94,6 +99,7 @@ pub(super) fn use_run_history(state: &Store) {
             page::go_back();
         }
     });
+
     let watched = (state.dispatcher(), now.0, state.played.is_some());
     let moved = use_callback(watched, |_: Event, (state, is_run, has_run)| {
         match (page::is_in_view(), is_run) {
@@ -129,7 +135,9 @@ pub(super) fn use_revealed_line(state: &Store, line: Option<u32>) {
     use_effect_with((line, state.front), |(line, _)| {
         line.map(code_editor::reveal);
     });
-    // After the effect above, and once the editor is visible and can take the focus.
+
+    // Declared after the effect above, so that it runs once the editor is visible and can take the
+    // focus.
     use_effect_with(state.jump, |(_, line)| {
         if *line > 0 {
             code_editor::show_line(*line);

@@ -38,6 +38,7 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
             "Open one definition at a time, with or without its assumptions file.",
         );
     }
+
     let count = definitions.len() + assumptions.len();
     let read = Rc::new(RefCell::new(Vec::new()));
     for file in definitions.into_iter().chain(assumptions) {
@@ -78,7 +79,8 @@ pub(super) fn action(name: &str, text: &str) -> Action {
     }
 }
 
-/// Opens a whole text that has no file, unless it belongs in another view. Returns whether it was opened.
+/// Opens a whole text that has no file, unless it belongs in another view. Returns whether it was
+/// opened.
 pub(super) fn open_text(text: &str, dispatch: &Callback<Action>) -> bool {
     intake::admit("", text).map(|text| dispatch.emit(action("", &text))).is_some()
 }
@@ -97,12 +99,14 @@ fn open_transfer(event: &Event, transfer: &DataTransfer, dispatch: &Callback<Act
         open_files(files_of(&list), dispatch);
         return true;
     }
+
     let text = transfer.get_data("text/plain").unwrap_or_default();
     let link = routes::pasted_fragment(&text);
     let is_whole = is_definition(&text) || link.is_some();
     if text.trim().is_empty() || is_for_a_field(event) && !(is_whole && is_for_empty_box(event)) {
         return false;
     }
+
     match link {
         Some(fragment) => follow(&fragment),
         None if is_definition(&text) => _ = open_text(&text, dispatch),
@@ -130,7 +134,8 @@ pub(super) struct DropZoneProps {
     pub(super) dispatch: Callback<Action>,
 }
 
-/// Opens files that are dropped anywhere on the page, and text that is dropped or pasted outside a field.
+/// Opens files that are dropped anywhere on the page, and text that is dropped or pasted outside a
+/// field.
 #[component]
 pub(super) fn DropZone(props: &DropZoneProps) -> Html {
     let is_over = use_state_eq(|| false);
@@ -148,6 +153,7 @@ pub(super) fn DropZone(props: &DropZoneProps) -> Html {
                 "dragleave" => false,
                 _ => open_transfer(event, &transfer, &dispatch),
             };
+
             // While the pointer moves between two elements, it leaves one and enters the other.
             if event.dyn_ref::<DragEvent>().is_none_or(|it| it.related_target().is_none()) {
                 set_over.set(is_ours && event.type_() == "dragover");
@@ -157,6 +163,7 @@ pub(super) fn DropZone(props: &DropZoneProps) -> Html {
                 event.stop_propagation();
             }
         };
+
         // In the capture phase, because the editor would insert a dropped file into its text.
         let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
         let listeners = web_sys::window().map(|window| {
@@ -165,6 +172,7 @@ pub(super) fn DropZone(props: &DropZoneProps) -> Html {
         });
         move || drop(listeners)
     });
+
     html! {
         if *is_over {
             <div class="saga-drop">

@@ -65,21 +65,25 @@ impl Pasted {
 /// The stored form of the user's decisions about a file.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct SavedRoles {
-    /// The lines with calls at the time of the last decision. They distinguish an edit from other code.
+    /// The lines with calls at the time of the last decision. They distinguish an edit from other
+    /// code.
     lines: Vec<String>,
     /// The roles in each function, starting with the chosen one.
     functions: Vec<Roles>,
 }
 
 impl SavedRoles {
-    /// Reads the roles of a draft. They apply only while it has most of the lines that they were chosen for.
+    /// Reads the roles of a draft. They apply only while it has most of the lines that they were
+    /// chosen for.
     ///
-    /// An acceptance outlasts any edit, because it names its function and calls, and holds the user's own words.
+    /// An acceptance outlasts any edit, because it names its function and calls, and holds the
+    /// user's own words.
     pub(super) fn of(draft: &Draft) -> Self {
         let lines: BTreeSet<&str> =
             draft.source.lines().filter(|it| it.contains('(')).map(str::trim).collect();
         let saved: Self = serde_json::from_str(&draft.roles).unwrap_or_default();
         let kept = saved.lines.iter().filter(|it| lines.contains(it.as_str())).count();
+
         let mut functions = saved.functions;
         if kept * 2 <= saved.lines.len() {
             functions.retain(|it| !it.accepted.is_empty());
@@ -88,6 +92,7 @@ impl SavedRoles {
                 (roles.function, roles.accepted) = (old.function, old.accepted);
             }
         }
+
         Self { lines: lines.into_iter().map(String::from).collect(), functions }
     }
 

@@ -42,6 +42,7 @@ impl Path {
         if caption.starts_with("the ") {
             caption.replace_range(..1, "T");
         }
+
         let outcome = run.outcome(workflow).into();
         Ok(Self { run: run.into(), outcome, scenario, caption, titled: None })
     }
@@ -57,7 +58,8 @@ impl Path {
     }
 }
 
-/// Joins the failures of a run into a sentence, without the error names that only repeat the kind of failure.
+/// Joins the failures of a run into a sentence, without the error names that only repeat the kind
+/// of failure.
 pub(super) fn failures(all: &[String]) -> String {
     let mut text = if all.is_empty() { "No task fails".into() } else { all.join(", then ") };
     for (phrase, error) in
@@ -99,27 +101,32 @@ pub(super) fn covering(mut settings: Settings, scenario: &Scenario) -> Settings 
     settings
 }
 
-/// Counts the failing steps of a run, and the failed attempts of its recovery. One outage may count as one attempt.
+/// Counts the failing steps of a run, and the failed attempts of its recovery. One outage may count
+/// as one attempt.
 fn failure_counts(scenario: &Scenario, has_outage: bool) -> Option<(usize, usize)> {
     let program = scenario.program.as_ref()?;
     let workflow = program.workflow()?;
     let mut failures = serde_json::from_str::<ModelText>(program.text()).ok()?.decisions.failures;
+
     // A link may name a task that does not exist.
     failures.retain(|it| usize::from(it.0.0) < workflow.definition().tasks.len());
     failures.sort_unstable_by_key(|it| it.0.0);
     let (steps, recovery): (Vec<_>, Vec<_>) = failures
         .chunk_by(|one, other| one.0 == other.0)
         .partition(|it| workflow.is_forward(it[0].0));
+
     // A recording's bounds count requests, not attempts, and it cannot be searched beyond them.
     if workflow.reactions().is_some() {
         return Some((steps.len(), recovery.len()));
     }
+
     let outages = recovery.iter().filter(|it| has_outage && is_outage(workflow, it));
     let uncounted = outages.map(|it| it.len() - 1).max().unwrap_or(0);
     Some((steps.len(), recovery.iter().map(|it| it.len()).sum::<usize>() - uncounted))
 }
 
-/// Returns whether the failures of one task are those of a compensation that is unavailable until its retries run out.
+/// Returns whether the failures of one task are those of a compensation that is unavailable until
+/// its retries run out.
 fn is_outage(workflow: &Workflow, failures: &[(TaskId, u16, u8)]) -> bool {
     let [(id, _, index), ..] = *failures else { return false };
     let (task, state) = (workflow.task(id), workflow.state(workflow.caller(id)));
@@ -128,6 +135,7 @@ fn is_outage(workflow: &Workflow, failures: &[(TaskId, u16, u8)]) -> bool {
     else {
         return false;
     };
+
     let rule = retry
         .iter()
         .find(|it| failure.error.as_ref().is_some_and(|error| it.errors.contains(error)));
@@ -179,7 +187,8 @@ impl Played {
         self.origin.as_deref().filter(|path| path.scenario == *self.state.run.scenario())
     }
 
-    /// Returns the run to export. It has the title of its finding, unless the user has changed its faults.
+    /// Returns the run to export. It has the title of its finding, unless the user has changed its
+    /// faults.
     pub(super) fn exported(&self) -> Rc<Simulated> {
         self.path().and_then(|path| path.titled.as_ref()).unwrap_or(&self.state.run).clone()
     }

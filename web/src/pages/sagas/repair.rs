@@ -26,7 +26,8 @@ pub(super) struct Repaired {
 }
 
 impl Repair {
-    /// Returns the repaired run, or `None` if a failure no longer happens or the run meets another defect.
+    /// Returns the repaired run, or `None` if a failure no longer happens or the run meets another
+    /// defect.
     pub(super) fn replay(&self, fixed: &Workflow) -> Option<Repaired> {
         let mut run = self.script(fixed)?.run(fixed).ok()?;
         run.loses_late_requests = self.run.loses_late_requests;
@@ -34,6 +35,7 @@ impl Repair {
         if faults(&run) != faults(&self.run) || !outcome.repeated.is_empty() {
             return None;
         }
+
         let ending = match outcome.ending? {
             Ending::Endless => return None,
             _ if outcome.is_handed_over => "With the fix, this run asks a person to take over.",
@@ -49,6 +51,7 @@ impl Repair {
         let (old, new) = (self.workflow.definition(), fixed.definition());
         let task_in_fixed =
             |id: TaskId| namesake(&old.tasks, &new.tasks, id.0, |it| &it.name).map(TaskId);
+
         let mut script = Script::default();
         for (index, next) in self.run.moves.iter().enumerate() {
             match *next {
@@ -72,6 +75,7 @@ impl Repair {
                 }
             }
         }
+
         Some(script)
     }
 

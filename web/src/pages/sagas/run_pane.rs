@@ -52,10 +52,12 @@ fn downloads(name: &str, send: &Callback<Command>) -> Html {
             send.emit(Command::Say(message));
         }
     }));
+
     let button = |format: &'static str, save: Callback<Result<String, String>>| {
         let onclick = save.reform(|_| export::svg().ok_or_else(|| "the graph is not drawn".into()));
         html! { <button type="button" class="plain" aria-label={format!("Save the graph as {format}")} {onclick}>{ format }</button> }
     };
+
     html! {
         <p class="saga-export">
             { "Save the graph as" }
@@ -65,7 +67,8 @@ fn downloads(name: &str, send: &Callback<Command>) -> Html {
     }
 }
 
-/// Renders the run below its finding and its failures. It has no crash map, because the orchestrator does not crash.
+/// Renders the run below its finding and its failures. It has no crash map, because the
+/// orchestrator does not crash.
 pub(super) fn run(state: &Store, player: Option<&Player>) -> Html {
     let shown = state.played.as_ref();
     let finding = state.check.played_finding().map(|it| format!("{}. ", it.message));

@@ -81,6 +81,7 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
             }
         })
     };
+
     let example = |it: &Template| {
         let onclick = emit(dispatch, Action::Replace(Draft::of_template(it)));
         html! { <li><button type="button" {onclick}><b>{ it.name }</b><small>{ it.file_name }</small></button></li> }

@@ -37,7 +37,8 @@ use crate::{
 };
 pub(super) use action::Action;
 
-/// A pane. Narrow screens show one at a time, and wide ones show the run in place of the source and the findings.
+/// A pane. Narrow screens show one at a time, and wide ones show the run in place of the source and
+/// the findings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Pane {
     /// The paste box and the examples, which fill the page.
@@ -158,7 +159,8 @@ impl State {
         program.map_or(&*self.draft.name, |it| it.name()).into()
     }
 
-    /// Returns the language of the code to run. While a link is open there is none, so nothing runs.
+    /// Returns the language of the code to run. While a link is open there is none, so nothing
+    /// runs.
     pub(super) fn language(&self) -> Option<Language> {
         self.draft.language().filter(|_| self.shared.is_none())
     }
@@ -190,6 +192,7 @@ impl State {
         let machine = self.check.current();
         let machine = machine
             .ok_or("The run is out of date. Wait for the check to finish, then share it.")?;
+
         let link = Link { cursor: None, ..played.state.link() };
         let url = routes::saga::of_run(&link, machine.attachment.as_deref());
         let url = url
@@ -224,12 +227,14 @@ impl State {
         if pane == Pane::Start && self.shared.is_some() {
             self.restart();
         }
+
         let is_tab = |it| matches!(it, Pane::Source | Pane::Findings | Pane::Steps);
         let before = mem::replace(&mut self.front, pane);
         // The calls take the focus, because a button among the findings also leads to them.
         if !(is_tab(before) || before == Pane::Calls) || !is_tab(pane) {
             self.refocus();
         }
+
         if let Some(played) = &mut self.played {
             played.apply(RunAction::Pause);
             if pane == Pane::Run {
@@ -334,10 +339,12 @@ impl State {
     fn update(&mut self, action: Action) {
         let before = self.saved.text().clone();
         self.apply(action);
+
         if *self.saved.text() != before {
             let old = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
             if old != self.draft && self.shared.is_none() {
-                // The results hold the parsed assumptions, which the next change would write over another tab's.
+                // The results hold the parsed assumptions, which the next change would write over
+                // another tab's.
                 if old.name != self.draft.name
                     || old.assumptions != self.draft.assumptions
                     || old.is_blank()
@@ -348,6 +355,7 @@ impl State {
                 self.revise(true);
             }
         }
+
         if let Some(words) = self.saved.notice.take() {
             self.obey(Command::Say(words.into()));
         }

@@ -13,15 +13,18 @@ use super::{
 };
 use crate::run::model::labels;
 
-/// The number of failures above the fold, which leaves room for the manual checks on the first screen.
+/// The number of failures above the fold, which leaves room for the manual checks on the first
+/// screen.
 const UNFOLDED: usize = 3;
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("table.css");
 
-/// Renders the table. Its roles are explicit, because a browser may drop them when the rows are stacked.
+/// Renders the table. Its roles are explicit, because a browser may drop them when the rows are
+/// stacked.
 pub(super) fn view(props: &FindingsProps, machine: &Machine, table: &FailureTable) -> Html {
     let columns: Vec<Column> =
         table.columns.iter().map(|column| with_path(props, column)).collect();
+
     let folded = folded(table);
     let is_shown = |index: &usize| {
         props.check.is_unfolded || props.check.row == Some(*index) || !folded.contains(index)
@@ -55,7 +58,8 @@ pub(super) fn view(props: &FindingsProps, machine: &Machine, table: &FailureTabl
     }
 }
 
-/// Adds the requested path to a title. The model lacks it, because a link must not carry an argument.
+/// Adds the requested path to a title. The model lacks it, because a link must not carry an
+/// argument.
 fn with_path(props: &FindingsProps, column: &Column) -> Column {
     let mut column = column.clone();
     if let Some(path) = props.pasted().and_then(|pasted| pasted.path(&column.step)) {
@@ -64,7 +68,8 @@ fn with_path(props: &FindingsProps, column: &Column) -> Column {
     column
 }
 
-/// Returns the positions of the rows in the fold. The run without failures stays visible, and one row is not worth a fold.
+/// Returns the positions of the rows in the fold. The run without failures stays visible, and one
+/// row is not worth a fold.
 fn folded(table: &FailureTable) -> std::ops::Range<usize> {
     let ends_calmly = table.rows.last().is_some_and(|row| row.class == FailureClass::Nothing);
     let end = table.rows.len() - usize::from(ends_calmly);
@@ -78,6 +83,7 @@ fn fold(hidden: &[Harm]) -> String {
         0 => "none".into(),
         count => count.to_string(),
     };
+
     let others = [Harm::Uncertain, Harm::LeftToPerson, Harm::Accepted].into_iter();
     let others = others.filter(|harm| count(*harm) > 0);
     let mut parts = vec![format!("{harmful} harmful")];
@@ -135,6 +141,7 @@ fn case(
     let is_harmful = row.harm == Harm::Harmful;
     let is_evident = row.harm == Harm::Clean || is_harmful && row.cells.iter().any(is_wrong);
     let onclick = emit(&props.dispatch, Action::SelectRow((!is_open).then_some(index)));
+
     html! {
         <tbody key={format!("{index} {}", row.title)} role="rowgroup" class={classes!(is_open.then_some("is-open"), is_harmful.then_some("is-harmful"))}>
             <tr role="row" class="saga-case">
@@ -169,6 +176,7 @@ fn cell(column: &Column, place: usize, cell: &Cell, is_harmful: bool) -> Html {
         CellKind::NotCalled => (Some("is-absent"), None),
         _ => (None, Some("tag doubt")),
     };
+
     html! {
         <td role="cell" class={classes!(weight)} aria-colindex={place.to_string()}>
             <span class={classes!(tag)}><span class="saga-of">{ format!("{}: ", column.title) }</span>{ &cell.label }</span>
@@ -185,6 +193,7 @@ fn details(props: &FindingsProps, machine: &Machine, index: usize, row: &Row) ->
     let own = own.and_then(|finding| machine.findings().nth(finding));
     // The cells show any other harm.
     let reason = own.filter(|_| !row.cells.iter().any(is_wrong));
+
     html! {
         <div class="saga-advice">
             if let Some(finding) = reason {

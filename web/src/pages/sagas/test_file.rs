@@ -31,6 +31,7 @@ pub(super) fn button(state: &State, dispatch: &Callback<Action>) -> Option<Html>
         clipboard::copy(&test, dispatch.reform(move |is_done| done(is_done).into()));
         dispatch.emit(Action::ShowDetail(Some(Detail::Test)));
     };
+
     Some(html! { <button type="button" {disabled} {onclick}>{ "Copy as a test" }</button> })
 }
 
@@ -65,6 +66,7 @@ fn command(language: Language, Settings { bounds, outage, strict, .. }: Settings
         (strict, " --strict".into()),
     ];
     let flags: String = flags.into_iter().filter(|it| it.0).map(|it| it.1).collect();
+
     let interpreter = if language == Language::Python { "python3" } else { "node" };
     format!(
         "coordinator saga check{flags} --exec -- {interpreter} {FOLDER}/{}",

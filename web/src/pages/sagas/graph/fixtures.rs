@@ -84,6 +84,7 @@ pub(super) fn saga(steps: &[(&str, Vec<u8>)], scope: Scope) -> Workflow {
     sketch.added(Kind::Parallel { lanes, retry: vec![], catch: catch(Some(1)), next: None });
     sketch.added(Kind::Compensate { scope, catch: vec![], next: Some(id(2)) });
     sketch.added(fail());
+
     for (index, (name, _)) in steps.iter().enumerate() {
         let compensation = Some(id(3 + count + index));
         sketch.task(name, Role::Step { pivot: false, optional: false, compensation }, None, None);
@@ -91,6 +92,7 @@ pub(super) fn saga(steps: &[(&str, Vec<u8>)], scope: Scope) -> Workflow {
     for (step, (name, _)) in (0..).zip(steps) {
         sketch.task(&format!("Undo {name}"), Role::Compensation(vec![TaskId(step)]), None, None);
     }
+
     sketch.0.cancellation = Some(Interrupt { line: 1, handler: Some(id(sketch.0.states.len())) });
     sketch.added(Kind::Compensate { scope, catch: vec![], next: Some(id(2)) });
     sketch.build().unwrap()
@@ -101,7 +103,8 @@ pub(super) fn order(scope: Scope) -> Workflow {
     saga(&[("Reserve", vec![]), ("Charge", vec![]), ("Ship", vec![0, 1])], scope)
 }
 
-/// Returns a state machine with a chain of compensations and a polling loop. Nothing catches the errors of `Confirm`.
+/// Returns a state machine with a chain of compensations and a polling loop. Nothing catches the
+/// errors of `Confirm`.
 pub(super) fn trip() -> Workflow {
     let mut sketch = Sketch::new();
     sketch.task("Hotel", STEP, Some(1), Some(3));

@@ -1,4 +1,5 @@
-//! Assigns each node a row and a column. The successful paths run down the left, and the recovery is to their right.
+//! Assigns each node a row and a column. The successful paths run down the left, and the recovery
+//! is to their right.
 
 use std::{
     cmp::Reverse,
@@ -22,7 +23,8 @@ pub(super) struct Grid {
     /// The nodes in reading order, except for footers.
     pub(super) nodes: BTreeMap<Cell, Node>,
     pub(super) cells: BTreeMap<Node, Cell>,
-    /// The compensation that shares each step's cell. Lanes would be too wide with their compensations beside them.
+    /// The compensation that shares each step's cell. Lanes would be too wide with their
+    /// compensations beside them.
     pub(super) footers: BTreeMap<Node, Node>,
 }
 
@@ -44,7 +46,8 @@ impl Links {
         self.0.get(&node).into_iter().flatten().copied()
     }
 
-    /// Returns the nodes that the roots lead to, each before its neighbours unless a loop prevents that.
+    /// Returns the nodes that the roots lead to, each before its neighbours unless a loop prevents
+    /// that.
     fn sorted(&self, roots: impl IntoIterator<Item = Node>) -> Vec<Node> {
         let (mut seen, mut order) = (BTreeSet::new(), vec![]);
         for root in roots {
@@ -56,6 +59,7 @@ impl Links {
                 }
             }
         }
+
         order.reverse();
         order
     }
@@ -96,14 +100,17 @@ impl Grid {
         let completing = BTreeSet::from_iter(previous.sorted(outline.ends.iter().copied()));
         let (next, previous) =
             Links::both(outline, |edge| is_forward(edge) && completing.contains(&edge.to));
+
         let order = next.sorted([Node::Start]);
         let rows = longest_paths(order.iter(), &previous);
         let remaining = longest_paths(order.iter().rev(), &next);
+
         for row in 0..=rows.values().copied().max().unwrap_or(0) {
             let column = |node| {
                 previous.of(node).filter_map(|it| self.cells.get(&it)).map(|it| it.column).min()
             };
-            // The body of a loop leads nowhere further down, so it makes way for the path that does.
+            // The body of a loop leads nowhere further down, so it makes way for the path that
+            // does.
             let is_loop = |node| remaining[&node] == 0 && !outline.ends.contains(&node);
             let nodes = rows.iter().filter(|it| *it.1 == row).map(|it| *it.0);
             let mut nodes: Vec<_> =
@@ -115,7 +122,8 @@ impl Grid {
         }
     }
 
-    /// Puts compensations next to their steps. Those that would widen a row of lanes are left to `place_recovery`.
+    /// Puts compensations next to their steps. Those that would widen a row of lanes are left to
+    /// `place_recovery`.
     fn place_compensations(&mut self, workflow: &Workflow, outline: &Outline) {
         let steps = self.nodes.clone();
         for (&cell, &step) in &steps {
@@ -127,6 +135,7 @@ impl Grid {
                 if self.cells.contains_key(&node) {
                     continue;
                 }
+
                 let edges = outline.edges.iter().filter(|it| it.from == node || it.to == node);
                 let is_private = edges.map(|it| (it.from, it.kind)).eq([(step, EdgeKind::Undo)]);
                 if !is_alone && is_private && !self.footers.contains_key(&step) {
@@ -144,13 +153,17 @@ impl Grid {
         let anchors = self.cells.keys().copied().filter(|it| !outline.ends.contains(it));
         let returning = BTreeSet::from_iter(previous.sorted(anchors));
         let last_row = self.size().0 - 1;
-        // Later roots are sorted first, so the states that no drawn edge reaches have to be moved to the end.
+
+        // Later roots are sorted first, so the states that no drawn edge reaches have to be moved
+        // to the end.
         let mut order = next.sorted([Node::Start]);
         order.extend(next.sorted(outline.nodes.iter().rev().copied()));
+
         for node in order {
             if self.cells.contains_key(&node) {
                 continue;
             }
+
             let sources = previous.of(node).filter_map(|it| Some((*self.cells.get(&it)?, it)));
             let source = sources.max().map(|(cell, it)| (cell, forward.contains(&it)));
             match source {
@@ -170,8 +183,8 @@ impl Grid {
         }
     }
 
-    /// Puts a node in the first free cell of a column, from a row on. It steps to the right of the successful paths if
-    /// that does not widen the grid.
+    /// Puts a node in the first free cell of a column, from a row on. It steps to the right of the
+    /// successful paths if that does not widen the grid.
     fn put_below(&mut self, node: Node, mut row: usize, first: usize, forward: &BTreeSet<Node>) {
         let columns = self.size().1.max(first + 1);
         loop {
@@ -186,7 +199,8 @@ impl Grid {
     }
 }
 
-/// Returns the length of the longest path to each node, along the links from nodes that come earlier in the order.
+/// Returns the length of the longest path to each node, along the links from nodes that come
+/// earlier in the order.
 fn longest_paths<'a>(order: impl Iterator<Item = &'a Node>, from: &Links) -> BTreeMap<Node, usize> {
     let mut lengths = BTreeMap::new();
     for node in order {

@@ -59,6 +59,7 @@ impl Label {
             _ = write!(description, ", {caption}");
             parts.push((Style::Caption, caption));
         }
+
         if let Some(lines) = path.lines.get(&node).filter(|it| !it.is_empty()) {
             let numbers: Vec<String> = lines.iter().map(u32::to_string).collect();
             let noun = if lines.len() == 1 { "line" } else { "lines" };
@@ -70,6 +71,7 @@ impl Label {
         {
             _ = write!(description, ", line {line}");
         }
+
         if path.visited.contains(&node) {
             description.push_str(", visited");
         }
@@ -77,6 +79,7 @@ impl Label {
             _ = write!(description, ", {}", note.text);
             parts.push((Style::Note(note.tone), format!("{}\u{a0}{}", sign(note.tone), note.text)));
         }
+
         for edge in outline.explicit_edges().filter(|edge| edge.from == node) {
             let target = name(workflow, edge.to);
             _ = match edge.kind {
@@ -85,6 +88,7 @@ impl Label {
                 EdgeKind::Undo => write!(description, ". Compensation: {target}"),
             };
         }
+
         let lines = parts.iter().flat_map(|(style, text)| {
             wrap(text, *style, width).into_iter().map(|line| (*style, line))
         });
@@ -173,7 +177,8 @@ const fn is_added_failure(state: &State) -> bool {
     matches!(state, State { line: 0, kind: Kind::Fail { .. }, .. })
 }
 
-/// Returns the caption of a compensation. It names the steps unless the drawing already joins it to them.
+/// Returns the caption of a compensation. It names the steps unless the drawing already joins it to
+/// them.
 fn undoes(workflow: &Workflow, outline: &Outline, node: Node, steps: &[TaskId]) -> String {
     let is_joined = outline.edges.iter().any(|it| it.to == node && it.kind == EdgeKind::Undo);
     match steps {
@@ -183,7 +188,8 @@ fn undoes(workflow: &Workflow, outline: &Outline, node: Node, steps: &[TaskId]) 
     }
 }
 
-/// Estimates the width of a text in pixels, for the font sizes in `graph.css`. It errs on the wide side.
+/// Estimates the width of a text in pixels, for the font sizes in `graph.css`. It errs on the wide
+/// side.
 pub(super) fn measure(text: &str, style: Style) -> usize {
     let percent_of_em = |letter: char| match letter {
         'i' | 'j' | 'l' | 'I' | '.' | ',' | ':' | '\'' | ' ' | '\u{a0}' => 32,
@@ -201,6 +207,7 @@ pub(super) fn measure(text: &str, style: Style) -> usize {
 pub(super) fn wrap(text: &str, style: Style, width: usize) -> Vec<String> {
     let text = text.replace(char::is_control, " ");
     let (mut rest, mut lines) = (text.trim(), vec![]);
+
     while measure(rest, style) > width {
         let is_last = lines.len() + 1 == MAX_LINES;
         let room = if is_last { width.saturating_sub(measure("…", style)) } else { width };
@@ -208,14 +215,17 @@ pub(super) fn wrap(text: &str, style: Style, width: usize) -> Vec<String> {
         let ends: Vec<usize> =
             ends.take_while(|end| measure(&rest[..*end], style) <= room).collect();
         let Some(&longest) = ends.last() else { break };
+
         if is_last {
             lines.push(format!("{}…", &rest[..longest]));
             return lines;
         }
+
         let end = ends.into_iter().rfind(|end| is_boundary(rest, *end)).unwrap_or(longest);
         lines.push(rest[..end].trim_end().to_owned());
         rest = rest[end..].trim_start();
     }
+
     lines.push(rest.to_owned());
     lines
 }

@@ -16,7 +16,8 @@ pub(super) const LINE_HEIGHT: usize = 16;
 /// The space around the text of a node.
 pub(super) const PADDING: usize = 7;
 const MIN_WIDTH: usize = 64;
-/// The widths at which text wraps. Two wide columns or three narrow ones fit in a pane of 400 pixels.
+/// The widths at which text wraps. Two wide columns or three narrow ones fit in a pane of 400
+/// pixels.
 const WIDE_TEXT: usize = 140;
 const NARROW_TEXT: usize = 96;
 const MARGIN: usize = 6;
@@ -135,6 +136,7 @@ impl Layout {
         };
         let mut arrows: Vec<_> = shown.iter().zip(&canvas.routing.routes).map(arrow).collect();
         arrows.sort_by_key(|arrow| arrow.is_taken);
+
         let figure = |node: Node| Figure {
             node,
             rect: canvas.rect(node),
@@ -177,10 +179,12 @@ impl<'a> Canvas<'a> {
             heights[cell.row] = heights[cell.row].max(height(&labels[node]) + footer);
             widths[cell.column] = widths[cell.column].max(width(&labels[node]));
         }
+
         let routing = Routing::new(grid, edges);
         let climbing = edges.iter().zip(&routing.routes).filter(|(edge, route)| {
             **route == Route::Along && grid.cells[&edge.to] < grid.cells[&edge.from]
         });
+
         Self {
             climbing: climbing.map(|it| it.0.from).collect(),
             rows: Axis::new(heights, |row| routing.count(Gap::Above(row))),
@@ -215,8 +219,8 @@ impl<'a> Canvas<'a> {
         first + TRACK * self.routing.track(gap, edge)
     }
 
-    /// Returns the corners of an edge. Edges that bend meet a node off centre, each kind at its own offset, so that
-    /// unrelated edges never run along the same line.
+    /// Returns the corners of an edge. Edges that bend meet a node off centre, each kind at its own
+    /// offset, so that unrelated edges never run along the same line.
     fn points(&self, edge: &Edge, route: Route) -> Vec<Point> {
         let (from, to) = (self.card(edge.from), self.card(edge.to));
         let exit = |x| {
@@ -228,6 +232,7 @@ impl<'a> Canvas<'a> {
             let x = to.centre() - if is_centred { 0 } else { 20 };
             [start, (start.0, y), (x, y), (x, to.y)]
         };
+
         match route {
             Route::Across if from.x < to.x => {
                 vec![(from.right(), from.y + SIDE), (to.x, to.y + SIDE)]

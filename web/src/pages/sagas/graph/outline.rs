@@ -1,5 +1,5 @@
-//! Reduces a workflow to the nodes and edges that are drawn. Most states that an importer has added are left out, and
-//! edges lead through them.
+//! Reduces a workflow to the nodes and edges that are drawn. Most states that an importer has added
+//! are left out, and edges lead through them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +32,8 @@ pub(super) struct Edge {
     pub(super) errors: String,
     /// Whether the edge leaves a lane, so that its target may wait for other edges too.
     pub(super) is_join: bool,
-    /// Whether the edge is drawn only if a run takes it. In a saga file, every step has one to the rollback.
+    /// Whether the edge is drawn only if a run takes it. In a saga file, every step has one to the
+    /// rollback.
     pub(super) is_implied: bool,
 }
 
@@ -72,7 +73,8 @@ struct Builder<'a> {
 /// Returns whether a state has a node.
 pub(super) fn is_drawn(workflow: &Workflow, id: StateId) -> bool {
     let state = workflow.state(id);
-    // Recorded code never enters the states that name its signals and results, or that group its concurrent calls.
+    // Recorded code never enters the states that name its signals and results, or that group its
+    // concurrent calls.
     if let Some(reactions) = workflow.reactions() {
         let is_branch = |choice| workflow.state(choice).kind.successors().contains(&id);
         return !matches!(state.kind, Kind::Choice { .. } | Kind::Parallel { .. })
@@ -92,6 +94,7 @@ impl Outline {
         };
         let (mut nodes, mut ends) = (vec![Node::Start], BTreeSet::new());
         builder.connect(Node::Start, vec![Point::Before(definition.start)], None, false);
+
         let states = (0..=u16::MAX).map(StateId).zip(&definition.states);
         for (id, state) in states.filter(|(id, _)| is_drawn(workflow, *id)) {
             nodes.push(Node::State(id));
@@ -104,6 +107,7 @@ impl Outline {
                 builder.add_undo_edge(id);
             }
         }
+
         let edges: Vec<Edge> = builder.edges.into_values().collect();
         if edges.iter().any(|edge| edge.to == Node::End) {
             nodes.push(Node::End);
@@ -171,6 +175,7 @@ impl Builder<'_> {
                 },
             }
         }
+
         targets
     }
 
@@ -192,11 +197,13 @@ impl Builder<'_> {
         let (workflow, from) = (self.workflow, Node::State(id));
         for catcher in workflow.state(id).kind.catchers() {
             let to = vec![Point::Before(catcher.next)];
-            // An optional step carries on through an added state, which would double each of its arrows.
+            // An optional step carries on through an added state, which would double each of its
+            // arrows.
             let is_implied = !is_drawn(workflow, catcher.next)
                 && self.targets(to.clone()) == self.targets(self.exits(id));
             self.connect(from, to, Some(&catcher.errors), is_implied);
         }
+
         let mut inner = id;
         while let Thread::Lane(parallel, _) = self.thread(inner)
             && !is_drawn(workflow, parallel)
@@ -241,6 +248,7 @@ fn threads(workflow: &Workflow) -> BTreeMap<StateId, Thread> {
     });
     let main = handlers(workflow).chain([definition.start]);
     let mut pending: Vec<_> = compensations.chain(main.map(|id| (id, Thread::Main))).collect();
+
     let mut threads = BTreeMap::new();
     while let Some((id, thread)) = pending.pop() {
         if threads.contains_key(&id) {
@@ -253,6 +261,7 @@ fn threads(workflow: &Workflow) -> BTreeMap<StateId, Thread> {
         let next = kind.catchers().iter().map(|it| it.next).chain(kind.successors());
         pending.extend(next.map(|next| (next, thread)));
     }
+
     threads
 }
 

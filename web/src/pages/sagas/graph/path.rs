@@ -33,7 +33,8 @@ pub(super) struct Path {
     pub(super) notes: BTreeMap<Node, Vec<Note>>,
     /// The lines from which recorded code makes each call.
     pub(super) lines: BTreeMap<Node, BTreeSet<u32>>,
-    /// The edges that recorded code takes and the outline lacks. Their indices follow those of the outline's edges.
+    /// The edges that recorded code takes and the outline lacks. Their indices follow those of the
+    /// outline's edges.
     pub(super) extra: Vec<Edge>,
 }
 
@@ -59,6 +60,7 @@ impl Path {
     ) -> Self {
         let replayed = run.filter(|_| outcome.is_none()).map(|run| run.outcome(workflow));
         let Some(outcome) = outcome.or(replayed.as_ref()) else { return Self::default() };
+
         let (path, continued) = (Self::default(), BTreeSet::new());
         let mut walk =
             Walk { workflow, outline, path, recent: vec![], continued, is_raised: false };
@@ -67,12 +69,14 @@ impl Path {
             Some(run) => walk.replay(run),
             None => walk.follow(&outcome.events),
         }
+
         if outcome.ending == Some(Ending::Succeeded) && outline.ends.contains(&Node::End) {
             let has_ended = outline.ends.iter().any(|end| walk.path.visited.contains(end));
             if !has_ended {
                 walk.enter(Node::End);
             }
         }
+
         for task in workflow.task_ids() {
             walk.note_effect(task, run, outcome);
         }
@@ -86,6 +90,7 @@ impl Walk<'_> {
         let mut execution = Execution::start(workflow, &mut events);
         self.follow(&events);
         self.note_lines(&execution);
+
         for next in &run.moves {
             events.clear();
             match *next {
@@ -123,6 +128,7 @@ impl Walk<'_> {
                     events.retain(|it| !matches!(it, Event::Abandoned(_)));
                 }
             }
+
             self.follow(&events);
             self.note_lines(&execution);
         }
@@ -167,17 +173,20 @@ impl Walk<'_> {
             self.path.extra.extend(known.is_none().then_some(edge));
             self.path.taken.insert(index);
         }
+
         self.is_raised = false;
         self.touch(to);
     }
 
-    /// Visits a node. Events do not say where control came from, so this takes the edge from the most recently active
-    /// node that has one, and the edges from the other lanes that the node has waited for.
+    /// Visits a node. Events do not say where control came from, so this takes the edge from the
+    /// most recently active node that has one, and the edges from the other lanes that the node has
+    /// waited for.
     fn enter(&mut self, node: Node) {
         let expected = if self.is_raised { EdgeKind::Error } else { EdgeKind::Next };
         let age = |edge: &Edge| self.recent.iter().rev().position(|it| *it == edge.from);
         let edges = self.outline.edges.iter().enumerate();
         let edges: Vec<_> = edges.filter(|it| it.1.to == node && age(it.1).is_some()).collect();
+
         if let Some((index, edge)) =
             edges.iter().min_by_key(|it| (it.1.kind != expected, age(it.1)))
         {
@@ -194,6 +203,7 @@ impl Walk<'_> {
                 self.continued.insert(edge.from);
             }
         }
+
         self.is_raised = false;
         self.touch(node);
     }
@@ -233,6 +243,7 @@ impl Walk<'_> {
             }
             _ => false,
         };
+
         let is_applied = outcome.applied.contains(task);
         let had_effect = run.is_some_and(|run| run.moves.iter().any(takes_effect));
         if outcome.repeated.contains(task) {
@@ -241,6 +252,7 @@ impl Walk<'_> {
         if had_effect && !is_applied && workflow.steps().contains(task) {
             self.note(task, Tone::Undone, "undone");
         }
+
         match outcome.half_done {
             Some(it) if it.missing.contains(task) => self.note(task, Tone::HalfDone, "missing"),
             Some(it) if is_applied && it.missing.is_empty() => {

@@ -1,6 +1,7 @@
 //! Routes edges through the gaps of the grid, so that none crosses a node.
 //!
-//! Each gap has as many parallel tracks as it needs. Edges of one kind share a track if they have the same target.
+//! Each gap has as many parallel tracks as it needs. Edges of one kind share a track if they have
+//! the same target.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,7 +26,8 @@ pub(super) enum Route {
     Along,
     /// Down the source's column, then along the gap above the target.
     Down,
-    /// From the side of the source along the gap left of this column, and into the side of the target.
+    /// From the side of the source along the gap left of this column, and into the side of the
+    /// target.
     Beside(usize),
     /// Like `Beside`, but continues along the gap above the target.
     Around(usize),
@@ -54,6 +56,8 @@ impl Routing {
             }
             routes.push(route);
         }
+
+        // Give each span the first track of its gap that is free where the span starts.
         let mut spans = Vec::from_iter(spans);
         spans.sort_by_key(|(_, span)| *span);
         let (mut tracks, mut ends) = (BTreeMap::new(), BTreeMap::<Gap, Vec<usize>>::new());
@@ -64,6 +68,7 @@ impl Routing {
             ends[track] = end;
             tracks.insert(key, track);
         }
+
         let counts = ends.into_iter().map(|(gap, ends)| (gap, ends.len())).collect();
         Self { routes, tracks, counts }
     }
@@ -86,10 +91,12 @@ fn direct(grid: &Grid, from: Cell, to: Cell, kind: EdgeKind) -> Option<Route> {
         let is_clear = between(from.column, to.column).all(|it| grid.is_free(from.row, it));
         return is_clear.then_some(Route::Across);
     }
+
     // From the bottom of a footer, an error edge would seem to belong to the compensation.
     if kind == EdgeKind::Error && grid.footers.contains_key(&grid.nodes[&from]) {
         return None;
     }
+
     let is_clear = between(from.row, to.row).all(|it| grid.is_free(it, from.column));
     if from.column == to.column {
         is_clear.then_some(Route::Along)
@@ -104,7 +111,8 @@ fn detour(from: Cell, to: Cell) -> Route {
     if from.column.abs_diff(to.column) <= 1 { Route::Beside(gap) } else { Route::Around(gap) }
 }
 
-/// Returns the gaps that a route follows, with its two ends in each. Even positions are gaps, and odd ones are cells.
+/// Returns the gaps that a route follows, with its two ends in each. Even positions are gaps, and
+/// odd ones are cells.
 fn stretches(route: Route, from: Cell, to: Cell) -> Vec<(Gap, usize, usize)> {
     let middle = |index: usize| 2 * index + 1;
     match route {

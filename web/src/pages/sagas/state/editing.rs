@@ -41,12 +41,14 @@ impl State {
             self.check.current().filter(|_| self.shared.is_none() && before == self.draft);
         let Some(fix) = machine.and_then(|it| it.fix(finding)).cloned() else { return };
         let Some(source) = fix.apply(&before.source) else { return };
+
         let run = machine.and_then(|it| it.findings().nth(finding)).map(|it| it.run.clone());
         self.set_source(before.name_after(&source), &source);
         self.revise(false);
         let revision = self.check.revision;
         self.repair =
             self.workflow().zip(run).map(|(workflow, run)| Repair { revision, workflow, run });
+
         self.refocus();
         let remaining = fix.remaining.map(|it| format!(" Left for you to do: {it}."));
         let words = format!("Applied: {}.{}", fix.title, remaining.unwrap_or_default());
@@ -81,11 +83,13 @@ impl State {
         let Some(acceptance) = machine.and_then(|it| it.review.acceptance(finding, reason)) else {
             return;
         };
+
         if self.is_pasted() {
             self.change_roles(|roles, _| roles.accepted.push(acceptance));
         } else {
             self.assume(|check| check.save(|saved, name| saved.accept(name, acceptance)));
         }
+
         self.followed = None;
         self.refocus();
     }

@@ -32,9 +32,11 @@ impl State {
         }
     }
 
-    /// Opens the findings of a link, or its run if it names a step. A damaged attachment is reported and left out.
+    /// Opens the findings of a link, or its run if it names a step. A damaged attachment is
+    /// reported and left out.
     fn open_link(&mut self, link: Rc<Link>, mut attachment: Option<Rc<str>>) {
         self.restart();
+
         let mut settings = Settings::default();
         match attachment.as_deref().map(Attachment::decode) {
             Some(Ok(decoded)) => settings = decoded.settings(),
@@ -43,6 +45,7 @@ impl State {
             }
             None => {}
         }
+
         self.played = Some(Played::of_link(&link));
         self.settings = covering(settings, &link.scenario);
         self.front = if link.cursor.is_some() { Pane::Run } else { Pane::Findings };
@@ -52,13 +55,16 @@ impl State {
     /// Opens a draft. If it replaces a definition of the user's, a notice offers to undo that.
     pub(super) fn replace(&mut self, draft: &Draft) {
         let has_backup = self.saved.replace(&draft.to_text(), self.saved.now());
-        // Replacing a draft with itself is no edit, so another tab's text may have been adopted instead.
+        // Replacing a draft with itself is no edit, so another tab's text may have been adopted
+        // instead.
         let previous = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
         let is_other = previous.name != draft.name || previous.source != draft.source;
+
         self.opened = self.opened.wrapping_add(1);
         self.restart();
         self.front = Pane::Findings;
         self.refocus();
+
         if is_other && has_backup {
             let name = &previous.name;
             let words = format!("Replaced {name}. Its text is under Files, Earlier versions.");
@@ -70,12 +76,14 @@ impl State {
         let open = &self.draft;
         let detail = definition.is_none().then_some(Detail::Scope);
         let draft = definition.unwrap_or_else(|| open.clone());
+
         // A new copy of the open file keeps its assumptions, and so does a file that follows them.
         let is_own = draft.name == open.name || open.is_blank();
         let keeps = assumptions.is_none() && is_own && !open.assumptions.is_empty();
         let assumptions =
             if keeps { open.assumptions.clone() } else { assumptions.unwrap_or_default() };
         let roles = if is_own { open.roles.clone() } else { "".into() };
+
         self.replace(&Draft { assumptions, roles, ..draft });
         self.detail = detail;
         if keeps {

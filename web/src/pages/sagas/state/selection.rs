@@ -24,6 +24,7 @@ impl State {
         let Some(workflow) = machine.workflow.as_ref().filter(|_| !machine.is_pending) else {
             return;
         };
+
         let findings = machine.findings().enumerate();
         let findings = findings.map(|(index, finding)| (Some(index), finding.run.clone()));
         let rows = machine.rows().iter().map(|row| (machine.finding_of(row), row.run.clone()));
@@ -34,6 +35,7 @@ impl State {
             let path = Path::new(workflow, run).ok()?;
             path.scenario.plays_as(played.state.run.scenario()).then_some((index, path))
         });
+
         let (index, path) = found.unzip();
         let check = Rc::make_mut(&mut self.check);
         check.finding = index.flatten();
@@ -48,8 +50,8 @@ impl State {
         self.followed = self.check.selected_key();
     }
 
-    /// Shows the first that exists of: the repaired run, a harmful row, the finding that was selected before, the first
-    /// card, and the run without failures.
+    /// Shows the first that exists of: the repaired run, a harmful row, the finding that was
+    /// selected before, the first card, and the run without failures.
     pub(super) fn show_machine(&mut self) {
         let repair = self.repair.as_ref().filter(|it| it.revision == self.check.revision);
         let repaired = repair.and_then(|it| it.replay(self.check.current()?.workflow.as_ref()?));
@@ -57,9 +59,11 @@ impl State {
         if self.check.repaired.is_some() {
             return self.play(None, None);
         }
+
         if let Some(row) = self.harmful_row() {
             return self.play_row(Some(row));
         }
+
         let first = self.check.machine().and_then(|it| it.cards().first().map(|card| card[0]));
         let same = self.followed.as_ref().and_then(|key| self.check.machine()?.position(key));
         let finding = same.or(first);
@@ -67,7 +71,8 @@ impl State {
         self.followed = self.followed.take().or_else(|| self.check.selected_key());
     }
 
-    /// Returns the row that the user has opened if it is still harmful, or else the first harmful one.
+    /// Returns the row that the user has opened if it is still harmful, or else the first harmful
+    /// one.
     fn harmful_row(&self) -> Option<usize> {
         let rows = self.check.machine()?.rows();
         let is_harmful = |row: &Row| row.harm == Harm::Harmful;
@@ -87,6 +92,7 @@ impl State {
         let check = Rc::make_mut(&mut self.check);
         check.finding = finding;
         check.row = row;
+
         let (before, machine) = (self.played.take(), self.check.machine());
         self.unplayable = None;
         let Some(workflow) =
@@ -94,6 +100,7 @@ impl State {
         else {
             return;
         };
+
         let repaired = self.check.repaired.as_ref().map(|it| &it.run);
         let of_row = self.check.selected_row().map(|row| &row.run);
         let of_finding = self.check.selected_finding().map(|finding| &finding.run);
@@ -103,6 +110,7 @@ impl State {
                 Script::default().run(workflow).map_err(|why| labels::sentence(&why.to_string()))
             }
         };
+
         match run.and_then(|run| Path::new(workflow, run)) {
             Ok(path) => {
                 let path = path.titled(self.check.played_finding());
