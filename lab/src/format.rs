@@ -95,7 +95,7 @@ struct Printer<'a> {
     /// The tokens, excluding semicolons, which are derived from the layout.
     tokens: Vec<Token<'a>>,
     braces: Vec<Brace>,
-    /// Whether a declaration, a handler or a statement begins with the token.
+    /// Whether each token begins a declaration, a handler or a statement.
     begins_item: Vec<bool>,
     out: String,
     column: usize,
