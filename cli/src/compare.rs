@@ -32,9 +32,11 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
             "expected 2 to {MOST_RUNS} runs to compare, found {count}"
         )));
     }
+
     let operands: Vec<Operand<'_>> =
         args.runs.iter().map(|it| operand(it)).collect::<Result<_, Problem>>()?;
     let faults_of = args.faults_of.as_deref().map(read).transpose()?;
+
     let first = operands.iter().find_map(|operand| match operand {
         Operand::Run(scenario) => Some(scenario),
         Operand::Variant(_) => None,
@@ -43,6 +45,7 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
         Some(run) => run.clone(),
         None => input::protocol(&args.runs[0])?,
     };
+
     let run = |(operand, text): (Operand<'_>, &String)| {
         let under = match (operand, &faults_of) {
             (Operand::Run(scenario), None) => Ok(Under::its_own(scenario)),
@@ -53,16 +56,19 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
             }
         };
         let under = under.map_err(|why: Invalid| Problem::new(format_args!("`{text}`: {why}")))?;
+
         if !is_recorded(&under.scenario) {
             return Err(Problem::new(NOT_RECORDED));
         }
         let trace = simulate(&under.scenario);
         Ok((under, trace))
     };
+
     let runs =
         operands.into_iter().zip(&args.runs).map(run).collect::<Result<Vec<_>, Problem>>()?;
     let mut report = Comparison::new(&runs, args.convention);
     base.apply(report.runs.iter_mut().map(|run| &mut run.link));
+
     let violated =
         runs.iter().any(|(_, trace)| Verdict::at(trace, trace.len()).violated().is_some());
     let text = if args.json { json(&report) } else { words(&report) };
@@ -103,6 +109,7 @@ fn words(report: &Comparison) -> String {
         }));
         lines.push(format!("   {}", run.link));
     }
+
     let (differ, same): (Vec<_>, Vec<_>) = report.measures.iter().partition(|it| it.differs);
     let name = report.measures.iter().map(|it| it.name.len()).max().unwrap_or(0);
     let widths: Vec<usize> = (0..report.runs.len())
@@ -115,6 +122,7 @@ fn words(report: &Comparison) -> String {
         let cells = values.iter().zip(&widths).map(|(value, width)| format!("  {value:width$}"));
         format!("  {name_of:name$}{}", cells.collect::<String>()).trim_end().to_owned()
     };
+
     if !differ.is_empty() {
         let heads =
             (1..).zip(&report.runs).map(|(number, run)| format!("{number}. {}", run.protocol));
@@ -125,10 +133,12 @@ fn words(report: &Comparison) -> String {
             row(it.name, &values)
         }));
     }
+
     if !same.is_empty() {
         lines.push("\nThe same in every run:".into());
         lines.extend(same.iter().map(|it| row(it.name, &[it.values[0].text.clone()])));
     }
+
     match &report.divergence {
         Some(parted) => {
             lines.push("\nFirst difference after the last fault:".into());
@@ -138,5 +148,6 @@ fn words(report: &Comparison) -> String {
         }
         None => lines.push("\nThe processes have the same outcomes in every run.".into()),
     }
+
     lines.join("\n") + "\n"
 }

@@ -25,8 +25,10 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     if args.write && file == "-" {
         return Err(Problem::new("--write needs a file, not standard input"));
     }
+
     let (source, settings) = (Source::with_templates(&args.source)?, Settings::from(&args.bounds));
     let mut checker = source.checker(settings)?;
+
     let invalid: Vec<Problem> = errors(file, checker.document()).collect();
     if invalid.len() == checker.document().machines.len() {
         return Err(Problem::several(invalid.iter().map(Problem::text)));
@@ -34,22 +36,27 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     for error in invalid {
         tell(&error.to_string());
     }
+
     let before = search(&mut checker);
     let fixed = fix_all(&source.text, &source.saved, settings, selection.machine.as_deref());
     let fixed = fixed.map_err(|error| located(file, &error))?;
+
     let original = source.pasted.original();
     let edited = edited(&source, &fixed.source)?;
     let encoding = Encoding::of(&source.bytes, original);
     let encoding =
         encoding.ok_or_else(|| problem(format_args!("cannot keep the encoding of `{file}`")))?;
+
     let (report, is_changed) = (report(&source, args, &fixed), fixed.source != source.text);
     let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
+
     if args.write {
         if is_changed {
             write(&source, &encoding.encode(&edited))?;
         }
         return Ok(Answer { text: report, note, status: status(&fixed.review) });
     }
+
     tell(&report);
     let has_bare_returns = original.contains('\r') && !original.contains('\n');
     let shown = |text: &str| {
@@ -60,6 +67,7 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     if io::stdout().is_terminal() {
         text = text.lines().map(|it| plain(it) + "\n").collect();
     }
+
     let advice = if file == "-" {
         "nothing was changed: name a file, and add --write"
     } else if has_bare_returns {
@@ -102,6 +110,7 @@ fn report(source: &Source<'_>, args: &args::Fix, fixed: &Fixed) -> String {
         (_, true) => format!("Applied {number} to {file}:"),
         (_, false) => format!("Found {number} for {file}:"),
     };
+
     let titles = fixed.applied.iter().map(|it| format!("  {}.", it.title));
     let mut steps: Vec<String> = Vec::new();
     for step in fixed.applied.iter().flat_map(|it| &it.remaining).map(|it| format!("  {it}.")) {
@@ -109,8 +118,10 @@ fn report(source: &Source<'_>, args: &args::Fix, fixed: &Fixed) -> String {
             steps.push(step);
         }
     }
+
     let mut paragraphs =
         vec![[first].into_iter().chain(titles).collect(), section("Left to do:", steps)];
+
     let text = Text::new(source, &args.source.selection, &args.bounds);
     let valid = fixed.review.machines.iter().filter(|it| it.report.verdict != Verdict::Invalid);
     for (index, machine) in valid.enumerate() {
@@ -121,5 +132,6 @@ fn report(source: &Source<'_>, args: &args::Fix, fixed: &Fixed) -> String {
         );
         paragraphs.extend(text.questions(machine));
     }
+
     join(&paragraphs)
 }

@@ -44,10 +44,12 @@ pub(super) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let mut checker = Source::with_templates(&args.source)?.checker((&args.bounds).into())?;
     let document = checker.document().clone();
     let mut workflow = only_workflow(file, &document)?;
+
     let run = match args.finding {
         Some(number) => finding(number, search(&mut checker))?,
         None => script::run(args, document.format, &mut workflow)?,
     };
+
     let mut report = Report::new(&workflow, &run, &document.machines[0].notes);
     let mut note = None;
     match (workflow_scenario(&workflow, &run), &args.output) {
@@ -61,6 +63,7 @@ pub(super) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
         (Err(why), Some(_)) => return Err(problem(format_args!("cannot save the run: {why}"))),
         (Err(why), None) => note = Some(format!("cannot show the steps of the run: {why}")),
     }
+
     let text = if args.json { json(&report) } else { report.text() };
     let has_ended = matches!(report.ending, "succeeded" | "failed");
     let is_wrong = report.half_done || !report.repeated.is_empty() || !has_ended;
@@ -90,6 +93,7 @@ impl<'a> Report<'a> {
             Event::Entered(state) => Some(workflow.state(*state)),
             _ => None,
         });
+
         Self {
             machine: &workflow.definition().name,
             failures: run.describe(workflow),
@@ -118,8 +122,10 @@ impl<'a> Report<'a> {
         } else {
             let _ = writeln!(text, "Failures and choices:\n  {}", self.failures.join("\n  "));
         }
+
         text += &self.story.text();
         let _ = writeln!(text, "\nVisited: {}", self.visited.join(", "));
+
         let lists = [
             ("In effect", &self.applied),
             ("Missing", &self.missing),
@@ -129,9 +135,11 @@ impl<'a> Report<'a> {
             let _ = writeln!(text, "{label}: {}", names.join(", "));
         }
         let _ = writeln!(text, "The execution {}{}.", self.ending.replace('-', " "), self.result());
+
         if !self.notes.is_empty() {
             text.push_str("\nNotes:\n");
         }
+
         let notes = self.notes.iter().map(|note| format!("  {}.\n", plain(note)));
         let lines = text.lines().map(|line| plain(line) + "\n").chain(notes);
         let link = match &self.link {

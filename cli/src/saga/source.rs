@@ -40,7 +40,8 @@ pub(super) struct Source<'a> {
 pub(super) enum Failure {
     /// A file cannot be read, or a flag does not fit it.
     Unreadable(Problem),
-    /// A definition or its assumptions have an error. `text` is that of `file`, if it could be decoded.
+    /// A definition or its assumptions have an error. `text` is that of `file`, if it could be
+    /// decoded.
     Invalid { file: String, text: Option<String>, error: Error },
 }
 
@@ -86,11 +87,13 @@ pub(super) fn definition(text: String) -> Pasted {
         let Ok(document) = coordinator_saga::read(raw, &Assumptions::default()) else {
             return false;
         };
+
         // The reader calls a state machine invalid if its definition is in another file.
         let elsewhere = match contents(raw.as_bytes()) {
             Contents::Definition { references, .. } => references,
             _ => Vec::new(),
         };
+
         document.machines.iter().all(|machine| {
             !matches!(machine.model, Model::Invalid(_))
                 || elsewhere.iter().any(|(name, _)| *name == machine.name)
@@ -104,6 +107,7 @@ impl<'a> Source<'a> {
         if selection.assumptions.as_deref() == Some("-") {
             return Err(Problem::new("--assumptions needs a file, not standard input").into());
         }
+
         let mut source = Self::without_assumptions(file, selection)?;
         let exists = |path: &String| selection.assumptions.is_some() || Path::new(path).exists();
         if let Some(file) = source.assumptions_path().filter(exists) {
@@ -115,6 +119,7 @@ impl<'a> Source<'a> {
                 Err(error) => return Err(Failure::Invalid { file, text: Some(text), error }),
             }
         }
+
         Ok(source)
     }
 
@@ -125,7 +130,8 @@ impl<'a> Source<'a> {
         Ok(source)
     }
 
-    /// Applies the time limits of Express deployments, each given as a template's path and a name in it.
+    /// Applies the time limits of Express deployments, each given as a template's path and a name
+    /// in it.
     pub(super) fn deploy(&mut self, express_in: &[(String, String)]) -> Result<(), Failure> {
         for (template, machine) in express_in {
             self.saved.deploy_as_express(definition(read(template)?.1).cleaned(), machine);
@@ -154,7 +160,8 @@ impl<'a> Source<'a> {
         })
     }
 
-    /// Returns the path of the assumptions file, which need not exist. Standard input has no default.
+    /// Returns the path of the assumptions file, which need not exist. Standard input has no
+    /// default.
     pub(super) fn assumptions_path(&self) -> Option<String> {
         let beside = || (self.file != "-").then(|| format!("{}{}", self.file, Assumptions::SUFFIX));
         self.selection.assumptions.clone().or_else(beside)
@@ -169,7 +176,8 @@ impl<'a> Source<'a> {
         Ok(checker)
     }
 
-    /// Prepares the check of every state machine. The one that `--machine` names must be among them.
+    /// Prepares the check of every state machine. The one that `--machine` names must be among
+    /// them.
     pub(super) fn checker_of_all(&self, settings: Settings) -> Result<Checker, Failure> {
         let misplaced = || {
             let kind = Kind::of(self.file, &self.text);
@@ -182,13 +190,16 @@ impl<'a> Source<'a> {
             text: Some(self.text.clone()),
             error: unclear().or_else(misplaced).unwrap_or(error),
         };
+
         let checker = Checker::new(&self.text, &self.saved, settings).map_err(invalid)?;
+
         let names = || checker.document().machines.iter().map(|it| it.name.as_str());
         if let Some(name) = &self.selection.machine
             && names().all(|it| it != name)
         {
             return Err(unknown("state machine", name, names()).into());
         }
+
         Ok(checker)
     }
 }
@@ -222,6 +233,7 @@ pub(super) fn only_workflow(file: &str, document: &Document) -> Result<Workflow,
             names.join(", ")
         )));
     };
+
     match &machine.model {
         Model::Saga(workflow) => Ok(workflow.clone()),
         Model::NotASaga(why) => Err(located(file, &Error::new(machine.line, 0, why.clone()))),
