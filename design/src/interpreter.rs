@@ -34,7 +34,7 @@ impl Frame {
         &self.message
     }
 
-    /// Returns whether any code has run. Until then, a request is still on its way.
+    /// Returns whether any code has run. Until then, a request is still in flight.
     pub fn has_begun(&self) -> bool {
         self.next > 0
     }
@@ -66,7 +66,8 @@ pub enum Stop {
 pub struct Advance {
     /// The frame afterwards.
     pub frame: Frame,
-    /// The role's values afterwards. They change in a commit, and `memory` values also in a failed transaction.
+    /// The role's values afterwards. They change in a commit, and `memory` values also in a failed
+    /// transaction.
     pub values: Vec<Value>,
     /// The indices of the values that were read.
     pub reads: Vec<usize>,
@@ -113,7 +114,8 @@ impl Design {
         }
     }
 
-    /// Returns the instances of a job whose `for` and `when` hold, given its role's values and the handlers in progress.
+    /// Returns the instances of a job whose `for` and `when` hold, given its role's values and the
+    /// handlers in progress.
     pub(crate) fn instances_in<'a>(
         &'a self,
         job: usize,
@@ -121,12 +123,14 @@ impl Design {
     ) -> Result<Vec<Message>, Halt> {
         let handler = &self.handlers[job];
         scope.local_names = &handler.locals;
+
         let (mut found, mut open, mut tried) = (Vec::new(), vec![Vec::new()], 0);
         while let Some(arguments) = open.pop() {
             let Frame { message, locals, .. } = self.frame(Message { handler: job, arguments });
             scope.locals = locals;
             scope.operations += 1;
             tried += 1;
+
             if tried > MAX_BRANCHES {
                 return Err(Halt::Limit(Limit::Step(handler.line)));
             } else if let Some(range) = handler.ranges.get(message.arguments.len()) {
@@ -137,6 +141,7 @@ impl Design {
                 found.push(message);
             }
         }
+
         Ok(found)
     }
 
@@ -149,8 +154,9 @@ impl Design {
 
     /// Runs a frame up to its next effect, once for each combination of `either` branches.
     ///
-    /// A frame has the turn when it is scheduled, and loses it with its first effect. Without the turn it runs only
-    /// code that no other handler can observe, so it does not read `values` and has one result.
+    /// A frame has the turn when it is scheduled, and loses it with its first effect. Without the
+    /// turn it runs only code that no other handler can observe, so it does not read `values` and
+    /// has one result.
     pub fn advance(
         &self,
         frame: &Frame,
@@ -163,6 +169,7 @@ impl Design {
         let scope = Scope { values: values.to_vec(), locals, local_names, ..Scope::default() };
         let mut open =
             vec![Path { scope, next: frame.next, choices: Vec::new(), blocks: Vec::new() }];
+
         let (mut found, mut total) = (Vec::new(), 0);
         while let Some(mut path) = open.pop() {
             path.scope.operations = total;
@@ -177,6 +184,7 @@ impl Design {
             if found.len() + open.len() >= MAX_BRANCHES {
                 return Err(Halt::Limit(Limit::Step(line)));
             }
+
             let Path { scope, next, choices, blocks } = path;
             let operations = scope.operations - core::mem::replace(&mut total, scope.operations);
             let values =
@@ -193,6 +201,7 @@ impl Design {
                 operations,
             });
         }
+
         Ok(found)
     }
 
@@ -223,7 +232,8 @@ impl Design {
 fn needs_turn(op: &OpKind, handler: &Handler, role: &Role) -> bool {
     match op {
         OpKind::Begin | OpKind::Publish(_) | OpKind::Either(_) => true,
-        // The crash of a whole role can separate any of its handlers from its next request, reply or acknowledgement.
+        // The crash of a whole role can separate any of its handlers from its next request, reply
+        // or acknowledgement.
         OpKind::Call { .. } => role.has_memory(),
         OpKind::Return(_) | OpKind::Fail { .. } => {
             handler.is_watched || role.has_memory() && handler.trigger == Trigger::On
@@ -239,6 +249,7 @@ impl Path<'_> {
         let mut next = self.next + 1;
         let mut stop = None;
         scope.operations += 1;
+
         match &op.kind {
             OpKind::Block(index) => self.blocks.push(*index),
             OpKind::Begin => {}
@@ -269,6 +280,7 @@ impl Path<'_> {
             OpKind::Fail { is_explicit: true } => return Ok(Some(Stop::Fail)),
             OpKind::Fail { is_explicit: false } => return Ok(Some(Stop::Unanswered)),
         }
+
         self.next = next;
         Ok(stop)
     }

@@ -61,12 +61,14 @@ impl Compiler<'_> {
         if is_on_new_line && matches!(self.cursor.previous().text, "return" | "=" | "+=" | "-=") {
             self.check_not_statement()?;
         }
+
         let kind = if outer <= Level::Not && self.cursor.eat("not") {
             ExprKind::Not(Box::new(self.nested(|this| this.tighter_than(Level::Not))?))
         } else {
             self.atom()?
         };
         let mut left = Expr { span: self.cursor.since(start), kind };
+
         let mut has_compared = false;
         while let Some((operator, level)) = operator(self.cursor.peek().text)
             && level > outer
@@ -74,10 +76,12 @@ impl Compiler<'_> {
             let sign = self.cursor.advance().span;
             self.check_room(self.body.operators, MAX_OPERATORS, "operators in an expression")?;
             self.body.operators += 1;
+
             if operator == Operator::NotIn {
                 self.cursor.take("in")?;
             }
             let right = self.tighter_than(level)?;
+
             if level == Level::Comparison {
                 if core::mem::replace(&mut has_compared, true) {
                     return Err(error(
@@ -87,9 +91,11 @@ impl Compiler<'_> {
                 }
                 self.compared_words.extend(self.made_words.drain(first_word..));
             }
+
             let kind = ExprKind::Binary(operator, Box::new(left), Box::new(right));
             left = Expr { span: self.cursor.since(start), kind };
         }
+
         if self.cursor.is("=") {
             return Err(fixable(
                 self.cursor.peek().span,
@@ -97,6 +103,7 @@ impl Compiler<'_> {
                 "==",
             ));
         }
+
         Ok(left)
     }
 
@@ -145,6 +152,7 @@ impl Compiler<'_> {
             (_, "not") => return Err(error(span, "Put `not` and its condition in parentheses.")),
             _ => return Err(self.cursor.expected("a value", &[])),
         };
+
         self.cursor.advance();
         Ok(ExprKind::Constant(value))
     }
@@ -154,10 +162,12 @@ impl Compiler<'_> {
         if self.cursor.is("}") || self.cursor.ahead(1).text != "in" {
             return self.list_until("}", Self::inner).map(ExprKind::Set);
         }
+
         let name = self.new_name()?;
         self.cursor.take("in")?;
         let source = Box::new(self.inner()?);
         self.cursor.take("where")?;
+
         self.body.members.push(name);
         let condition = Box::new(self.inner()?);
         self.body.members.pop();
@@ -173,6 +183,7 @@ impl Compiler<'_> {
             let unknown = || unknown(name, FUNCTIONS.into_iter(), &problem, &remedy);
             return Err(self.cursor.habit().unwrap_or_else(unknown));
         }
+
         self.cursor.advance();
         self.cursor.take("(")?;
         let kind = match name.text {
@@ -181,6 +192,7 @@ impl Compiler<'_> {
             "max" => ExprKind::Max(Box::new(self.candidates()?)),
             _ => self.running(name)?,
         };
+
         self.cursor.take(")")?;
         Ok(kind)
     }
@@ -191,11 +203,13 @@ impl Compiler<'_> {
         if !self.cursor.eat(",") {
             return Ok(first);
         }
+
         let second = self.inner()?;
         let span = self.cursor.since(first.span);
         if self.cursor.is(",") {
             return Err(error(span, "Put three or more numbers in a set, as in `min({a, b, c})`."));
         }
+
         Ok(Expr { span, kind: ExprKind::Set(vec![first, second]) })
     }
 
@@ -208,6 +222,7 @@ impl Compiler<'_> {
         if !matches!(self.cursor.peek().kind, Kind::Name | Kind::Quoted) {
             return Err(self.cursor.expected("the name of a message or the label of a job", &[]));
         }
+
         let name = self.cursor.advance();
         let handler = self.find_handler(role, name)?;
         self.watched.push(handler);

@@ -1,7 +1,8 @@
 //! Infers the types that can reach each expression, and rejects any that an operation cannot take.
 //!
-//! Types flow through stores, arguments and replies until nothing changes. They only grow, so an error in any round is
-//! final. Locals have types per instruction, which lets two branches use one name for different things.
+//! Types flow through stores, arguments and replies until nothing changes. They only grow, so an
+//! error in any round is final. Locals have types per instruction, which lets two branches use one
+//! name for different things.
 
 use alloc::{format, string::String, vec, vec::Vec};
 use core::ops::{BitAnd, BitOr, BitOrAssign};
@@ -117,6 +118,7 @@ pub(super) fn check(design: &Design) -> Compiled {
         entries: design.handlers.iter().map(|it| vec![NONE; it.locals.len()]).collect(),
         replies: vec![NONE; design.handlers.len()],
     };
+
     loop {
         let before = flows.clone();
         (0..design.handlers.len()).try_for_each(|index| flows.follow(design, index))?;
@@ -124,6 +126,7 @@ pub(super) fn check(design: &Design) -> Compiled {
             break;
         }
     }
+
     design.rules.iter().try_for_each(|rule| {
         let values = rule.reads.iter().map(|&(role, index)| flows.values[role][index]).collect();
         Scope { values, ..Scope::default() }.condition(&rule.condition).map(drop)
@@ -141,21 +144,25 @@ struct Flows {
 }
 
 impl Flows {
-    /// Follows every path through a handler. Jumps go forwards, so one visit to each instruction is enough.
+    /// Follows every path through a handler. Jumps go forwards, so one visit to each instruction is
+    /// enough.
     fn follow(&mut self, design: &Design, index: usize) -> Compiled {
         let handler = &design.handlers[index];
         let (values, locals) = (self.values[handler.role].clone(), self.entries[index].clone());
         let mut scope = Scope { values, locals, members: Vec::new() };
+
         for (parameter, range) in handler.ranges.iter().enumerate() {
             scope.locals[parameter] = scope.set(range)?.members();
         }
         handler.guard.as_ref().map(|guard| scope.condition(guard)).transpose()?;
+
         let mut reached = vec![None; handler.code.len()];
         merge(&mut reached[0], &scope.locals);
         for (at, op) in handler.code.iter().enumerate() {
             let Some(locals) = reached[at].take() else { continue };
             scope.locals = locals;
             let mut next = at + 1;
+
             match &op.kind {
                 OpKind::Block(_) | OpKind::Begin | OpKind::Commit { .. } => {}
                 OpKind::Let { local, value } => scope.locals[*local] = scope.infer(value)?,
@@ -194,8 +201,10 @@ impl Flows {
                 }
                 OpKind::Return(None) | OpKind::Fail { .. } => continue,
             }
+
             merge(&mut reached[next], &scope.locals);
         }
+
         Ok(())
     }
 
@@ -268,6 +277,7 @@ impl Scope {
                 if a == NONE || b == NONE || !(a | b).is_mixed() {
                     return Ok(BOOL);
                 }
+
                 let remedy = if a.is_mixed() || b.is_mixed() {
                     MIXED_REMEDY
                 } else {
@@ -308,6 +318,7 @@ impl Scope {
         } else {
             "To add or remove a member, put a set on the left."
         };
+
         first.require(left, NUMBER | SET, remedy)?;
         let others = if NUMBER.fits(first) {
             Types::set(second.require(right, NUMBER, remedy)?)
