@@ -56,6 +56,7 @@ pub(crate) fn check(protocol: &Protocol<'_>, errors: &mut Vec<Diagnostic>) -> Ch
     if protocol.judge.is_none() {
         missing("judge commit", "choose the properties to check, or use `judge saga` for a saga");
     }
+
     let (judge, judge_span) = protocol.judge.unwrap_or_default();
     let mut checker = Checker {
         errors,
@@ -67,6 +68,7 @@ pub(crate) fn check(protocol: &Protocol<'_>, errors: &mut Vec<Diagnostic>) -> Ch
         awaits: vec![],
         words: vec![],
     };
+
     checker.names("protocol", protocol.name.into_iter());
     if let Some(name) = protocol.name.filter(|name| name.text.trim().is_empty()) {
         checker.complain(name.span, "The protocol needs a name.");
@@ -76,6 +78,7 @@ pub(crate) fn check(protocol: &Protocol<'_>, errors: &mut Vec<Diagnostic>) -> Ch
     checker.cast(protocol);
     let (roles, code) = protocol.roles.iter().map(|role| checker.role(role)).unzip();
     let design = checker.design(protocol);
+
     let Checker { messages, records, timers, awaits, words, .. } = checker;
     let name = protocol.name.map(|name| name.text.to_owned()).unwrap_or_default();
     Checked {
@@ -168,6 +171,7 @@ impl Checker<'_> {
                     format!("`on {}` is a built-in event. Choose another name.", name.text);
                 self.complain(name.span, message);
             }
+
             let parameters = self.parameters(parameters);
             self.messages.push(MessageInfo {
                 name: name.text.to_owned(),
@@ -191,6 +195,7 @@ impl Checker<'_> {
                 );
                 self.complain(name.span, message);
             }
+
             self.records.push(RecordInfo {
                 name: name.text.to_owned(),
                 purpose: *purpose,
@@ -205,6 +210,7 @@ impl Checker<'_> {
         let name =
             |role: &RoleDeclaration<'_>| Name { text: word(ROLES, &role.role), span: role.span };
         self.names("role", protocol.roles.iter().map(name));
+
         let works = match self.judge {
             Judge::AtomicCommit => Role::Participant,
             Judge::Saga => Role::Service,
@@ -228,12 +234,14 @@ impl Checker<'_> {
                 "`steps` is allowed only in a saga: remove it, or write `judge saga`.",
             );
         }
+
         for line in &protocol.steps {
             match line.clause {
                 StepClause::Independent => design.independent.push(line.steps),
                 StepClause::ReadOnly => design.read_only |= line.steps,
             }
         }
+
         let (Some(named), Some(role)) = (&protocol.last_resource, protocol.roles.first()) else {
             return design;
         };
@@ -243,6 +251,7 @@ impl Checker<'_> {
             self.complain(named.span, message);
             return design;
         }
+
         // A new scope has no variables, so it does not matter which role it belongs to.
         let process = Body::new(self, &Scope::new(role, 0)).process(named);
         if process.any(&|part| matches!(part, Expression::Me | Expression::Attempt)) {
@@ -263,10 +272,12 @@ impl Checker<'_> {
                 format!("Too many timers: the limit is {MAX_DECLARATIONS} across all roles."),
             );
         }
+
         if role.states.is_empty() {
             let message = "This role has no states: add `states { … }`. Each process starts in the first state listed.";
             self.complain(role.span, message);
         }
+
         let states: Vec<StateInfo> = role.states.iter().map(|state| self.state(state)).collect();
         let states_code = role.states.iter();
         let states_code =
@@ -284,6 +295,7 @@ impl Checker<'_> {
             });
             code.initial.push((variable.name.span.at, initial));
         }
+
         for timer in &role.timers {
             let awaits = Body::new(self, &scope).processes(&timer.awaits);
             self.awaits.push(awaits);
@@ -294,15 +306,18 @@ impl Checker<'_> {
                 span: timer.name.span,
             });
         }
+
         for function in &role.functions {
             self.free(function.name);
             self.limit(&function.parameters);
             code.functions.push(Body::new(self, &scope).function(function));
         }
         body::check_calls(self, role, &code.functions);
+
         for handler in &role.handlers {
             code.handlers.push(Body::new(self, &scope).handler(handler));
         }
+
         let variables = scope.variables;
         (RoleInfo { role: role.role, states, variables, span: role.span }, code)
     }

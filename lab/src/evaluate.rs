@@ -89,7 +89,9 @@ impl<'a> Run<'a> {
             values.push(self.value(initial)?);
         }
         self.node.values = values.into();
-        // Who has written nothing knows of nothing, and begins as at the first time.
+
+        // With an empty log there is nothing to recover, so the process starts as it does on its
+        // first boot.
         if self.log.is_empty() { Ok(()) } else { self.handle(Event::Boot, &[], None) }
     }
 
@@ -133,6 +135,7 @@ impl<'a> Run<'a> {
                 return self.block(handler.body.as_deref().unwrap_or_default());
             }
         }
+
         Ok(())
     }
 
@@ -151,6 +154,7 @@ impl<'a> Run<'a> {
         if handler.names_sender {
             self.locals.extend(from.map(Value::Process));
         }
+
         handler.guard.as_ref().map_or(Ok(true), |guard| self.truth(guard))
     }
 
@@ -229,6 +233,7 @@ impl Run<'_> {
         let Some(function) = self.code.functions.get(usize::from(function)) else {
             return self.fail(Reason::Foreign);
         };
+
         let caller = core::mem::replace(&mut self.frame, self.locals.len());
         self.locals.extend(arguments);
         self.block(function)?;
@@ -257,6 +262,7 @@ impl Run<'_> {
             Some(Purpose::Releases) => Note::Released,
             _ => return Ok(None),
         };
+
         match record.arguments.first() {
             Some(Value::Number(step)) => Ok(Some(note(self.bounded_step(*step)?))),
             _ => self.fail(Reason::Foreign),
@@ -271,6 +277,7 @@ impl Run<'_> {
         else {
             return self.fail(Reason::Foreign);
         };
+
         let ends = self.program.judge() == Judge::Saga && self.role.role == Role::Orchestrator;
         let notes = [
             code.keeps.then_some(Note::Keeps),

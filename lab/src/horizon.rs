@@ -1,8 +1,9 @@
-//! Finds how many values of `attempt` a program can tell apart, so that a search can stop counting there.
+//! Finds how many values of `attempt` a program can tell apart, so that a search can stop counting
+//! there.
 //!
-//! The analysis follows every branch of every timeout handler and tracks an upper bound for each number. The result is
-//! the timer's *horizon*. An overestimate only makes the search visit more states, but an underestimate would make it
-//! miss behaviour.
+//! The analysis follows every branch of every timeout handler and tracks an upper bound for each
+//! number. The result is the timer's *horizon*. An overestimate only makes the search visit more
+//! states, but an underestimate would make it miss behaviour.
 
 use alloc::{vec, vec::Vec};
 
@@ -15,28 +16,32 @@ use crate::{
 
 /// `attempt` saturates here, so this horizon is always safe.
 const UNBOUNDED: u8 = u8::MAX;
-/// The most statements and expressions visited per timer. Nested calls can multiply them exponentially.
+/// The most statements and expressions visited per timer. Nested calls can multiply them
+/// exponentially.
 const MAX_VISITS: u32 = 20_000;
 
 impl Program {
-    /// Returns a number `H >= 1` such that `timer` behaves the same for every `attempt >= H`, in a run of at most
-    /// `processes` processes.
+    /// Returns a number `H >= 1` such that `timer` behaves the same for every `attempt >= H`, in a
+    /// run of at most `processes` processes.
     ///
-    /// `H` is as small as the comparisons in the source allow: 1 for `attempt == 0`, 3 for `attempt < 3`. `H` is 255,
-    /// the maximum value of `attempt`, if `attempt` is stored, sent, or compared with a number that has no known bound.
+    /// `H` is as small as the comparisons in the source allow: 1 for `attempt == 0`, 3 for
+    /// `attempt < 3`. `H` is 255, the maximum value of `attempt`, if `attempt` is stored, sent, or
+    /// compared with a number that has no known bound.
     pub fn attempt_horizon(&self, timer: u8, processes: u8) -> u8 {
         let Some(info) = self.timers().get(usize::from(timer)) else { return 1 };
         let mut roles = self.roles().iter().zip(&self.code);
         let Some((_, code)) = roles.find(|(role, _)| role.role == info.role) else { return 1 };
         let variables = Analysis::variable_bounds(code, processes);
-        // `arm other again` hands `attempt + 1` to `other`, so a timer that is `hops` away needs `hops` fewer values
-        // from this one. Breadth-first order finds the fewest hops.
+
+        // `arm other again` hands `attempt + 1` to `other`, so a timer that is `hops` away needs
+        // `hops` fewer values from this one. Breadth-first order finds the fewest hops.
         let mut queue = vec![(timer, 0_u8)];
         let (mut horizon, mut next) = (1, 0);
         while let Some(&(timer, hops)) = queue.get(next) {
             next += 1;
             let mut analysis = Analysis::new(code, &variables, processes);
             analysis.timeout(timer);
+
             if analysis.horizon == UNBOUNDED {
                 return UNBOUNDED;
             }
@@ -47,6 +52,7 @@ impl Program {
                 }
             }
         }
+
         horizon
     }
 }
@@ -56,7 +62,8 @@ impl Program {
 struct Bound {
     /// The greatest value, if it is a number.
     max: u32,
-    /// If true, the value is at least `attempt`. If false, it is the same for every `attempt` from the horizon on.
+    /// If true, the value is at least `attempt`. If false, it is the same for every `attempt` from
+    /// the horizon on.
     grows: bool,
 }
 
@@ -113,6 +120,7 @@ impl<'a> Analysis<'a> {
                 self.horizon = UNBOUNDED;
                 return;
             }
+
             match kind {
                 // The first assignment to a local is its `let`.
                 StatementKind::Assign { place: Place::Local(local), value }
@@ -143,7 +151,8 @@ impl<'a> Analysis<'a> {
         }
     }
 
-    /// Returns the bound of a new local. One that is assigned again in its `scope` is treated like a variable.
+    /// Returns the bound of a new local. One that is assigned again in its `scope` is treated like
+    /// a variable.
     fn bind(
         &mut self,
         local: u8,
@@ -171,6 +180,7 @@ impl<'a> Analysis<'a> {
         let at = |bounds: &[Bound], index: u8| {
             bounds.get(usize::from(index)).copied().unwrap_or(Bound::UNKNOWN)
         };
+
         match expression {
             Expression::Attempt => Bound { max: UNBOUNDED.into(), grows: true },
             Expression::Constant(Value::Number(number)) => Bound::at_most(*number),
@@ -215,6 +225,7 @@ impl<'a> Analysis<'a> {
             (false, Equal | Unequal | Less | AtLeast, true) => left.max + 1,
             _ => UNBOUNDED.into(),
         };
+
         // `attempt` saturates, so no greater horizon is ever needed.
         self.horizon = self.horizon.max(u8::try_from(needed).unwrap_or(UNBOUNDED));
         Bound::UNKNOWN

@@ -1,6 +1,8 @@
-//! Warnings about likely bugs in valid programs. Each gives a reason and names the page that explains it.
+//! Warnings about likely bugs in valid programs. Each gives a reason and names the page that
+//! explains it.
 //!
-//! Lints examine each path through a handler separately. They may miss bugs, but should not report false positives.
+//! Lints examine each path through a handler separately. They may miss bugs, but should not report
+//! false positives.
 
 mod input;
 mod memory;
@@ -23,8 +25,9 @@ pub(crate) fn warnings(program: &Program, mut warnings: Vec<Diagnostic>) -> Vec<
         Lints { program, info, code, ways, reachable, warnings: &mut warnings }.run();
     }
     warnings.extend(input::undelivered(program));
+
     warnings.sort_by_key(|warning| warning.span.start);
-    // Several ways through a handler lead to the same statement.
+    // Several paths through a handler can lead to the same statement.
     warnings.dedup();
     warnings.truncate(Program::MAX_DIAGNOSTICS);
     warnings
@@ -41,7 +44,8 @@ struct Lints<'a, 'w> {
     warnings: &'w mut Vec<Diagnostic>,
 }
 
-/// Returns the reachable states: the initial state and every state entered by a handler that can run.
+/// Returns the reachable states: the initial state and every state entered by a handler that can
+/// run.
 fn reachable(ways: &[Path<'_>]) -> u64 {
     let mut reachable = 1;
     loop {
@@ -80,7 +84,8 @@ impl<'a> Lints<'a, '_> {
         self.info.states.iter().enumerate().filter(move |(place, _)| states & (1 << place) != 0)
     }
 
-    /// Returns the reachable states in which a handler can run. Only the first matching handler is executed.
+    /// Returns the reachable states in which a handler can run. Only the first matching handler is
+    /// executed.
     fn runs_in(&self, handler: &Handler) -> u64 {
         let taken = |event: &Event| {
             let earlier = self.code.handlers.iter().take_while(|it| !core::ptr::eq(*it, handler));
@@ -96,6 +101,7 @@ impl<'a> Lints<'a, '_> {
             if timer.role != self.info.role {
                 continue;
             }
+
             let is = |other: u8| usize::from(other) == place;
             let arms = self.ways.iter().flat_map(Path::statements).find(
                 |statement| matches!(statement.kind, StatementKind::Arm { timer, .. } if is(timer)),
@@ -104,6 +110,7 @@ impl<'a> Lints<'a, '_> {
             let handled = handled
                 .into_iter()
                 .any(|event| matches!(event, Event::Timeout(timer) if is(*timer)));
+
             match arms {
                 Some(arms) if !handled => {
                     let span = arms.span;
@@ -131,9 +138,11 @@ impl<'a> Lints<'a, '_> {
                 self.warn(state.span, message, "state-machine");
                 continue;
             }
+
             if state.standing != Standing::InDoubt {
                 continue;
             }
+
             let waits = self.code.handlers.iter().any(|handler| {
                 handler.states & (1 << place) != 0
                     && handler.body.is_some()
@@ -147,6 +156,7 @@ impl<'a> Lints<'a, '_> {
                 );
                 self.warn(state.span, message, "timeout-handling");
             }
+
             if !state.locks && self.info.role == Role::Participant {
                 let message = format!(
                     "A process in state `{}` is in doubt and may still have to commit. \
@@ -170,6 +180,7 @@ impl<'a> Lints<'a, '_> {
                 let StatementKind::Goto(state) = statement.kind else { continue };
                 let standing = self.info.states.get(usize::from(state)).map(|state| state.standing);
                 let Some(Standing::Decided(decision)) = standing else { continue };
+
                 for (_, from) in self.states_in(self.runs_in(way.handler)) {
                     match from.standing {
                         Standing::Decided(before) if before != decision => {
@@ -192,6 +203,7 @@ impl<'a> Lints<'a, '_> {
                 }
             }
         }
+
         for (span, message, concept) in wrong {
             self.warn(span, message, concept);
         }

@@ -1,8 +1,9 @@
 //! Translates a program to a TLA+ module for TLC.
 //!
-//! Each handler becomes an expression for the process's next state and effects. The rest is shared by all programs:
-//! `tla/process.tla` defines the effects, and `tla/world.tla` defines the network, logs, timers, faults and properties.
-//! The model is simpler than the search in `coordinator-core`; `learn/course/reference/lab.md` lists the differences.
+//! Each handler becomes an expression for the process's next state and effects. The rest is shared
+//! by all programs: `tla/process.tla` defines the effects, and `tla/world.tla` defines the network,
+//! logs, timers, faults and properties. The model is simpler than the search in `coordinator-core`;
+//! `learn/course/reference/lab.md` lists the differences.
 
 mod body;
 mod role;
@@ -27,7 +28,7 @@ impl Program {
     /// # Errors
     /// Returns a diagnostic for the first construct that cannot be translated.
     pub fn tla(&self) -> Result<String, Diagnostic> {
-        // A saga has services.
+        // A role that runs or orchestrates steps means that the program is a saga.
         let has_steps = |info: &&RoleInfo| matches!(info.role, Role::Orchestrator | Role::Service);
         if let Some(info) = self.roles().iter().find(has_steps) {
             let message = "The TLA+ export does not support sagas. It supports only coordinators, participants and \
@@ -38,6 +39,7 @@ impl Program {
             let message = "The TLA+ export does not support a last resource: use `coordinator lab check` instead.";
             return Err(Diagnostic::error(span, message));
         }
+
         let protocol = parser::parse(self.source()).protocol;
         let title = protocol.name.map(|name| name.span.start);
         let foreign = lexer::tokens(self.source()).into_iter().find(|token| {
@@ -52,9 +54,11 @@ impl Program {
             );
             return Err(Diagnostic::error(token.span, message));
         }
+
         let roles = self.roles().iter().zip(&protocol.roles);
         let roles = roles.map(|(info, declared)| RoleText { program: self, info, declared });
         let roles: Vec<RoleText<'_>> = roles.collect();
+
         let mut module = self.constants() + include_str!("tla/process.tla");
         for role in &roles {
             module = module + &role.functions()? + &role.handlers()?;
@@ -74,11 +78,13 @@ impl Program {
             acceptors = "    A,           \\* the number of acceptors\n";
             sets += "Acceptors == (N + 1)..(N + A)\n\n";
         }
+
         let all: Vec<&str> = self.roles().iter().map(|info| set_of(info.role)).collect();
         let votes = self.messages().iter().filter_map(|message| {
             let vote = quoted(word(VOTES, &message.vote?));
             Some(format!("IF message = {} THEN {{{vote}}}\n    ELSE ", quoted(&message.name)))
         });
+
         format!(
             "\\* {name}: a protocol from Coordinator's Lab. Each branch gives the source line of its handler.\n\n\
              EXTENDS Naturals, Sequences, FiniteSets\n\n\
@@ -117,6 +123,7 @@ fn dispatch(roles: &[RoleText<'_>]) -> String {
         }
         cases + "\n\n"
     };
+
     let rule = "-".repeat(77);
     let on =
         |role: RoleText<'_>| format!("On{}(self, s, input, from, data)", name_of(role.info.role));

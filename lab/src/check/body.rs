@@ -44,7 +44,8 @@ pub(super) struct Body<'b, 'e, 'r, 'a> {
     unnamed_sender: Option<Span>,
     /// Whether this is a `boot` handler, which may read the log.
     boots: bool,
-    /// Whether `log has commit(told)` may bind names, because the code that follows runs only if it is true.
+    /// Whether `log has commit(told)` may bind names, because the code that follows runs only if it
+    /// is true.
     binds: bool,
 }
 
@@ -59,7 +60,8 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         Self { checker, scope, locals: vec![], unnamed_sender: None, boots: false, binds: false }
     }
 
-    /// Checks an expression of any type. If it is invalid, reports the error and returns a placeholder.
+    /// Checks an expression of any type. If it is invalid, reports the error and returns a
+    /// placeholder.
     pub(super) fn value(mut self, expression: &syntax::Expression<'_>) -> (Kind, Expression) {
         self.expression(expression).unwrap_or((Kind::Processes, Expression::Everyone))
     }
@@ -85,11 +87,13 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         self.boots = handler.events.iter().any(|event| matches!(event.kind, EventKind::Boot));
         let events =
             handler.events.iter().filter_map(|event| self.event(handler, event).ok()).collect();
+
         if let Some(from) = handler.from {
             self.sender(handler, from);
         } else if handler.events.iter().all(|event| matches!(event.kind, EventKind::Message(_))) {
             self.unnamed_sender = handler.events.last().map(|event| event.span);
         }
+
         let mut states = 0;
         for state in &handler.states {
             states |= self.state(*state).map_or(0, |state| 1_u64.wrapping_shl(state.into()));
@@ -100,10 +104,12 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
             let message = "`on boot` runs before the process has a state: remove `in …`.";
             self.complain(handler.span, message);
         }
+
         self.binds = true;
         let guard = handler.guard.as_ref();
         let guard = guard.and_then(|guard| self.expect(guard, Kind::Truth).ok());
         self.binds = false;
+
         let body = handler.body.as_ref().map(|body| self.block(body));
         code::Handler {
             span: handler.span,
@@ -133,6 +139,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
                 (code::Event::Message(place), parameters.iter().map(|it| it.kind).collect())
             }
         };
+
         if handler.events.len() > 1 && !event.arguments.is_empty() {
             let message = "A handler for several inputs cannot have parameters. Give this input its own handler.";
             return Err(self.complain(event.span, message));
@@ -140,6 +147,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
         if !event.arguments.is_empty() && event.arguments.len() != carried.len() {
             return Err(self.carries(handler, event, carried.len()));
         }
+
         for (name, kind) in event.arguments.iter().zip(carried) {
             self.declare(*name, kind);
         }
@@ -159,6 +167,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
             let instead = format!("{} from {}", message.text, sender.text);
             return self.tell(Diagnostic::error(event.span, text).instead(instead));
         }
+
         self.complain(event.span, format!("This input carries {}.", values(count)))
     }
 
@@ -196,6 +205,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
                 format!("Too many local names: at most {MAX_LOCALS} can be in scope."),
             );
         }
+
         self.locals.push((name.text.to_owned(), kind));
         number(self.locals.len() - 1)
     }
@@ -203,7 +213,8 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
 
 /// Name resolution.
 impl Body<'_, '_, '_, '_> {
-    /// Resolves a message name. `others` lists further words that are valid here, for spelling suggestions.
+    /// Resolves a message name. `others` lists further words that are valid here, for spelling
+    /// suggestions.
     fn message(&mut self, name: Name<'_>, others: &[&str]) -> Found<u8> {
         let messages = self.checker.messages.iter().map(|message| message.name.as_str());
         let Some(place) = messages.clone().position(|message| message == name.text) else {
@@ -250,7 +261,8 @@ impl Body<'_, '_, '_, '_> {
     }
 }
 
-/// Returns the index of a declared name. `how` explains how to declare one, in case there are none yet.
+/// Returns the index of a declared name. `how` explains how to declare one, in case there are none
+/// yet.
 fn declared<'k>(
     what: &str,
     name: Name<'_>,
@@ -260,6 +272,7 @@ fn declared<'k>(
     if let Some(place) = names.clone().position(|known| known == name.text) {
         return Ok(number(place));
     }
+
     let is_first = names.clone().next().is_none();
     let mut error = Diagnostic::unknown(what, name, names);
     if is_first {
@@ -284,6 +297,6 @@ fn values(count: usize) -> String {
 
 /// Converts a declaration index to `u8`.
 fn number(place: usize) -> u8 {
-    // A longer list is an error that is told already, so its code never runs.
+    // A longer list has already been reported as an error, so its code never runs.
     u8::try_from(place).unwrap_or(u8::MAX)
 }

@@ -19,6 +19,7 @@ impl Lints<'_, '_> {
             .flat_map(|way| &way.steps)
             .flat_map(|step| step.expressions())
             .collect();
+
         for (place, info) in self.program.records().iter().enumerate() {
             let is = |record: u8| usize::from(record) == place;
             let reads =
@@ -27,6 +28,7 @@ impl Lints<'_, '_> {
                 |statement| matches!(statement.kind, StatementKind::Write { record, .. } if is(record)),
             );
             let Some(writes) = writes.filter(|_| info.purpose != Purpose::Begin) else { continue };
+
             if !asked.iter().any(|expression| expression.any(&reads)) {
                 let message = format!(
                     "`{0}` is never read after a crash: add `on boot when log has {0} {{ … }}` \
@@ -43,16 +45,19 @@ impl Lints<'_, '_> {
         let changed =
             self.ways.iter().filter(|way| !way.boots()).fold(0, |all, way| all | way.assigned());
         let changed = changed & !self.counts();
+
         let mut lost = vec![];
         for boot in self.ways.iter().filter(|way| way.boots()) {
             let missing = changed & !boot.assigned();
             let Some(state) = boot.entered().last() else { continue };
+
             let reader = self.ways.iter().find(|way| {
                 !way.boots()
                     && way.handler.states & (1 << state) != 0
                     && way.read_first() & missing != 0
             });
             let Some(reader) = reader else { continue };
+
             let variable = (reader.read_first() & missing).trailing_zeros() as usize;
             let message = format!(
                 "A crash resets `{}`, but line {} reads that variable in state `{}`. \
@@ -63,12 +68,14 @@ impl Lints<'_, '_> {
             );
             lost.push((boot.handler.span, message));
         }
+
         for (span, message) in lost {
             self.warn(span, message, "failure-recovery");
         }
     }
 
-    /// Returns the variables used only for counting and comparing, which may safely reset after a crash.
+    /// Returns the variables used only for counting and comparing, which may safely reset after a
+    /// crash.
     fn counts(&self) -> u64 {
         let mut used = 0;
         for statement in self.ways.iter().flat_map(Path::statements) {
@@ -79,6 +86,7 @@ impl Lints<'_, '_> {
             let read = statement.kind.expressions();
             used |= read.iter().fold(0, |all, value| all | value.variables()) & !own;
         }
+
         let numbers = self.info.variables.iter().enumerate();
         let numbers = numbers.filter(|(_, variable)| variable.kind == Kind::Number);
         numbers.fold(0, |all, (place, _)| all | 1 << place) & !used
@@ -103,11 +111,13 @@ impl Lints<'_, '_> {
                 }
             }
         }
+
         for (span, variable) in grows {
             let info = &self.info.variables[variable];
             if info.kind != Kind::Number {
                 continue;
             }
+
             let message = format!(
                 "`{0}` can grow without limit, so a search would never finish. Add a guard such as `if {0} < 3 {{ … \
                     }}`.",
@@ -118,7 +128,8 @@ impl Lints<'_, '_> {
     }
 }
 
-/// Returns whether a path can run again at once: its input recurs, and it ends in a state that its handler covers.
+/// Returns whether a path can run again at once: its input recurs, and it ends in a state that its
+/// handler covers.
 fn is_repeatable(way: &Path<'_>) -> bool {
     let recurs = way.handler.events.iter().any(|it| !matches!(it, Event::Boot | Event::Start));
     recurs && way.entered().last().is_none_or(|state| way.handler.states & 1 << state != 0)

@@ -11,7 +11,8 @@ use crate::{
     syntax::{Name, Statement, StatementKind, WorkKind},
 };
 
-/// A translator for a role's statements. TLA+ values are immutable, so each state change binds a fresh name.
+/// A translator for a role's statements. TLA+ values are immutable, so each state change binds a
+/// fresh name.
 pub(super) struct Body {
     role: Role,
     /// The number of names generated so far.
@@ -59,14 +60,16 @@ impl Body {
                 }
             }
         }
+
         let result = match steps.pop() {
             Some((name, last)) if name == scope.state => last,
-            // Names that nothing uses any more.
+            // The last step binds a local that nothing can read, so it is dropped.
             _ => scope.state.clone(),
         };
         if steps.is_empty() {
             return Ok(result);
         }
+
         let steps = steps.iter().map(|(name, step)| indented(&format!("{name} == {step}"), 4));
         let steps: Vec<String> = steps.collect();
         Ok(format!("LET {}\nIN  {}", steps.join("\n    "), indented(&result, 4)))
@@ -131,8 +134,8 @@ impl Body {
         })
     }
 
-    /// Translates a conditional block. It yields only the process state, so it must not assign to outer `let`
-    /// variables.
+    /// Translates a conditional block. It yields only the process state, so it must not assign to
+    /// outer `let` variables.
     fn branch(
         &mut self,
         span: Span,
@@ -141,6 +144,7 @@ impl Body {
     ) -> Translated {
         let mut scope = outside.clone();
         let after = self.block(statements, &mut scope)?;
+
         let mut both = outside.locals.iter().zip(&scope.locals);
         if let Some(((name, _), _)) = both.find(|(old, new)| old.1.text != new.1.text) {
             let message = format!(
@@ -148,6 +152,7 @@ impl Body {
             );
             return Err(Diagnostic::error(span, message));
         }
+
         Ok(after)
     }
 
@@ -162,10 +167,12 @@ impl Body {
     ) -> Translated {
         let (after, done) = (self.new_name("After"), self.new_name("done"));
         let (process, before) = (self.new_name(name.text), self.new_name("s"));
+
         let mut scope = outside.clone();
         scope.state.clone_from(&before);
         scope.set(name.text, Value::plain(Kind::Process, process.clone()));
         let body = indented(&self.branch(span, body, &scope)?, 14);
+
         let first = &outside.state;
         Ok(format!(
             "LET {after}[{done} \\in SUBSET ({set})] ==\n        \
