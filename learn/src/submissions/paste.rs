@@ -63,12 +63,14 @@ fn read_line(mut rest: &str) -> Vec<(String, Target)> {
     // Each link has the text between it and the previous one.
     let (mut links, mut words) = (Vec::<(String, Target)>::new(), Vec::new());
     let mut has_other = false;
+
     while let Some(start) = link_start(rest).filter(|_| links.len() <= MAX_SUBMISSIONS) {
         let (before, link) = rest.split_at(start);
         let ends = |it: char| !it.is_ascii_graphic() || ",;|\"'<>()[]".contains(it);
         let (link, after) = link.split_at(link.find(ends).unwrap_or(link.len()));
         words.push(before.trim_end_matches(['<', '(', '[', '\'']));
         rest = after.trim_start_matches(['>', ')', ']', '\'', '.']);
+
         match target(link) {
             // A link to a profile or a signature beside an answer is not a second submission.
             Target::Other => has_other = true,
@@ -81,6 +83,7 @@ fn read_line(mut rest: &str) -> Vec<(String, Target)> {
             }
         }
     }
+
     words.push(rest);
     let last = name(&words);
     match &mut links[..] {
@@ -93,8 +96,8 @@ fn read_line(mut rest: &str) -> Vec<(String, Target)> {
     links
 }
 
-/// Names each of several links by the text before it or, if the line starts with a link, by the text after it. Links
-/// with no text between them share a name.
+/// Names each of several links by the text before it or, if the line starts with a link, by the
+/// text after it. Links with no text between them share a name.
 fn name_each(links: &mut [(String, Target)], last: String) {
     let mut current = last;
     if links[0].0.is_empty() {
@@ -139,13 +142,16 @@ fn target(link: &str) -> Target {
     if let Some(run) = fragment.strip_prefix("/play/") {
         return Target::Run(run.into());
     }
-    // The query of the page may have tracking parameters, but that of a mail filter has the link itself.
+
+    // The query of the page may have tracking parameters, but that of a mail filter has the link
+    // itself.
     let page = page.rsplit("://").next().unwrap_or_default().split('?').next().unwrap_or_default();
     let is_task_page = page.trim_end_matches(".html").ends_with("/task");
     let Some(codes) = fragment.strip_prefix("/task/").or_else(|| is_task_page.then_some(fragment))
     else {
         return Target::Other;
     };
+
     match codes.split_once('~') {
         Some((task, run)) => Target::Answer { task: task.into(), run: run.into() },
         None => Target::Task(codes.into()),
