@@ -119,11 +119,13 @@ impl Job {
                 return Ok(Self::of_task(session, Task::numbered(*number)?, *baseline));
             }
         };
+
         session.check()?;
         Ok(Self { session: session.clone(), work: work?, report: None, notes: Vec::new() })
     }
 
-    /// Starts the checks of a task. If the program is the task's `baseline`, only the baseline checks run.
+    /// Starts the checks of a task. If the program is the task's `baseline`, only the baseline
+    /// checks run.
     pub fn of_task(session: &Session, task: &Task, baseline: bool) -> Self {
         let work = Work::Task(TaskRun::new(session, task, baseline).map(Box::new));
         Self { session: session.clone(), work, report: None, notes: Vec::new() }
@@ -153,6 +155,7 @@ impl Job {
             Work::Task(Err(error)) => Err(error.clone()),
             Work::Done(_) => return Ok(None),
         };
+
         self.session.check()?;
         let (progress, outcome) = step?;
         if let Some(outcome) = outcome {
@@ -161,7 +164,8 @@ impl Job {
         Ok(Some(progress))
     }
 
-    /// Returns the requests to send to a fresh instance of the program, as [`Session::questions`] does.
+    /// Returns the requests to send to a fresh instance of the program, as [`Session::questions`]
+    /// does.
     pub fn questions(&self) -> Vec<String> {
         self.session.questions()
     }
@@ -200,6 +204,7 @@ fn run(session: &Session, link: Option<&str>, participants: u8) -> Result<Work, 
     let given = link.map(Link::parse).transpose().map_err(sentence)?;
     let carried = given.and_then(|link| carried(&link.scenario, plain(1)));
     let scenario = carried.map_or_else(|| plain(participants).build(), Ok).map_err(sentence)?;
+
     let link = Link::new(recorded(scenario)).shareable().ok_or_else(|| {
         Error(
             "This run has too many different states to be shown. Use fewer participants or faults."
@@ -209,10 +214,11 @@ fn run(session: &Session, link: Option<&str>, participants: u8) -> Result<Work, 
     Ok(Work::Done(Outcome::Run { link }))
 }
 
-/// Moves a scenario to the protocol of `target`, or returns `None` if its size or environment does not apply.
+/// Moves a scenario to the protocol of `target`, or returns `None` if its size or environment does
+/// not apply.
 ///
-/// After the source is edited, a fault may name a process or timer that no longer exists. Only such faults are dropped,
-/// and only unsupported votes are replaced.
+/// After the source is edited, a fault may name a process or timer that no longer exists. Only such
+/// faults are dropped, and only unsupported votes are replaced.
 fn carried(scenario: &Scenario, target: Draft) -> Option<Scenario> {
     let Draft { protocol, options, program, script, .. } = target;
     let is_store = scenario.info().script.is_some() && !script.transactions.is_empty();
@@ -220,13 +226,16 @@ fn carried(scenario: &Scenario, target: Draft) -> Option<Scenario> {
     // The options of a program, such as `refusals`, belong to the run rather than to its source.
     let options = if scenario.protocol == protocol { scenario.options } else { options };
     let mut draft = Draft { protocol, options, program, script, ..scenario.draft() };
+
     let outcomes: Vec<_> = draft.info().outcomes.iter().map(|known| known.outcome).collect();
     for vote in draft.votes.iter_mut().filter(|vote| !outcomes.contains(vote)) {
         *vote = *outcomes.first()?;
     }
+
     if let Ok(whole) = draft.clone().build() {
         return Some(whole);
     }
+
     // The notes describe the original faults.
     draft.notes = Notes::default();
     for intervention in std::mem::take(&mut draft.interventions) {
@@ -235,6 +244,7 @@ fn carried(scenario: &Scenario, target: Draft) -> Option<Scenario> {
             draft.interventions.pop();
         }
     }
+
     draft.build().ok()
 }
 

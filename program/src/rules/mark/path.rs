@@ -1,4 +1,5 @@
-//! Reconstructs the way of one reaction through a program's functions, from its calls and the lines of its effects.
+//! Reconstructs the path of one reaction through a program's functions, from its calls and the
+//! lines of its effects.
 
 use std::collections::BTreeSet;
 
@@ -39,8 +40,8 @@ pub(super) enum Fault {
     Update,
 }
 
-/// The observable behaviour of one function in a reaction. Two reactions with the same one have probably taken the
-/// same branches of that function.
+/// The observable behaviour of one function in a reaction. Two reactions with the same one have
+/// probably taken the same branches of that function.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Behaviour {
     function: usize,
@@ -73,6 +74,7 @@ impl<'a> Path<'a> {
         let mut path = Self { step, functions, ran: Vec::new() };
         let lines = effects_of(&step.reply).iter().chain([&step.reply]).filter_map(line_of);
         let acted: Vec<_> = lines.filter_map(|line| path.function_at(line)).collect();
+
         // Several classes may have a method of the same name.
         let resolve = |name: &str| {
             let named = (0..functions.len()).filter(|at| functions[*at].name == name);
@@ -100,7 +102,8 @@ impl<'a> Path<'a> {
         path
     }
 
-    /// Adds the functions outside classes that the others may have called. The JavaScript kit lists only methods.
+    /// Adds the functions outside classes that the others may have called. The JavaScript kit lists
+    /// only methods.
     fn add_unlisted(&mut self) {
         let functions = self.functions;
         let mut next = 0;
@@ -171,6 +174,7 @@ impl<'a> Path<'a> {
         let effects = effects.filter(|effect| line_of(effect).is_some_and(is_beneath));
         let assigns_state =
             beneath.iter().flat_map(|callee| callee.body()).any(Line::assigns_state);
+
         let is_handler = self.ran.first() == Some(&function);
         Behaviour {
             function,
@@ -181,8 +185,8 @@ impl<'a> Path<'a> {
         }
     }
 
-    /// Returns the line to mark in a function: that of the wrong effect, or else of the call that leads to it, or else
-    /// one in the branch for this input.
+    /// Returns the line to mark in a function: that of the wrong effect, or else of the call that
+    /// leads to it, or else one in the branch for this input.
     pub(super) fn line_in(&self, function: usize, fault: Fault) -> Option<u32> {
         let culprit = self.culprit(fault);
         if let Fault::At(line) = fault
@@ -196,6 +200,7 @@ impl<'a> Path<'a> {
         let words = self.input_words();
         let state = Some(&*self.step.before.process.state).filter(|_| !self.step.is_restart());
         let known: Vec<_> = words.iter().copied().chain(state).collect();
+
         let rank = |at: &usize| {
             let line = &body[*at];
             let strings = literals(line.code);
@@ -209,10 +214,13 @@ impl<'a> Path<'a> {
             let names_effect = effects.iter().any(|effect| {
                 strings.iter().any(|string| string.eq_ignore_ascii_case(type_of(effect)))
             });
+
             let updates = fault == Fault::Update && line.updates();
             let acts = has_effect || enters_state || updates || !callees.is_empty();
             let tests_input = words.iter().any(|word| strings.contains(word));
-            // An omission follows the last line that did something, or else belongs at the start of the branch.
+
+            // An omission follows the last line that did something, or else belongs at the start of
+            // the branch.
             let position = if acts { *at } else { body.len() - at };
             let fit = fit(body, *at, &known);
             (
@@ -229,7 +237,8 @@ impl<'a> Path<'a> {
     }
 }
 
-/// Estimates whether a line ran, from the conditions around it and the `known` input and state. Higher is likelier.
+/// Estimates whether a line ran, from the conditions around it and the `known` input and state.
+/// Higher is likelier.
 fn fit(body: &[Line<'_>], at: usize, known: &[&str]) -> i32 {
     // A line that opens a block runs whether or not its condition holds.
     let opens_block = body.get(at + 1).is_some_and(|next| next.indent > body[at].indent);
@@ -252,6 +261,7 @@ fn holds(code: &str, known: &[&str]) -> Option<bool> {
     if !(is_python && code.contains(':') || code.starts_with("if (") || code.starts_with("if(")) {
         return None;
     }
+
     // In JavaScript, a statement may follow on the same line.
     let condition = code.split(") this.").next()?;
     let parts = condition.split(" and ").flat_map(|part| part.split("&&"));
@@ -262,6 +272,7 @@ fn holds(code: &str, known: &[&str]) -> Option<bool> {
         (!strings.is_empty()).then_some(is_known != is_negated)
     });
     let results: Vec<_> = results.collect();
+
     if results.contains(&Some(false)) {
         return Some(false);
     }

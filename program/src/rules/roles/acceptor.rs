@@ -41,14 +41,17 @@ impl Acceptor {
 }
 
 impl Role for Acceptor {
-    /// A leader may send each phase to any majority, so `2a` can arrive without its `1a`, or before it.
+    /// A leader may send each phase to any majority, so `2a` can arrive without its `1a`, or before
+    /// it.
     fn inputs(&self, _: &Process) -> Vec<Input> {
         let vote = |it: &Name| {
             Input::Message(it, "VOTE", json!({ "ballot": 0, "votes": { *it: VOTES[0] } }))
         };
         let mut inputs: Vec<_> = self.participants.iter().map(vote).collect();
+
         for (ballot, leader) in (1_u64..).zip(["C"].iter().chain(self.participants)) {
             inputs.push(Input::Message(leader, "1a", json!({ "ballot": ballot })));
+
             // A ballot has only one proposal, so a repeated one must equal the first.
             let is_open = self.accepted.values().all(|it| it.0 != ballot);
             // The two proposals differ in every vote, and each has both kinds.
@@ -67,6 +70,7 @@ impl Role for Acceptor {
                 }
             }
         }
+
         inputs
     }
 
@@ -85,6 +89,7 @@ impl Role for Acceptor {
     fn judge(&mut self, it: &mut Reaction<'_>) {
         let Input::Message(from, kind, fields) = it.input else { return it.falls_silent() };
         let (ballot, before) = (fields["ballot"].as_u64().unwrap_or(0), self.clone());
+
         if ballot < self.promised {
             it.rule(if self.has_promised_by_accepting { "accept" } else { "ignore-low-ballot" })
                 .does_nothing();
@@ -93,6 +98,7 @@ impl Role for Acceptor {
         if ballot > self.promised {
             (self.promised, self.has_promised_by_accepting) = (ballot, *kind == "2a");
         }
+
         let reply = if *kind == "1a" {
             if ballot == before.promised {
                 let Some(sent) = it.sent("1b") else { return };
@@ -100,6 +106,7 @@ impl Role for Acceptor {
                 it.rule("promise")
                     .warns(Some(sent), "reply only to a ballot that is higher than its promise");
             }
+
             let report = |(name, (ballot, vote)): (&String, &(u64, Value))| {
                 (name.clone(), json!({ "ballot": ballot, "vote": vote }))
             };
@@ -118,6 +125,7 @@ impl Role for Acceptor {
             it.rule(rule).sends_with(leader, "2b", fields).sends_only_to(leader);
             "2b"
         };
+
         it.sends_only(reply);
         if *self != before {
             Self::log(it, reply);
@@ -125,7 +133,8 @@ impl Role for Acceptor {
     }
 }
 
-/// The participant that leads ballot 3. Its code is supplied, but calls the learner's choice of votes.
+/// The participant that leads ballot 3. Its code is supplied, but calls the learner's choice of
+/// votes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(in crate::rules) struct Leader {
     is_reading: bool,
@@ -138,6 +147,7 @@ impl Role for Leader {
         if !self.is_reading {
             return vec![Input::message("C", "PREPARE"), Input::Finished("prepare", "yes")];
         }
+
         let mut inputs = Vec::new();
         let reports = [None, Some((0, 0)), Some((1, 0)), Some((1, 1)), Some((2, 0)), Some((2, 1))];
         for (from, report) in ["a1", "a2"].into_iter().flat_map(|from| reports.map(|it| (from, it)))
@@ -145,6 +155,7 @@ impl Role for Leader {
             let report = report.map(
                 |(ballot, vote): (u8, usize)| json!({ "ballot": ballot, "vote": VOTES[vote] }),
             );
+
             // Two acceptors cannot have accepted different votes in one ballot.
             let conflicts = |(other, known): &(Name, Value)| {
                 *other == from
@@ -152,6 +163,7 @@ impl Role for Leader {
                         it["ballot"] == known["p1"]["ballot"] && *it != known["p1"]
                     })
             };
+
             if !self.first.as_ref().is_some_and(conflicts) {
                 let accepted = match report {
                     Some(it) if it["ballot"] == 0 => json!({ "p1": it }),
@@ -165,6 +177,7 @@ impl Role for Leader {
                 ));
             }
         }
+
         inputs
     }
 
@@ -175,16 +188,19 @@ impl Role for Leader {
     fn judge(&mut self, it: &mut Reaction<'_>) {
         self.is_reading |= it.sent("1a").is_some();
         it.is_specified = *it.input != Input::Restart;
+
         let Input::Message(from, "1b", fields) = it.input else { return };
         let Some((_, first)) = self.first.replace((from, fields["accepted"].clone())) else {
             return;
         };
+
         let choose = |name: &str| {
             let reports = [&first[name], &fields["accepted"][name]];
             let highest = reports.into_iter().max_by_key(|it| it["ballot"].as_u64());
             highest.and_then(|it| it["vote"].as_str()).unwrap_or(VOTES[1])
         };
         let votes = json!({ "p1": choose("p1"), "p2": choose("p2") });
+
         let to = it
             .effects
             .iter()

@@ -8,8 +8,8 @@ use serde_json::json;
 use super::{Input, Name, Process, Reaction, Role, decision, message};
 use crate::rules::body::kind_of;
 
-/// The scripts whose requests a shard gets in every order. They cover a waiter between two readers, upgrades, several
-/// waiters, a transaction's own locks, and several keys in one record.
+/// The scripts whose requests a shard gets in every order. They cover a waiter between two readers,
+/// upgrades, several waiters, a transaction's own locks, and several keys in one record.
 pub(in crate::rules) const SCRIPTS: [&str; 4] = [
     "T1: r(x); T2: w(y) w(x); T3: r(x) w(y)",
     "T1: w(x); T2: r(x); T3: w(x) r(x)",
@@ -81,12 +81,13 @@ impl Shard {
             .collect()
     }
 
-    /// Follows the replies to waiting requests, which a shard may retry in any order. Each request in `tried` must get a
-    /// reply, unless there was a moment at which it had to wait.
+    /// Follows the replies to waiting requests, which a shard may retry in any order. Each request
+    /// in `tried` must get a reply, unless there was a moment at which it had to wait.
     fn judge_replies(&mut self, it: &mut Reaction<'_>, mut tried: Vec<usize>, rule: &'static str) {
         it.rule(rule);
         let may_wait =
             |shard: &Self, index: usize| shard.oldest_holder(index).is_some_and(|it| it > index);
+
         for (at, effect) in it.effects.iter().enumerate() {
             tried.retain(|it| !may_wait(self, *it));
             let index = CLIENTS
@@ -96,6 +97,7 @@ impl Shard {
             let (Some(index), kind @ ("OK" | "NO")) = (index, kind_of(&effect["body"])) else {
                 continue;
             };
+
             let (name, holder) = (CLIENTS[index], self.oldest_holder(index));
             let transaction = &mut self.transactions[index];
             tried.retain(|it| *it != index);
@@ -124,6 +126,7 @@ impl Shard {
                 }
             }
         }
+
         for index in tried.into_iter().filter(|it| !may_wait(self, *it)) {
             let name = CLIENTS[index];
             match self.oldest_holder(index) {
@@ -176,6 +179,7 @@ impl Role for Shard {
                 (Phase::Prepared, _) => inputs.push(Input::message(from, "COMMIT")),
                 _ => {}
             }
+
             let outcome = if let Phase::Finished(it) = it.phase { it } else { Decision::Abort };
             inputs.push(Input::message(from, message(outcome)));
         }
@@ -201,9 +205,11 @@ impl Role for Shard {
         if self.transactions.iter().all(|it| matches!(it.phase, Phase::Finished(_))) {
             it.falls_silent();
         }
+
         let Input::Message(from, kind, _) = *it.input else { return };
         let Some(index) = CLIENTS.iter().position(|it| *it == from) else { return };
         let transaction = &mut self.transactions[index];
+
         if let Some(outcome) = decision(kind) {
             let is_open = !transaction.locks.is_empty() || transaction.phase == Phase::Prepared;
             // `finish` has no effect on a repeated decision.
@@ -215,6 +221,7 @@ impl Role for Shard {
             {
                 it.rule("finish").breaks(None, format!("call `finish` for {from}"));
             }
+
             *transaction = Transaction {
                 requests: Vec::new(),
                 locks: BTreeSet::new(),
