@@ -32,6 +32,7 @@ fn parse<'a>(text: &'a str, page: &'a Page) -> Result<Claim<'a>, String> {
         ),
         None => (text, Convention::RStar),
     };
+
     let (expression, run) = match text.split_once('@') {
         Some((expression, run)) => (expression, run.trim()),
         None => match &page.front.run {
@@ -41,6 +42,7 @@ fn parse<'a>(text: &'a str, page: &'a Page) -> Result<Claim<'a>, String> {
             }
         },
     };
+
     Ok(Claim { expression: expression.trim(), run, convention })
 }
 
@@ -62,6 +64,7 @@ pub(crate) fn number(text: &str, page: &Page, runs: &Runs) -> Result<(String, St
     if let Some(key) = claim.expression.strip_prefix("value(").and_then(|it| it.strip_suffix(')')) {
         return Ok((statements::final_value(&trace, key)?, claim.run.to_owned()));
     }
+
     let number: Number =
         judge::number(claim.expression, &trace.scenario).map_err(|error| error.to_string())?;
     let moment = TraceCursor::new(&trace, trace.len(), claim.convention);
@@ -75,6 +78,7 @@ pub(crate) fn condition(text: &str, page: &Page, runs: &Runs) -> Result<String, 
     let trace = trace_of(runs, claim.run)?;
     let expression =
         judge::expression(claim.expression, &trace.scenario).map_err(|error| error.to_string())?;
+
     let moment = TraceCursor::new(&trace, trace.len(), claim.convention);
     match expression.failure(&moment) {
         None => Ok(claim.run.to_owned()),
@@ -91,6 +95,7 @@ pub(crate) fn cell(text: &str) -> Result<(&'static str, &'static str), String> {
     let (place, value) = text.split_once('=').ok_or_else(form)?;
     let words: Vec<&str> = place.split_whitespace().collect();
     let [variant, class] = words[..] else { return Err(form()) };
+
     let row = ROWS.iter().find(|row| row.variant == variant).ok_or_else(|| {
         let known: Vec<&str> = ROWS.iter().map(|row| row.variant).collect();
         format!("the fault matrix has no row `{variant}`; it has {}", known.join(", "))
@@ -99,6 +104,7 @@ pub(crate) fn cell(text: &str) -> Result<(&'static str, &'static str), String> {
         .into_iter()
         .find(|it| it.id() == class)
         .ok_or_else(|| format!("the fault matrix has no column `{class}`; it has F0 to F6"))?;
+
     let published = row.published(class);
     let safe = if published.safe { "S" } else { "U" };
     // The stored searches settle blocking in some safe cells for which no result is published.
@@ -108,6 +114,7 @@ pub(crate) fn cell(text: &str) -> Result<(&'static str, &'static str), String> {
         Some(true) => format!("{safe} B"),
         Some(false) => format!("{safe} NB"),
     };
+
     let written = value.split_whitespace().collect::<Vec<_>>().join(" ");
     // A claim may state safety alone and omit blocking.
     if written == expected || written == safe {

@@ -46,10 +46,12 @@ impl CrashMaps {
         if self.maps.is_empty() {
             return Err("the block needs at least one `[[maps]]` table".into());
         }
+
         let mut maps = String::new();
         for (number, map) in (1..).zip(&self.maps) {
             maps += &map.html(runs).map_err(|why| format!("map {number}: {why}"))?;
         }
+
         Ok(format!(
             r#"<figure class="crash-maps"><div>{maps}<p class="may">{HELP}</p></div><figcaption>{caption}</figcaption></figure>"#
         ))
@@ -79,9 +81,11 @@ impl Map {
         let map = CrashMap::of(&trace, &self.crash, self.restart).map_err(|why| why.to_string())?;
         let segments: Vec<&[Moment]> = map.moments.chunk_by(|a, b| a.result == b.result).collect();
         let results: Vec<&str> = segments.iter().map(|it| it[0].result.name()).collect();
+
         if results != self.shows {
             return Err(format!("the map shows {results:?}, but `shows` is {:?}", self.shows));
         }
+
         let (mut bar, mut edges) = (String::new(), String::new());
         for (index, moments) in segments.into_iter().enumerate() {
             let Moment { step, result, outcome, .. } = &moments[0];
@@ -92,12 +96,14 @@ impl Map {
                 r#"<li style="flex-grow:{}"><a class="{class}" href="{url}" title="{outcome}">{word}</a></li>"#,
                 moments.len()
             );
+
             if index > 0 {
                 let event = narrate::sentences(&trace, step - 1).into_iter().next();
                 let event = escaped(&event.unwrap_or_default());
                 let _ = write!(edges, "<li><b>{word}</b> from step {step}: {event}</li>");
             }
         }
+
         let setup = &trace.setup;
         let name = setup.named(&map.process).map_or(&*map.process, |id| setup.display_name(id));
         let then = if self.restart { "restarts at once" } else { "stays down" };

@@ -8,8 +8,8 @@ use crate::body::escaped;
 const OPEN: &str = r#"<code class="language-"#;
 const CLOSE: &str = "</code>";
 
-/// Highlights every code block whose language is known. Matching on tags is safe because authors cannot write HTML and
-/// all text is escaped.
+/// Highlights every code block whose language is known. Matching on tags is safe because authors
+/// cannot write HTML and all text is escaped.
 pub(crate) fn page(html: &str) -> String {
     let mut parts = html.split(OPEN);
     let mut page = parts.next().unwrap_or_default().to_owned();
@@ -33,6 +33,7 @@ fn block(html: &str) -> Option<String> {
         "diff" => diff(&code),
         _ => other_code(&code, Lang::from_slug(language)?),
     };
+
     Some(format!("{language}\">{code}{CLOSE}{rest}"))
 }
 
@@ -50,7 +51,8 @@ fn other_code(code: &str, language: Lang) -> String {
     hl_lite::highlight(language, code).iter().map(token).collect()
 }
 
-/// Highlights SQL, which the library lacks. The lessons write keywords in capitals, so no list of them is needed.
+/// Highlights SQL, which the library lacks. The lessons write keywords in capitals, so no list of
+/// them is needed.
 fn sql(mut code: &str) -> String {
     let is_word = |char: char| char.is_alphanumeric() || char == '_';
     let mut html = String::new();
@@ -70,6 +72,7 @@ fn sql(mut code: &str) -> String {
         } else {
             (None, Some(first.len_utf8()))
         };
+
         let (token, rest) = code.split_at(end.unwrap_or(code.len()));
         html += &span(class, token);
         code = rest;
@@ -86,12 +89,14 @@ fn console(code: &str) -> String {
             html += &escaped(line);
             continue;
         };
+
         let mut command = command.to_owned();
         while command.ends_with("\\\n")
             && let Some(next) = lines.next()
         {
             command += next;
         }
+
         let (prompt, command) = (span(Some("prompt"), "$ "), other_code(&command, Lang::Bash));
         html.extend([&prompt, r#"<span class="code-command">"#, &command, "</span>"]);
     }
@@ -123,6 +128,7 @@ fn classified(code: &str, tokens: Vec<(Span, Class)>) -> String {
             Class::Message | Class::State => "name",
             Class::Name | Class::Symbol => continue,
         };
+
         html += &escaped(&code[end..token.start as usize]);
         end = token.end as usize;
         html += &span(Some(class), &code[token.start as usize..end]);

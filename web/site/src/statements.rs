@@ -1,4 +1,5 @@
-//! Renders a store's run as a table of statements and their results, because a sequence diagram shows no values.
+//! Renders a store's run as a table of statements and their results, because a sequence diagram
+//! shows no values.
 
 use std::fmt::Write;
 
@@ -9,10 +10,12 @@ use coordinator_core::{
 
 use crate::body::escaped;
 
-/// Returns the table after step `at`, with a column for each client, or `None` if the run is not a store's.
+/// Returns the table after step `at`, with a column for each client, or `None` if the run is not a
+/// store's.
 pub(crate) fn table(trace: &Trace, at: Option<u32>) -> Option<String> {
     let history = History::at(trace, at.unwrap_or(trace.len()))?;
     let (setup, clients) = (&trace.setup, &history.transactions);
+
     let mut html = String::from(r#"<div class="statements"><table><thead><tr><td></td>"#);
     let mut sent = Vec::new();
     for (column, transaction) in clients.iter().enumerate() {
@@ -21,7 +24,9 @@ pub(crate) fn table(trace: &Trace, at: Option<u32>) -> Option<String> {
         sent.extend(transaction.statements.iter().filter_map(|it| Some((it.number?, column, it))));
     }
     html += "</tr></thead><tbody>";
-    // As on the live cards, statements are numbered as they take effect or fail. The others come last.
+
+    // As on the live cards, statements are numbered as they take effect or fail. The others come
+    // last.
     let moment = |statement: &Statement| statement.executed_in.or(statement.ended_in);
     sent.sort_by_key(|(sent, _, statement)| (moment(statement).unwrap_or(u32::MAX), *sent));
     for ((_, column, statement), number) in sent.into_iter().zip(1..) {
@@ -30,6 +35,7 @@ pub(crate) fn table(trace: &Trace, at: Option<u32>) -> Option<String> {
         let cell = cell(statement, &history, trace);
         let _ = write!(html, r#"<tr><th scope="row">{number}</th>{before}{cell}{after}</tr>"#);
     }
+
     let values = history.rows.iter().map(|row| {
         format!("{} = {}", setup.key_name(row.key), value(&history, row.key, row.current().value))
     });
@@ -60,6 +66,7 @@ fn cell(statement: &Statement, history: &History, trace: &Trace) -> String {
         Verb::ReadForUpdate => format!("Read {key} FOR UPDATE"),
         _ => format!("Read {key}"),
     };
+
     let (class, result) = match (statement.state, statement.key) {
         (State::Done | State::Executed, Some(key)) => ("", value(history, key, statement.value)),
         (State::Done, None) => ("is-commit", "committed".into()),
@@ -67,6 +74,7 @@ fn cell(statement: &Statement, history: &History, trace: &Trace) -> String {
         (State::Waiting(_), _) => ("is-doubt", "waiting".into()),
         _ => ("is-doubt", "no result yet".into()),
     };
+
     let blockers = statement.waited_for.into_iter().map(|it| setup.display_name(it).to_string());
     let blockers = escaped(&blockers.collect::<Vec<_>>().join(" and "));
     let wait = if blockers.is_empty() {
@@ -75,6 +83,7 @@ fn cell(statement: &Statement, history: &History, trace: &Trace) -> String {
         let verb = if matches!(statement.state, State::Waiting(_)) { "Waits" } else { "Waited" };
         format!(r#" <span class="is-doubt">{verb} for {blockers}</span>"#)
     };
+
     format!(r#"<td>{}: <b class="{class}">{result}</b>{wait}</td>"#, escaped(&action))
 }
 

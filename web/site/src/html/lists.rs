@@ -27,6 +27,7 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
         kind.heading(),
         kind.about()
     );
+
     if kind == Kind::Interview {
         main += &super::interview::path(pages);
         let _ = write!(
@@ -42,11 +43,13 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
             r#"<p>The command line, the file formats and the libraries are in <a href="{TO_LEARN}manual/index.html">the manual</a>.</p>"#
         );
     }
+
     main += &if kind == Kind::Concept {
         super::glossary::glossary(pages)
     } else {
         items(kind, pages, "")
     };
+
     Frame {
         title: kind.heading(),
         summary: kind.about(),
@@ -66,6 +69,7 @@ pub(super) fn items(kind: Kind, pages: &[(Page, Body)], folder: &str) -> String 
             tracks.push(page.front.track.as_deref());
         }
     }
+
     let mut html = String::new();
     for track in tracks {
         html += r#"<div class="chapter">"#;
@@ -74,6 +78,7 @@ pub(super) fn items(kind: Kind, pages: &[(Page, Body)], folder: &str) -> String 
             let id = (kind == Kind::Challenge).then(|| format!(r#" id="{}""#, slug(track)));
             let _ = write!(html, "<h2{}>{}</h2>", id.unwrap_or_default(), escaped(track));
         }
+
         html += r#"<ul class="pages">"#;
         for (page, body) in of_kind.iter().filter(|(page, _)| page.front.track.as_deref() == track)
         {
@@ -84,6 +89,7 @@ pub(super) fn items(kind: Kind, pages: &[(Page, Body)], folder: &str) -> String 
                 Kind::Interview => String::new(),
                 _ => format!("<p>{}</p>", escaped(&page.front.summary)),
             };
+
             let _ = write!(
                 html,
                 r#"<li><a href="{folder}{}.html" data-exercises="{}"{}>{}</a>{fast}{summary}{}</li>"#,
@@ -143,6 +149,7 @@ pub(crate) fn search(pages: &[(Page, Body)], manual: &Manual, head_tags: &str) -
     let mut main = format!(
         r#"<nav class="crumbs" aria-label="You are here"><a href="index.html">Learn</a></nav><h1>Search</h1><div class="search-page">{SEARCH}</div><h2>All pages and runs</h2>"#
     );
+
     for kind in Kind::ALL {
         let of_kind = pages.iter().map(|(page, _)| page).filter(|page| page.kind == kind);
         let links = of_kind.map(|page| (page.address(), page.front.title.as_str()));
@@ -151,6 +158,7 @@ pub(crate) fn search(pages: &[(Page, Body)], manual: &Manual, head_tags: &str) -
     main += &folded("Manual", manual.items().map(|item| (item.address(), item.title.as_str())));
     let runs = LIBRARY.iter().map(|run| (format!("../#/play/{}", run.id), run.title));
     main += &folded("Runs", runs);
+
     let summary = "Search the lessons, runs, concepts and the manual by question, symptom or term.";
     Frame { title: "Search", summary, to_learn: "", head_tags, data: None }.around(&main)
 }

@@ -17,7 +17,8 @@ use crate::{
 
 /// The id of the list of pages.
 const PAGES: &str = "manual-pages";
-/// The id of the list of sections. The live page closes the popover with this id when one of its links is followed.
+/// The id of the list of sections. The live page closes the popover with this id when one of its
+/// links is followed.
 const SECTIONS: &str = "rail-contents";
 /// The ids of the layout, which no heading may have.
 pub(crate) const RESERVED_IDS: [&str; 4] = ["text", "screens", PAGES, SECTIONS];
@@ -30,10 +31,12 @@ pub(crate) fn page(manual: &Manual, document: &Document, head_tags: &str) -> Str
     );
     main += &text(document);
     main += &neighbours(manual, document);
+
     let (class, summary) = match item {
         Some(item) => ("manual", item.description.as_str()),
         None => ("manual manual-contents", "Tutorials, guides and reference for Coordinator."),
     };
+
     let (pages, main) = (pages(manual, document), main_element(&main));
     let sections = item.map_or_else(String::new, |_| sections(document));
     let body = format!(r#"<div class="{class}">{pages}{sections}{main}</div>"#);
@@ -56,10 +59,12 @@ pub(crate) fn redirect(item: &Item, head_tags: &str) -> String {
     .around(&format!("<h1>{}</h1>", link(item, "")))
 }
 
-/// Renders the Markdown, with the marks that the style sheet needs to keep narrow table columns readable.
+/// Renders the Markdown, with the marks that the style sheet needs to keep narrow table columns
+/// readable.
 fn text(document: &Document) -> String {
     /// The length in bytes up to which code stays on one line, and a cell may be narrow.
     const SHORT: usize = 28;
+
     let mut events = Vec::new();
     let mut is_long_cell = false;
     for (index, (event, _)) in document.events.iter().enumerate() {
@@ -83,6 +88,7 @@ fn text(document: &Document) -> String {
             _ => events.push(event.clone()),
         }
     }
+
     let mut text = String::new();
     html::push_html(&mut text, events.into_iter());
     // An empty header cell labels nothing, so make it a data cell.
@@ -96,12 +102,14 @@ fn sidebar(id: &str, label: &str, content: &str) -> String {
     )
 }
 
-/// Renders the navigation. Only the first group and the current one are open, so that it fits a laptop's screen.
+/// Renders the navigation. Only the first group and the current one are open, so that it fits a
+/// laptop's screen.
 fn pages(manual: &Manual, document: &Document) -> String {
     const CURRENT: &str = r#" aria-current="page""#;
     let is_here = |item: &Item| item.path == document.path;
     let current = if manual.items().any(is_here) { "" } else { CURRENT };
     let mut html = format!(r#"<a class="manual-home" href="index.html"{current}>Manual</a>"#);
+
     for (index, group) in manual.groups.iter().enumerate() {
         let open = if index == 0 || group.items.iter().any(is_here) { " open" } else { "" };
         let links =
@@ -109,6 +117,7 @@ fn pages(manual: &Manual, document: &Document) -> String {
         let title = escaped(&group.title);
         let _ = write!(html, "<details{open}><summary>{title}</summary><ul>{links}</ul></details>");
     }
+
     sidebar(PAGES, "Manual", &html)
 }
 
@@ -127,6 +136,7 @@ fn sections(document: &Document) -> String {
         };
         Some(format!(r##"<a href="#{id}"{class}>{}</a>"##, escaped(heading)))
     };
+
     let links = items(document.sections.iter().filter_map(link));
     if links.is_empty() {
         return String::new();
@@ -140,6 +150,7 @@ fn neighbours(manual: &Manual, document: &Document) -> String {
     let Some(here) = all.iter().position(|item| item.path == document.path) else {
         return String::new();
     };
+
     let link = |item: Option<&&Item>, class: &str, word: &str| {
         item.map_or_else(String::new, |item| {
             let (address, title) = (escaped(&item.address()), escaped(&item.title));
@@ -148,6 +159,7 @@ fn neighbours(manual: &Manual, document: &Document) -> String {
             )
         })
     };
+
     let previous = link(all[..here].last(), "previous", "Previous");
     let next = link(all.get(here + 1), "next", "Next");
     format!(

@@ -1,4 +1,5 @@
-//! Parses one Markdown file of the manual, and gives its headings the anchors that GitHub gives them.
+//! Parses one Markdown file of the manual, and gives its headings the anchors that GitHub gives
+//! them.
 
 use std::{fs, path::Path};
 
@@ -32,7 +33,8 @@ pub(crate) struct Section {
 }
 
 impl Document {
-    /// Reads the file at `path` in the project at `root`. Returns an error only if the file cannot be read.
+    /// Reads the file at `path` in the project at `root`. Returns an error only if the file cannot
+    /// be read.
     pub(super) fn read(
         root: &Path,
         path: &str,
@@ -40,12 +42,14 @@ impl Document {
     ) -> Result<Self, String> {
         let text = fs::read_to_string(root.join(path))
             .map_err(|error| format!("cannot read `{path}`: {error}"))?;
+
         let mut document = Self { path: path.into(), ..Self::default() };
         document.parse(&text, complaints);
         document.find_sections(complaints);
         if document.sections.first().is_none_or(|section| section.level != HeadingLevel::H1) {
             complaints.push(document.complaint(1, "missing title: start the file with `# Title`"));
         }
+
         Ok(document)
     }
 
@@ -62,6 +66,7 @@ impl Document {
         let line_ends: Vec<usize> = text.match_indices('\n').map(|(offset, _)| offset).collect();
         let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
         let mut events = Parser::new_ext(text, options).into_offset_iter();
+
         while let Some((event, range)) = events.next() {
             let line = 1 + line_ends.partition_point(|end| *end < range.start);
             let event = match event {
@@ -84,16 +89,18 @@ impl Document {
                 }
                 event => event.into_static(),
             };
+
             self.events.push((event, line));
         }
     }
 
-    /// Returns what is published for a comment or an explicit anchor, which keeps the links to a renamed heading
-    /// working. Returns `None` for any other HTML.
+    /// Returns what is published for a comment or an explicit anchor, which keeps the links to a
+    /// renamed heading working. Returns `None` for any other HTML.
     fn permitted_html(&mut self, html: &str) -> Option<String> {
         if html == "</a>" || (html.starts_with("<!--") && html.ends_with("-->")) {
             return Some(String::new());
         }
+
         let id = html.strip_prefix("<a id=\"")?.strip_suffix("\">")?;
         (anchor(id, &[]) == id).then(|| {
             self.anchors.push(id.into());
@@ -112,12 +119,14 @@ impl Document {
                     let heading = plain_text(rest, TagEnd::Heading(level));
                     let id = anchor(&heading, &ids);
                     *own = Some(id.clone().into());
+
                     if RESERVED_IDS.contains(&id.as_str()) {
                         let what = format!(
                             "the page's layout uses the anchor `#{id}`: reword the heading"
                         );
                         complaints.push(self.complaint(line, what));
                     }
+
                     ids.push(id.clone());
                     let (lead, words) = Default::default();
                     self.sections.push(Section { id, level, heading, lead, words });
@@ -133,6 +142,7 @@ impl Document {
                 _ => {}
             }
         }
+
         self.anchors.extend(ids);
     }
 }
@@ -153,6 +163,7 @@ pub(super) fn anchor(heading: &str, earlier: &[String]) -> String {
     let is_kept = |char: &char| char.is_alphanumeric() || matches!(char, ' ' | '-' | '_');
     let plain: String = heading.to_lowercase().chars().filter(is_kept).collect();
     let plain = plain.replace(' ', "-");
+
     let (mut anchor, mut repeats) = (plain.clone(), 0);
     while earlier.contains(&anchor) {
         repeats += 1;
