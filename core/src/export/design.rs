@@ -7,11 +7,13 @@ use coordinator_design::ActKind;
 use super::diagram::MarkKind;
 use crate::{event::Event, protocol::ProcessId, trace::Trace};
 
-/// Describes a step that neither sends nor saves anything, if it has a fault or changes `memory` values.
+/// Describes a step that neither sends nor saves anything, if it has a fault or changes `memory`
+/// values.
 pub(super) fn mark(trace: &Trace, step: u32) -> Option<(ProcessId, MarkKind, String)> {
     let (run, events) = (trace.design_run()?, trace.events_of(step));
     let is_silent = events.iter().all(|it| matches!(it, Event::Changed { .. }));
     let (act, id) = (run.acts(step).last().filter(|_| is_silent)?, events.first()?.process()?);
+
     let is_changed =
         |it: usize| run.values(step)[act.role][it] != run.values(step + 1)[act.role][it];
     Some(match act.kind {

@@ -1,7 +1,9 @@
-//! Lays out a run as a sequence diagram, with one lane per process and time running from left to right.
+//! Lays out a run as a sequence diagram, with one lane per process and time running from left to
+//! right.
 //!
-//! `content` lists what there is to draw, `spacing` gives each event the room that its label needs, `labels` places
-//! the text between the lanes, and `markup` writes SVG. The diagram is one long strip, which a figure cuts into rows.
+//! `content` lists what there is to draw, `spacing` gives each event the room that its label needs,
+//! `labels` places the text between the lanes, and `markup` writes SVG. The diagram is one long
+//! strip, which a figure cuts into rows.
 //!
 //! Lesson figures, picture exports and the live view all use it. The live view adds only overlays.
 
@@ -34,17 +36,17 @@ pub(super) use content::MarkKind;
 
 /// The limit for a requested width or height, in pixels.
 const MAX_SIZE: i32 = 16_384;
-/// The least width of the lanes, which is enough for any single label.
+/// The minimum width of the lanes, which is enough for any single label.
 const MIN_WIDTH: i32 = 200;
-/// How far before its receiver's lane an undelivered message ends.
+/// The distance from the end of an undelivered message to its receiver's lane.
 const SHORT: i32 = 15;
 
 /// The layout of a run as an interactive sequence diagram. Pictures use the same layout and style.
 ///
-/// Coordinates are CSS pixels from the top left corner of the lanes, which are to the right of the names. The markup
-/// is SVG for an element of class `st`, on a page that has [`Self::STYLE`] and defines the colours that it uses.
-/// The attribute `data-target` identifies a process (`p0`) or a message (`m0`), and `data-cursor` is the cursor after
-/// an event.
+/// Coordinates are CSS pixels from the top left corner of the lanes, which are to the right of the
+/// names. The markup is SVG for an element of class `st`, on a page that has [`Self::STYLE`] and
+/// defines the colours that it uses. The attribute `data-target` identifies a process (`p0`) or a
+/// message (`m0`), and `data-cursor` is the cursor after an event.
 ///
 /// ```
 /// use coordinator_core::{export::Diagram, scenario, simulate::simulate};
@@ -120,18 +122,22 @@ impl Diagram {
     /// The style sheet of the markup.
     pub const STYLE: &str = include_str!("diagram/style.css");
 
-    /// Lays out a run to fill an area, including the names, and magnifies its time axis by `zoom_percent`.
+    /// Lays out a run to fill an area, including the names, and magnifies its time axis by
+    /// `zoom_percent`.
     ///
-    /// Labels are left out as needed to fit the whole run. A run that would still be illegible exceeds the area.
+    /// Labels are left out as needed to fit the whole run. A run that would still be illegible
+    /// exceeds the area.
     pub fn new(trace: &Trace, width: i32, height: i32, zoom_percent: u16) -> Self {
         let width = width.clamp(0, MAX_SIZE);
         let lanes = Lanes::new(trace, width, Some(height.clamp(0, MAX_SIZE)));
         let room = (width - lanes.names_width).max(MIN_WIDTH);
         let content = Content::new(trace, room);
+
         let natural = |detail| Spacing::natural_width(trace, &content, &lanes, detail);
         let least = natural(Detail::Least);
         let normal = if least <= room { room } else { natural(Detail::Medium) };
         let width = scaled(normal, zoom_percent.min(1_000).into(), 100).max(room).max(least);
+
         let mut details = [Detail::Full, Detail::Medium, Detail::Low].into_iter();
         let detail = details.find(|it| natural(*it) <= width).unwrap_or(Detail::Least);
         let spacing = Spacing::new(trace, &content, &lanes, detail, width);
@@ -140,16 +146,19 @@ impl Diagram {
 
     /// Lays out a run in as many rows of `width` as it needs.
     ///
-    /// If the rows are higher than `max_height` together, marks become symbols. Messages are always labelled.
+    /// If the rows are higher than `max_height` together, marks become symbols. Messages are always
+    /// labelled.
     pub(super) fn wrapped(trace: &Trace, width: i32, max_height: i32) -> Self {
         let width = width.clamp(0, MAX_SIZE);
         let lanes = Lanes::new(trace, width, None);
         let room = (width - lanes.names_width).max(MIN_WIDTH);
         let content = Content::new(trace, room);
+
         let spaced = |detail| Spacing::new(trace, &content, &lanes, detail, room);
         let mut detailed = [Detail::Full, Detail::Medium].into_iter().map(spaced);
         let fitting = detailed.find(|it| it.rows == 1 || it.rows <= max_height / lanes.height);
         let spacing = fitting.unwrap_or_else(|| spaced(Detail::Low));
+
         let mut this = Self::assemble(trace, content, lanes, &spacing);
         // Locks are the subject of a figure only if transactions compete for them.
         if trace.scenario.info().family != ProtocolFamily::Transactions {
@@ -160,6 +169,8 @@ impl Diagram {
 
     fn assemble(trace: &Trace, mut content: Content, lanes: Lanes, spacing: &Spacing) -> Self {
         let end = spacing.rows * spacing.row_width - content.results_width();
+
+        // Place the marks from right to left, because a joined mark ends where the next one starts.
         let mut next = 0;
         for (mark, right) in content.marks.iter_mut().zip(&spacing.marks).rev() {
             let right = if mark.is_joined { next - 2 } else { *right };
@@ -167,6 +178,7 @@ impl Diagram {
             mark.extent = next..right;
             mark.has_text = mark.shows_text(spacing.detail);
         }
+
         let arrow = |(nth, it): (usize, &MessageView)| {
             let (y1, y2) = (lanes.y(it.from.index()), lanes.y(it.to.index()));
             let is_received = matches!(it.fate, Fate::Received(_));
@@ -182,6 +194,7 @@ impl Diagram {
                 name: it.name.as_ref().into(),
             }
         };
+
         let mut this = Self {
             row_width: spacing.row_width,
             rows: spacing.rows,
@@ -239,7 +252,8 @@ impl Diagram {
 
     /// Returns the x coordinate at which a process's future begins.
     ///
-    /// This can be to the left of the cursor, because the label of an event ends where the event happens.
+    /// This can be to the left of the cursor, because the label of an event ends where the event
+    /// happens.
     pub fn front(&self, process: ProcessId, cursor: u32) -> i32 {
         let x = self.x(cursor);
         let next = self.near(cursor).find(|it| it.lane == process.index());
@@ -266,6 +280,7 @@ impl Diagram {
             let x = it.extent.start.midpoint(it.extent.end);
             flat(it.kind.class(), &(x..x), y(it.lane))
         });
+
         lanes.chain(spans).chain(walls).chain(arrows).chain(marks).collect()
     }
 }

@@ -16,6 +16,7 @@ pub(super) fn rust_test(trace: &Trace) -> String {
         // Writing to a string cannot fail.
         let _ = writeln!(text, "{line}");
     };
+
     let name = scenario.info().variant_of(&scenario.options).name;
     line(&if scenario.protocol.is_custom() {
         format!(
@@ -24,6 +25,7 @@ pub(super) fn rust_test(trace: &Trace) -> String {
     } else {
         format!("//! {name}, exported from this run: `{}`.", Link::new(scenario.clone()).address())
     });
+
     let is_design = trace.design_run().is_some();
     line(if is_design { DESIGN_HEAD } else { HEAD });
     line(&format!("const RUN: &str = {};\n", literal(&run)));
@@ -40,6 +42,7 @@ pub(super) fn rust_test(trace: &Trace) -> String {
             line(&format!("    check(\"{condition}\");"));
         }
     }
+
     line("}");
     text
 }
@@ -88,15 +91,18 @@ fn conditions(trace: &Trace) -> Vec<String> {
         };
         Some(format!("decided({decision}) by {}", name(id)))
     });
+
     let blocked: Vec<_> = verdict.blocked.into_iter().map(name).collect();
     let blocked = if blocked.is_empty() {
         "not blocked".into()
     } else {
         format!("blocked({})", blocked.join(", "))
     };
+
     let violated = verdict.violated();
     let violated =
         violated.map_or_else(|| "not violated".into(), |it| format!("violated({})", it.id));
+
     decided.chain([blocked, violated]).collect()
 }
 

@@ -28,7 +28,8 @@ pub(super) enum Arrow {
     InFlight,
 }
 
-/// Returns the lines of a run in order, with its author's notes after the steps that they belong to.
+/// Returns the lines of a run in order, with its author's notes after the steps that they belong
+/// to.
 pub(super) fn lines(trace: &Trace) -> Vec<Line<'_>> {
     let (mut lines, mut notes) = (Vec::new(), trace.notes().into_iter().peekable());
     for cursor in 0..=trace.len() {
@@ -40,6 +41,7 @@ pub(super) fn lines(trace: &Trace) -> Vec<Line<'_>> {
             lines.push(Line::Note { from: lane(trace, id), to: lane(trace, id), words });
         }
     }
+
     if trace.design_run().is_some() {
         lines.extend(over_all(trace, Explanation::of(trace).outcome));
     }
@@ -47,10 +49,12 @@ pub(super) fn lines(trace: &Trace) -> Vec<Line<'_>> {
         let process = lane(trace, it.process);
         lines.push(Line::Note { from: process, to: process, words: it.text });
     }
+
     lines
 }
 
-/// Returns the id of a process in a diagram. The name of a design's role could be a keyword there, such as `Note`.
+/// Returns the id of a process in a diagram. The name of a design's role could be a keyword there,
+/// such as `Note`.
 pub(super) fn lane(trace: &Trace, id: ProcessId) -> &str {
     const ROLES: [&str; Design::MAX_ROLES] = ["r1", "r2", "r3", "r4", "r5", "r6", "r7", "r8"];
     if trace.design_run().is_some() { ROLES[id.index()] } else { trace.setup.name(id) }
@@ -60,7 +64,8 @@ pub(super) fn lane(trace: &Trace, id: ProcessId) -> &str {
 pub(super) fn escaped(text: &str, escape: fn(u32) -> String) -> String {
     let (mut escaped, mut previous) = (String::new(), None);
     for character in text.chars().flat_map(super::printable) {
-        // A single hyphen or full stop is plain text, but two of them, or one at the start, can be markup.
+        // A single hyphen or full stop is plain text, but two of them, or one at the start, can be
+        // markup.
         let is_plain = match character {
             '-' | '.' | '\'' => previous.is_some_and(|it| it != character),
             _ => !character.is_ascii_punctuation() || ",()?".contains(character),
@@ -127,6 +132,7 @@ fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {
         | Event::Disarmed { .. }
         | Event::Noted { .. } => return None,
     };
+
     let process = lane(trace, event.process()?);
     Some(Line::Note { from: process, to: process, words })
 }

@@ -1,5 +1,6 @@
-//! Exports a run as a vector-clock log in the default format of [ShiViz](https://bestchai.bitbucket.io/shiviz/): a
-//! description line, then the host and its clock.
+//! Exports a run as a vector-clock log in the default format of
+//! [ShiViz](https://bestchai.bitbucket.io/shiviz/): a description line, then the host and its
+//! clock.
 
 use alloc::{format, string::String, vec, vec::Vec};
 use core::fmt::Write;
@@ -17,10 +18,11 @@ type Clock = Vec<u32>;
 /// The pseudo-host for losses, duplicates and partitions.
 const NETWORK: &str = "network";
 
-/// Writes one event per step and affected process. The clocks follow Fidge and Mattern: an event increments its own
-/// entry, and a receiver merges the sender's clock.
+/// Writes one event per step and affected process. The clocks follow Fidge and Mattern: an event
+/// increments its own entry, and a receiver merges the sender's clock.
 pub(super) fn shiviz(trace: &Trace) -> String {
-    // An uploaded file starts with two lines of regular expressions; empty ones select the defaults.
+    // An uploaded file starts with two lines of regular expressions; empty ones select the
+    // defaults.
     let mut text = String::from("\n\n");
     let network = if trace.setup.named(NETWORK).is_some() { "the-network" } else { NETWORK };
     for Entry { host, clock, step } in log(trace) {
@@ -49,17 +51,21 @@ fn log(trace: &Trace) -> Vec<Entry> {
     // The vector clock attached to each message, indexed by message id.
     let mut carried: Vec<Clock> = vec![vec![]; trace.messages.len()];
     let mut log = Vec::new();
+
     for step in 0..trace.len() {
         if narrate::step(trace, step).is_empty() {
             continue;
         }
+
         let events = trace.events_of(step);
         let processes: ProcessSet = events.iter().filter_map(Event::process).collect();
         let mut hosts: Vec<usize> = processes.into_iter().map(ProcessId::index).collect();
         if hosts.is_empty() {
             hosts.push(network);
         }
+
         for host in hosts {
+            // Merge the clocks of incoming messages, tick, and stamp the outgoing messages.
             for message in events.iter().filter_map(|event| heard(event, host, network)) {
                 merge(&mut clocks[host], &carried[message.index()]);
             }
@@ -78,6 +84,7 @@ fn log(trace: &Trace) -> Vec<Entry> {
             log.push(Entry { host, clock: clocks[host].clone(), step });
         }
     }
+
     log
 }
 
@@ -126,7 +133,8 @@ mod tests {
             }
             let network = trace.setup.processes.len();
             let log: Vec<Entry> = log(&trace).into_iter().filter(|it| it.host != network).collect();
-            // Skip steps that involve several processes: the start of the run, and the crash of a shared machine.
+            // Skip steps that involve several processes: the start of the run, and the crash of a
+            // shared machine.
             let alone = |entry: &&Entry| log.iter().filter(|it| it.step == entry.step).count() == 1;
             let entries: Vec<&Entry> = log.iter().filter(alone).collect();
             assert!(entries.len() > 20, "{id}");

@@ -1,7 +1,7 @@
 //! Exports a store's run as numbered statements for `psql` sessions, with their expected results.
 //!
-//! A transaction has one session at each shard that it uses. The statements are listed in the order in which the shards
-//! acted on them, so lost, late and repeated messages need no special case.
+//! A transaction has one session at each shard that it uses. The statements are listed in the order
+//! in which the shards acted on them, so lost, late and repeated messages need no special case.
 
 mod steps;
 #[cfg(test)]
@@ -44,7 +44,8 @@ pub enum NoSql {
         "PostgreSQL has no snapshot that spans databases; use one shard, or a snapshot per shard"
     )]
     GlobalSnapshot,
-    /// The level is [`Level::Snapshot`], and its timestamps order the run differently from its shard.
+    /// The level is [`Level::Snapshot`], and its timestamps order the run differently from its
+    /// shard.
     #[error(
         "a snapshot in this run depends on the timestamp service, which PostgreSQL does not have; choose a snapshot per \
          shard"
@@ -58,10 +59,11 @@ pub enum NoSql {
     Unfinished,
 }
 
-/// Exports a store's run as a set-up, numbered statements for `psql` sessions, and their expected results.
+/// Exports a store's run as a set-up, numbered statements for `psql` sessions, and their expected
+/// results.
 ///
-/// Each shard commits with a plain `COMMIT`. At these levels a prepared transaction behaves like an open one, and
-/// PostgreSQL disables `PREPARE TRANSACTION` by default.
+/// Each shard commits with a plain `COMMIT`. At these levels a prepared transaction behaves like an
+/// open one, and PostgreSQL disables `PREPARE TRANSACTION` by default.
 ///
 /// ```
 /// use coordinator_core::{export, scenario, simulate::simulate};
@@ -83,11 +85,14 @@ pub fn sql(trace: &Trace) -> Result<String, NoSql> {
         Level::ReadCommitted => "READ COMMITTED",
         Level::ShardSnapshot | Level::Snapshot => "REPEATABLE READ",
     };
+
     let history = History::at(trace, trace.len()).ok_or(NoSql::NotAStore)?;
     let steps = Steps::of(trace, &history, isolation)?;
+
     let mut shards: Vec<_> = history.rows.iter().map(|row| row.shard).collect();
     shards.sort_unstable();
     shards.dedup();
+
     let mut blocks = vec![heading(setup, &history, isolation)];
     blocks.extend(shards.iter().map(|shard| set_up(setup, &history, *shard)));
     blocks.push(sessions(setup, &steps));
@@ -98,6 +103,7 @@ pub fn sql(trace: &Trace) -> Result<String, NoSql> {
     if !steps.ends_in_deadlock {
         blocks.extend(shards.iter().map(|shard| result(setup, &history, *shard)));
     }
+
     Ok(blocks.join("\n\n") + "\n")
 }
 
@@ -117,7 +123,8 @@ fn heading(setup: &Setup, history: &History, isolation: &str) -> String {
     lines.join("\n")
 }
 
-/// Returns the database of a shard, or `None` if there is only one shard, which can be in any database.
+/// Returns the database of a shard, or `None` if there is only one shard, which can be in any
+/// database.
 fn database(setup: &Setup, shard: ProcessId) -> Option<String> {
     (setup.participants > 1).then(|| format!("coordinator_{}", setup.name(shard)))
 }
@@ -152,6 +159,7 @@ fn set_up(setup: &Setup, history: &History, shard: ProcessId) -> String {
              WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{name}') \\gexec\n\\connect {name}\n"
         )
     });
+
     let row =
         |row: &Row| format!("({}, {})", literal(setup, row.key), number(row.versions[0].value));
     let values: Vec<_> = rows(history, shard).map(row).collect();
@@ -179,6 +187,7 @@ fn result(setup: &Setup, history: &History, shard: ProcessId) -> String {
     let connect = database(setup, shard).map_or(String::new(), |it| format!("\\connect {it}\n"));
     let mut rows: Vec<_> = rows(history, shard).collect();
     rows.sort_by_key(|row| setup.key_name(row.key));
+
     let keys: Vec<_> = rows.iter().map(|row| literal(setup, row.key)).collect();
     let row = |row: &&Row| format!("{} | {}", setup.key_name(row.key), number(row.current().value));
     let values: Vec<_> = rows.iter().map(row).collect();

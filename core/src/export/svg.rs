@@ -20,7 +20,8 @@ use crate::{
 /// The width of a figure on a page, and on a phone.
 const PAGE: u16 = 900;
 const PHONE: u16 = 320;
-/// The height above which a figure leaves out the text of its marks, on a page and on a smaller screen.
+/// The height above which a figure leaves out the text of its marks, on a page and on a smaller
+/// screen.
 const TALL: (i32, i32) = (1_000, 1_400);
 /// The widths to try for a picture with a title, until it has the shape of a slide.
 const SLIDES: [i32; 3] = [960, 1_280, 1_600];
@@ -29,7 +30,8 @@ const MARGIN: i32 = 8;
 /// The line height of that text.
 const LINE: i32 = 20;
 
-/// The name, light value and dark value of each colour of the style sheet. They equal those of the site.
+/// The name, light value and dark value of each colour of the style sheet. They equal those of the
+/// site.
 const COLOURS: [(&str, &str, &str); 14] = [
     ("surface", "#ffffff", "#1c1f25"),
     ("line", "#dddcd6", "#333842"),
@@ -110,6 +112,7 @@ fn slide(trace: &Trace, is_animated: bool) -> String {
     });
     let mut page =
         Page::new(trace, fitting.unwrap_or_else(|| Diagram::wrapped(trace, widest, i32::MAX)));
+
     let notes = trace.notes();
     page.heading();
     let rows = if is_animated { Page::animated_rows } else { Page::rows };
@@ -154,6 +157,7 @@ impl<'a> Page<'a> {
         self.y += 4;
         // Bold text is as wide as plain text that is 3 px larger.
         self.paragraph("st-title", 21, title);
+
         let mut summary = Vec::from([variant.into()]);
         summary.extend(consequences::at_end(trace).iter().map(|it| it.label(&trace.setup)));
         let outcome = trace.design_run().map(|_| Explanation::of(trace).outcome);
@@ -188,10 +192,12 @@ impl<'a> Page<'a> {
             if from > 0 {
                 put!(out, "<text class=\"st-aside\" x=\"{MARGIN}\" y=\"15\">…</text>\n");
             }
+
             put!(
                 out,
                 r#"{names}<svg x="{left}" width="{wide}" height="{height}" viewBox="{from} 0 {wide} {height}">"#
             );
+
             let mut free = from;
             for cursor in cursors.iter().filter(|it| row.contains(&diagram.x(**it))) {
                 let (x, label) = (diagram.x(*cursor) + 1, format!("step {cursor}"));
@@ -202,6 +208,7 @@ impl<'a> Page<'a> {
                     free = start + width(&label) + MARGIN;
                 }
             }
+
             put!(out, "\n{}</svg></g>\n", diagram.svg(&row));
             self.y += height;
         }
@@ -213,17 +220,20 @@ impl<'a> Page<'a> {
         self.y += height;
     }
 
-    /// Returns the image. Its description ends with a link to the run that can be appended to any playground URL.
+    /// Returns the image. Its description ends with a link to the run that can be appended to any
+    /// playground URL.
     fn finish(self, cursor: Option<u32>) -> String {
         let Self { trace, width, body, .. } = self;
         let (scenario, height) = (&trace.scenario, self.y + MARGIN);
         let name = Escaped(scenario.info().variant_of(&scenario.options).name);
         let title = Escaped(&scenario.notes.title);
         let colon = if title.0.is_empty() { "" } else { ": " };
+
         let mut description = narrate::end(trace);
         if !scenario.protocol.is_custom() {
             description.extend([" ", &Link { cursor, ..Link::new(scenario.clone()) }.address()]);
         }
+
         let (description, style) = (Escaped(&description), Diagram::STYLE);
         let light = COLOURS.map(|(name, light, _)| format!("--{name}:{light};")).concat();
         let dark = COLOURS.map(|(name, _, dark)| format!("--{name}:{dark};")).concat();

@@ -1,9 +1,9 @@
-//! Exports a protocol as a TLA+ module so that users can check larger configurations and other properties with TLC, or
-//! write proofs.
+//! Exports a protocol as a TLA+ module so that users can check larger configurations and other
+//! properties with TLC, or write proofs.
 //!
-//! The modules mirror [`crate::tla_models`] and use its names, and also specify which participants vote NO or are
-//! read-only. Interventions are omitted, because TLC explores every behaviour. A Lab program is translated to its own
-//! module.
+//! The modules mirror [`crate::tla_models`] and use its names, and also specify which participants
+//! vote NO or are read-only. Interventions are omitted, because TLC explores every behaviour. A Lab
+//! program is translated to its own module.
 
 use alloc::{
     borrow::Cow,
@@ -60,13 +60,14 @@ struct Model {
     /// The name of the specification formula.
     specification: &'static str,
     invariants: &'static [&'static str],
-    /// Whether runs reach a terminal state.
+    /// Whether runs reach a terminal state, which TLC must not report as a deadlock.
     ends: bool,
     /// The values of the module's constants.
     constants: Vec<(&'static str, String)>,
 }
 
-/// Exports a scenario's protocol, participants and votes as a module. `name` overrides the default module name.
+/// Exports a scenario's protocol, participants and votes as a module. `name` overrides the default
+/// module name.
 ///
 /// # Errors
 /// If the protocol, its mistake or its program cannot be exported, or the name is invalid.
@@ -76,14 +77,17 @@ pub fn tla(scenario: &Scenario, name: Option<&str>) -> Result<Tla, NoModule> {
         Some(program) => of_program(program, scenario)?,
         None => model_of(scenario).ok_or(NoModule::Protocol(info.name))?,
     };
+
     let mistake = info.option("mistake").map(|place| scenario.options.get(place));
     if mistake.is_some_and(|mistake| mistake != 0) {
         return Err(NoModule::Mistake(info.name));
     }
+
     let name = name.unwrap_or(&model.name);
     if !is_name(name) {
         return Err(NoModule::Name(name.into()));
     }
+
     let module = format!("{}\n{}", headline(name), model.text);
     Ok(Tla { name: name.into(), module, config: config(scenario, &model, name) })
 }
@@ -112,6 +116,7 @@ fn model_of(scenario: &Scenario) -> Option<Model> {
     let name = |id: ProcessId| setup.name(id).to_string();
     let all: Vec<String> = setup.workers().into_iter().map(name).collect();
     let option = |id: &str| scenario.info().option(id).map(|place| scenario.options.get(place));
+
     match scenario.info().id {
         "2pc" => Some(Model {
             name: "TwoPhase".into(),
@@ -154,12 +159,14 @@ fn body_of(module: &'static str) -> &'static str {
     module.split_once('\n').expect("a module has lines after its first").1
 }
 
-/// Translates a program to a module. Participants are numbers, so that changing a constant adds more.
+/// Translates a program to a module. Participants are numbers, so that changing a constant adds
+/// more.
 fn of_program(program: &Program, scenario: &Scenario) -> Result<Model, NoModule> {
     let text = program.tla().map_err(NoModule::Program)?;
     if RefusalsLeft::new(&scenario.setup()).get().is_some() {
         return Err(NoModule::Program("A module's votes are fixed: set `refusals` to 0.".into()));
     }
+
     let all: Vec<String> = (1..=scenario.votes.len()).map(|place| place.to_string()).collect();
     let mut constants = vec![
         ("N", all.len().to_string()),
@@ -174,6 +181,7 @@ fn of_program(program: &Program, scenario: &Scenario) -> Result<Model, NoModule>
     if acceptors > 0 {
         constants.push(("A", acceptors.to_string()));
     }
+
     Ok(Model {
         name: program.name_in_tla().into(),
         text: text.into(),
@@ -197,6 +205,7 @@ fn config(scenario: &Scenario, model: &Model, name: &str) -> String {
     let votes = setup.workers().into_iter().zip(&scenario.votes);
     let votes: Vec<String> =
         votes.map(|(id, vote)| format!("{} {}", setup.name(id), info.outcome(*vote))).collect();
+
     let constants = model.constants.iter().map(|(name, value)| format!("    {name} = {value}\n"));
     let invariants = model.invariants.iter().map(|name| format!("    {name}\n"));
     format!(

@@ -27,7 +27,7 @@ pub(super) const PADDING: i32 = 3;
 /// An event that needs room on the time axis.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Item {
-    /// The start of a message, with its group if it is the first in that.
+    /// The start of a message, with its group if it is the first message of that group.
     Send(usize, Option<usize>),
     /// The delivery or loss of a message.
     Arrive(usize),
@@ -68,7 +68,8 @@ pub(super) struct Mark {
     pub(super) text: String,
     /// Whether the lane has the same mark earlier in the beat.
     is_repeat: bool,
-    /// Whether the next mark belongs to the same step and lane, and so is drawn directly after this one.
+    /// Whether the next mark belongs to the same step and lane, and so is drawn directly after this
+    /// one.
     pub(super) is_joined: bool,
     pub(super) extent: Range<i32>,
     pub(super) has_text: bool,
@@ -81,7 +82,7 @@ impl Mark {
 
     pub(super) fn shows_text(&self, detail: Detail) -> bool {
         match self.kind {
-            // The band that follows a decision has its word.
+            // The band that follows a decision already names it.
             MarkKind::Decided(_) => false,
             MarkKind::Crash | MarkKind::Restart => detail >= Detail::Medium,
             _ => detail == Detail::Full && !self.is_repeat,
@@ -122,6 +123,7 @@ impl Group {
             .collect();
         receivers.insert(head.from.index());
         let ends = receivers.first().copied().zip(receivers.last().copied());
+
         let count = match members.len() {
             _ if head.copy > 0 => " (copy)".into(),
             count if count > first.len() => format!(" ×{count}"),
@@ -133,6 +135,7 @@ impl Group {
                 lost if lost == members.len() => " lost".into(),
                 lost => format!(" ({lost} lost)"),
             };
+
         let label = trace.setup.message_label(&head.name);
         let text = shortened(&label, most - width(&count) - width(&lost)) + &count;
         Self { first, sender: head.from.index(), lanes: ends.unwrap_or_default(), text, lost }
@@ -158,6 +161,7 @@ impl Content {
         let most = (room - 44).min(MAX_LABEL);
         let (mut items, mut marks) = (Vec::<(u32, Item)>::new(), Vec::<Mark>::new());
         let mut members = Vec::<Vec<_>>::new();
+
         let beats = Beat::all(trace);
         for beat in &beats {
             let (mut groups, mut seen) = (BTreeMap::new(), BTreeSet::new());
@@ -195,6 +199,7 @@ impl Content {
                 items.push((step, item));
             }
         }
+
         let groups = members.iter().map(|it| Group::new(trace, it, most)).collect();
         let short = |(tone, text): (Tone, String)| (tone, shortened(&text, most));
         let results = results::of(trace).into_iter().map(|it| it.map(short)).collect();
@@ -212,6 +217,7 @@ fn mark(trace: &Trace, step: u32, event: &Event) -> Option<(MarkKind, String)> {
     if let Some((_, kind, text)) = design::mark(trace, step) {
         return (trace.events_of(step).first() == Some(event)).then_some((kind, text));
     }
+
     let info = trace.scenario.info();
     let (kind, text) = match event {
         Event::Wrote { name, forced, .. } => {

@@ -1,4 +1,5 @@
-//! Places the labels of messages, spans and partitions, so that none overlaps other text and few are crossed by lines.
+//! Places the labels of messages, spans and partitions, so that none overlaps other text and few
+//! are crossed by lines.
 
 use alloc::{
     collections::{BTreeMap, BTreeSet},
@@ -11,9 +12,10 @@ use super::{Diagram, content::Group, spacing::BESIDE, spans::SpanKind, text::wid
 
 /// Half the height of a label.
 const HALF: i32 = 7;
-/// The width of a cell in the index of lines, and the most cells recorded for one crossing.
+/// The width of a cell in the index of lines, and the maximum number of cells recorded for one
+/// crossing.
 const CELL: (i32, i32) = (2, 200);
-/// Half the distance between two lanes from which a label may cover its arrows.
+/// The minimum distance from a lane to the middle of its gap at which a label may cover its arrows.
 const HIGH: i32 = 25;
 /// The distance after which the label of a long span is repeated.
 const REPEAT: i32 = 900;
@@ -50,7 +52,7 @@ struct Space<'a> {
     crossed: BTreeSet<(i32, i32)>,
 }
 
-/// Returns all labels. `reserved` has the gap in which each group is certain to have room.
+/// Returns all labels. `reserved` holds the gap in which each group is certain to have room.
 pub(super) fn place(diagram: &Diagram, groups: &[Group], reserved: &[Option<usize>]) -> Vec<Label> {
     let mut space = Space::new(diagram);
     let slot = |(group, gap): (&Group, &Option<usize>)| {
@@ -59,10 +61,12 @@ pub(super) fn place(diagram: &Diagram, groups: &[Group], reserved: &[Option<usiz
     };
     let slots: Vec<_> = groups.iter().zip(reserved).map(slot).collect();
     space.boxes.extend(slots.iter().flatten().map(|(y, it)| ((*y, it.start), it.end)));
+
     let mut labels = Vec::new();
     for (group, slot) in groups.iter().zip(slots) {
         labels.extend(space.beside_arrows(group, slot));
     }
+
     for wall in &diagram.walls {
         let y = diagram.lanes.gap_y(wall.gap);
         if diagram.lanes.gaps(wall.gap, wall.gap).next().is_some() {
@@ -70,6 +74,7 @@ pub(super) fn place(diagram: &Diagram, groups: &[Group], reserved: &[Option<usiz
             space.along(&mut labels, y, &wall.extent, "cut", word);
         }
     }
+
     for span in diagram.spans.iter().filter(|it| it.kind != SpanKind::Locks) {
         // The result at the end of the lane already has this word.
         let result = diagram.results.0[span.lane].as_ref().filter(|it| it.1 == span.word);
@@ -78,6 +83,7 @@ pub(super) fn place(diagram: &Diagram, groups: &[Group], reserved: &[Option<usiz
         extent.end -= if is_named { 120 } else { 0 };
         space.along(&mut labels, diagram.lanes.y(span.lane), &extent, span.kind.class(), span.word);
     }
+
     labels
 }
 
@@ -86,6 +92,7 @@ impl<'a> Space<'a> {
         let lanes = &diagram.lanes;
         let marks = diagram.marks.iter();
         let boxes = marks.map(|it| ((lanes.y(it.lane), it.extent.start), it.extent.end)).collect();
+
         let gaps = lanes.gaps(0, lanes.len()).map(|gap| lanes.gap_y(gap));
         let middles: Vec<_> = (0..lanes.len()).map(|lane| lanes.y(lane)).chain(gaps).collect();
         let mut crossed = BTreeSet::new();
@@ -99,6 +106,7 @@ impl<'a> Space<'a> {
                 crossed.extend((first..=last.min(first + CELL.1)).map(|cell| (*y, cell)));
             }
         }
+
         Self { diagram, boxes, crossed }
     }
 
@@ -121,6 +129,7 @@ impl<'a> Space<'a> {
         if let Some((y, extent)) = &slot {
             self.boxes.remove(&(*y, extent.start));
         }
+
         let (lanes, width) = (&self.diagram.lanes, group.width());
         let mut spots = Vec::new();
         for gap in lanes.gaps(group.lanes.0, group.lanes.1) {
@@ -141,11 +150,14 @@ impl<'a> Space<'a> {
                 spots.push((y, start..start + width, Anchor::Middle));
             }
         }
-        // A label without a slot is optional, so it is left out rather than written across other arrows.
+
+        // A label without a slot is optional, so it is left out rather than written across other
+        // arrows.
         let is_clear = |y, extent: &_| slot.is_some() || self.crossings(y, extent) == 0;
         spots.retain(|(y, it, anchor)| {
             self.is_free(*y, it) && (*anchor == Anchor::Middle || is_clear(*y, it))
         });
+
         let best = spots.into_iter().min_by_key(|(y, extent, anchor)| {
             // A label that is also close to another arrow is ambiguous.
             let wider = extent.start - BESIDE.1..extent.end + BESIDE.1;
@@ -157,6 +169,7 @@ impl<'a> Space<'a> {
         });
         let (y, extent, anchor) =
             best.or_else(|| slot.map(|(y, extent)| (y, extent, Anchor::End)))?;
+
         self.boxes.insert((y, extent.start), extent.end);
         let (text, lost, messages) = (group.text.clone(), group.lost.clone(), group.first.clone());
         let is_crossed = self.crossings(y, &extent) > 0;

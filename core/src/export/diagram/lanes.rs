@@ -11,7 +11,7 @@ pub(super) const AXIS: i32 = 24;
 /// The space between the axis and the first lane, and the space below the last.
 const ABOVE: i32 = 22;
 const BELOW: i32 = 28;
-/// The least distance between two lanes that leaves room for a label.
+/// The minimum distance between two lanes that leaves room for a label.
 const ROOMY: i32 = 36;
 /// The distance between the lanes of a large run, and the number of lanes above which it applies.
 const COMPACT: (i32, usize) = (22, 12);
@@ -37,12 +37,15 @@ impl Lanes {
             None if picture_width < NARROW => (126 / between).clamp(ROOMY, 48),
             None => (168 / between).clamp(ROOMY + 2, 60),
         };
+
         let mut ys = Vec::from([AXIS + ABOVE]);
         for (nth, pair) in setup.processes.windows(2).enumerate() {
-            // In a large run, labels go between processes of different roles, where most messages cross.
+            // In a large run, labels go between processes of different roles, where most messages
+            // cross.
             let is_compact = count > COMPACT.1 && pair[0].role == pair[1].role;
             ys.push(ys[nth] + if is_compact { COMPACT.0 } else { pitch });
         }
+
         let most = (picture_width / 4).clamp(60, 130);
         let name = |id| {
             let (name, short) = (setup.display_name(id), setup.name(id));
@@ -55,6 +58,7 @@ impl Lanes {
             if count > COMPACT.1 { name + 4 + short } else { name.max(short) }
         };
         let names_width = 12 + names.iter().map(needed).max().unwrap_or(0).max(16);
+
         let height = (ys[ys.len() - 1] + BELOW).max(height.unwrap_or(0));
         Self { ys, names, names_width, height }
     }
@@ -81,7 +85,8 @@ impl Lanes {
         lane.checked_sub(1).map_or(AXIS + 2, |it| self.gap_y(it))..self.gap_y(lane)
     }
 
-    /// Returns the gaps between two lanes that have room for a label. For one lane, this is the gap below it.
+    /// Returns the gaps between two lanes that have room for a label. For one lane, this is the gap
+    /// below it.
     pub(super) fn gaps(&self, a: usize, b: usize) -> impl Iterator<Item = usize> {
         let gaps = a.min(b)..a.max(b).max(a.min(b) + 1);
         gaps.filter(|gap| self.gap_y(*gap) - self.y(*gap) >= ROOMY / 2)

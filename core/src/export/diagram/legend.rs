@@ -1,4 +1,4 @@
-//! Explains the symbols that have no word of their own in a diagram.
+//! Explains the symbols that a diagram does not label.
 
 use alloc::{string::String, vec::Vec};
 
@@ -41,7 +41,8 @@ impl Diagram {
         lines(KEYS.into_iter().map(|(key, word)| (key, word.into())), width)
     }
 
-    /// Like [`Self::legend`], for the symbols that this diagram uses. It names the sides of each partition.
+    /// Like [`Self::legend`], for the symbols that this diagram uses. It names the sides of each
+    /// partition.
     #[doc(hidden)]
     pub fn own_legend(&self, width: i32) -> (String, i32) {
         let is_used = |(key, _): &(Key, &str)| match *key {
@@ -54,6 +55,7 @@ impl Diagram {
             Key::Lost => self.arrows.iter().any(|it| matches!(it.fate, Fate::Lost(..))),
             Key::Wall => false,
         };
+
         let word = |(key, word): (Key, &str)| {
             if self.is_design && key == Key::Mark(MarkKind::Forced) {
                 return (key, "saves a value".into());
@@ -63,6 +65,7 @@ impl Diagram {
             let mark = self.marks.iter().find(|it| is_decision && Key::Mark(it.kind) == key);
             (key, mark.map_or(word, |it| &it.text).into())
         };
+
         let mut walls: Vec<_> = self.walls.iter().map(|it| (Key::Wall, it.sides.clone())).collect();
         walls.dedup();
         lines(KEYS.into_iter().filter(is_used).map(word).chain(walls), width)
@@ -77,6 +80,7 @@ fn lines(keys: impl Iterator<Item = (Key, String)>, room: i32) -> (String, i32) 
         if x > 8 && x + size + 5 + width(&word) > room {
             (x, y) = (8, y + LINE);
         }
+
         match key {
             Key::Mark(kind) => {
                 put!(&mut out, r#"<g class="st-mark st-mark-{}">"#, kind.class());
@@ -104,6 +108,7 @@ fn lines(keys: impl Iterator<Item = (Key, String)>, room: i32) -> (String, i32) 
                 out += "</g>";
             }
         }
+
         x += size + 5;
         put!(
             &mut out,
@@ -113,5 +118,6 @@ fn lines(keys: impl Iterator<Item = (Key, String)>, room: i32) -> (String, i32) 
         );
         x += width(&word) + 10;
     }
+
     (out, y + LINE / 2)
 }

@@ -33,7 +33,7 @@ impl Tone {
     }
 }
 
-/// Returns the result of each process. One that only relays or stores messages has none.
+/// Returns the result of each process. A process that only relays or stores messages has none.
 pub(super) fn of(trace: &Trace) -> Vec<Option<(Tone, String)>> {
     let (info, setup, end) = (trace.scenario.info(), &trace.setup, trace.len());
     let (verdict, last) = (Verdict::at(trace, end), trace.snapshot(end));
@@ -42,11 +42,14 @@ pub(super) fn of(trace: &Trace) -> Vec<Option<(Tone, String)>> {
         && [Decision::Commit, Decision::Abort]
             .iter()
             .all(|it| verdict.decisions.contains(&Some(*it)));
-    // An orchestrator that is down and has an empty log would not resume its saga even after a restart.
+
+    // An orchestrator that is down and has an empty log would not resume its saga even after a
+    // restart.
     let is_forgotten = |saga: &SagaProgress| {
         let (leader, view) = (saga.leader.index(), &last.processes[saga.leader.index()]);
         setup.processes[leader].role == Role::Orchestrator && !view.up && view.log.is_empty()
     };
+
     let result = |id: ProcessId| {
         let view = &last.processes[id.index()];
         if trace.design_run().is_some() {
@@ -56,6 +59,7 @@ pub(super) fn of(trace: &Trace) -> Vec<Option<(Tone, String)>> {
         if let Some(harm) = harm.iter().find(|it| it.process == id) {
             return Some((Tone::Wrong, harm.text.clone()));
         }
+
         let steps = sagas.iter().flat_map(|saga| {
             let rows = saga.rows.iter().filter(|row| row.service == id);
             rows.map(|row| step(trace, saga, row, is_forgotten(saga)))
@@ -74,6 +78,7 @@ pub(super) fn of(trace: &Trace) -> Vec<Option<(Tone, String)>> {
             }
             _ => has_part(trace, &last, id).then(|| (Tone::Neutral, info.ended().open.into())),
         };
+
         known.map(|(tone, text)| (tone, if view.up { text } else { text + ", down" }))
     };
     setup.ids().map(result).collect()
@@ -88,6 +93,7 @@ fn step(trace: &Trace, saga: &SagaProgress, row: &Row, is_forgotten: bool) -> (T
         "charged" => "$30 ",
         _ => "",
     };
+
     let is_applied = |row: &Row| matches!(row.forward, Forward::Done(_));
     let is_undoing = saga
         .rows
@@ -96,6 +102,7 @@ fn step(trace: &Trace, saga: &SagaProgress, row: &Row, is_forgotten: bool) -> (T
     let is_open = !matches!(saga.state, SagaState::Ended(_));
     let is_half_done = is_open && saga.rows.iter().any(is_applied);
     let is_lost = is_half_done && is_forgotten && trace.end != End::StepLimit;
+
     match (row.forward, row.backward) {
         (Forward::Done(_), Backward::Done(_)) => (Tone::Neutral, format!("{object}{undone}")),
         (Forward::Done(_), _) if is_undoing && is_lost => (Tone::Wrong, format!("never {undone}")),
@@ -124,6 +131,7 @@ fn joined(steps: Vec<(Tone, String)>) -> Option<(Tone, String)> {
             None => counted.push((text, 1)),
         }
     }
+
     let text = |(text, count)| if count > 1 { format!("{text} ×{count}") } else { text };
     Some((tone, counted.into_iter().map(text).collect::<Vec<_>>().join(", ")))
 }

@@ -1,7 +1,8 @@
 //! Places events on the time axis, and breaks it into rows.
 //!
-//! Events keep their order, but their distance depends on the room that they need rather than on ticks. A label ends
-//! where its event happens, so concurrent events on different lanes line up instead of following each other.
+//! Events keep their order, but the distance between them depends on the room that they need rather
+//! than on ticks. A label ends where its event happens, so concurrent events on different lanes
+//! line up instead of following each other.
 
 use alloc::{string::String, vec, vec::Vec};
 use core::ops::Range;
@@ -16,11 +17,11 @@ use crate::{num::bounded, story::BeatKind, trace::Trace};
 
 /// The space at each end of a row.
 const MARGIN: i32 = 8;
-/// The least horizontal extent of an arrow.
+/// The minimum horizontal extent of an arrow.
 const SLANT: i32 = 14;
 /// The space between a label and its arrow, and the space on its other side.
 pub(super) const BESIDE: (i32, i32) = (4, 10);
-/// The least width of a beat whose title has no reserved room.
+/// The minimum width of a beat whose title has no reserved room.
 const MIN_BEAT: i32 = 12;
 
 /// The text that a diagram reserves room for.
@@ -103,7 +104,7 @@ impl Spacing {
         let mut this = Self::empty(trace, content, detail);
         let rows = this.fill(trace, content, lanes, row_width);
         if rows > 1 {
-            // The lowest limit that needs no further row balances the rows.
+            // Balance the rows: bisect for the lowest limit that needs no additional row.
             let (mut low, mut high) = (row_width / 2, row_width);
             while high - low > MARGIN {
                 let limit = low.midpoint(high);
@@ -115,6 +116,7 @@ impl Spacing {
             }
             this.fill(trace, content, lanes, high);
         }
+
         (this.rows, this.row_width) = (bounded(this.starts.len()), row_width);
         this.stretch(trace, content);
         this
@@ -132,6 +134,7 @@ impl Spacing {
                 Row { trace, content, lanes, first_step, now, beat_start, free_lanes, free_gaps };
             next = row.fill(self, limit - MARGIN);
         }
+
         self.starts.len()
     }
 
@@ -142,6 +145,7 @@ impl Spacing {
             let (start, end) = (self.starts[nth] as usize, next.unwrap_or(trace.len()));
             let results = if next.is_none() { content.results_width() } else { 0 };
             let (room, natural) = (self.row_width - MARGIN - results, self.cursors[end as usize]);
+
             let left = row * self.row_width;
             let stretch = |x: &mut i32| *x = left + scaled(*x, room, natural);
             self.cursors[start + 1..=end as usize].iter_mut().for_each(stretch);
@@ -155,7 +159,8 @@ impl Spacing {
         }
     }
 
-    /// Returns the title, extent and kind of each beat. One that continues in the next row has a part in each.
+    /// Returns the title, extent and kind of each beat. A beat that continues in the next row has a
+    /// part in each row.
     pub(super) fn beats(&self, content: &Content) -> Vec<(String, Range<i32>, BeatKind)> {
         let mut parts = Vec::new();
         for beat in &content.beats {
@@ -180,7 +185,8 @@ impl Spacing {
 }
 
 impl Row<'_> {
-    /// Places steps until one exceeds `limit`. Returns the first step of the next row, if the run needs one.
+    /// Places steps until one exceeds `limit`. Returns the first step of the next row, if the run
+    /// needs one.
     fn fill(mut self, out: &mut Spacing, limit: i32) -> Option<u32> {
         let Content { items, beats, .. } = self.content;
         let first = self.first_step;
@@ -188,12 +194,14 @@ impl Row<'_> {
         let mut beats =
             beats[beats.partition_point(|it| it.last_step <= first)..].iter().peekable();
         let mut beat_step = first;
+
         for step in first..self.trace.len() {
             let mut is_send = false;
             while let Some((_, item)) = items.next_if(|it| it.0 == step) {
                 is_send = matches!(item, Item::Send(..));
                 self.place(out, *item);
             }
+
             // Each step moves the cursor, except within a broadcast.
             self.now +=
                 i32::from(!is_send && out.detail == Detail::Full && !self.lanes.is_compact());
@@ -206,6 +214,7 @@ impl Row<'_> {
                 self.now = self.now.max(self.beat_start + title);
             }
             out.cursors[step as usize + 1] = self.now;
+
             let results =
                 if step + 1 == self.trace.len() { self.content.results_width() } else { 0 };
             if self.now + results > limit && step > first {
@@ -220,6 +229,7 @@ impl Row<'_> {
                 (beat_step, self.beat_start) = (step + 1, self.now);
             }
         }
+
         None
     }
 
@@ -239,7 +249,8 @@ impl Row<'_> {
             Item::Send(nth, group) => {
                 let message = &self.trace.messages[nth];
                 let (from, to) = (message.from.index(), message.to.index());
-                // The sends of a broadcast start at one point, and a message with another label starts beside it.
+                // The sends of a broadcast start at one point, and a message with another label
+                // starts beside it.
                 let is_further = nth > 0
                     && self.trace.messages[nth - 1].from == message.from
                     && self.free_lanes[from] == self.now + 2
@@ -249,9 +260,11 @@ impl Row<'_> {
                 } else if group.is_some() {
                     self.now += SLANT;
                 }
+
                 if let Some(group) = group.filter(|_| out.detail != Detail::Least) {
                     out.gaps[group] = self.reserve(group);
                 }
+
                 out.sent[nth] = self.now;
                 self.free_lanes[from] = self.now + 2;
                 for gap in self.lanes.gaps(from, to) {
@@ -264,12 +277,15 @@ impl Row<'_> {
                 let sent = if message.sent_in < self.first_step { 0 } else { out.sent[nth] };
                 let distance = |y: i32| (y - self.lanes.y(from)).abs();
                 let (slant, apart) = if is_dense { (SLANT / 2, 1) } else { (SLANT, 5) };
-                // A long arrow is wider, but not in proportion, so that the arrows of a broadcast fan out.
+                // A long arrow is wider, but not in proportion, so that the arrows of a broadcast
+                // fan out.
                 let steepest = if out.detail == Detail::Least { 250 } else { 16 };
                 let slant = slant + distance(self.lanes.y(to)) / steepest;
+
                 self.now = self.now.max(sent + slant).max(self.free_lanes[to] + apart);
                 out.arrived[nth] = self.now;
                 self.free_lanes[to] = self.now + i32::from(!is_dense) * 2;
+
                 for gap in self.lanes.gaps(from, to) {
                     let (part, whole) =
                         (distance(self.lanes.gap_y(gap)), distance(self.lanes.y(to)));
@@ -280,13 +296,15 @@ impl Row<'_> {
         }
     }
 
-    /// Advances until one of the gaps that a group crosses has room for its label, and returns that gap.
+    /// Advances until one of the gaps that a group crosses has room for its label, and returns that
+    /// gap.
     fn reserve(&mut self, group: usize) -> Option<usize> {
         let group = &self.content.groups[group];
         let needed = |gap: usize| self.free_gaps[gap] + group.width() + BESIDE.0 + BESIDE.1;
         let gaps = self.lanes.gaps(group.lanes.0, group.lanes.1);
         let gap =
             gaps.min_by_key(|gap| (needed(*gap).max(self.now), gap.abs_diff(group.sender)))?;
+
         self.now = self.now.max(needed(gap));
         self.free_gaps[gap] = self.now;
         Some(gap)

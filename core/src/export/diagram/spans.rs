@@ -1,4 +1,5 @@
-//! The intervals of a run: the conditions of processes on their lanes, and partitions between lanes.
+//! The intervals of a run: the conditions of processes on their lanes, and partitions between
+//! lanes.
 
 use alloc::{string::String, vec, vec::Vec};
 use core::ops::Range;
@@ -49,7 +50,8 @@ pub(super) struct Wall {
     pub(super) extent: Range<i32>,
     /// The description of the two sides.
     pub(super) sides: String,
-    /// Whether the cut separates the two lanes beside the wall. Otherwise its label must name the sides.
+    /// Whether the cut separates the two lanes beside the wall. Otherwise its label must name the
+    /// sides.
     pub(super) is_between_sides: bool,
 }
 
@@ -59,6 +61,7 @@ pub(super) fn spans(trace: &Trace, marks: &[Mark], cursors: &[i32], end: i32) ->
     let mut states: Vec<_> =
         initial.map(|it| (it.up, it.status.outcome_status, it.status.locks)).collect();
     let (mut spans, mut open) = (Vec::<Span>::new(), vec![[None::<usize>; 2]; states.len()]);
+
     for step in 0..trace.len() {
         for event in trace.events_of(step) {
             let Some(state) = event.process().map(|id| &mut states[id.index()]) else { continue };
@@ -71,6 +74,7 @@ pub(super) fn spans(trace: &Trace, marks: &[Mark], cursors: &[i32], end: i32) ->
                 _ => {}
             }
         }
+
         let blocked = trace.blocked_at(step + 1);
         for (id, (is_up, outcome, has_locks)) in trace.setup.ids().zip(&states) {
             let condition = match outcome {
@@ -85,6 +89,7 @@ pub(super) fn spans(trace: &Trace, marks: &[Mark], cursors: &[i32], end: i32) ->
                 if slot.map(|it| spans[it].kind) == kind {
                     continue;
                 }
+
                 let x = under_mark(marks, step, id).unwrap_or(cursors[step as usize + 1]);
                 if let Some(ended) = slot.take() {
                     spans[ended].extent.end = x.max(spans[ended].extent.start);
@@ -101,6 +106,7 @@ pub(super) fn spans(trace: &Trace, marks: &[Mark], cursors: &[i32], end: i32) ->
             }
         }
     }
+
     spans
 }
 
@@ -119,7 +125,8 @@ fn word(trace: &Trace, kind: SpanKind) -> &'static str {
     }
 }
 
-/// Returns a wall between each pair of neighbouring lanes that a cut separates, or else between its nearest pair.
+/// Returns a wall between each pair of neighbouring lanes that a cut separates, or else between its
+/// nearest pair.
 pub(super) fn walls(trace: &Trace, cursors: &[i32], end: i32) -> Vec<Wall> {
     let mut walls = Vec::new();
     for cut in trace.cuts() {
@@ -132,6 +139,7 @@ pub(super) fn walls(trace: &Trace, cursors: &[i32], end: i32) -> Vec<Wall> {
         pairs.sort_unstable();
         pairs.dedup();
         pairs.truncate(pairs.partition_point(|(distance, _)| *distance == 1).max(1));
+
         // The wall starts with the step that cuts the network, which is where the axis names it.
         let extent =
             cursors[cut.since as usize - 1]..cut.until.map_or(end, |it| cursors[it as usize]);

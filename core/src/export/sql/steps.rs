@@ -53,7 +53,8 @@ pub(super) struct Steps<'a> {
     isolation: &'a str,
     /// The open transactions, each with whether its statement waits.
     open: BTreeMap<Session, bool>,
-    /// For each shard, the step that any completed wait there results from.
+    /// For each shard, the index of the latest step, which is the cause of any wait that ends
+    /// there.
     causes: BTreeMap<ProcessId, usize>,
     committed: ProcessSet,
 }
@@ -74,6 +75,7 @@ impl<'a> Steps<'a> {
             causes: BTreeMap::new(),
             committed: ProcessSet::EMPTY,
         };
+
         let mut replay = Replay::new(trace).ok_or(NoSql::NotAStore)?;
         for step in 0..trace.len() {
             replay.apply(step);
@@ -82,6 +84,7 @@ impl<'a> Steps<'a> {
                 return Ok(this);
             }
         }
+
         if this.open.is_empty() { Ok(this) } else { Err(NoSql::Unfinished) }
     }
 
@@ -92,6 +95,7 @@ impl<'a> Steps<'a> {
         else {
             return Ok(());
         };
+
         let session = |transaction| Session { client: ProcessId(transaction), shard };
         match *event {
             Event::Crashed { .. } => return Err(NoSql::Crash),
@@ -146,12 +150,14 @@ impl<'a> Steps<'a> {
             self.check_snapshot(now, session.client)?;
             lines.push(format!("BEGIN ISOLATION LEVEL {};", self.isolation));
         }
+
         let (index, statement) = latest(now, session.client);
         let source = &now.workload.transactions()[session.client.index()][index];
         let row = format!("WHERE key = {}", literal(&self.trace.setup, source.key()));
         lines.push(match source.formula() {
             Some(formula) => {
-                // A write that waits or fails has no value yet, but the results of earlier statements are known.
+                // A write that waits or fails has no value yet, but the results of earlier
+                // statements are known.
                 let earlier = &now.transactions[session.client.index()].statements[..index];
                 let seen = |key| {
                     number(earlier.iter().rfind(|it| it.key == Some(key)).and_then(|it| it.value))
@@ -168,17 +174,19 @@ impl<'a> Steps<'a> {
             None if statement.verb == Verb::Read => format!("SELECT value FROM {TABLE} {row};"),
             None => format!("SELECT value FROM {TABLE} {row} FOR UPDATE;"),
         });
+
         self.push(session, lines);
         Ok(())
     }
 
-    /// PostgreSQL takes its snapshot at the first statement. That must agree with a snapshot from the timestamp service
-    /// on every writer of a key that the transaction uses.
+    /// PostgreSQL takes its snapshot at the first statement. That must agree with a snapshot from
+    /// the timestamp service on every writer of a key that the transaction uses.
     fn check_snapshot(&self, now: &History, client: ProcessId) -> Result<(), NoSql> {
         let transaction = &now.transactions[client.index()];
         let Some(snapshot) = transaction.snapshots.iter().find(|it| it.shard.is_none()) else {
             return Ok(());
         };
+
         let rows = transaction.statements.iter().filter_map(|it| self.last.row(it.key?));
         let writers: ProcessSet =
             rows.flat_map(|it| &it.versions).filter_map(|it| it.writer).collect();
@@ -207,12 +215,14 @@ impl<'a> Steps<'a> {
         if statement.verb == Verb::Read && Level::of(setup) == Some(Level::Snapshot) {
             return Err(NoSql::Timestamps);
         }
+
         self.issue(now, session)?;
         self.open.insert(session, true);
         self.comment(shard, format!("-- It waits for {}.", setup.names(statement.waited_for)));
         if statement.key.and_then(|key| now.row(key)).is_some_and(|row| row.waiters.len() > 1) {
             self.comment(shard, QUEUE.into());
         }
+
         if let Some(cycle) = now.cycle_through(client) {
             let mut rows = cycle.iter().filter_map(|it| now.row(it.key));
             self.ends_in_deadlock = rows.all(|row| row.shard == shard);
@@ -225,19 +235,22 @@ impl<'a> Steps<'a> {
     }
 
     fn abort(&mut self, session: Session) {
-        // A shard undoes the work before it reports a conflict, which is exported as the error of its statement.
+        // A shard undoes the work before it reports a conflict, which is exported as the error of
+        // its statement.
         let mut messages = self.trace.messages.iter();
         if messages.any(|it| {
             (it.from, it.to) == (session.shard, session.client) && self.is_conflict(&it.name)
         }) {
             return;
         }
+
         let reason = match self.last.transactions[session.client.index()].failure() {
             Some((_, Failure::ConcurrentUpdate)) => "The transaction failed at another shard",
             Some((_, Failure::Timeout | Failure::Deadlock)) => "The client times out",
             Some((_, Failure::Crash(_))) => "The client has crashed",
             _ => "A shard refuses the transaction",
         };
+
         match self.open.get(&session) {
             Some(true) => {
                 let cancel = format!("-- {reason}: press Ctrl+C.\n-- It fails with {CANCELLED}");
@@ -252,7 +265,8 @@ impl<'a> Steps<'a> {
         }
     }
 
-    /// Ends a transaction after an error. The error itself has released its locks, so this ends no wait.
+    /// Ends a transaction after an error. The error itself has released its locks, so this ends no
+    /// wait.
     fn roll_back(&mut self, session: Session) {
         self.open.remove(&session);
         self.list.push(Step { session, lines: vec!["ROLLBACK;".into()] });

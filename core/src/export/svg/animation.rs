@@ -1,5 +1,5 @@
-//! Animates a diagram using only CSS, so that it also plays in an `<img>`. Viewers that prefer reduced motion or
-//! lack animation show the complete diagram.
+//! Animates a diagram using only CSS, so that it also plays in an `<img>`. Viewers that prefer
+//! reduced motion or lack animation show the complete diagram.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -11,7 +11,8 @@ const BEAT_MS: u64 = 3_500;
 const MOST_MS: u64 = 120_000;
 /// The pause on the complete diagram before the animation restarts.
 const PAUSE_MS: u64 = 5_000;
-/// A beat is drawn in the first of this many parts of its time. The others are for reading its caption.
+/// A beat is drawn in the first of this many parts of its duration. The remaining parts leave time
+/// to read its caption.
 const PARTS: u64 = 3;
 
 impl Page<'_> {
@@ -29,18 +30,21 @@ impl Page<'_> {
             let thousandths = 100_000 * playing * parts / (PARTS * count * whole);
             format!("{}.{:03}%", thousandths / 1_000, thousandths % 1_000)
         };
+
         let (diagram, out) = (&self.diagram, &mut self.body);
         let cursors = || beats.iter().skip(1).map(|it| it.first_step - 1);
         let edges = cursors().map(|it| diagram.x(it) + 1);
         let edges: Vec<_> = [0].into_iter().chain(edges).chain([diagram.width()]).collect();
         let (left, height, cover) = (diagram.names_width(), diagram.height(), diagram.width());
         let (mut frames, end) = (String::new(), moment(count * PARTS));
+
         for (nth, row) in diagram.rows().enumerate() {
             let width = row.len();
             let place = format!(r#"x="{left}" y="{top}" width="{width}" height="{height}""#);
             put!(out, r#"<svg class="moving" {place}><g style="animation-name:row{nth}">"#);
             put!(out, r#"<rect class="st-paper" width="{cover}" height="{height}"/>"#);
             put!(out, "<path class=\"now\" d=\"M1 20V{height}\"/></g></svg>\n");
+
             put!(&mut frames, "@keyframes row{nth}{{0%{{transform:translateX(0)}}");
             for (beat, pair) in (0..).zip(edges.windows(2)) {
                 if pair[0] < row.end && row.start < pair[1] {
@@ -51,6 +55,7 @@ impl Page<'_> {
                 }
             }
             put!(&mut frames, "{end},to{{transform:translateX({width}px)}}}}\n");
+
             // A label can start to the left of its beat, so it has a cover of its own until then.
             for (beat, cursor) in (1..).zip(cursors()).filter(|it| row.contains(&diagram.x(it.1))) {
                 let (x, path, at) =
@@ -64,6 +69,7 @@ impl Page<'_> {
             }
             top += height;
         }
+
         let stack = bounded::<i32>(count) * caption_height;
         put!(&mut frames, "@keyframes steps{{0%{{animation-timing-function:steps({count})}}");
         put!(&mut frames, "{end},to{{transform:translateY(-{stack}px)}}}}");
@@ -74,6 +80,7 @@ impl Page<'_> {
     fn captions(&mut self, beats: &[Beat]) -> i32 {
         let captions: Vec<_> = beats.iter().map(|it| self.lines(14, &it.caption)).collect();
         let height = LINE * bounded::<i32>(captions.iter().map(Vec::len).max().unwrap_or(1));
+
         let (out, top) = (&mut self.body, self.y);
         put!(out, r#"<svg class="moving" x="{MARGIN}" y="{top}" width="100%" height="{height}">"#);
         *out += "<g style=\"animation-name:steps\">\n";
@@ -86,6 +93,7 @@ impl Page<'_> {
             *out += "</text>\n";
         }
         *out += "</g></svg>\n";
+
         self.y += height;
         height
     }
