@@ -1,5 +1,6 @@
-//! Reports of runs and searches as plain data, shared by the CLI's JSON output, the JavaScript API and the web worker.
-//! The field names are a stable interface: fields may be added, but not renamed or removed.
+//! Reports of runs and searches as plain data, shared by the CLI's JSON output, the JavaScript API
+//! and the web worker. The field names are a stable interface: fields may be added, but not renamed
+//! or removed.
 
 mod bounds;
 mod check;
@@ -155,6 +156,7 @@ impl Played {
         if !is_recorded(&link.scenario) {
             return Err(Unplayable::Refused([NOT_RECORDED.into()].into()));
         }
+
         let trace = simulate(&link.scenario);
         let (here, steps) = (trace.digest(), trace.len());
         match (link.check, cursor) {
@@ -164,6 +166,7 @@ impl Played {
             }
             _ => {}
         }
+
         let cursor = cursor.unwrap_or(steps);
         Ok(Self {
             verdict: Verdict::at(&trace, cursor),
@@ -304,6 +307,7 @@ impl<'a> Run<'a> {
             ruling: property.ruling,
             why: &property.why,
         });
+
         Self {
             protocol: info.variant_of(&trace.scenario.options).id,
             steps: played.cursor,

@@ -34,18 +34,20 @@ impl Lock {
     }
 }
 
-/// Returns rows of aligned cursors from the start of the runs to their end. Between rows, each run either takes a step
-/// or waits. Only the first [`MOST_RUNS`] runs are considered.
+/// Returns rows of aligned cursors from the start of the runs to their end. Between rows, each run
+/// either takes a step or waits. Only the first [`MOST_RUNS`] runs are considered.
 pub fn aligned(sides: &[Side<'_>], lock: Lock) -> Vec<Cursors> {
     let stretches: Vec<Vec<u32>> =
         sides.iter().take(MOST_RUNS).map(|side| stretches(*side, lock)).collect();
     let mut cursors = Cursors::default();
     let mut rows = vec![cursors];
+
     loop {
         let next = |(run, steps): (usize, &Vec<u32>)| steps.get(cursors[run] as usize).copied();
         let Some(first) = stretches.iter().enumerate().filter_map(next).min() else {
             return rows;
         };
+
         let now: Vec<bool> =
             stretches.iter().enumerate().map(|it| next(it) == Some(first)).collect();
         for (cursor, goes) in cursors.iter_mut().zip(now) {

@@ -13,8 +13,8 @@ use crate::{
 /// The point at which a run diverges from the others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parting {
-    /// The cursor at which the difference appears. If this run lacks the event, the cursor marks the time at which it
-    /// occurs in the other runs.
+    /// The cursor at which the difference appears. If this run lacks the event, the cursor marks
+    /// the time at which it occurs in the other runs.
     pub cursor: u32,
     /// A description of the event, or of its absence.
     pub sentence: String,
@@ -39,12 +39,12 @@ enum Subject {
     Leader(usize),
 }
 
-/// Returns the point in each run at which the runs first differ after the last fault. Returns `None` if the processes
-/// that they have in common behave the same way.
+/// Returns the point in each run at which the runs first differ after the last fault. Returns
+/// `None` if the processes that they have in common behave the same way.
 ///
-/// Each process is compared by its state at the last fault, and by the order in which it then decides, blocks, applies
-/// steps or undoes them. Timing is ignored. For protocols in which some participants never decide, the transaction
-/// leaders are compared instead.
+/// Each process is compared by its state at the last fault, and by the order in which it then
+/// decides, blocks, applies steps or undoes them. Timing is ignored. For protocols in which some
+/// participants never decide, the transaction leaders are compared instead.
 pub fn divergence(traces: &[&Trace]) -> Option<Vec<Parting>> {
     let subjects = subjects(traces);
     let parted = subjects.iter().filter_map(|subject| {
@@ -56,12 +56,14 @@ pub fn divergence(traces: &[&Trace]) -> Option<Vec<Parting>> {
         Some((times.min()?, *subject, turns))
     });
     let parted: Vec<(Tick, Subject, Vec<Option<Turned>>)> = parted.collect();
+
     let (at, _, first) = parted.iter().min_by_key(|(at, ..)| *at)?;
     // Subjects that diverge in the same way are reported together.
     let kinds = |turns: &[Option<Turned>]| -> Vec<Option<Turn>> {
         turns.iter().map(|turn| turn.map(|(_, turn)| turn)).collect()
     };
     let alike: Vec<_> = parted.iter().filter(|(.., turns)| kinds(turns) == kinds(first)).collect();
+
     let told = traces.iter().enumerate().map(|(run, trace)| {
         let who = alike.iter().filter_map(|(_, subject, _)| subject.process(trace)).collect();
         let cursors = alike.iter().filter_map(|(.., turns)| Some(turns[run]?.0));
@@ -80,6 +82,7 @@ fn subjects(traces: &[&Trace]) -> Vec<Subject> {
     let leaders = least(&|trace| trace.setup.leaders().len());
     let workers = (0..workers as usize).map(Subject::Worker);
     let leaders = (0..leaders as usize).map(Subject::Leader);
+
     let info = |trace: &Trace| trace.scenario.info().family.info();
     if all(&|trace| info(trace).participants_decide) {
         workers.collect()
@@ -99,7 +102,8 @@ impl Subject {
     }
 }
 
-/// Returns the last status change of a process before the final fault, followed by all later changes.
+/// Returns the last status change of a process before the final fault, followed by all later
+/// changes.
 fn turns(trace: &Trace, subject: Subject) -> Vec<Turned> {
     let Some(process) = subject.process(trace) else { return Vec::new() };
     let mut turns: Vec<Turned> = Vec::new();
@@ -107,6 +111,7 @@ fn turns(trace: &Trace, subject: Subject) -> Vec<Turned> {
         let turn = trace.events_of(step).iter().filter_map(|event| turn(event, process));
         turns.extend(turn.map(|turn| (step + 1, turn)));
     }
+
     let mut was = false;
     for (cursor, blocked) in &trace.blocked {
         let is = blocked.contains(process);
@@ -115,6 +120,7 @@ fn turns(trace: &Trace, subject: Subject) -> Vec<Turned> {
         }
         was = is;
     }
+
     turns.sort_by_key(|(cursor, _)| *cursor);
     let fault = last_fault(trace);
     let before = turns.partition_point(|(cursor, _)| *cursor <= fault);
@@ -169,6 +175,7 @@ fn sentence(trace: &Trace, who: ProcessSet, turn: Option<Turn>) -> String {
         who.len() == 1,
     );
     let (is, has, does) = if one { ("is", "has", "does") } else { ("are", "have", "do") };
+
     match turn {
         Some(Turn::Blocked) => format!("{names} {is} blocked."),
         Some(Turn::Decided(decision)) if family.info().has_steps => {

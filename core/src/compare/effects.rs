@@ -1,5 +1,5 @@
-//! Finds where the effects of processes diverge between runs. This is finer than comparing outcomes, and suits
-//! protocols that should behave identically.
+//! Finds where the effects of processes diverge between runs. This is finer than comparing
+//! outcomes, and suits protocols that should behave identically.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -17,8 +17,8 @@ use crate::{
 /// An effect, abstracted from the names that a program gives its messages and records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Effect<'a> {
-    /// A message. Within a phase, only decisions are distinguished by name, so renaming a decision counts as a
-    /// difference.
+    /// A message. Within a phase, only decisions are distinguished by name, so renaming a decision
+    /// counts as a difference.
     Send(Phase, Option<WorkOutcome>, &'a str),
     Write(Purpose, bool),
     Work(Work),
@@ -26,13 +26,13 @@ enum Effect<'a> {
     Decide(Decision, ProcessSet),
 }
 
-/// An effect, and the cursor that shows it first.
+/// An effect, and the cursor at which it first appears.
 type Done<'a> = (u32, Effect<'a>);
 
-/// A run, with what happens at each of its processes.
+/// A run, with its events grouped by process.
 struct Run<'a> {
     trace: &'a Trace,
-    /// The events of each process, with the cursors that show them first.
+    /// The events of each process, with the cursors at which they first appear.
     events: Vec<Vec<(u32, &'a Event)>>,
 }
 
@@ -50,8 +50,8 @@ impl<'a> Run<'a> {
     }
 }
 
-/// Returns the first effect that differs between runs, as seen in each, with the input that caused it. Returns `None`
-/// if all shared processes behave alike.
+/// Returns the first effect that differs between runs, as seen in each, with the input that caused
+/// it. Returns `None` if all shared processes behave alike.
 ///
 /// Timing and repeated messages are ignored. The runs must have the same participants.
 pub fn first_other_effect(traces: &[&Trace]) -> Option<Vec<Parting>> {
@@ -61,6 +61,7 @@ pub fn first_other_effect(traces: &[&Trace]) -> Option<Vec<Parting>> {
         setup.ids().map(|id| setup.name(id)).filter(is_common).collect()
     };
     let runs: Vec<Run<'_>> = traces.iter().map(|trace| Run::new(trace)).collect();
+
     let mut first: Option<(Tick, Strand<'_>, Vec<Option<Done<'_>>>)> = None;
     for name in &names {
         let others = names.iter().filter(|other| *other != name).map(Some);
@@ -77,6 +78,7 @@ pub fn first_other_effect(traces: &[&Trace]) -> Option<Vec<Parting>> {
             }
         }
     }
+
     let (at, strand, done) = first?;
     let (_, other) = done.iter().flatten().next().copied()?;
     let told = runs.iter().zip(done).map(|(run, done)| match done {
@@ -86,8 +88,9 @@ pub fn first_other_effect(traces: &[&Trace]) -> Option<Vec<Parting>> {
     Some(told.collect())
 }
 
-/// An ordered subsequence of a process's effects. With a peer, it holds the writes, work and messages to that peer,
-/// because the order of recipients is irrelevant. Without one, it holds the decisions.
+/// An ordered subsequence of a process's effects. With a peer, it holds the writes, work and
+/// messages to that peer, because the order of recipients is irrelevant. Without one, it holds the
+/// decisions.
 #[derive(Clone, Copy, Debug)]
 struct Strand<'a> {
     name: &'a str,
@@ -133,6 +136,7 @@ impl Strand<'_> {
             _ => false,
         };
         let input = trace.events_until(cursor).iter().rfind(is_input);
+
         let event = self.effects(run).find(|(at, effect, _)| (*at, *effect) == (cursor, done));
         let events = input.into_iter().chain(event.map(|(.., event)| event));
         let sentences: Vec<String> =
@@ -145,6 +149,7 @@ impl Strand<'_> {
         let cursor = cursor_at(trace, at);
         let process = trace.setup.named(self.name);
         let is_up = process.is_some_and(|id| trace.snapshot(cursor).processes[id.index()].up);
+
         let does = match other {
             _ if !is_up => "is down".into(),
             Effect::Send(..) => {

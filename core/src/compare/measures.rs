@@ -41,7 +41,8 @@ pub enum Value {
     Ticks {
         /// The number of ticks within the run.
         count: u32,
-        /// Whether the period was still open when the run was cut off, making `count` a lower bound.
+        /// Whether the period was still open when the run was cut off, making `count` a lower
+        /// bound.
         unended: bool,
     },
 }
@@ -77,10 +78,12 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         Measure { id, name, differs: !alike(&values), values }
     };
     let words = |words: String| Value::Words(words);
+
     let common: Vec<String> =
         runs.iter().map(|run| run.outcome(ProtocolFamily::AtomicCommit.info().ended)).collect();
     let outcome =
         row("outcome", "Outcome", &|run| words(run.outcome(run.trace.scenario.info().ended())));
+
     let mut rows = vec![
         // A completed saga and a committed transaction count as the same outcome.
         Measure { differs: !alike(&common), ..outcome },
@@ -115,6 +118,7 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
             &|run| run.ticks(run.total.semantic_lock_ticks, |run| !run.has_ended()),
         ));
     }
+
     rows.sort_by_key(|row| !row.differs);
     rows
 }
@@ -154,6 +158,7 @@ impl<'a> Run<'a> {
         } else {
             setup.leaders()
         };
+
         let with = |decision: Option<Decision>| -> ProcessSet {
             let made = deciders.into_iter().filter(|id| {
                 let made = self.verdict.decisions[id.index()];
@@ -203,6 +208,7 @@ impl<'a> Run<'a> {
             }
             return format!("{}: {}", it.id, it.name);
         }
+
         if let Some(why) = self.undecided_rules() {
             return format!("nothing so far. {why}");
         }

@@ -15,12 +15,13 @@ use crate::{
 /// An entry of the fault list, translated to one of the compared runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedFault {
-    /// A description of the trigger and fault. It uses this run's names, or the original run's if the fault does not
-    /// apply.
+    /// A description of the trigger and fault. It uses this run's names, or the original run's if
+    /// the fault does not apply.
     pub words: String,
     /// Whether this is a fault, a repair or a reordering.
     pub nature: Nature,
-    /// The index among the run's interventions, or a clause explaining why the fault does not apply.
+    /// The index among the run's interventions, or a clause explaining why the fault does not
+    /// apply.
     pub place: Result<u16, String>,
 }
 
@@ -53,6 +54,7 @@ impl Under {
         let Edited { draft, left_out } =
             edited_with(&anchored, Matching::Exact, |draft| *draft = choices.clone());
         let scenario = draft.build()?;
+
         let names = anchored.setup();
         let mut here = (0..).zip(interventions(&scenario));
         // Omitted faults are listed at their original positions.
@@ -71,8 +73,9 @@ impl Under {
     }
 }
 
-/// Switches a draft to the protocol or variant `id`, keeping the participants, votes, initiator, environment and seed
-/// where possible. Other options are reset. Returns `None` if the variant is unknown.
+/// Switches a draft to the protocol or variant `id`, keeping the participants, votes, initiator,
+/// environment and seed where possible. Other options are reset. Returns `None` if the variant is
+/// unknown.
 pub fn as_variant(run: &Draft, id: &str) -> Option<Draft> {
     let (protocol, variant) = ProtocolId::variant(id)?;
     let info = protocol.info();
@@ -126,10 +129,12 @@ impl Side<'_> {
             Ok(place) => *place,
             Err(why) => return FaultFate::Absent(why.clone()),
         };
+
         let step = (0..).zip(&trace.steps).find(|(_, step)| step.intervention == Some(place));
         if let Some((step, _)) = step {
             return FaultFate::Happens(step);
         }
+
         let refused = trace.refused.iter().find(|it| it.intervention == place);
         let why = refused.map(|it| it.why.words(&trace.setup));
         FaultFate::Absent(why.unwrap_or_else(|| "the run ends before this point".into()))

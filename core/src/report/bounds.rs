@@ -67,6 +67,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         ("Never ran", never_ran(check)),
         ("Given run", given_run(check)),
     ];
+
     bounds
         .into_iter()
         .filter_map(|(name, value)| Some(BoundReport { name: name.into(), value: value? }))
@@ -84,6 +85,7 @@ pub(crate) fn given_run(check: &Check) -> Option<String> {
     if matches!(check.result, QueryResult::Found(_)) || check.violated_by_run.is_empty() {
         return None;
     }
+
     let properties = super::search::property_labels(&check.query, &check.violated_by_run);
     let kinds: Vec<_> = check.beyond_budget.iter().map(|(info, _)| info.many).collect();
     let why = match check.result {
@@ -120,10 +122,12 @@ pub(super) fn protocol(scenario: &Scenario) -> String {
     if let Some(program) = scenario.user_program() {
         return program.checked().name().into();
     }
+
     let info = scenario.info();
     let variant = info.variant_of(&scenario.options);
     let usual = info.options_of(variant);
     let values = scenario.options.values().zip(usual.values());
+
     let mut options = Vec::new();
     for (option, (value, usual)) in info.options.iter().zip(values) {
         let is_bound = info.small_search.iter().any(|(id, _)| *id == option.id);
@@ -137,6 +141,7 @@ pub(super) fn protocol(scenario: &Scenario) -> String {
             });
         }
     }
+
     if options.is_empty() {
         variant.name.into()
     } else {
@@ -164,6 +169,7 @@ fn searched_votes(check: &Check) -> String {
     if !check.query.budget.all_votes {
         return format!("only {}", votes(scenario));
     }
+
     let outcomes: Vec<_> =
         scenario.info().outcomes.iter().map(|it| vote(scenario, it.outcome)).collect();
     let mut words = format!("every combination of {}", outcomes.join(" / "));
@@ -212,6 +218,7 @@ fn proof(Check { query, proof, properties, .. }: &Check) -> Option<String> {
     let holding = properties.iter().filter(|it| it.finding == Finding::Holds).map(|it| it.info.id);
     let ids: Vec<_> =
         holding.filter(|id| ids.contains(id) && untested(query, id).is_none()).collect();
+
     let subject = match (claim, &ids[..]) {
         (Claim::NonBlocking, _) => {
             return Some(
@@ -222,6 +229,7 @@ fn proof(Check { query, proof, properties, .. }: &Check) -> Option<String> {
         (Claim::Safety, [id]) => format!("{id} also holds"),
         (Claim::Safety, ids) => format!("{} also hold", ids.join(", ")),
     };
+
     let crashes = match (budget.crashes, grain) {
         (0, _) => "",
         (_, Grain::Effect) => "crashes, ",
@@ -240,6 +248,7 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
     if budget.unbounded {
         return budget.to_string();
     }
+
     let (counts, machines) = (budget.to_string(), scenario.setup().machines().len());
     let mut parts = vec![counts.as_str()];
     if budget.crashes > 0 {
@@ -248,10 +257,12 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
             Grain::Step => "no crashes while handling an event",
         });
     }
+
     let halts = [budget.crashes, budget.failed_writes, budget.uncertain_writes].map(usize::from);
     if halts.iter().sum::<usize>() >= machines && !budget.total_failure {
         parts.push("at least one process never crashes");
     }
+
     if budget.cuts > 0 {
         parts.push(match machines {
             _ if budget.partial_cuts => "partitions may affect only some links, block only one direction, and overlap in time",
@@ -262,6 +273,7 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
     if budget.log_losses.max(budget.log_restores) > 0 && !budget.halts() {
         parts.push("log faults cannot occur, because no process can crash");
     }
+
     parts.join("; ")
 }
 
@@ -274,6 +286,7 @@ fn timing(query: &Query) -> String {
         }
         Timing::Asynchronous => "asynchronous: a timer may fire at any time",
     });
+
     if !query.scenario.info().timers.is_empty() {
         words.push_str("; timer lengths are ignored");
     }
@@ -290,6 +303,7 @@ fn never_ran(check: &Check) -> Option<String> {
     let unreached = program.checked().unreached(check.reached());
     let mut lines: Vec<String> = unreached.iter().map(|span| span.at.line.to_string()).collect();
     lines.dedup();
+
     match &lines[..] {
         [] => None,
         [line] => Some(format!("the handler or branch on line {line}")),

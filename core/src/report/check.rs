@@ -133,6 +133,7 @@ impl PropertyReport {
             faults: Vec::new(),
             link: None,
         };
+
         let is_safety = check.target == Target::Safety;
         let why = match finding {
             Finding::Violated(run) => {
@@ -167,6 +168,7 @@ impl PropertyReport {
                 }
             },
         };
+
         row(PropertyResult::NotChecked, Some(why.into()))
     }
 }

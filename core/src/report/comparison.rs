@@ -18,7 +18,8 @@ pub struct Comparison {
     pub runs: Vec<ComparedRun>,
     /// The outcomes and costs. Rows that differ come first.
     pub measures: Vec<Measure>,
-    /// The point in each run at which the runs diverge after the last fault. Unset if they do not diverge.
+    /// The point in each run at which the runs diverge after the last fault. Unset if they do not
+    /// diverge.
     pub divergence: Option<Vec<Parting>>,
 }
 
@@ -62,7 +63,8 @@ pub struct Measure {
 /// The value of a measure in one run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Value {
-    /// The text for a table. A duration that was still open when the run was cut off is marked with `+`.
+    /// The text for a table. A duration that was still open when the run was cut off is marked with
+    /// `+`.
     pub text: String,
     /// The value, if it is numeric.
     pub number: Option<u32>,
@@ -108,6 +110,7 @@ impl ComparedRun {
                 FaultFate::Absent(why) => Fault { words, step: None, why: Some(why) },
             }
         };
+
         let link = Link { check: Some(trace.digest()), ..Link::new(under.scenario.clone()) };
         Self {
             protocol: variant.id,

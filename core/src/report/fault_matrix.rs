@@ -1,7 +1,7 @@
 //! The stored results of the fault matrix, and the bounds of each cell in words.
 //!
-//! The checker generates `fault_matrix.tsv`, and a test fails if it is out of date. To regenerate it, run
-//! `COORDINATOR_UPDATE=1 cargo test --test conformance stored_results -- --ignored`.
+//! The checker generates `fault_matrix.tsv`, and a test fails if it is out of date. To regenerate
+//! it, run `COORDINATOR_UPDATE=1 cargo test --test conformance stored_results -- --ignored`.
 
 use alloc::{
     format,
@@ -21,7 +21,8 @@ use crate::{
 const STORED: &str = include_str!("fault_matrix.tsv");
 
 impl CellReport {
-    /// Returns the stored result of a cell, or `None` if it is not a cell of [`ROWS`](crate::explore::fault_matrix::ROWS).
+    /// Returns the stored result of a cell, or `None` if it is not a cell of
+    /// [`ROWS`](crate::explore::fault_matrix::ROWS).
     pub fn stored(row: &Row, class: FaultClass) -> Option<Self> {
         let start = format!("{}\t{}\t", row.variant, class.id());
         let mut fields = STORED.lines().find_map(|line| line.strip_prefix(&start))?.split('\t');
@@ -59,8 +60,9 @@ impl CellReport {
         [&fields[..], &self.faults].concat().join("\t")
     }
 
-    /// Describes the bounds within which the cell is safe and non-blocking, with one sentence for each that it is. A
-    /// cell that is unsafe or blocking has a run instead.
+    /// Returns a sentence about the bounds within which the cell is safe, and one about those
+    /// within which it is non-blocking. A cell that is unsafe or blocking has a run instead of that
+    /// sentence.
     pub fn bounds(&self, row: &Row, class: FaultClass) -> Vec<String> {
         let searched = |goal| cases(&class.queries(row, goal, Limits::default()));
         let safety = match row.proof(Limits::default()) {
@@ -70,6 +72,7 @@ impl CellReport {
             ),
             None => format!("Safety is checked for {}.", searched(Goal::Safety)),
         };
+
         let blocking = || format!("Blocking is checked for {}.", searched(Goal::Blocked));
         let safety = (self.safe == Some(true)).then_some(safety);
         safety.into_iter().chain((self.blocking == Some(false)).then(blocking)).collect()
@@ -82,6 +85,7 @@ fn cases(queries: &[Query]) -> String {
     let mut largest: Vec<&Query> = queries.chunk_by(is_same_size).filter_map(<[_]>::last).collect();
     largest.reverse();
     largest.dedup_by_key(|it| it.budget);
+
     let words = largest.iter().map(|Query { scenario, budget, .. }| {
         let faults = if budget.has_faults() { format!(" ({budget})") } else { String::new() };
         format!("{} participants{faults}", scenario.votes.len())

@@ -1,4 +1,5 @@
-//! Notes on the timing that the result of a check depends on, and on the anomalies that a pass leaves possible.
+//! Notes on the timing that the result of a check depends on, and on the anomalies that a pass
+//! leaves possible.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -75,6 +76,7 @@ impl NoteReport {
         if !query.target().is_ok_and(|it| it.is_about_properties() || it.is_about_blocking()) {
             return Vec::new();
         }
+
         let trace = simulate(run);
         // Asynchronous timing lets timers fire in any order on purpose.
         let is_synchronous = query.timing == Timing::Synchronous && !query.budget.unbounded;
@@ -89,6 +91,7 @@ impl NoteReport {
         let property =
             query.scenario.info().family.property_label(run.property.unwrap_or_default());
         let faults = if query.budget.can_fail() { "the same faults" } else { "no other faults" };
+
         let sentence = format!(
             "This result assumes that no timer fires early. If one does, a run with {} and {faults} violates {property}.",
             size(&run.scenario)
@@ -106,6 +109,7 @@ impl NoteReport {
         };
         let mut sentence =
             format!("{subject} {} ({}), which this level allows.", anomaly.phrase(), anomaly.id());
+
         let trace = simulate(&run.scenario);
         if let Some(warning) = ScriptWarning::of_false_conditions(&trace, trace.len()) {
             sentence.extend([" ", &warning.sentence]);
@@ -120,6 +124,7 @@ impl NoteReport {
             let (name, length) = (trace.setup.name(*process), info.timeouts);
             format!("{name}'s timer for “{}” (length {length})", info.awaits)
         };
+
         let sentence = format!(
             "The search ignores timer lengths, and this run relies on that: in step {}, {} fires before {}.",
             step + 1,
@@ -137,6 +142,7 @@ impl NoteReport {
             1 => format!("{others} is up and reachable"),
             _ => format!("{others} are up and reachable"),
         };
+
         let sentence = format!(
             "This run relies on suspecting a live process: in step {}, {name} times out although {although}. \
              A perfect failure detector would rule that out.",

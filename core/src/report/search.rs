@@ -180,6 +180,7 @@ fn sentence(
             );
         }
     };
+
     let (a, can) = if is_found { ("A", "can") } else { ("No", "cannot") };
     let promise = Promise::of(&query.scenario.setup()).filter(|_| !is_found);
     let claim = match query.target().expect("a search for it was begun") {
@@ -194,7 +195,8 @@ fn sentence(
         Target::Properties(ids) => {
             format!("The {} property {can} be violated", property_labels(query, &ids))
         }
-        // This goal also finds a run that never ends, such as one in which an acknowledgement never comes.
+        // This goal also finds a run that never ends, such as one in which an acknowledgement never
+        // comes.
         Target::Blocked
             if query.scenario.info().family == ProtocolFamily::AtomicCommit
                 && witness.is_some_and(|it| it.who.is_empty()) =>
@@ -212,6 +214,7 @@ fn sentence(
             return format!("{lead}{scope}: {words}.{}", caveat(query, promise));
         }
     };
+
     format!("{claim}{}.{}", scope(query, is_found), caveat(query, promise))
 }
 
@@ -259,6 +262,7 @@ fn scope(query: &Query, is_found: bool) -> String {
         (true, false) => " within these bounds",
         (true, true) => "",
     });
+
     if !is_found && !query.budget.all_votes {
         scope.extend([", with the votes ", &votes(&query.scenario)]);
     }
@@ -268,6 +272,7 @@ fn scope(query: &Query, is_found: bool) -> String {
 fn covered(query: &Query, result: SearchResult, progress: &Progress) -> String {
     let states = grouped(progress.states);
     let searched = format!("{}, {query}", described(query));
+
     match result {
         SearchResult::Found => format!("{searched}: {states} states explored."),
         SearchResult::None => {
@@ -289,6 +294,7 @@ fn covered(query: &Query, result: SearchResult, progress: &Progress) -> String {
 fn described(Query { scenario, budget, .. }: &Query) -> String {
     let (info, setup) = (scenario.info(), scenario.setup());
     let mut words = protocol(scenario);
+
     if let Some(mistake) = mistake(scenario) {
         words.extend([" with mistake ", mistake.id]);
     }
@@ -346,6 +352,7 @@ impl CellReport {
         let agree = |found: Option<bool>, known: Option<bool>| {
             found.zip(known).is_none_or(|(found, known)| found == known)
         };
+
         let (safe, blocking) = (cell.safe(), cell.blocking());
         let run = cell.unsafe_run.as_ref().or(cell.blocked_run.as_ref());
         Self {

@@ -56,6 +56,7 @@ impl ShrinkReport {
             }
             Symptom::Decided(_) => ("the same decisions".into(), None),
         };
+
         let (many, few) = (before.interventions.len(), least.interventions.len());
         let counted = |it: &Scenario| Counted::from_iter(&it.interventions);
         let sentence = match few {
@@ -72,6 +73,7 @@ impl ShrinkReport {
                 format!("{enough} {be} enough to produce the same outcome.")
             }
         };
+
         Self {
             outcome,
             before: many,

@@ -1,10 +1,12 @@
-//! The vocabulary of the built-in sagas: commands for an orchestration, and events for a choreography.
+//! The vocabulary of the built-in sagas: commands for an orchestration, and events for a
+//! choreography.
 
 use alloc::{format, string::String};
 
 use crate::protocol::{Role, Setup};
 
-/// The names of each step and its compensation in a checkout, which has them in place of `T1` and `C1`.
+/// The names of each step and its compensation in a checkout, which has them in place of `T1` and
+/// `C1`.
 pub(crate) const CHECKOUT_NAMES: [(&str, &str); 3] = [
     ("ReserveInventory", "ReleaseReservation"),
     ("ChargePayment", "RefundPayment"),
@@ -125,7 +127,8 @@ const RECORDS: [(&str, &str, SagaRecord); 6] = [
 ];
 
 impl Answer {
-    /// Decodes the last word of a reply to an orchestrator. Workflows and most programs use these three.
+    /// Decodes the last word of a reply to an orchestrator. Workflows and most programs use these
+    /// three.
     pub(crate) fn of_reply(name: &str) -> Option<Self> {
         let (_, word) = name.rsplit_once(' ')?;
         ANSWERS[..3].iter().find(|it| it.0 == word).map(|it| it.1)
@@ -144,6 +147,7 @@ impl Setup {
         let Some((call, answer)) = receipt.unwrap_or(name).split_once(' ') else {
             return Call::parse(name).map(SagaMessage::Command);
         };
+
         let (call, &(_, answer)) = (Call::parse(call)?, ANSWERS.iter().find(|it| it.0 == answer)?);
         Some(match receipt {
             Some(_) => SagaMessage::Receipt(call, answer),
@@ -176,6 +180,7 @@ impl Call {
             let compensation = (name == backward).then_some(Self::Compensation(step));
             (name == forward).then_some(Self::Step(step)).or(compensation)
         });
+
         checkout.or_else(|| match name.split_at_checked(1)? {
             ("T", number) => parse_step(number).map(Self::Step),
             ("C", number) => parse_step(number).map(Self::Compensation),
@@ -223,7 +228,8 @@ impl SagaMessage {
     }
 }
 
-/// Translates the name of a record. A service's record keeps its form, which its protocol then shortens.
+/// Translates the name of a record. A service's record keeps its form, which its protocol then
+/// shortens.
 pub(super) fn record_name(setup: &Setup, name: &str) -> Option<String> {
     if let Some((record, call)) = setup.saga_record(name) {
         let (before, after, _) = RECORDS.iter().find(|it| it.2 == record)?;
@@ -232,6 +238,7 @@ pub(super) fn record_name(setup: &Setup, name: &str) -> Option<String> {
     if let Some(SagaMessage::Receipt(call, answer)) = setup.saga_message(name) {
         return Some(format!("{} delivered", call.event(setup, answer)));
     }
+
     let next = match name.split_once(' ').filter(|_| setup.is_built_in_saga())? {
         ("step", number) => Call::Step(parse_step(number)?),
         ("compensate", number) => Call::Compensation(parse_step(number)?),

@@ -1,4 +1,5 @@
-//! The vocabulary of the built-in key-value stores: their messages, their records and the facts of their processes.
+//! The vocabulary of the built-in key-value stores: their messages, their records and the facts of
+//! their processes.
 
 use alloc::{format, string::String};
 
@@ -10,7 +11,8 @@ const AWAITED_BY: &str = " awaited by";
 const SNAPSHOT: &str = "snapshot of ";
 const COMMITTED_AT: &str = "commit time of ";
 
-/// Returns the shop's words for a message or record that ends with a transaction, such as `prepare Client 2`.
+/// Returns the shop's words for a message or record that ends with a transaction, such as
+/// `prepare Client 2`.
 pub(super) fn label(setup: &Setup, name: &str) -> Option<String> {
     let (start, transaction) = Level::of(setup).and_then(|_| name.rsplit_once(' '))?;
     let client = setup.leaders().into_iter().find(|it| setup.name(*it) == transaction)?;
@@ -54,13 +56,15 @@ pub(crate) enum StoreMessage {
     Written,
     /// Refuses a statement, because an older transaction holds the lock (wait-die).
     Die,
-    /// Refuses a statement, because its row has changed since the snapshot (the first updater wins).
+    /// Refuses a statement, because its row has changed since the snapshot (the first updater
+    /// wins).
     Conflict,
     TimestampRequest(Point),
     Timestamp(Point, u8),
     VoteRequest,
     Yes,
-    /// A vote to abort. A shard also sends it unasked, when it has given up or lost the transaction's work.
+    /// A vote to abort. A shard also sends it unasked, when it has given up or lost the
+    /// transaction's work.
     No,
     Decision(Decision),
     Ack,
@@ -91,7 +95,8 @@ pub(crate) enum StoreFact {
     LockedBy(u8, ProcessSet),
     /// The transactions that wait for the holders of a key, to take its lock or to read it.
     AwaitedBy(u8, ProcessSet),
-    /// The time of a running transaction's snapshot, which contains the versions committed at or before that time.
+    /// The time of a running transaction's snapshot, which contains the versions committed at or
+    /// before that time.
     ///
     /// At [`Level::ShardSnapshot`], the time counts the writers that this shard has committed.
     Snapshot(ProcessId, u8),
@@ -138,7 +143,7 @@ impl StoreMessage {
 }
 
 impl StoreFact {
-    /// Returns the fact as a status shows it.
+    /// Returns the fact in the form that a status holds.
     pub(crate) fn shown(self, setup: &Setup) -> Fact {
         let of_key = |key, suffix, who| {
             (format!("{}{suffix}", setup.key_name(key)), FactValue::Processes(who))
@@ -146,6 +151,7 @@ impl StoreFact {
         let of_client = |prefix, client, time: u8| {
             (format!("{prefix}{}", setup.name(client)), FactValue::Number(time.into()))
         };
+
         let (name, value) = match self {
             Self::LockedBy(key, who) => of_key(key, LOCKED_BY, who),
             Self::AwaitedBy(key, who) => of_key(key, AWAITED_BY, who),
@@ -185,6 +191,7 @@ impl Setup {
         let Some((word, rest)) = name.split_once(' ') else {
             return StoreMessage::WORDS.iter().find(|it| it.1 == name).map(|it| it.0);
         };
+
         let request = |verb, key| {
             Some(StoreMessage::Request(Operation { verb, object: self.used_key(key)? }))
         };
@@ -230,6 +237,7 @@ impl Setup {
         Level::of(self)?;
         let key = |suffix| self.used_key(fact.name.strip_suffix(suffix)?);
         let client = |prefix| self.named(fact.name.strip_prefix(prefix)?);
+
         match fact.value {
             FactValue::Processes(who) => key(LOCKED_BY)
                 .map(|key| StoreFact::LockedBy(key, who))
