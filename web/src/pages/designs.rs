@@ -60,11 +60,13 @@ pub(crate) fn Designs(props: &DesignsProps) -> Html {
     let (send, player) = use_frame(&state, state.run.as_ref());
     use_pasted_link(follow);
     use_check(&state);
+
     let on_line = use_callback(state.dispatcher(), |line, state| {
         state.dispatch(Action::Front(Part::Editor));
         // The editor can take the focus only after its pane has been rendered.
         Timeout::new(0, move || code_editor::show_line(line)).forget();
     });
+
     let shared = state.clone();
     let is_stale = state.current_run().is_none();
     let class = classes!("lab-run", is_stale.then_some("is-stale"));
@@ -144,8 +146,10 @@ fn editor(state: &Store) -> Html {
             (marks.into_iter().flat_map(marked_line).collect(), cause)
         }
     };
+
     let acting = run.filter(|it| it.cursor < it.run.end() && run_view::follows_lines(it));
     let acting = acting.and_then(|it| it.run.trace.steps[it.cursor.checked_sub(1)? as usize].line);
+
     let (problems, error) = match &state.check {
         Check::Invalid(errors) => (errors.clone(), None),
         Check::Halted(line, message) => {
@@ -153,10 +157,12 @@ fn editor(state: &Store) -> Html {
         }
         _ => ([].into(), None),
     };
+
     let remarks = state.report().into_iter().flat_map(|it| it.doubts.iter().chain(&it.notes));
     let caveats = state.report().into_iter().flat_map(|report| &report.caveats);
     let remarks: Vec<_> =
         remarks.filter_map(|remark| remark.line).chain(caveats.map(|caveat| caveat.line)).collect();
+
     html! {
         <section class="lab-editor" aria-label="Editor">
             <CodeEditor language={Language::Design} label="Design" text={state.text.clone()} {read_only} keeps_history=true
@@ -185,7 +191,8 @@ fn marked_lines(found: &Counterexample) -> Vec<(u32, &'static str, Option<String
     lines
 }
 
-/// Returns the annotations for a mark of a changed run. A design crashes before the marked line, not after it.
+/// Returns the annotations for a mark of a changed run. A design crashes before the marked line,
+/// not after it.
 fn marked_line(mark: SourceMark) -> impl Iterator<Item = (u32, &'static str, Option<String>)> {
     let banner =
         (mark.kind == SourceMarkKind::Crash).then_some((mark.line, "banner", Some(mark.text)));

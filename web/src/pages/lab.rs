@@ -66,14 +66,18 @@ pub(crate) fn LabLanguage() -> Html {
     });
     let (send, player) = use_frame(&state, Some(&state.run));
     let (checking, judging, weighing) = (use_job(), use_job(), use_job());
+
     use_address(&state);
     use_stage(&state);
     use_replay(&state);
+
     let document = use_filtered_document(&state);
     let hidden = state.document.problems.len() - document.problems.len();
     let to_edit = use_line_to_edit(&state);
+
     use_found(&state, checking.job.found());
     use_found(&state, judging.job.found());
+
     let requests = use_memo(
         (
             state.document.program.clone(),
@@ -85,6 +89,7 @@ pub(crate) fn LabLanguage() -> Html {
         |_| Requests::new(&state, checking.job.asked.as_ref()),
     );
     let remarks = requests.remarks(&checking.job, &judging.job, &weighing.job);
+
     let on_change = use_callback(state.dispatcher(), |text, state| {
         state.dispatch(Action::Type(text, js_sys::Date::now()));
     });
@@ -92,6 +97,7 @@ pub(crate) fn LabLanguage() -> Html {
         if state.is_followed() { run_view::source_marks(&state.run) } else { Default::default() };
     let shared = state.clone();
     let link = move |()| Ok((shared.address()?, "The link opens this program and its run."));
+
     html! {
         <Frame style={parting::STYLE} title={state.run.run.name().to_owned()} layout="lab-parts"
             front={state.front.name()} player={player.clone()} {link} send={send.clone()}>
@@ -126,7 +132,8 @@ pub(crate) fn LabLanguage() -> Html {
     }
 }
 
-/// Renders the notices about input. A text that is dropped or handed over opens read-only, as that of a link does.
+/// Renders the notices about input. A text that is dropped or handed over opens read-only, as that
+/// of a link does.
 fn intake(state: &Store, send: &Callback<frame::Command>) -> Html {
     let document = &state.document;
     let is_invalid = document.program.is_none() && !document.is_read_only();
@@ -149,6 +156,7 @@ fn run(state: &Store, player: &Player) -> Html {
             html! { <>{ beside::own(state, both, &player.dispatch) }{ beside::model(state) }</> },
         ),
     };
+
     let has_model = matches!(state.drawing, Drawing::WithModel(_));
     let mut more = vec![(
         "States".into(),
@@ -158,6 +166,7 @@ fn run(state: &Store, player: &Player) -> Html {
     more.extend(
         beside::control_name(state).map(|name| (name, has_model, on(state, Action::DrawModel))),
     );
+
     html! {
         <>
             if state.document.program.is_none() {

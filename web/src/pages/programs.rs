@@ -78,29 +78,35 @@ pub(crate) fn Programs(props: &ProgramsProps) -> Html {
     let worker = use_worker();
     let jobs = use_jobs(&state);
     material::use_material(&state);
+
     let set_python = dispatching(&state, Action::Python);
     let language = state.slot().map(|slot| slot.language);
     python::use_engine(language, &state.python, set_python.clone(), ".run-button:enabled");
     use_pasted_link(follow);
+
     let on_change =
         use_callback(state.dispatcher(), |text, state| state.dispatch(Action::Type(text)));
     let error = use_memo(
         (state.error.clone(), state.played.as_ref().map(|it| it.state.run.clone()), state.source()),
         |_| state.current_error(),
     );
+
     let mark = underlined(&state, (*error).as_ref());
     let run = state.current_run().map(|played| &*played.state);
     let (mut marks, cause) = run.map(run_view::source_marks).unwrap_or_default();
     marks.retain(|mark| !state.hides_cause() || Some(mark.line) == state.failing_line());
     let cause = state.failing_line_of_run().or(cause);
+
     let task = use_memo((state.task().is_some(), language), |_| task_sources(&state));
     let acting = state
         .acting_line()
         .filter(|_| run.is_some_and(run_view::follows_lines) && !state.is_at_failure());
+
     let variables = use_memo(player.as_ref().map(|it| it.at.run.clone()), |run| {
         run.as_ref().map(|it| Variables::of(&it.trace))
     });
     let (at, shared) = (player.as_ref().map(|it| &*it.at), state.clone());
+
     html! {
         <Frame view="programs" style={STYLE} title={state.title()} front={state.front.name()} player={player.clone()}
             layout={classes!("lab-parts", at.is_none().then_some("has-no-run"))}
@@ -154,8 +160,8 @@ fn check_pane(state: &Store, jobs: &Jobs) -> Html {
     }
 }
 
-/// Returns the line to underline, and its message. A broken rule takes precedence over an exception in its own run,
-/// which may be raised in supplied code.
+/// Returns the line to underline, and its message. A broken rule takes precedence over an exception
+/// in its own run, which may be raised in supplied code.
 fn underlined(state: &State, error: Option<&Error>) -> Option<(u32, AttrValue)> {
     let rule = broken_rule::mark(state);
     let error = error.and_then(|error| Some((error.line?, error.message.clone().into())));

@@ -70,6 +70,7 @@ impl Reducible for ReadOnly {
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let allowed = self.allowed(action);
         let mut state = allowed.into_iter().fold(self.state.clone(), Reducible::reduce);
+
         let (first, last) = self.track;
         let within = state.cursor.clamp(first, last);
         if within != state.cursor || (state.playing && within == last) {

@@ -21,8 +21,8 @@ use crate::{
     },
 };
 
-/// Returns the label of the control that shows the model answer's run. Returns `None` if there is no model, or if the
-/// run succeeds without faults and needs no comparison.
+/// Returns the label of the control that shows the model answer's run. Returns `None` if there is
+/// no model, or if the run succeeds without faults and needs no comparison.
 pub(super) fn control_name(state: &State) -> Option<String> {
     let run = &state.run.run;
     let has_faults =
@@ -51,6 +51,7 @@ pub(super) fn model(state: &Store) -> Html {
             }
         }))
     };
+
     let name = both.name;
     html! {
         <section class="diagram-zone" aria-label={format!("The same run with {name}")}>
@@ -73,6 +74,7 @@ fn parted(state: &Store, name: &str, both: &ModelRun, place: usize) -> Html {
     let Some(parted) = &both.parted else {
         return html! { <p class="parting">{ name }{ "Every process behaves the same way in both runs." }</p> };
     };
+
     let Parting { cursor, sentence } = &parted[place];
     let later = both.came_to.as_ref().map(|came_to| {
         let Parting { cursor: then, sentence } = &came_to[place];

@@ -35,10 +35,12 @@ pub(crate) fn Choice() -> Html {
         Command::Refresh => update.force_update(),
         _ => {}
     });
+
     let on_open = send.reform(|_| {
         Command::Say("The Lab does not recognise this text. Choose what to write first.".into())
     });
     let link = |()| Ok((routes::lab::choice(), "The link opens this page."));
+
     html! {
         <Frame view={frame::CHOICE_VIEW} style={STYLE} title={"What to write".to_owned()} layout="lab-start" front="choice"
             player={None::<frame::Player>} {link} send={send.clone()}>
@@ -134,6 +136,7 @@ fn saved_work() -> Html {
             all.push((Location::Stage(stage.into()), routes::lab::of_stage(stage), label));
         }
     }
+
     all.push((Location::Lab, routes::lab::own_program(), "My protocol in the Lab language".into()));
     all.push((Location::Saga, routes::saga::home(), "My saga".into()));
     all.push((Location::Design(None), routes::design::home(), "My design".into()));
@@ -143,6 +146,7 @@ fn saved_work() -> Html {
             all.push((Location::Design(Some(id)), routes::design::of_pattern(id), name.into()));
         }
     }
+
     all.retain(|(location, ..)| location.is_saved(&Browser));
     html! {
         if !all.is_empty() {

@@ -32,6 +32,7 @@ pub(super) fn text_bar(state: &Store, send: &Callback<Command>) -> Html {
         }
         Err(_) => say.emit("Fix the errors before formatting the source.".into()),
     });
+
     html! {
         <div class="text-bar">
             { files_menu::button() }
@@ -59,8 +60,10 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
         });
         item(template.name, "", onclick)
     });
+
     let text = document.text.clone();
     let save = send.reform(move |_| files_menu::download(&file_name(&text), &text));
+
     let (open, say) = (replace.clone(), send.reform(Command::Say));
     let on_file = files_menu::on_files(move |all| {
         for file in all {
@@ -76,6 +79,7 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
             files::read(file, Callback::from(done));
         }
     });
+
     files_menu::menu(html! {
         <>
             if !document.is_read_only() {

@@ -32,6 +32,7 @@ pub(super) fn use_address(state: &Store) {
     let dispatcher = state.dispatcher();
     let url =
         use_hash_change(move |fragment| dispatcher.dispatch(Action::Open(lab::parse(&fragment))));
+
     let dispatcher = state.dispatcher();
     use_pasted_link(move |link| match lab::url_of(link).map(|_| lab::parse(link)) {
         None
@@ -46,6 +47,7 @@ pub(super) fn use_address(state: &Store) {
         }
         Some(opened) => dispatcher.dispatch(Action::Open(opened)),
     });
+
     let begins = state.stage.as_ref().is_some_and(|open| open.begins);
     use_effect_with(state.document.is_read_only() || begins, move |is_needed| {
         let opened = lab::parse(&page::fragment());
@@ -104,13 +106,15 @@ pub(super) fn use_filtered_document(state: &State) -> Document {
     document
 }
 
-/// Scrolls to the line to edit when a stage opens. Returns that line while the starter code is unchanged.
+/// Scrolls to the line to edit when a stage opens. Returns that line while the starter code is
+/// unchanged.
 #[hook]
 pub(super) fn use_line_to_edit(state: &State) -> Option<u32> {
     let (stage, source) = (state.open_stage().cloned(), state.document.text.clone());
     let is_starter = stage.as_ref().is_some_and(|stage| *stage.start == *source);
     let line =
         *use_memo((stage.clone(), is_starter), |(stage, _)| line_to_edit(stage.as_ref()?, &source));
+
     let revealed = use_mut_ref(|| None);
     // On a phone, the editor cannot scroll until its tab is selected.
     use_effect_with((stage, state.front), move |(stage, _)| {
@@ -118,5 +122,6 @@ pub(super) fn use_line_to_edit(state: &State) -> Option<u32> {
             revealed.borrow_mut().clone_from(stage);
         }
     });
+
     line.filter(|_| is_starter)
 }

@@ -37,7 +37,7 @@ pub struct ModelRun {
     pub parted: Option<[Parting; 2]>,
     /// The difference in outcome, as seen in each run.
     pub came_to: Option<[Parting; 2]>,
-    /// The visitor's run.
+    /// The user's run.
     own: Rc<Run>,
     /// The rows of corresponding cursors.
     rows: Rc<Vec<Cursors>>,
@@ -51,6 +51,7 @@ impl ModelRun {
         with_votes_of(&mut choices, &program);
         let under = Under::new(own.scenario(), &choices).ok()?;
         let run = Rc::new(Run::of(&under.scenario));
+
         let its_own = Under::its_own(own.scenario().clone());
         let sides = [(own, &its_own), (&run, &under)]
             .map(|(run, under)| Side { trace: &run.trace, faults: &under.faults });
@@ -61,6 +62,7 @@ impl ModelRun {
             }
             _ => None,
         });
+
         let traces = sides.map(|side| side.trace);
         let both = |parted: Option<Vec<Parting>>| parted.and_then(|it| it.try_into().ok());
         Some(Self {

@@ -1,4 +1,5 @@
-//! Builds the worker requests for the current program and collects source annotations from the replies.
+//! Builds the worker requests for the current program and collects source annotations from the
+//! replies.
 
 use coordinator_core::{
     explore::{Budget, SearchSettings},
@@ -16,7 +17,8 @@ use crate::run::model::{job::Job, search_state::is_same_search};
 pub struct Requests {
     /// The model check configured by the user.
     pub check: Option<Request>,
-    /// The last check, if the text, size and settings are unchanged. The run may have other faults and votes by now.
+    /// The last check, if the text, size and settings are unchanged. The run may have other faults
+    /// and votes by now.
     pub checked: Option<Request>,
     /// The check against the open stage.
     pub stage: Option<Request>,
@@ -57,6 +59,7 @@ impl Requests {
             Reply::Weighed(weighed) => weighed.remarks.clone(),
             _ => vec![],
         };
+
         let mut remarks: Vec<Remark> = answers.into_iter().flatten().flat_map(of).collect();
         remarks.sort_by_key(|remark| remark.start);
         remarks
@@ -70,19 +73,22 @@ fn still_applies(request: &Request, state: &State) -> bool {
             .is_ok_and(|link| is_same_search(&link.scenario, state.run.run.scenario(), settings))
 }
 
-/// Writes are judged for the faults of the stage, or of the form; and for a crash and a recovery if there are none.
-/// Work failures do not count: alone they never make a process read its log.
+/// Builds the request that analyses the log writes. It uses the faults of the stage, or else those
+/// of the form, or one crash and one recovery if there are none. Work failures do not count,
+/// because on their own they never make a process read its log.
 fn writes(program: &Program, state: &State) -> Option<Request> {
     let check = state.open_stage().and_then(|stage| stage.checks.last());
     let settings = match check {
         Some(check) => SearchSettings::of_query(&check.query),
         None => state.settings.clone(),
     };
+
     // A write may be needed only for termination, which an unbounded search cannot check.
     let budget = match (Budget { all_votes: true, unbounded: false, ..settings.budget }) {
         budget if (Budget { work_failures: 0, ..budget }).can_fail() => budget,
         budget => Budget { crashes: 1, recoveries: 1, ..budget },
     };
+
     let run = Draft::of_program(program, PARTICIPANTS).build().ok()?;
     let link = Link::new(run).code();
     Some(Request::Writes { link, settings: SearchSettings { budget, ..settings } })

@@ -54,6 +54,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
         Some(Reply::Judged(judged)) => Some(judged),
         _ => None,
     };
+
     let passes = judged.is_some_and(|judged| judged.failure.is_none());
     use_effect_with((open.name.clone(), passes), |(name, passes)| {
         if *passes {
@@ -62,16 +63,20 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
             focus::show_first(".lab-check .verdict");
         }
     });
+
     // The result for the previous stage does not apply to this one.
     let previous = job.clone();
     use_effect_with(open.name.clone(), move |_| previous.forget());
+
     let failure = judged.and_then(|judged| judged.failure.as_ref());
     let (count, reveal) = use_hints(failure.map(|it| (it.because.clone(), it.crashed.clone())));
+
     let Some(stage) = &open.stage else {
         return html! { <p role="status">{ "Loading the stage…" }</p> };
     };
     let fitting = stage.hints.iter().filter(|hint| failure.is_some_and(|it| it.fits(hint)));
     let hints: Vec<&str> = fitting.flat_map(Hint::rungs).collect();
+
     html! {
         <>
             <header class="stage-head">
@@ -157,6 +162,7 @@ fn item(place: usize, say: &str, judged: Option<&Judged>) -> Html {
         Some(Some(failing)) if failing < place => ("open", Icon::Open, "Not checked yet: "),
         Some(_) => ("holds", Icon::Check, "Passed: "),
     };
+
     html! {
         <li key={place} {class}>
             { icon(shape) }<span class="visually-hidden">{ word }</span>{ rich(say) }
@@ -226,7 +232,8 @@ fn still_violated(state: &State) -> Option<String> {
     ))
 }
 
-/// Renders the controls that load the stage's programs. They take two clicks, to prevent accidental spoilers.
+/// Renders the controls that load the stage's programs. They take two clicks, to prevent accidental
+/// spoilers.
 fn texts(state: &Store, stage: &Rc<Stage>) -> Html {
     let write = |source: fn(&Stage) -> &str| {
         let stage = stage.clone();

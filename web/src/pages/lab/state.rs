@@ -130,7 +130,8 @@ impl From<Command> for Action {
 }
 
 impl State {
-    /// Creates the state. If the source has errors, the run uses a valid earlier version or the first template.
+    /// Creates the state. If the source has errors, the run uses a valid earlier version or the
+    /// first template.
     pub fn new(document: Document) -> Self {
         let mut versions = document.versions.all().iter();
         let program = document
@@ -179,13 +180,15 @@ impl State {
                 "A program with errors cannot be shared as a link. Fix the errors, or save it as a file.",
             );
         }
+
         let mut now = self.clone();
         now.replay();
         lab::of(&now.run.link())
             .ok_or("This program is too long for a link. Save it as a file instead.")
     }
 
-    /// Simulates the current source if it is valid, preserving votes, faults and the cursor where possible.
+    /// Simulates the current source if it is valid, preserving votes, faults and the cursor where
+    /// possible.
     fn replay(&mut self) {
         let Some(program) = self.document.program.clone().filter(|_| !self.is_followed()) else {
             return;
@@ -193,11 +196,13 @@ impl State {
         let before = &self.run;
         let (scenario, lost) = with_program(before.run.scenario(), &program)
             .unwrap_or_else(|_| (first_run(&program), None));
+
         let mut run = RunState::new(&Link::new(scenario));
         run.speed = before.speed;
         let at_end = before.cursor == before.run.end();
         run.cursor = if at_end { run.run.end() } else { before.cursor.min(run.run.end()) };
         run.furthest = run.cursor;
+
         let lost = lost.map(|it| names::in_text(&it, &before.run.trace.setup));
         self.run = Rc::new(run);
         self.notice = lost.map(Into::into).or_else(|| self.notice.take());
@@ -236,6 +241,7 @@ impl State {
             | Opened::Design(_) => {}
             Opened::Unreadable(why) => self.notice = Some(why.into()),
         }
+
         self.replay();
     }
 
@@ -248,6 +254,7 @@ impl State {
             );
             return;
         }
+
         let cursor = link.cursor;
         self.act(RunAction::Open { link: Box::new(link), play: false });
         self.run.run.explain(&self.settings.goal.properties(self.run.run.scenario()));
@@ -331,6 +338,7 @@ impl Reducible for State {
             Action::Say(words) => next.notice = Some(words),
             Action::Hush => next.notice = None,
         }
+
         let family = next.run.run.scenario().info().family;
         if family != self.run.run.scenario().info().family {
             reset_for(family, &mut next.settings);

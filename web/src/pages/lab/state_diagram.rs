@@ -1,4 +1,5 @@
-//! Draws a state diagram for each role. States are columns and transitions are rows, so labels never overlap.
+//! Draws a state diagram for each role. States are columns and transitions are rows, so labels
+//! never overlap.
 
 use coordinator_core::{
     lab,
@@ -50,6 +51,7 @@ pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
     let program = program.checked();
     let before = at.cursor.checked_sub(1).map(|step| at.run.trace.snapshot(step));
     let setup = &at.run.trace.setup;
+
     let diagram = |(place, info): (usize, &lab::RoleInfo)| {
         let role = role_of(info.role);
         let members: Vec<ProcessId> =
@@ -57,9 +59,11 @@ pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
         let state_of = |snapshot: &Snapshot, id: ProcessId| {
             let view = &snapshot.processes[id.index()];
             let place = info.states.iter().position(|state| *state.name == *view.status.state);
-            // Until the transaction begins, a process is in no declared state, so it is shown in the first.
+            // Until the transaction begins, a process is in no declared state, so it is shown in
+            // the first.
             Some(place.unwrap_or(0)).filter(|_| view.up)
         };
+
         let states = info.states.iter().enumerate().map(|(place, state)| StateColumn {
             name: state.name.clone(),
             processes: members
@@ -68,6 +72,7 @@ pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
                 .map(|id| setup.name(*id).to_owned())
                 .collect(),
         });
+
         let is_taken = |from: Option<usize>, to: usize| {
             before.as_ref().is_some_and(|before| {
                 members.iter().any(|id| {
@@ -76,6 +81,7 @@ pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
                 })
             }) && from != Some(to)
         };
+
         let mut transitions: Vec<Arrow> = vec![];
         for lab::Transition { from, to, inputs, at } in program.transitions(place) {
             let known = transitions.iter_mut().find(|known| (known.from, known.to) == (from, to));
@@ -88,8 +94,10 @@ pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
                 transitions.push(Arrow { from, to, inputs, line: at.line, is_taken });
             }
         }
+
         StateDiagram { role: role.name(), states: states.collect(), transitions }
     };
+
     program.roles().iter().enumerate().map(diagram).collect()
 }
 
@@ -116,6 +124,7 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
     // The first column is the origin of the transitions after a restart.
     let style = format!("--columns:{}", diagram.states.len() + 1);
     let column = |place: usize| place + 2;
+
     let state = |(place, state): (usize, &StateColumn)| {
         let is_current = !state.processes.is_empty();
         html! {
@@ -126,6 +135,7 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
             </li>
         }
     };
+
     let arrow = |(row, arrow): (usize, &Arrow)| {
         let Arrow { from, to, inputs, line, is_taken } = arrow;
         let start = from.map_or(1, column);
@@ -133,11 +143,13 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
         let direction = if start < end { "is-forward" } else { "is-backward" };
         let (first, last) = (start.min(end), start.max(end));
         let place = format!("grid-column:{first}/{};--span:{}", last + 1, last + 1 - first);
+
         let from = from.map_or("Restart", |from| &diagram.states[from].name);
         let inputs = inputs.join(", ");
         let name = format!("{from} to {} on {inputs}, line {line}", diagram.states[*to].name);
         let line = *line;
         let onclick = on_line.map(|on_line| on_line.reform(move |_: MouseEvent| line));
+
         html! {
             <li key={row} style={place} class={classes!("transition", direction, is_taken.then_some("is-taken"))}>
                 <button type="button" aria-label={name.clone()} title={name} disabled={onclick.is_none()} {onclick}>
@@ -146,6 +158,7 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
             </li>
         }
     };
+
     html! {
         <section class="state-diagram" aria-label={format!("States of the {}", diagram.role)} {style}>
             <h2>{ diagram.role }</h2>

@@ -37,10 +37,12 @@ pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
         info: scenario.info(),
         on_change: dispatching(state, Action::Ask),
     };
+
     let is_current = |result: &&Of<Rc<CheckResult>>| {
         state.is_current(&result.source) && result.value.settings == state.settings
     };
     let result = state.checked.as_ref().filter(is_current);
+
     html! {
         <>
             { form(&fields, on_submit(state, jobs, Jobs::check), start_button(state, "Check")) }
@@ -129,6 +131,7 @@ pub(super) fn pending(state: &State) -> Option<Html> {
         }
         None => "The check was stopped, so it has no result.".into(),
     };
+
     Some(html! { <p>{ words }</p> })
 }
 

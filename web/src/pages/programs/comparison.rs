@@ -12,8 +12,8 @@ use crate::routes;
 
 /// Returns the URL of the comparison, or `None` if a run is missing or cannot be recorded.
 ///
-/// `baseline` is `None` for the built-in protocol. The faults come from the failing run, or else from the first run
-/// that has any.
+/// `baseline` is `None` for the built-in protocol. The faults come from the failing run, or else
+/// from the first run that has any.
 pub(super) async fn comparison(
     report: &TaskReport,
     solution: &Program,
@@ -24,12 +24,14 @@ pub(super) async fn comparison(
         .iter()
         .filter_map(|check| Some((check, Link::parse(check.link.as_ref()?).ok()?.scenario)))
         .collect();
+
     let failing = runs.iter().find(|(check, _)| Some(*check) == report.failure());
     let faulty = || {
         runs.iter()
             .find(|(_, run)| run.interventions.iter().any(|it| it.fault.nature() != Nature::Order))
     };
     let (check, leader) = failing.or_else(faulty).or_else(|| runs.last())?;
+
     let other = match (check.baseline, baseline) {
         (true, _) => record_under(solution, leader).await?,
         (false, Some(baseline)) => record_under(baseline, leader).await?,
@@ -40,7 +42,8 @@ pub(super) async fn comparison(
     Some(routes::compare::of_scenarios(&[leader, &other]))
 }
 
-/// Records a program under the faults of `leader`, translated in the way that Compare translates them.
+/// Records a program under the faults of `leader`, translated in the way that Compare translates
+/// them.
 async fn record_under(program: &Program, leader: &Scenario) -> Option<Scenario> {
     let record = async |like: &Scenario| Link::parse(&program.run(Some(like)).await.ok()?).ok();
     let run = record(leader).await?.scenario;

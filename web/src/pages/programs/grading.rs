@@ -30,7 +30,8 @@ pub(super) struct TaskReport {
     /// The checks that were requested, and a sentence that states their bounds.
     pub(super) selection: Checks,
     pub(super) bounds: String,
-    /// The sentence of the specification that the solution breaks, and one that it breaks only if read strictly.
+    /// The sentence of the specification that the solution breaks, and one that it breaks only if
+    /// read strictly.
     pub(super) broken_rule: Option<BrokenRule>,
     pub(super) warning: Option<BrokenRule>,
     /// A sentence that names the program on which the baseline checks ran.
@@ -50,14 +51,16 @@ impl TaskReport {
         first(Ruling::Failed).or_else(|| first(Ruling::Inconclusive))
     }
 
-    /// Returns the broken rule if the failure is that rule alone, because no run was found in which it does harm.
+    /// Returns the broken rule if the failure is that rule alone, because no run was found in which
+    /// it does harm.
     pub(super) fn harmless_rule(&self) -> Option<&BrokenRule> {
         self.broken_rule
             .as_ref()
             .filter(|_| self.failure().is_some_and(|it| it.because.as_deref() == Some("rule")))
     }
 
-    /// Gives the processes in each finding the names that its run shows. One without a run follows the result's run.
+    /// Gives the processes in each finding the names that its run shows. One without a run follows
+    /// the result's run.
     fn with_display_names(mut self) -> Self {
         let setup_of = |link: Option<&String>| {
             Some(simulate(&parse(link?).ok()?.scenario).with_shop_names().setup)
@@ -80,6 +83,7 @@ impl TaskReport {
         {
             rename(link.as_ref(), earlier.iter_mut().chain([what]).collect());
         }
+
         self
     }
 
@@ -117,7 +121,8 @@ pub(super) async fn search(
     Ok((report, family))
 }
 
-/// Returns the family whose properties a report lists. It lists none if the goal is not about properties.
+/// Returns the family whose properties a report lists. It lists none if the goal is not about
+/// properties.
 fn family_of(report: &CheckReport) -> Option<ProtocolFamily> {
     let properties = |family: &ProtocolFamily| family.info().properties;
     let is_listed = |id: &str| report.properties.iter().any(|listed| listed.id == id);
@@ -127,14 +132,15 @@ fn family_of(report: &CheckReport) -> Option<ProtocolFamily> {
         .max_by_key(|family| properties(family).len())
 }
 
-/// Checks a program, and checks it again with reset settings if they were made for another family. Otherwise a saga
-/// could pass without any failed step.
+/// Checks a program, and checks it again with reset settings if they were made for another family.
+/// Otherwise a saga could pass without any failed step.
 pub(super) async fn check(
     mut settings: SearchSettings,
     made_for: ProtocolFamily,
     search: impl AsyncFn(&SearchSettings) -> Result<(JobReport, ProtocolFamily), Error>,
 ) -> Result<CheckResult, Error> {
     let (mut report, family) = search(&settings).await?;
+
     let asked = settings.clone();
     if family != made_for {
         reset_for(family, &mut settings);
@@ -142,6 +148,7 @@ pub(super) async fn check(
     if settings != asked {
         report = search(&settings).await?.0;
     }
+
     let JobReport { check: report, notes, .. } = report;
     let (cases, figures) = (report.smaller_cases.clone(), Figures::of_states(report.search.states));
     let checked = Checked { notes, ..Checked::new(report, figures, vec![]) };
@@ -154,14 +161,16 @@ pub(super) fn saved_solution(task: u8, language: Language) -> Option<Rc<str>> {
     (!solution.source.trim().is_empty()).then(|| solution.source.into())
 }
 
-/// Returns the saved solution on which the task's baseline checks can run. Python is used only where it has loaded.
+/// Returns the saved solution on which the task's baseline checks can run. Python is used only
+/// where it has loaded.
 pub(super) fn own_baseline(state: &State) -> Option<(Language, Rc<str>)> {
     let task = state.task()?.baseline?;
     let mut languages = [state.language()?, Language::JavaScript].into_iter();
     languages.find_map(|language| Some((language, saved_solution(task, language)?)))
 }
 
-/// Checks a solution. The runner uses the built-in 2PC for the baseline checks, and `own` then repeats them.
+/// Checks a solution. The runner uses the built-in 2PC for the baseline checks, and `own` then
+/// repeats them.
 pub(super) async fn judge(
     program: &Program,
     task: &ProgramTask,
@@ -179,10 +188,12 @@ pub(super) async fn judge(
         baseline: None,
         comparison: None,
     };
+
     let Some(number) = task.baseline else { return Ok(report.with_display_names()) };
     if report.checks.iter().all(|check| !check.baseline || check.result == Ruling::Skipped) {
         return Ok(report.with_display_names());
     }
+
     let own = own.map(|(language, source)| Program { language, source, ..program.clone() });
     report.baseline = Some("The baseline checks ran on the built-in two-phase commit.".into());
     if let Some(own) = &own {
@@ -198,6 +209,7 @@ pub(super) async fn judge(
         }
         report.baseline = Some(format!("The baseline checks ran on {name}."));
     }
+
     report.comparison = comparison(&report, program, own.as_ref()).await;
     Ok(report.with_display_names())
 }

@@ -19,7 +19,8 @@ use crate::{
     widgets::controls::icon::{Icon, icon},
 };
 
-/// Renders the current error. After an edit, the last request's error stays readable but loses its line.
+/// Renders the current error. After an edit, the last request's error stays readable but loses its
+/// line.
 pub(super) fn error(state: &State, current: Option<&Error>) -> Html {
     let go_to = |line: u32| {
         let onclick = Callback::from(move |_: MouseEvent| code_editor::show_line(line));
@@ -98,6 +99,7 @@ pub(super) fn variables(state: &State, at: &AtCursor, all: &Variables) -> Html {
         acting_process(&at.run.trace, at.cursor).unwrap_or(ProcessId(0))
     };
     let Some(process) = at.snapshot.processes.get(id.index()) else { return html! {} };
+
     let setup = &at.run.trace.setup;
     let log: Vec<&str> = process.log.iter().map(|record| &*record.name).collect();
     let row = |name: &str, value: String| html! { <div><dt>{ name }</dt><dd>{ value }</dd></div> };
@@ -106,6 +108,7 @@ pub(super) fn variables(state: &State, at: &AtCursor, all: &Variables) -> Html {
     } else {
         format!(" is down at step {} and has lost its variables", at.cursor)
     };
+
     html! {
         <div class="program-variables" role="group" aria-label="Variables" tabindex="0">
             <p>

@@ -32,8 +32,10 @@ impl PartialEq for Jobs {
 #[hook]
 pub(super) fn use_jobs(state: &Store) -> Jobs {
     let jobs = Jobs { dispatch: state.dispatcher(), monitor: use_mut_ref(|| None) };
+
     let unmounted = jobs.clone();
     use_effect_with((), move |()| move || unmounted.abort());
+
     let (editing, now) = (jobs.clone(), state.clone());
     use_effect_with(state.wanted.clone(), move |wanted| {
         if let (Some(wanted), Some(played)) = (wanted, &now.played) {
@@ -48,6 +50,7 @@ pub(super) fn use_jobs(state: &Store) -> Jobs {
             );
         }
     });
+
     jobs
 }
 
@@ -102,6 +105,7 @@ impl Jobs {
         let Some((slot, source)) = state.slot().zip(source).filter(|_| state.can_run()) else {
             return;
         };
+
         self.abort();
         let [progress, print, dispatch] = [(); 3].map(|()| self.dispatch.clone());
         let monitor = Monitor::new(
@@ -110,6 +114,7 @@ impl Jobs {
         );
         self.monitor.replace(Some(monitor.clone()));
         dispatch.dispatch(Action::Start(work));
+
         let job = job(Program {
             language: slot.language,
             source: source.clone(),

@@ -1,6 +1,7 @@
 //! Sends requests to the runner.
 //!
-//! The user's program runs in the same sandbox as the runner and can forge a reply, so never render one as HTML.
+//! The user's program runs in the same sandbox as the runner and can forge a reply, so never render
+//! one as HTML.
 
 use std::rc::Rc;
 
@@ -56,6 +57,7 @@ impl Program {
         struct Reply {
             check: Option<JobReport>,
         }
+
         let query = settings.query();
         let reply: Reply = self.send(Request::Check { participants: PARTICIPANTS, query }).await?;
         reply.check.ok_or_else(wrong_reply)
@@ -67,6 +69,7 @@ impl Program {
         struct Reply {
             task: TaskReport,
         }
+
         let request = match checks {
             Checks::Thorough => json!({ "task": { "number": number, "thorough": true } }),
             _ => json!(Request::Task { number, baseline: checks == Checks::Baseline }),

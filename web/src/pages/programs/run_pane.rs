@@ -42,6 +42,7 @@ pub(super) fn RunPane(props: &RunPaneProps) -> Html {
         matches!(state.material, Some(Ok(Material::Task { has_crashes: false, .. })));
     let maps = use_maps(state).filter(|_| !is_calm_task).map_or(Maps::None, Maps::Runner);
     let on_line = state.current_run().and_then(|_| state.source()).map(|_| show_line(state));
+
     let content = state.played.as_ref().zip(player.as_ref()).map(|(played, player)| html! {
         <>
             if !state.is_current(&played.source) {
@@ -62,6 +63,7 @@ pub(super) fn RunPane(props: &RunPaneProps) -> Html {
             </RunView>
         </>
     });
+
     let placeholder = if state.progress(Work::Run).is_some() {
         "Running the program…"
     } else {
@@ -77,6 +79,7 @@ fn use_maps(state: &State) -> Option<MapSource> {
     let running = use_mut_ref(|| None::<Monitor>);
     let language = state.slot().map(|slot| slot.language).filter(|_| state.can_run());
     let program = language.zip(state.played.as_ref().map(|it| it.source.clone()));
+
     // The runner takes one request at a time, and the user's own must not wait for a map.
     let stopped = running.clone();
     use_effect_with(state.running.is_some(), move |is_busy| {
@@ -84,6 +87,7 @@ fn use_maps(state: &State) -> Option<MapSource> {
             monitor.abort();
         }
     });
+
     let source = use_callback(
         (program.clone(), state.running.is_some()),
         move |(query, done): (MapQuery, Callback<MapResult>), (program, is_busy)| {
@@ -99,6 +103,7 @@ fn use_maps(state: &State) -> Option<MapSource> {
             });
         },
     );
+
     program.map(|_| source)
 }
 

@@ -149,6 +149,7 @@ impl State {
                 (Some(Slot { task: None, language: *language }), Some(link))
             }
         };
+
         let played = link.map(|link| Played::recorded(link));
         let document = slot.map(|slot| SavedDocument::open(storage, Location::Program(slot)));
         let front = match &document {
@@ -160,6 +161,7 @@ impl State {
             Some(_) => Part::Editor,
         };
         let family = played.as_ref().map_or(ProtocolFamily::AtomicCommit, Played::family);
+
         let mut state = Self {
             document,
             material: None,
@@ -180,6 +182,7 @@ impl State {
             output: Rc::default(),
             notice: None,
         };
+
         if let Some(played) = state.played.clone() {
             state.replace(&played.source);
         }
@@ -198,7 +201,8 @@ impl State {
         }
     }
 
-    /// Returns whether the editor has to wait for the task, without which it cannot fold the supplied code.
+    /// Returns whether the editor has to wait for the task, without which it cannot fold the
+    /// supplied code.
     pub(super) fn is_loading_task(&self) -> bool {
         self.material.is_none() && self.slot().is_some_and(|slot| slot.task.is_some())
     }
@@ -287,6 +291,7 @@ impl State {
             self.notice = Some(words.into());
             return;
         }
+
         (self.shows_answer, self.front) = (false, Part::Editor);
         self.notice = document.replace(&source.replace("\r\n", "\n"), document.now()).then(|| {
             Rc::from(if document.status == Status::Saved {
@@ -315,6 +320,7 @@ impl State {
             }
             Finished::Task(value) => self.judge(&Of { source: source.clone(), value }),
         });
+
         if let Err(value) = shown {
             if value.needs_python {
                 self.python = Python::Unknown;
@@ -335,6 +341,7 @@ impl State {
             document.metadata.passed = true;
             document.save();
         }
+
         self.judged = Some(judged.clone());
         self.show_result(judged)
     }
@@ -398,6 +405,7 @@ impl Reducible for State {
                 next.document.iter_mut().for_each(SavedDocument::refresh);
             }
         }
+
         let notice = next.document.as_mut().and_then(|it| it.notice.take());
         next.notice = notice.map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }

@@ -40,16 +40,19 @@ pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
     });
     let elsewhere = use_memo((), |()| in_other_language(task, language));
     let has_baseline = *use_memo((), |()| own_baseline(state).is_some());
+
     let failure = state.judged.as_ref().and_then(|judged| judged.value.failure());
     let hints = failure.iter().flat_map(|it| &it.hints);
     let hints: Vec<_> = hints.flat_map(|it| [&it.nudge, &it.point, &it.act]).flatten().collect();
     let (count, reveal) = use_hints(failure.map(|it| (it.name.clone(), it.because.clone())));
+
     let failing_line = state.failing_line();
     use_effect_with(state.judged.clone(), move |_| {
         if let Some(line) = failing_line {
             code_editor::reveal(line);
         }
     });
+
     // The panel scrolls, and a result or hint may appear below its visible part.
     use_effect_with((state.judged.clone(), count), |(judged, count)| {
         if judged.is_some() {
@@ -60,6 +63,7 @@ pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
             });
         }
     });
+
     let judge = {
         let task = task.clone();
         on_submit(state, jobs, move |jobs, state| jobs.judge(state, task.clone(), Checks::Usual))
@@ -68,6 +72,7 @@ pub(super) fn TaskPanel(props: &TaskPanelProps) -> Html {
         let (state, task, jobs) = (state.clone(), task.clone(), jobs.clone());
         Callback::from(move |_| jobs.judge(&state, task.clone(), Checks::Thorough))
     };
+
     let solution = state.document.as_ref();
     let is_new = solution.is_some_and(|it| !it.has_text() || it.text().is_empty());
     html! {
@@ -139,7 +144,8 @@ const fn hint_label(revealed: usize, total: usize) -> &'static str {
     }
 }
 
-/// Returns a sentence that points to the earlier task's solution in another language, if there is one.
+/// Returns a sentence that points to the earlier task's solution in another language, if there is
+/// one.
 fn in_other_language(task: &ProgramTask, language: Language) -> Option<String> {
     let number = task.continues?;
     let has_solution = |it: &Language| *it != language && saved_solution(number, *it).is_some();
@@ -153,7 +159,8 @@ fn carry_label(task: u8) -> String {
     format!("Start from my solution of task {task}")
 }
 
-/// Renders the choice of the program for the baseline checks, so that an unfinished earlier task blocks nobody.
+/// Renders the choice of the program for the baseline checks, so that an unfinished earlier task
+/// blocks nobody.
 fn baseline_switch(state: &Store, task: u8) -> Html {
     let checked = state.uses_own_baseline;
     html! {

@@ -78,6 +78,7 @@ fn menu(state: &Store, worker: &WorkerHandle, send: &Callback<Command>) -> Html 
     } else {
         "Open a recorded run"
     };
+
     files_menu::menu(html! {
         <>
             { state.document.as_ref().map(|document| versions(state, document)) }
@@ -134,7 +135,8 @@ fn on_file(state: &Store, worker: &WorkerHandle) -> Callback<Event> {
     })
 }
 
-/// Returns whether a file is a scenario, or JSON whose error the reader of scenarios should explain.
+/// Returns whether a file is a scenario, or JSON whose error the reader of scenarios should
+/// explain.
 fn is_run(name: &str, text: &str) -> bool {
     let kind = Kind::of(name, text);
     kind == Kind::Scenario || kind == Kind::Unknown && text.trim_start().starts_with('{')
@@ -181,6 +183,7 @@ fn recording(state: &Store, on_copy: &Callback<(Language, Rc<Link>)>) -> Html {
             html! { <a href={routes::lab::home()}>{ "Back to my program" }</a> },
         );
     };
+
     let words = format!(
         "{ABOUT} To run its code in a sandbox, edit a copy. The copy replaces your {} program, \
          which is backed up in the Files menu.",

@@ -77,7 +77,7 @@ fn answer(state: &State) -> Html {
     html! { <h1 class={classes!("answer", class)}>{ icon(shape) }<span>{ text }</span></h1> }
 }
 
-/// Renders the label of pasted code, which a link to its result has too.
+/// Renders the Experimental label of pasted code. A link to its result shows the label too.
 fn experimental(state: &State) -> Option<Html> {
     let table = state.check.machine().and_then(|machine| machine.review.table.as_ref());
     let is_pasted = state.is_pasted() || table.is_some_and(|table| table.is_pasted);
@@ -91,11 +91,13 @@ fn origin(state: &State) -> Html {
         Some(shared) => shared.attachment.as_ref().map(|_| review.format.name()),
         None => review.code.is_none().then(|| review.format.name()),
     });
+
     let format = state.language().and_then(|_| state.draft.language_name()).or(format);
     let stand_ins =
         state.is_pasted().then_some("Its calls are replaced by stand-ins, so nothing real runs. ");
     let format = format.map(|it| format!(", {it}")).unwrap_or_default();
     let name = format!("{}{format}. ", state.title());
+
     html! {
         if state.shared.is_some() {
             <span class="tag">{ "Shared link" }</span>{ name }{ "The link has no source. " }
@@ -108,7 +110,8 @@ fn origin(state: &State) -> Html {
     }
 }
 
-/// Returns the callback that copies the report, or downloads it if the browser blocks the clipboard.
+/// Returns the callback that copies the report, or downloads it if the browser blocks the
+/// clipboard.
 fn copy_report(state: &Store, dispatch: &Callback<Action>) -> Callback<MouseEvent> {
     let (state, dispatch) = (state.clone(), dispatch.clone());
     Callback::from(move |_| {
@@ -157,6 +160,7 @@ fn Menu(props: &MenuProps) -> Html {
         let draft = Draft::from_text(text);
         format!("{}, {}", draft.name, labels::count(draft.source.lines().count(), "line", "lines"))
     };
+
     let on_open = dispatch.reform(|text: Rc<str>| Action::Replace(Draft::from_text(&text)));
     // Decoding ten files after every keystroke would slow down typing.
     let earlier = use_memo(versions.clone(), |all| files_menu::versions(all, name, &on_open));
@@ -167,6 +171,7 @@ fn Menu(props: &MenuProps) -> Html {
         let label = format!("Save as {name}");
         item(&label, "", dispatch.reform(move |_| files_menu::download(&name, &source).into()))
     });
+
     let command_line = match open.as_ref().and_then(Draft::language) {
         _ if open.as_ref().is_some_and(Draft::is_undeclared) => {
             "To check it in a terminal or in CI, choose “Copy as a test”"
@@ -179,6 +184,7 @@ fn Menu(props: &MenuProps) -> Html {
         }
         None => "To check a file in a terminal or in CI, run `coordinator saga check` on it",
     };
+
     files_menu::menu(html! {
         <>
             <h2>{ "Your definition" }</h2>

@@ -20,8 +20,8 @@ impl State {
         Self { stage, ..Self::new(Document::of(saved)) }
     }
 
-    /// Applies a loaded stage. It opens the stage's saved solution, or else the source carried over from the previous
-    /// stage, or else the starter code.
+    /// Applies a loaded stage. It opens the stage's saved solution, or else the source carried over
+    /// from the previous stage, or else the starter code.
     pub(super) fn begin(&mut self, name: &str, loaded: Result<Rc<Stage>, String>, now: f64) {
         let Some(open) = self.stage.as_mut().filter(|open| *open.name == *name) else { return };
         let stage = match loaded {
@@ -31,6 +31,7 @@ impl State {
                 return self.leave_stage();
             }
         };
+
         let (location, is_carried) = (Location::Stage(name.into()), !mem::take(&mut open.begins));
         let saved = &self.document.saved;
         if saved.location == location {
@@ -42,11 +43,13 @@ impl State {
             self.document.update(|saved| saved.move_to(location, &stage.start, is_carried, now));
             self.front = Part::Check;
         }
+
         open.stage = Some(stage);
         self.replay();
     }
 
-    /// Closes the stage and opens the program outside the stages, or a copy of the solution if there is none.
+    /// Closes the stage and opens the program outside the stages, or a copy of the solution if
+    /// there is none.
     pub(super) fn leave_stage(&mut self) {
         self.stage = None;
         if matches!(self.drawing, Drawing::WithModel(_)) {

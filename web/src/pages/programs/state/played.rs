@@ -60,7 +60,8 @@ impl Played {
         self.state = self.state.clone().reduce(action);
     }
 
-    /// Advances playback, and pauses at the first violation so that its line and variables stay on screen.
+    /// Advances playback, and pauses at the first violation so that its line and variables stay on
+    /// screen.
     fn tick(&mut self, steps: u32) {
         let left = shown_at(&self.state.run).saturating_sub(self.state.cursor);
         if (1..=steps).contains(&left) {
@@ -89,16 +90,19 @@ pub(in super::super) fn parse(link: &str) -> Result<Link, Error> {
     routes::lab::playable(link).map_err(|why| Error::new(labels::sentence(&why)))
 }
 
-/// Explains which votes and faults of `like` a run does not repeat. Without this, the run could look like a fix.
+/// Explains which votes and faults of `like` a run does not repeat. Without this, the run could
+/// look like a fix.
 pub(super) fn not_repeated(like: &Scenario, run: &Run) -> Option<String> {
     let scenario = run.scenario();
     let dropped = like.interventions.len().saturating_sub(scenario.interventions.len());
+
     let faults = (dropped > 0).then(|| {
         let dropped = labels::count(dropped, "fault or reordering", "faults or reorderings");
         format!("This run leaves out {dropped} that cannot be applied to the changed program.")
     });
     let votes = (scenario.votes != like.votes)
         .then(|| "The changed program does not support the previous votes, so this run has different ones.".into());
+
     let sentences: Vec<String> =
         [faults, votes, narrate::without_effect(&run.trace)].into_iter().flatten().collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))
@@ -120,8 +124,8 @@ impl State {
         Ok(())
     }
 
-    /// Opens a run that a check has found. One that goes wrong opens with its conclusion, and any other plays.
-    /// `explain` selects the violation that the check asked for.
+    /// Opens a run that a check has found. One that goes wrong opens with its conclusion, and any
+    /// other plays. `explain` selects the violation that the check asked for.
     pub(super) fn show_found(
         &mut self,
         source: Rc<str>,
@@ -136,7 +140,8 @@ impl State {
         Ok(())
     }
 
-    /// Opens the run of the task's broken rule, paused at the handler. Without such a run, it shows the source.
+    /// Opens the run of the task's broken rule, paused at the handler. Without such a run, it shows
+    /// the source.
     pub(super) fn show_rule(&mut self) {
         let Some(judged) = self.judged.clone() else { return };
         let link = judged.value.broken_rule.as_ref().and_then(|it| parse(it.link.as_ref()?).ok());
@@ -156,6 +161,7 @@ impl State {
         if let Some(before) = before {
             Rc::make_mut(&mut played.state).speed = before.state.speed;
         }
+
         if reduced_motion() {
             played
                 .apply(RunAction::Seek(link.cursor.unwrap_or_else(|| shown_at(&played.state.run))));
@@ -163,11 +169,13 @@ impl State {
             played.apply(RunAction::Seek(0));
             played.apply(RunAction::Play);
         }
+
         self.played = Some(played);
         Ok(())
     }
 
-    /// Applies an action to the run. An edit that needs more replies waits for the runner, or is refused.
+    /// Applies an action to the run. An edit that needs more replies waits for the runner, or is
+    /// refused.
     pub(super) fn act(&mut self, action: RunAction) {
         let refusal = self.refusal();
         let Some(played) = &mut self.played else { return };
@@ -175,11 +183,13 @@ impl State {
             played.tick(steps);
             return;
         }
+
         let after = played.state.clone().reduce(action);
         if Rc::ptr_eq(&after.run, &played.state.run) || is_recorded(after.run.scenario()) {
             played.state = after;
             return;
         }
+
         played.apply(RunAction::Pause);
         played.apply(RunAction::CloseMenu);
         match refusal {
@@ -237,7 +247,8 @@ impl State {
         inspector::acting_line(&state.run.trace, state.cursor)
     }
 
-    /// Returns the error of the last request, or else the run's exception, if the source has not changed since.
+    /// Returns the error of the last request, or else the run's exception, if the source has not
+    /// changed since.
     pub(in super::super) fn current_error(&self) -> Option<Error> {
         let error = self.error.as_ref().filter(|error| self.is_current(&error.source));
         error.map(|error| error.value.clone()).or_else(|| self.current_run()?.exception())
@@ -251,6 +262,7 @@ impl State {
         let played = self.played.as_ref().ok_or("Run the program first. A link contains a run.")?;
         let url = routes::lab::of(&played.state.link())
             .ok_or("This run is too long for a link. Download it as a JSON file instead.")?;
+
         let confirmation = match (self.recorded_source(), self.is_current(&played.source)) {
             (None, _) => {
                 "The link opens a recording of this run. It contains the program’s states, but not its source."
