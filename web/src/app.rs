@@ -49,9 +49,11 @@ pub fn App(props: &AppProps) -> Html {
     let state: UseReducerHandle<State> = use_reducer(|| (*props.first).clone());
     let (theme, on_theme) = use_theme();
     let worker = use_worker();
-    // These live at the top level, so that a search keeps running and keeps its result while the user plays a run.
+    // These live at the top level, so that a search keeps running and keeps its result while the
+    // user plays a run.
     let check = use_search();
     let table = use_fault_matrix();
+
     let dispatch = Dispatch::from(state.dispatcher());
     use_playback(&state, &dispatch);
     use_focus_on_navigation(&state, arrival);
@@ -67,6 +69,7 @@ pub fn App(props: &AppProps) -> Html {
             }
         }
     });
+
     let whole = CheckProps {
         state: state.clone(),
         theme,
@@ -81,12 +84,14 @@ pub fn App(props: &AppProps) -> Html {
         Arrival::Missing => Err("This part of the page failed to load. Reload the page."),
     };
     let renderer = use_memo(arrival, |_| views.map(|views| Callback::from(views.widget)));
+
     let screen = match (state.screen, views) {
         (Screen::Play, _) => html! { <Play {state} {theme} {on_theme} {worker} /> },
         (Screen::Present, Ok(views)) => (views.present)(PresentProps { state }),
         (Screen::Check | Screen::Table, Ok(views)) => (views.check)(whole.clone()),
         (_, Err(status)) => placeholder(status),
     };
+
     html! {
         <ContextProvider<Renderer> context={(*renderer).clone()}>
             { screen }

@@ -38,12 +38,14 @@ pub fn Lab() -> Html {
     let view = use_state(first_view);
     let setter = view.setter();
     let url = use_hash_change(move |fragment| setter.set(view_of(&fragment)));
+
     let setter = view.setter();
     let on_copy = Callback::from(move |(language, link): (_, Rc<Link>)| {
         // A reload must open the saved copy, and not replace it with the recording again.
         url.push(&routes::program::url(Slot { task: None, language }));
         setter.set(View::Programs(Content::Copy(language, link)));
     });
+
     let views = use_mut_ref(|| 0_u32);
     let key = *use_memo((*view).clone(), |_| views.replace_with(|count| count.wrapping_add(1)));
     // The control that switched the view was removed with it, and so has lost the focus.
@@ -52,6 +54,7 @@ pub fn Lab() -> Html {
             let _ = focus::give_first(&format!("#{}", languages::ID)) || focus::give_first("main");
         }
     });
+
     html! {
         <>
             { match (*view).clone() {
@@ -65,8 +68,8 @@ pub fn Lab() -> Html {
     }
 }
 
-/// Returns the view of the page's URL. Without a fragment, it reopens the last source in the Lab's language, or else
-/// offers the choice.
+/// Returns the view of the page's URL. Without a fragment, it reopens the last source in the Lab's
+/// language, or else offers the choice.
 fn first_view() -> View {
     if page::fragment().is_empty() && !Location::last_in_lab(&Browser).is_saved(&Browser) {
         page::write_address(&routes::lab::choice());

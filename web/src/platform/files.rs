@@ -49,6 +49,7 @@ pub fn read(file: File, done: Callback<Result<String, String>>) {
         return done
             .emit(Err("The file is larger than 4 MB, the maximum size for an import.".into()));
     }
+
     spawn_local(async move {
         // Unlike `File.text()`, a `FileReader` honours the byte order mark of UTF-16.
         let text = gloo_file::futures::read_as_text(&gloo_file::File::from(file)).await.ok();

@@ -4,8 +4,8 @@ use coordinator_input::repair_link;
 use gloo_events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsValue;
 
-/// Returns the relative path to the site root. Learn pages declare it, with a trailing `/`, on their root element. The
-/// playground is already at the root.
+/// Returns the relative path to the site root. Learn pages declare it, with a trailing `/`, on
+/// their root element. The playground is already at the root.
 pub fn root() -> String {
     root_attribute("data-root").unwrap_or_else(|| "./".into())
 }
@@ -33,8 +33,8 @@ fn root_attribute(attribute: &str) -> Option<String> {
     document?.document_element()?.get_attribute(attribute)
 }
 
-/// Returns the URL fragment including the `#`, or an empty string if there is none. Every page reads its URL here, so
-/// this also removes the additions of chat and mail programs.
+/// Returns the URL fragment including the `#`, or an empty string if there is none. Every page
+/// reads its URL here, so this also removes the additions of chat and mail programs.
 pub fn fragment() -> String {
     let hash = web_sys::window().and_then(|window| window.location().hash().ok());
     repair_link(&hash.unwrap_or_default()).into_owned()
@@ -78,7 +78,8 @@ pub(crate) fn is_in_view() -> bool {
     state == Some(JsValue::TRUE)
 }
 
-/// Adds a history entry for a view that has no URL of its own, so that Back leaves the view and not the page.
+/// Adds a history entry for a view that has no URL of its own, so that Back leaves the view and not
+/// the page.
 pub(crate) fn push_view() {
     let history = web_sys::window().and_then(|window| window.history().ok());
     // If the browser refuses, the view's own button still closes it.

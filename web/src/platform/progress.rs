@@ -24,8 +24,8 @@ const LAST_TASK_KEY: &str = "coordinator-learn-task";
 const PATH_KEY: &str = "coordinator-learn-path";
 /// The folder in which each task leads to the next by number.
 const ALL_TASKS: &str = "tasks";
-/// Selects the links that choose a path: those that start one, leave one, or lead to its next page. Continue only
-/// follows the path, even to a task that is not on it.
+/// Selects the links that choose a path: those that start one, leave one, or lead to its next page.
+/// Continue only follows the path, even to a task that is not on it.
 const PATH_CHOICES: &str = ".course-start a:not(.continues), .path-bar a, .next-step .player-row a";
 /// The window event that reports a change made in this tab. `storage` only fires in other tabs.
 pub(crate) const CHANGED: &str = "progresschange";
@@ -56,7 +56,8 @@ pub(crate) fn load() -> Result<Record, RecordError> {
     }
 }
 
-/// Saves the record immediately, since the page may close at any time. Returns whether it was persisted.
+/// Saves the record immediately, since the page may close at any time. Returns whether it was
+/// persisted.
 pub(crate) fn keep(record: &Record) -> bool {
     let kept = storage::keep(KEY, &record.text());
     NOT_KEPT.set((!kept).then(|| record.clone()));
@@ -112,7 +113,8 @@ fn block(id: &str) -> Option<(Element, String)> {
     Some((block, format!("{page}#{id}")))
 }
 
-/// Saves the answer to an exercise on this page. The record is reloaded first, because another tab may have changed it.
+/// Saves the answer to an exercise on this page. The record is reloaded first, because another tab
+/// may have changed it.
 pub(crate) fn submit(id: &str, answer: Answer) {
     let Some((block, name)) = block(id) else { return };
     let mut record = match load() {
@@ -120,9 +122,11 @@ pub(crate) fn submit(id: &str, answer: Answer) {
         Ok(record) => record,
         Err(error) => return warn_after(&block, &unreadable(&error)),
     };
+
     if let Some((task, _)) = name.split_once('#').filter(|_| name.starts_with("tasks/")) {
         storage::keep(LAST_TASK_KEY, task);
     }
+
     record.submit(&name, answer);
     if !keep(&record) {
         warn_after(&block, DENIED);
@@ -149,7 +153,8 @@ pub(crate) fn set_last_task(lesson: Lesson) {
     storage::keep(LAST_TASK_KEY, &format!("tasks/{}", lesson.page));
 }
 
-/// Remembers the path that a click chooses. Merely opening a lesson, as from a search, chooses none.
+/// Remembers the path that a click chooses. Merely opening a lesson, as from a search, chooses
+/// none.
 pub(crate) fn remember_path(click: &Event) {
     let target = click.target().and_then(|target| target.dyn_into::<Element>().ok());
     let link = target.and_then(|target| target.closest(PATH_CHOICES).ok().flatten());
@@ -162,7 +167,8 @@ pub(crate) fn remember_path(click: &Event) {
     }
 }
 
-/// Returns whether the learner has chosen the full course. Until they do, the fast track is recommended.
+/// Returns whether the learner has chosen the full course. Until they do, the fast track is
+/// recommended.
 pub(crate) fn takes_every_task() -> bool {
     storage::read(PATH_KEY).as_deref() == Some(ALL_TASKS)
 }
@@ -199,8 +205,8 @@ pub(crate) fn tally(record: &Record, link: &HtmlAnchorElement) -> Tally {
     Tally::of(record, &page_of(&link.pathname()), total.unwrap_or_default())
 }
 
-/// Marks an exercise on another page as solved. Unavailable storage or an invalid record is reported by the Learn
-/// pages, not here.
+/// Marks an exercise on another page as solved. Unavailable storage or an invalid record is
+/// reported by the Learn pages, not here.
 pub(crate) fn note(name: &str) {
     if let Ok(mut record) = load()
         && record.solve(name)
@@ -253,6 +259,7 @@ pub(crate) fn mark_links(document: &Document) {
     let is_mark = |element: &Element| element.class_name() == MARK;
     let record = solutions::load_record().unwrap_or_default();
     let Ok(links) = document.query_selector_all("a[data-exercises]") else { return };
+
     for element in focus::elements(&links) {
         let Some(link) = element.dyn_ref::<HtmlAnchorElement>() else { continue };
         let tally = tally(&record, link);
@@ -264,6 +271,7 @@ pub(crate) fn mark_links(document: &Document) {
             (false, true) => format!("✓ {tally}"),
             (false, false) => tally.to_string(),
         };
+
         // The name is valid, so this cannot fail.
         let _ = element.toggle_attribute_with_force("data-done", has_code || is_solved);
         let mark = element.next_element_sibling().filter(is_mark);

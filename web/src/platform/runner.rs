@@ -148,6 +148,7 @@ fn options(
     let Monitor { controller, on_progress, on_print } = monitor.clone();
     let on_progress = function(move |value| decode(&value).map_or((), |it| on_progress.emit(it)));
     let on_print = function(move |line| on_print.emit(line.as_string().unwrap_or_default()));
+
     let options = Object::new();
     for (name, value) in [
         ("language", language.id().into()),

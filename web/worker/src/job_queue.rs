@@ -43,7 +43,8 @@ pub(crate) const PROGRESS_MS: f64 = 250.0;
 #[derive(Default)]
 pub struct JobQueue {
     jobs: VecDeque<Job>,
-    /// The last finished cell of the fault matrix, whose safety proof also covers the other cells of its row.
+    /// The last finished cell of the fault matrix, whose safety proof also covers the other cells
+    /// of its row.
     last_cell: Option<CellWork>,
 }
 
@@ -90,6 +91,7 @@ impl JobQueue {
     pub fn hear(&mut self, ticket: Ticket, request: Request, now: f64) -> Option<(Ticket, Reply)> {
         let answer =
             |result: Result<Reply, String>| Some((ticket, result.unwrap_or_else(Reply::Failed)));
+
         let work = match request {
             Request::Stop { ticket } => return self.stop(ticket),
             Request::Goal { link, settings } => return answer(goal(&link, settings)),
@@ -127,6 +129,7 @@ impl JobQueue {
                 Err(error) => return Some((ticket, error.reply(true))),
             },
         };
+
         match work {
             Ok(work) => {
                 let figures = Figures::default();
@@ -141,17 +144,20 @@ impl JobQueue {
     pub fn work(&mut self, now: impl Fn() -> f64) -> Option<(Ticket, Reply)> {
         let job = self.jobs.front_mut()?;
         let until = now() + TURN_MS;
+
         loop {
             let done = job.advance(&now);
             if done.is_none() && now() < until {
                 continue;
             }
+
             let time = now();
             let reply = match done {
                 Some(reply) => reply,
                 None if time - job.told < PROGRESS_MS => return None,
                 None => job.progress(),
             };
+
             job.told = time;
             let ticket = job.ticket;
             if reply.is_last()
@@ -191,7 +197,8 @@ impl Job {
         }
     }
 
-    /// Searches one slice or simulates one run. Returns a reply if the job has finished or has a partial result.
+    /// Searches one slice or simulates one run. Returns a reply if the job has finished or has a
+    /// partial result.
     fn advance(&mut self, now: impl Fn() -> f64) -> Option<Reply> {
         match &mut self.work {
             Work::Check(checking) => {
@@ -275,6 +282,7 @@ fn cell(variant: &str, class: &str, memory: u32, last: Option<&CellWork>) -> Res
     let (Some(row), Some(class)) = (row, found) else {
         return Err(format!("the fault matrix has no cell for {variant} under {class}"));
     };
+
     let search = match last.filter(|it| it.row.variant == variant && it.memory == memory) {
         Some(last) => last.search.in_same_row(class),
         None => CellSearch::new(row, class, limits(memory)),

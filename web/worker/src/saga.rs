@@ -118,6 +118,7 @@ impl SagaCheck {
             }
         };
         let checker = checker.map_err(Answer::BadDefinition)?;
+
         if let (Origin::Link(Some(attachment)), [machine]) =
             (&origin, &checker.document().machines[..])
         {
@@ -125,18 +126,22 @@ impl SagaCheck {
                 saved.set_answer(&machine.name, claim, Some(answer));
             }
         }
+
         Ok(Self { checker, origin, saved, settings, unfixed: None, sent: None })
     }
 
-    /// Searches one slice. Returns a reply when the verdicts are final, and another when their fixes are known.
+    /// Searches one slice. Returns a reply when the verdicts are final, and another when their
+    /// fixes are known.
     pub(crate) fn advance(&mut self) -> Option<Reply> {
         if let (Some(mut review), Origin::Source(source)) = (self.unfixed.take(), &self.origin) {
             suggest_fixes(source, &self.saved, self.settings, &mut review);
             return Some(self.reply(review, true));
         }
+
         if !self.checker.advance(SLICE) {
             return None;
         }
+
         let review = self.review();
         let has_findings = |it: &MachineReview| {
             !it.report.defects.is_empty() || !it.report.requirements.is_empty()
@@ -158,7 +163,8 @@ impl SagaCheck {
         (self.sent.replace(count) != Some(count)).then(|| self.reply(self.review(), false))
     }
 
-    /// Returns the final reply of a check that was stopped. It includes the findings of the current search.
+    /// Returns the final reply of a check that was stopped. It includes the findings of the current
+    /// search.
     pub(crate) fn stopped(self) -> Reply {
         self.reply(self.review(), true)
     }
@@ -193,6 +199,7 @@ impl SagaCheck {
                     && machine.workflow().is_some(),
             }
         };
+
         let machines = self.checker.document().machines.iter().zip(&review.machines);
         let machines = machines.enumerate().map(result).collect();
         let is_fixing = !ended && self.unfixed.is_some();
@@ -209,6 +216,7 @@ fn of_link(
     let link = Link::parse(code).map_err(|why| why.to_string())?;
     let workflow = link.scenario.program.as_ref().and_then(|program| program.workflow());
     let workflow = workflow.ok_or("the link does not contain a saga")?.clone();
+
     let notes = vec![
         "The model in the link includes its author's assumptions and the bounds of its import"
             .into(),
@@ -219,8 +227,8 @@ fn of_link(
     })
 }
 
-/// Adapts the review of a link without an attachment, whose format and open questions are unknown. The model of code
-/// names its kit, so its advice stands.
+/// Adapts the review of a link without an attachment, whose format and open questions are unknown.
+/// The model of code names its kit, so its advice stands.
 fn qualify_bare(review: &mut MachineReview, is_code: bool) {
     let report = &mut review.report;
     let alerts = report.requirements.iter_mut().filter(|it| it.kind == FindingKind::MustAlert);

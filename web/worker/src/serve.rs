@@ -18,24 +18,29 @@ use super::{
 pub fn serve() {
     let scope: DedicatedWorkerGlobalScope =
         js_sys::global().dyn_into().expect("this runs in a worker");
-    // Time slices are scheduled through a channel, because browsers delay nested timeouts by several milliseconds.
+
+    // Time slices are scheduled through a channel, because browsers delay nested timeouts by
+    // several milliseconds.
     let channel = MessageChannel::new().expect("what has workers has channels");
     let connection = Rc::new(Connection {
         page: scope.clone(),
         turns: channel.port2(),
         queue: RefCell::default(),
     });
+
     let turn = {
         let connection = connection.clone();
         Closure::<dyn FnMut()>::new(move || connection.take_turn())
     };
     channel.port1().set_onmessage(Some(turn.as_ref().unchecked_ref()));
     turn.forget();
+
     let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         connection.hear(&event.data());
     });
     scope.set_onmessage(Some(heard.as_ref().unchecked_ref()));
     heard.forget();
+
     post_reply(&scope, 0, &Reply::Ready);
 }
 
@@ -50,8 +55,9 @@ impl Connection {
     fn hear(&self, message: &JsValue) {
         let mut queue = self.queue.borrow_mut();
         let was_idle = queue.is_idle();
-        // The page checks this worker's version before sending, so a message that cannot be decoded is a bug. Report it
-        // rather than ignoring it.
+
+        // The page checks this worker's version before sending, so a message that cannot be decoded
+        // is a bug. Report it rather than ignoring it.
         let answer = match decode(message) {
             // The check of a design has no time slices, so it posts its progress itself.
             Ok((ticket, Request::Design { source })) => {
@@ -61,6 +67,7 @@ impl Connection {
             Ok((ticket, request)) => queue.hear(ticket, request, js_sys::Date::now()),
             Err(unread) => Some((0, Reply::Failed(unread.to_string()))),
         };
+
         if let Some((ticket, reply)) = answer {
             post_reply(&self.page, ticket, &reply);
         }

@@ -15,7 +15,7 @@ pub fn selected(area: &HtmlTextAreaElement) -> Range<usize> {
 /// Focuses the field and selects a range of UTF-16 code units.
 pub fn select(area: &HtmlTextAreaElement, part: Range<usize>) {
     let (start, end) = (bounded(part.start), bounded(part.end));
-    // A field that cannot take them stays as it is.
+    // If the field refuses the focus or the selection, it is left unchanged.
     let _ = area.focus();
     let _ = area.set_selection_range(start, end);
 }
@@ -26,7 +26,8 @@ pub fn write(area: &HtmlTextAreaElement, part: Range<usize>, text: &str) {
     let document = web_sys::window().and_then(|window| window.document());
     let document = document.and_then(|document| document.dyn_into::<HtmlDocument>().ok());
     let Some(document) = document else { return };
-    // Old, and the only way that leaves the browser's own undo whole.
+
+    // `execCommand` is deprecated, but it is the only way to keep the browser's undo history.
     let _ = if text.is_empty() {
         document.exec_command("delete")
     } else {

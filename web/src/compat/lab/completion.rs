@@ -34,6 +34,7 @@ impl Completion {
         if word.len() < FEWEST_LETTERS || after.starts_with(is_letter) || line.contains("//") {
             return None;
         }
+
         let mut words = completions(text, word);
         words.truncate(MOST_OFFERED);
         (!words.is_empty()).then(|| Self {
@@ -58,8 +59,8 @@ pub enum Answer {
 }
 
 impl Completion {
-    /// Returns the effect of a key, or `None` if the editor should handle it. Enter inserts a suggestion only if one is
-    /// selected, so that it can still end a line.
+    /// Returns the effect of a key, or `None` if the editor should handle it. Enter inserts a
+    /// suggestion only if one is selected, so that it can still end a line.
     pub fn on_key(&self, key: &str, chosen: Option<usize>) -> Option<Answer> {
         let count = self.words.len();
         let word = |place: usize| self.words.get(place).cloned().map(Answer::Write);

@@ -20,6 +20,7 @@ pub fn of_key(key: &str, shift: bool, text: &str, selected: Range<usize>) -> Opt
     let line = before.rfind('\n').map_or(0, |end| end + 1);
     let stands_in = &before[line..];
     let blanks = stands_in.len() - stands_in.trim_start_matches(' ').len();
+
     match key {
         "Tab" if shift || text[selected.clone()].contains('\n') => {
             Some(moved(text, line..selected.end, shift))
@@ -29,7 +30,7 @@ pub fn of_key(key: &str, shift: bool, text: &str, selected: Range<usize>) -> Opt
             let more = if stands_in.trim_end().ends_with('{') { INDENT } else { "" };
             Some(Change { range: selected, text: format!("\n{}{more}", &stands_in[..blanks]) })
         }
-        // At the beginning of a line it ends a block, and stands where that began.
+        // At the start of a line, the brace closes a block, so it is outdented by one level.
         "}" if blanks == stands_in.len() && blanks >= INDENT.len() => {
             Some(Change { range: selected.start - INDENT.len()..selected.end, text: "}".into() })
         }

@@ -56,6 +56,7 @@ impl PoolHandle {
             heard,
             home: Rc::downgrade(&self.0),
         });
+
         *self.0.borrow_mut() = Some(pool.clone());
         for worker in 0..count {
             take(&pool, worker);
@@ -89,6 +90,7 @@ fn take(pool: &Rc<Pool>, worker: usize) {
         }
         return;
     };
+
     pool.heard.emit(PoolNews::Taken(number));
     // A strong reference would form a cycle with the pool.
     let weak = Rc::downgrade(pool);

@@ -32,11 +32,13 @@ impl Checking {
     pub(super) fn advance(&mut self) -> Progress {
         self.job.advance(SLICE);
         let progress = self.job.progress();
-        // A proof has no depth. Any depth that the job reports comes from one of its preliminary searches.
+        // A proof has no depth. Any depth that the job reports comes from one of its preliminary
+        // searches.
         if self.job.query().budget.unbounded { Progress { depth: 0, ..progress } } else { progress }
     }
 
-    /// Returns the smaller cases if there is a new one, or else the result if the check has finished.
+    /// Returns the smaller cases if there is a new one, or else the result if the check has
+    /// finished.
     pub(super) fn reply(&mut self, figures: Figures) -> Option<Reply> {
         let Self { job, reported_cases } = self;
         let (query, mut cases) = (job.query(), job.smaller_cases());
@@ -47,10 +49,12 @@ impl Checking {
             }
             return Some(Reply::Cases(cases));
         }
+
         let finished = job.is_finished().then(|| job.report())?;
         let mut notes = all_notes(&finished);
         let mut report = finished.check;
         minimise(&mut report, query);
+
         // The notes on a counterexample name its steps, which minimising has changed.
         if let Some(Ok(link)) = report.search.link.as_deref().map(Link::parse) {
             notes.retain(|note| {
@@ -58,17 +62,20 @@ impl Checking {
             });
             notes.extend(NoteReport::of_counterexample(query, &link.scenario));
         }
+
         let is_exhaustive = report.search.result == SearchResult::None;
         let program = query.scenario.user_program().filter(|_| is_exhaustive);
         let remarks = program.map_or_else(Vec::new, |it| programs::unreached(it, job.reached()));
         Some(Reply::Checked(Checked { notes, ..Checked::new(report, figures, remarks) }))
     }
 
-    /// Returns the partial result. The `latest` statistics are replaced if they belong to a smaller case.
+    /// Returns the partial result. The `latest` statistics are replaced if they belong to a smaller
+    /// case.
     pub(super) fn stopped(&self, latest: Figures) -> Reply {
         let partial = self.job.report();
         let notes = all_notes(&partial);
         let report = partial.check;
+
         let search = &report.search;
         let figures = if u64::from(latest.states) == search.states {
             latest
@@ -81,11 +88,13 @@ impl Checking {
                 ..Figures::of_states(search.states)
             }
         };
+
         Reply::Checked(Checked { notes, ..Checked::new(report, figures, vec![]) })
     }
 }
 
-/// Returns the caveats, the warnings and the notes of a report, in the order in which the page shows them.
+/// Returns the caveats, the warnings and the notes of a report, in the order in which the page
+/// shows them.
 fn all_notes(report: &JobReport) -> Vec<NoteReport> {
     let mut notes = [report.script_notes(), report.notes.clone()].concat();
     notes.sort_by_key(|note| match note.kind {

@@ -12,8 +12,8 @@ use coordinator_core::{
     trace::Trace,
 };
 
-/// Minimises every run in a report. A run that shows a transient state, or a process that never decides, is left
-/// unchanged: only the end of a run is compared.
+/// Minimises every run in a report. A run that shows a transient state, or a process that never
+/// decides, is left unchanged: only the end of a run is compared.
 pub(super) fn minimise(report: &mut CheckReport, query: &Query) {
     for property in &mut report.properties {
         let least = property.link.as_ref().and_then(|link| violating(link, &property.id, query));
@@ -23,6 +23,7 @@ pub(super) fn minimise(report: &mut CheckReport, query: &Query) {
             property.why = least.why;
         }
     }
+
     let search = &mut report.search;
     let least = search.link.as_ref().and_then(|link| match &search.property {
         Some(id) if search.is_violation() => violating(link, id, query),
@@ -47,18 +48,21 @@ pub(super) fn minimise_case(case: &mut CaseReport, query: &Query) {
             _ => ending_alike(link, query),
         }
     });
+
     if let Some(least) = least {
         case.link = Some(least.link);
         case.why = least.why.or_else(|| case.why.take());
     }
 }
 
-/// Minimises a run so that it still violates the property `id`, which need not be the first one that it violates.
+/// Minimises a run so that it still violates the property `id`, which need not be the first one
+/// that it violates.
 fn violating(link: &str, id: &str, query: &Query) -> Option<ShrinkReport> {
     let violation = |trace: &Trace| {
         let verdict = Verdict::asking(trace, trace.len(), &[id]);
         verdict.property(id).filter(|it| it.ruling == Ruling::Violated).map(|it| it.why.clone())
     };
+
     let found = Link::parse(link).ok()?.scenario;
     let least = reduced(&found, query, |trace| violation(trace).is_some());
     let why = violation(&simulate(&least))?;
@@ -78,11 +82,12 @@ fn ending_alike(link: &str, query: &Query) -> Option<ShrinkReport> {
     Some(ShrinkReport::new(&found, &least))
 }
 
-/// Removes each intervention without which the run still shows the goal. The last fault stays in place, because it
-/// distinguishes one search result from the next.
+/// Removes each intervention without which the run still shows the goal. The last fault stays in
+/// place, because it distinguishes one search result from the next.
 fn reduced(found: &Scenario, query: &Query, shows_goal: impl Fn(&Trace) -> bool) -> Scenario {
     let original = simulate(found);
     let (last, allowed) = (last_fault(&original), Usage::of(&original));
+
     let is_equivalent = |run: &Scenario| {
         let trace = simulate(run);
         trace.refused.is_empty()
@@ -90,7 +95,9 @@ fn reduced(found: &Scenario, query: &Query, shows_goal: impl Fn(&Trace) -> bool)
             && shows_goal(&trace)
             && last_fault(&trace) == last
     };
-    // A trigger that names an event, unlike a step number, keeps its meaning when earlier ones are removed.
+
+    // A trigger that names an event, unlike a step number, keeps its meaning when earlier ones are
+    // removed.
     (0..found.interventions.len()).rev().fold(anchored(found), |run, place| {
         let mut draft = run.draft();
         draft.interventions.remove(place);
@@ -98,7 +105,8 @@ fn reduced(found: &Scenario, query: &Query, shows_goal: impl Fn(&Trace) -> bool)
     })
 }
 
-/// The bounded quantities that can grow when a repair or a reordering is removed. The number of faults cannot.
+/// The bounded quantities that can grow when a repair or a reordering is removed. The number of
+/// faults cannot.
 #[derive(Clone, Copy, Default)]
 struct Usage {
     timeouts: u32,
@@ -129,7 +137,8 @@ impl Usage {
         usage
     }
 
-    /// Returns whether nothing that the query bounds exceeds its amount in the run that the search found.
+    /// Returns whether nothing that the query bounds exceeds its amount in the run that the search
+    /// found.
     fn is_within(self, found: Self, query: &Query) -> bool {
         let budget = query.budget.with_counts();
         let is_asynchronous = query.budget.unbounded || query.timing == Timing::Asynchronous;
@@ -146,6 +155,7 @@ fn last_fault(trace: &Trace) -> Option<(FaultKind, Option<ProcessView>)> {
         let kind = trace.scenario.interventions[usize::from(place)].fault.kind();
         (kind.info().nature != Nature::Order).then_some((step, kind))
     };
+
     let (step, kind) = (0..trace.len()).rev().find_map(fault_in)?;
     let process = trace.events_of(step).iter().find_map(Event::process);
     let befallen = process.map(|id| trace.snapshot(step).processes[id.index()].clone());

@@ -104,6 +104,7 @@ impl Weighing {
             let is_needless = matches!(need, Need::Unneeded | Need::Lazy);
             is_needless.then(|| remark(write.span, report.sentence))
         });
+
         Reply::Weighed(Weighed {
             writes: bounded(writes.len()),
             unknown: bounded(unknown),
