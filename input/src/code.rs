@@ -23,20 +23,23 @@ impl Display for Language {
     }
 }
 
-/// Returns the language of a source, or `None` for a definition. The text decides if it can, because it may have been
-/// pasted over a file of another kind.
+/// Returns the language of a source, or `None` for a definition. The text decides if it can,
+/// because it may have been pasted over a file of another kind.
 pub(crate) fn language(name: &str, source: &str) -> Option<Language> {
     // The importers explain what to do with CDK code.
     let is_cdk = ["aws-stepfunctions", "aws_stepfunctions"].iter().any(|it| source.contains(it));
     if after_opening_brace(source).is_some() || is_cdk && !source.contains("Saga(") {
         return None;
     }
+
     let by_name = || match &*name.rsplit_once('.')?.1.to_ascii_lowercase() {
         "py" => Some(Syntax::Code(Language::Python)),
         "js" | "mjs" | "cjs" | "ts" | "mts" | "cts" => Some(Syntax::Code(Language::JavaScript)),
         _ => None,
     };
-    // A line of a docstring or a comment can look like any language, but hardly like the import of a kit.
+
+    // A line of a docstring or a comment can look like any language, but hardly like the import of
+    // a kit.
     let kits =
         ["coordinator_saga", "coordinator-saga.mjs", "from coordinator import", "coordinator.mjs"];
     let imports = source.lines().filter(|line| kits.iter().any(|it| line.contains(it)));
@@ -51,7 +54,7 @@ pub(crate) fn language(name: &str, source: &str) -> Option<Language> {
     }
 }
 
-/// Returns whether text starts as neither JSON nor a YAML mapping does.
+/// Returns whether a text starts like neither JSON nor a YAML mapping.
 pub fn is_not_data(source: &str) -> bool {
     let source = source.trim_start_matches('\u{FEFF}');
     let is_data = |line: &str| {
@@ -96,12 +99,14 @@ fn after_name(text: &str) -> Option<&str> {
     (rest.len() < text.len()).then_some(rest)
 }
 
-/// Recognises a class, a method or a route handler at any indentation, unless the text starts as YAML or JSON does.
+/// Recognises a class, a method or a route handler at any indentation, unless the text starts as
+/// YAML or JSON does.
 fn of_excerpt(source: &str) -> Option<Syntax> {
     let first = statements(source).next()?;
     if first.starts_with(['-', '%', '[', '<']) || first.split([' ', '(']).next()?.ends_with(':') {
         return None;
     }
+
     statements(source).find_map(|line| {
         let modifiers = ["public ", "private ", "protected ", "static ", "override ", "async "];
         let head = modifiers.iter().fold(line, |rest, it| rest.trim_start_matches(it));
@@ -120,7 +125,8 @@ enum Syntax {
     Other,
 }
 
-/// Recognises a statement at the top level. Code inside a YAML template is indented, so it never matches.
+/// Recognises a statement at the top level. Code inside a YAML template is indented, so it never
+/// matches.
 fn of_line(line: &str) -> Option<Syntax> {
     let (word, rest) = line.strip_prefix("async ").unwrap_or(line).split_once(' ')?;
     let statement = rest.split('#').next().unwrap_or_default().trim_end();

@@ -1,7 +1,8 @@
 //! Imports AWS Step Functions definitions, which are written in the Amazon States Language.
 //!
-//! `template` finds the definitions in a file, `parse` validates each, and `data` follows the values that it sets. For
-//! each reading, `roles` and `waits` then infer what its tasks do, and `lower` translates it into the workflow model.
+//! `template` finds the definitions in a file, `parse` validates each, and `data` follows the
+//! values that it sets. For each reading, `roles` and `waits` then infer what its tasks do, and
+//! `lower` translates it into the workflow model.
 
 mod choices;
 mod data;
@@ -47,7 +48,8 @@ pub(crate) fn detect(root: &Node) -> bool {
     template::is_definition(root) || template::is_template(root)
 }
 
-/// Returns the name of each state machine of a document, with the path of its definition if that is in another file.
+/// Returns the name of each state machine of a document, with the path of its definition if that is
+/// in another file.
 pub(crate) fn locations(root: &Node) -> Vec<(String, Option<String>)> {
     let sources = template::sources(root).unwrap_or_default();
     sources.iter().map(|it| (it.name.clone(), it.location().map(String::from))).collect()
@@ -64,7 +66,8 @@ pub(crate) fn fits_express(root: &Node) -> bool {
     matches!(fields::number(root, "TimeoutSeconds"), Ok(Some(limit)) if limit <= template::EXPRESS_LIMIT)
 }
 
-/// Returns the names of the valid state machines of a document in which no task may undo an earlier one.
+/// Returns the names of the valid state machines of a document in which no task may undo an earlier
+/// one.
 pub(crate) fn without_rollback(root: &Node) -> Vec<String> {
     let lacks_rollback = |source: &Source<'_>| {
         let Ok(definition) = source.definition() else { return false };
@@ -100,11 +103,13 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
         if let Some(reason) = roles.why_not_a_saga().filter(|_| reading.is_first()) {
             return Ok(Model::NotASaga(reason.into()));
         }
+
         let (waits, mut notes) = (Waits::new(&machine, &loops, &roles, reading), common.clone());
         let definition = lower::definition(&source.name, &machine, (&roles, &waits), &mut notes)?;
         if !reading.is_first() {
             return privacy::workflow(definition, &mut notes).map(Model::Saga);
         }
+
         notes.extend(choices::early_endings(&machine, &roles));
         notes.extend(roles.notes());
         notes.extend(fix::notes(&machine, &inputs, &result.assumptions));
@@ -112,13 +117,15 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
             "Any task can time out, or fail with an error that the definition does not list. Errors in \
              expressions and payload sizes are checked only where a rule names them".into(),
         );
+
         let workflow = privacy::workflow(definition, &mut notes);
         result.notes = notes;
         workflow.map(Model::Saga)
     }))
 }
 
-/// Returns a definition with everything that its template and its data settle, and each state's input fields.
+/// Parses a definition, and applies the facts that its template and its data flow determine. Also
+/// returns each state's input fields.
 fn state_machine(
     root: &Node,
     source: &Source<'_>,
@@ -131,6 +138,7 @@ fn state_machine(
         }
         error
     })?;
+
     let (mut machine, states) = parse::state_machine(&definition, notes)?;
     if let Some(limit) = source.limit.or_else(|| deployment::limit(saved, source.line)) {
         deployment::check_express(&machine)?;
@@ -146,6 +154,7 @@ fn state_machine(
                 .into(),
         );
     }
+
     functions::resolve(root, source, &mut machine);
     deployment::resolve_functions(saved, &mut machine);
     data::specialise(&mut machine, &definition, &states, notes);

@@ -49,11 +49,12 @@ impl Workflow {
     pub const MAX_DEPTH: u32 = 16;
     /// The maximum length of a name, in characters.
     pub const MAX_NAME: usize = 256;
-    /// The maximum number of services in a run, which is what the core's model checker supports. The last one hosts
-    /// any others.
+    /// The maximum number of services in a run, which is what the core's model checker supports.
+    /// The last one hosts any others.
     pub const MAX_SERVICES: u8 = 29;
 
-    /// Validates a definition. A lane that can fail before its first task gets a delay, which is one more task.
+    /// Validates a definition. A lane that can fail before its first task gets a delay, which is
+    /// one more task.
     ///
     /// # Errors
     /// If it exceeds a limit, refers to something that does not exist, has a loop without an exit, or cannot complete.
@@ -62,6 +63,7 @@ impl Workflow {
         delays::add(&mut definition);
         let callers = validate::references(&definition)?;
         let flow = Flow::new(&definition)?;
+
         let tasks = || (0..=u8::MAX).map(TaskId).zip(&definition.tasks);
         let with = |test: fn(&Role) -> bool| -> TaskSet {
             tasks().filter(|(_, task)| test(&task.role)).map(|(id, _)| id).collect()
@@ -74,12 +76,14 @@ impl Workflow {
                 opposites[usize::from(step.0)].insert(id);
             }
         }
+
         let (services, hosts) = services(&definition.tasks, &opposites);
         let steps = with(|role| matches!(role, Role::Step { .. }));
         let on_path: TaskSet = tasks()
             .map(|(id, _)| id)
             .filter(|id| flow.is_forward(callers[usize::from(id.0)]))
             .collect();
+
         Ok(Self {
             steps,
             forward: steps | on_path,
@@ -100,7 +104,8 @@ impl Workflow {
         })
     }
 
-    /// Validates the model of a saga that is written as code. The reactions replace the definition's control flow.
+    /// Validates the model of a saga that is written as code. The reactions replace the
+    /// definition's control flow.
     ///
     /// # Errors
     /// If [`Self::new`] fails, or the reactions exceed their limit or refer to something that does not exist.
@@ -126,7 +131,8 @@ impl Workflow {
         }
     }
 
-    /// Returns the recorded control flow, if the saga is written as code. Its definition is then only a picture.
+    /// Returns the recorded control flow, if the saga is written as code. Its definition is then
+    /// only a picture.
     pub fn reactions(&self) -> Option<&Reactions> {
         self.reactions.as_deref()
     }
@@ -144,19 +150,22 @@ impl Workflow {
         self.control().properties().survives_crash
     }
 
-    /// Adds the other workflows that the same source may describe, for an importer that cannot tell which is meant.
-    /// `has_more` says that the list is incomplete. A [`Search`](crate::Search) and a link cover only this workflow.
+    /// Adds the other workflows that the same source may describe, for an importer that cannot tell
+    /// which is meant. `has_more` says that the list is incomplete. A [`Search`](crate::Search) and
+    /// a link cover only this workflow.
     #[must_use]
     pub fn with_alternatives(self, alternatives: Vec<Self>, has_more: bool) -> Self {
         Self { alternatives, has_more_alternatives: has_more, ..self }
     }
 
-    /// Returns the other workflows that the source may describe. The source is sound only if all of them are.
+    /// Returns the other workflows that the source may describe. The source is sound only if all of
+    /// them are.
     pub fn alternatives(&self) -> &[Self] {
         &self.alternatives
     }
 
-    /// Returns whether the source may also describe a workflow that is not among the [alternatives](Self::alternatives).
+    /// Returns whether the source may also describe a workflow that is not among the
+    /// [alternatives](Self::alternatives).
     pub const fn has_more_alternatives(&self) -> bool {
         self.has_more_alternatives
     }
@@ -167,7 +176,8 @@ impl Workflow {
         Self { origins: Origins(Some(origins)), ..self }
     }
 
-    /// Returns the origins of the states, if an importer has recorded them. The model in a link has none.
+    /// Returns the origins of the states, if an importer has recorded them. The model in a link has
+    /// none.
     pub const fn origins(&self) -> Option<&BTreeMap<StateId, Origin>> {
         self.origins.0.as_ref()
     }
@@ -177,7 +187,8 @@ impl Workflow {
         self.contradiction = claim;
     }
 
-    /// Returns the claim whose saved answer contradicts this workflow, if any. A check of it must not pass.
+    /// Returns the claim whose saved answer contradicts this workflow, if any. A check of it must
+    /// not pass.
     pub fn contradiction(&self) -> Option<&str> {
         self.contradiction.as_deref()
     }
@@ -239,13 +250,14 @@ impl Workflow {
         self.handovers
     }
 
-    /// Returns whether a task belongs to the saga's progress, rather than to its recovery from a failure.
+    /// Returns whether a task belongs to the saga's progress, rather than to its recovery from a
+    /// failure.
     pub fn is_forward(&self, task: TaskId) -> bool {
         self.forward.contains(task)
     }
 
-    /// Returns whether some choice can have more than one possible branch. Recorded code always counts as having
-    /// one, because its recording covers only some runs.
+    /// Returns whether some choice can have more than one possible branch. Recorded code always
+    /// counts as having one, because its recording covers only some runs.
     pub fn has_choices(&self) -> bool {
         self.control().has_choices()
     }
@@ -261,8 +273,8 @@ impl Workflow {
     }
 }
 
-/// Returns the names of the services, and the service of each task. A step shares its data with its compensations, so
-/// they are placed in the service of the first of them.
+/// Returns the names of the services, and the service of each task. A step shares its data with its
+/// compensations, so they are placed in the service of the first of them.
 fn services(tasks: &[Task], opposites: &[TaskSet]) -> (Vec<String>, Vec<u8>) {
     let mut first: Vec<usize> = (0..tasks.len()).collect();
     for (task, others) in opposites.iter().enumerate() {
@@ -274,6 +286,7 @@ fn services(tasks: &[Task], opposites: &[TaskSet]) -> (Vec<String>, Vec<u8>) {
                 .for_each(|it| *it = one.min(other));
         }
     }
+
     let last = Workflow::MAX_SERVICES - 1;
     let mut names: Vec<String> = Vec::new();
     let host = |first: usize| {
@@ -284,6 +297,7 @@ fn services(tasks: &[Task], opposites: &[TaskSet]) -> (Vec<String>, Vec<u8>) {
         (0..last).zip(&names).find(|(_, known)| *known == name).map_or(last, |(host, _)| host)
     };
     let hosts = first.into_iter().map(host).collect();
+
     if names.len() > usize::from(Workflow::MAX_SERVICES) {
         names.truncate(last.into());
         names.push("Other services".into());

@@ -18,7 +18,8 @@ pub(super) struct Outcome {
     defects: BTreeMap<Place, String>,
 }
 
-/// Returns what identifies a defect in every reading. The roles decide between the kinds of a family.
+/// Returns the key that identifies a defect in every reading. Kinds that differ only because of the
+/// assumed roles form one family.
 fn place(workflow: &Workflow, finding: &Finding) -> Place {
     let family = match finding.kind {
         FindingKind::SkippedCompensation | FindingKind::IgnoredFailure => {
@@ -40,8 +41,9 @@ impl Outcome {
         self.defects.is_empty()
     }
 
-    /// Returns whether a defect of another reading is one here too. A search blames a step that nothing undoes on the
-    /// missing compensation, rather than on each failure that leaves it applied.
+    /// Returns whether this reading also has a defect of another reading. A search blames a step
+    /// that nothing undoes on the missing compensation, rather than on each failure that leaves it
+    /// applied.
     pub(super) fn has(&self, workflow: &Workflow, finding: &Finding) -> bool {
         let place = place(workflow, finding);
         let is_about_applied = !matches!(
@@ -59,7 +61,8 @@ impl Outcome {
     }
 }
 
-/// Returns the doubt on which two readings differ, with the first one's answer, if they differ on exactly one.
+/// Returns the doubt on which two readings differ, with the first one's answer, if they differ on
+/// exactly one.
 fn difference<'a>(one: &'a Answers, other: &Answers) -> Option<&'a (Doubt, bool)> {
     let mut differences = one.iter().filter(|(doubt, answer)| {
         other.iter().any(|(it, given)| it.claim == doubt.claim && given != answer)
@@ -67,7 +70,8 @@ fn difference<'a>(one: &'a Answers, other: &Answers) -> Option<&'a (Doubt, bool)
     differences.next().filter(|_| differences.next().is_none())
 }
 
-/// Returns the questions whose answers change the defects. If readings were left out, any question may.
+/// Returns the questions whose answers change the defects. If readings were left out, any question
+/// may.
 pub(super) fn open(answers: &[Answers], outcomes: &[Outcome], has_more: bool) -> Vec<Question> {
     let readings = || answers.iter().zip(outcomes);
     let mut decisive: Vec<(&Doubt, String, bool)> = Vec::new();
@@ -90,6 +94,7 @@ pub(super) fn open(answers: &[Answers], outcomes: &[Outcome], has_more: bool) ->
             Some(_) => {}
         }
     }
+
     let consequence =
         |doubt: &Doubt| decisive.iter().find(|it| it.0.claim == doubt.claim).map(|it| it.1.clone());
     let question = |doubt: &Doubt| Question {
@@ -99,14 +104,15 @@ pub(super) fn open(answers: &[Answers], outcomes: &[Outcome], has_more: bool) ->
         line: doubt.line,
         consequence: consequence(doubt),
     };
+
     // A doubt that only another reading raises is asked once the answers lead there.
     let first = answers.first().into_iter().flatten().map(|(doubt, _)| question(doubt));
     let first: Vec<Question> = first.filter(|it| has_more || it.consequence.is_some()).collect();
     if first.is_empty() { decisive.iter().map(|it| question(it.0)).collect() } else { first }
 }
 
-/// Adds the questions whether the errors of a defect are refusals. Their answers decide its fix, even if the state has a
-/// defect in every reading.
+/// Adds a question for each error of a defect that may be a refusal. The answers decide the
+/// defect's fix, even if the state has a defect in every reading.
 pub(super) fn add_refusals(
     questions: &mut Vec<Question>,
     workflow: &Workflow,

@@ -38,6 +38,7 @@ pub(super) fn matched(names: &[String]) -> Errors {
         let unmatched = unmatched.iter().filter(|it| !is_listed(it));
         Errors::AllExcept(unmatched.map(ToString::to_string).collect())
     };
+
     if has(ALL) {
         except(&[DATA_LIMIT, RUNTIME])
     } else if has(TASK_FAILED) {
@@ -75,7 +76,8 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// Returns the first rule of each list that matches an error. Errors with equal routes behave alike.
+    /// Returns the first rule of each list that matches an error. Errors with equal routes behave
+    /// alike.
     pub(super) fn route(&self, error: &str) -> Vec<Option<usize>> {
         self.lists.iter().map(|list| list.iter().position(|it| it.contains(error))).collect()
     }
@@ -95,9 +97,11 @@ impl<'a> Rules<'a> {
     }
 }
 
-/// Returns whether an error is the application's own, and its name leaves open whether the step took effect.
+/// Returns whether an error is the application's own, and its name leaves open whether the step
+/// took effect.
 ///
-/// `PaymentError` says only that the step failed, which it can do at any point. `CabinUnavailable` says more.
+/// `PaymentError` says only that the step failed, which it can do at any point. `CabinUnavailable`
+/// says more.
 pub(super) fn may_be_refusal(error: &str, step: &Name) -> bool {
     let general = "error exception failed failure fail fault custom handled business";
     let technical = "service server internal unknown unexpected transient retryable retriable network \
@@ -111,7 +115,7 @@ pub(super) fn may_be_refusal(error: &str, step: &Name) -> bool {
         && name.adds_to(step, general)
 }
 
-/// Returns what may have happened at a service when its task raises an error.
+/// Returns the possible outcomes at a service when its task raises an error.
 fn kinds(error: &str, assumption: &Assumption) -> &'static [FailureKind] {
     use FailureKind::{Failed, FailedAfterEffect, Late, Refused, TimedOut, TimedOutAfterEffect};
     match error {
@@ -128,7 +132,8 @@ fn kinds(error: &str, assumption: &Assumption) -> &'static [FailureKind] {
         | "States.ResultWriterFailed" => &[],
         _ if Name::mentions(error, TIMEOUTS) => &[TimedOut, TimedOutAfterEffect, Late],
         _ if Name::mentions(error, REJECTIONS) => &[Failed],
-        // A finding shows the first kind that causes it, and a recovery task is more often down than unwilling.
+        // A finding shows the first kind that causes it, and an outage of a recovery task is more
+        // likely than a refusal.
         _ if !assumption.role.is_step() => &[Failed, FailedAfterEffect, Refused],
         _ => &[Refused, Failed, FailedAfterEffect],
     }
@@ -145,12 +150,15 @@ pub(super) fn failures(
     let heartbeat = task.has_heartbeat.then_some(HEARTBEAT);
     let listed = rules.names.iter().copied().filter(|it| ![HEARTBEAT, TIMEOUT].contains(it));
     let (mut failures, mut seen) = (Vec::new(), Vec::new());
-    // A finding shows the first error that causes it, and a declared timeout is the more concrete example.
-    // The default of `TimeoutSeconds` is longer than any execution, so a task without it raises no `States.Timeout`.
+
+    // A finding shows the first error that causes it, and a declared timeout is the more concrete
+    // example. The default of `TimeoutSeconds` is longer than any execution, so a task without it
+    // raises no `States.Timeout`.
     let declared = task.timeout.map(|_| TIMEOUT);
     for error in declared.into_iter().chain([TASK_FAILED]).chain(heartbeat).chain(listed) {
         let (route, mut kinds) = (rules.route(error), kinds(error, assumption).to_vec());
-        // The timeout of a function or a connection arrives under a name that `States.TaskFailed` matches.
+        // The timeout of a function or a connection arrives under a name that `States.TaskFailed`
+        // matches.
         if error == TASK_FAILED && declared.is_none() {
             kinds.extend(FailureKind::ALL.into_iter().filter(|it| it.is_timeout()));
         }
@@ -162,6 +170,7 @@ pub(super) fn failures(
             }
         }
     }
+
     if assumption.result_checked {
         failures.push(Failure { kind: FailureKind::Refused, error: None, clears: true });
     }

@@ -90,6 +90,7 @@ impl Context<'_> {
             self.roles.role(id),
             Some(TaskRole::Step | TaskRole::Pivot | TaskRole::Compensation)
         );
+
         // This action waits, but reports the failure of the child execution as an ordinary result.
         if matters && resource.action == "startSyncExecution" {
             return choices::following(machine, id).is_none();
@@ -97,6 +98,7 @@ impl Context<'_> {
         if !matters || !(resource.only_starts() || is_command) {
             return false;
         }
+
         // A loop or a callback later on may wait for the result instead.
         let follows_up = |other: usize| {
             let is_callback = |it: &Task| it.resource.pattern == Pattern::Callback;
@@ -111,6 +113,7 @@ impl Context<'_> {
         if waits(before_next_step) {
             return false;
         }
+
         let doubt = Doubt::can_fail_later(machine.states[id].place());
         if is_command {
             self.reading
@@ -121,8 +124,8 @@ impl Context<'_> {
         }
     }
 
-    /// Returns the state that stands for a loop which may never end: its first Wait state, or else the first Choice
-    /// of a loop that only queries.
+    /// Returns the state that stands for a loop which may never end: its first Wait state, or else
+    /// the first Choice of a loop that only queries.
     fn endless(&self, Loop { states, limit }: &Loop) -> Option<usize> {
         let body = |id: &usize| &self.machine.states[*id].body;
         let only_polls = |id: &usize| match body(id) {
@@ -135,6 +138,7 @@ impl Context<'_> {
             states.iter().find(|it| matches!(body(it), Body::Pass { seconds } if *seconds > 0.0));
         let id = *pause
             .or_else(|| states.iter().find(|it| spins && matches!(body(it), Body::Choice(_))))?;
+
         let doubt = Doubt::ends(self.machine.states[id].place()).because(
             "It belongs to a loop that has no working counter and no time limit of its own",
         );

@@ -45,6 +45,7 @@ pub(super) fn message(
     let missing = workflow.names(evidence.missing);
     let is_code = workflow.reactions().is_some();
     let uncompensated = uncompensated(&stay, evidence.applied.len(), &when);
+
     match kind {
         FindingKind::IgnoredFailure if evidence.missing.is_empty() => uncompensated,
         FindingKind::IgnoredFailure if is_code || evidence.cause.is_none() => {

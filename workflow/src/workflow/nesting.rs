@@ -30,11 +30,13 @@ pub(super) fn contents(definition: &Definition) -> Result<Vec<TaskSet>, Invalid>
             (depth.max(inner + deeper).min(Workflow::MAX_DEPTH + 1), tasks | more)
         })
     });
+
     for (state, (depth, _)) in definition.states.iter().zip(&contents) {
         if *depth > Workflow::MAX_DEPTH {
             let limit = Workflow::MAX_DEPTH;
             return Err(Invalid::at(state, &format!("nests more than {limit} levels of states")));
         }
+
         let mut seen = TaskSet::EMPTY;
         for lane in state.kind.lanes() {
             let (_, tasks) = at(&contents, lane.start);
@@ -47,7 +49,8 @@ pub(super) fn contents(definition: &Definition) -> Result<Vec<TaskSet>, Invalid>
     Ok(contents.into_iter().map(|(_, tasks)| tasks).collect())
 }
 
-/// Returns the tasks that a loop, the retry of a parallel state or the handler of an interruption may call again.
+/// Returns the tasks that a loop, the retry of a parallel state or the handler of an interruption
+/// may call again.
 pub(super) fn repeatable(definition: &Definition, contents: &[TaskSet]) -> TaskSet {
     let union = |states: &mut dyn Iterator<Item = StateId>| {
         states.fold(TaskSet::EMPTY, |all, id| all | at(contents, id))
@@ -55,6 +58,7 @@ pub(super) fn repeatable(definition: &Definition, contents: &[TaskSet]) -> TaskS
     let mut handlers =
         Interruption::ALL.into_iter().filter_map(|it| definition.interrupt(it)?.handler);
     let mut repeatable = union(&mut handlers);
+
     for (State { kind, .. }, all) in definition.states.iter().zip(contents) {
         let later = union(&mut kind.catchers().iter().map(|it| it.next).chain(kind.successors()));
         let inside = match kind {

@@ -1,4 +1,5 @@
-//! Finds the retries with a new key that counting misses, because the run ends before its later items.
+//! Finds the retries with a new key that counting misses, because the run ends before its later
+//! items.
 
 use super::{
     Matcher, Path,
@@ -18,7 +19,8 @@ pub(super) struct Retry {
 }
 
 impl Matcher<'_> {
-    /// Returns the earlier request that a new one resembles most, unless the new one is for a later item.
+    /// Returns the earlier request that a new one resembles most, unless the new one is for a later
+    /// item.
     pub(super) fn retried(&self, path: &Path<'_>, place: usize) -> Option<usize> {
         let (values, requests) = (&self.values, &path.ledger.requests);
         let inputs = &values.content(self.recording.inputs.0).ids;
@@ -27,6 +29,7 @@ impl Matcher<'_> {
             let all = values.ids(request.arguments).into_iter();
             all.filter(|it| !values.is_number(*it) || inputs.contains(it)).collect()
         };
+
         let own = ids(&requests[place]);
         let shared = |it: usize| &own & &ids(&requests[it]);
         let (made, later): (Vec<_>, Vec<_>) = (0..place)
@@ -36,6 +39,7 @@ impl Matcher<'_> {
             .into_iter()
             .filter(|it| path.pending.iter().all(|call| !call.requests.contains(it)));
         let earlier = ended.max_by_key(|it| (shared(*it).len(), requests[*it].number))?;
+
         let common = shared(earlier);
         let is_next =
             |it: Set| it.is_superset(&common) && (it != common || requests[earlier].has_returned());
@@ -56,7 +60,8 @@ impl Matcher<'_> {
         })
     }
 
-    /// Returns whether a request only has other words about the subject of an earlier one, as a second note has.
+    /// Returns whether a request differs from an earlier one only in free text about the same
+    /// subject, as a second note does.
     fn says_more(&self, new: &Request<'_>, old: &Request<'_>) -> bool {
         let values = &self.values;
         let (given, sent) = (values.content(new.arguments), values.content(old.arguments));
@@ -91,6 +96,7 @@ impl Matcher<'_> {
             let step = requests[retry.request].step;
             let added = path.retries.iter().filter(|it| requests[it.request].step == step);
             let skipped = requests.iter().filter(|it| it.step == step && !it.is_made());
+
             if is_live(retry.request)
                 && retry.earlier.is_some_and(is_live)
                 && self.values.spend(requests.len())

@@ -32,7 +32,8 @@ impl Steps<'_> {
         self.machine.states[id].task().map(|it| &it.resource)
     }
 
-    /// Compares a task's call with those of the other tasks, to find one that was copied and not changed.
+    /// Compares a task's call with those of the other tasks, to find one that was copied and not
+    /// changed.
     fn by_function(&self, task: usize, step: usize, own: &Resource) -> Fit {
         let (states, name) = (&self.machine.states, &self.names[task]);
         let others =
@@ -42,19 +43,23 @@ impl Steps<'_> {
         let repeated = twins.iter().filter(|it| self.ids().any(|step| step == **it)).count();
         let functions = || others().filter(|it| it.1.resource.function.is_some());
         let callers = || functions().filter(|it| it.1.resource.function == own.function);
-        // A function that most tasks call alike is a dispatcher or a stand-in, and says nothing about any of them.
+
+        // A function that most tasks call alike is a dispatcher or a stand-in, and says nothing
+        // about any of them.
         let is_shared = if own.passes_context {
             callers().filter(|it| self.ids().any(|step| step == it.0)).count() > 1
                 || (callers().count() == functions().count() && !own.label().writes())
         } else {
             repeated > 1 || (twins.len() > 1 && twins.len() == functions().count())
         };
+
         let is_other = |id: &usize| {
             let other = self.names[*id].subject();
             !other.is_empty()
                 && !name.subject().is_empty()
                 && other.iter().all(|it| !name.subject().contains(it))
         };
+
         if own.function.is_some() && is_shared {
             Fit::Possible
         } else if repeated > 0 && !own.passes_context {
@@ -76,12 +81,14 @@ impl Steps<'_> {
         let label = own.label();
         let shares =
             |id: usize| label.subject().iter().any(|it| self.names[id].subject().contains(it));
-        // One function can do both jobs if a constant tells it which, or if its name is that of neither.
+        // One function can do both jobs if a constant tells it which, or if its name is that of
+        // neither.
         let is_told = |it: &Resource| own.constants != it.constants || !label.acquires();
         let serves_both =
             self.resource(step).is_some_and(|it| it.function == own.function && is_told(it));
         let acts_otherwise = label.is_query() || label.is_notification() || label.acquires();
         let is_elsewhere = !shares(task) && !shares(step) && self.ids().any(shares);
+
         let agrees = label.undoes()
             || label.mirrors(&self.names[step])
             || self.names[task].is_part_of(&label);

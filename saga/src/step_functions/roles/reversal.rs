@@ -16,6 +16,7 @@ pub(in crate::step_functions) fn may_undo(machine: &StateMachine) -> bool {
     let successful = machine.successful(&States::new());
     let handlers = machine.states.iter().flat_map(State::handlers);
     let caught = machine.reach(handlers, |_, state| state.onward().collect());
+
     steps.iter().any(|(id, task, _)| {
         let (name, resource) = (&names[*id], &task.resource);
         let action = Name::new(&resource.action);
@@ -38,12 +39,14 @@ pub(in crate::step_functions) fn may_undo(machine: &StateMachine) -> bool {
     })
 }
 
-/// Returns the tasks that take or release a lock: a row that every successful run updates, and then updates back.
+/// Returns the tasks that take or release a lock: a row that every successful run updates, and then
+/// updates back.
 pub(super) fn locks(machine: &StateMachine, names: &[Name]) -> States {
     let rows =
         || machine.tasks().filter(|(_, it)| it.resource.table.is_some() && it.resource.writes());
     let is_release =
         |id: usize| names[id].undoes() && machine.successful(&States::from([id])).is_empty();
+
     let mut locks = States::new();
     for (release, own) in rows().filter(|(id, _)| is_release(*id)) {
         let takes = |(id, other): &(usize, &Task)| {

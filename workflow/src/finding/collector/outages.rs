@@ -42,6 +42,7 @@ impl Collector {
         witness: Witness,
     ) {
         self.add_excesses(workflow, system, witness);
+
         // After a handover, somebody knows of the outage.
         let outage = outage.filter(|_| !system.ledger.is_handed_over(workflow));
         let exit = match (outage, system.execution.ending()) {
@@ -52,14 +53,17 @@ impl Collector {
                 return self.add_ending(workflow, system, witness);
             }
         };
+
         let (Some(task), Some(half_done)) = (outage, system.half_done(workflow)) else { return };
         let causes = &system.execution.history.causes[..];
         let is_own = |it: &Cause| matches!(it, Cause::Failure { task: own, .. } if *own == task);
-        // Without such a cause, a later call has succeeded. An interruption is a finding of its own.
+        // Without such a cause, a later call has succeeded. An interruption is a finding of its
+        // own.
         let Some(place) = causes.iter().position(is_own) else { return };
         if matches!(causes.last(), Some(Cause::Interrupt(_))) {
             return;
         }
+
         let undoable = half_done.applied.iter().filter(|it| !workflow.opposites(*it).is_empty());
         let ending = HalfDone { applied: undoable.collect(), missing: TaskSet::EMPTY };
         let (cause, earlier) = (causes[place], &causes[..place]);
@@ -71,6 +75,7 @@ impl Collector {
             errors: BTreeSet::new(),
         };
         let applied = ending.applied - self.explained_by(earlier);
+
         // A saga that completes without a step is meant to keep the others.
         let blamed = if half_done.missing.is_empty() {
             self.variants.blamed(workflow, (Some(cause), earlier), ending)
@@ -80,6 +85,7 @@ impl Collector {
         for step in blamed.iter() {
             self.outages.variants.entry((task, exit, step)).or_insert_with(|| run(blamed));
         }
+
         if applied.is_empty() {
             return;
         }
@@ -94,7 +100,8 @@ impl Collector {
         }
     }
 
-    /// Returns the worst finding for each compensation, unless fewer failed attempts already make a defect.
+    /// Returns the worst finding for each compensation, unless fewer failed attempts already make a
+    /// defect.
     pub(super) fn outages(&self, workflow: &Workflow) -> Vec<(Key, &Evidence)> {
         let finding = |task: TaskId| {
             let own = self.outages.runs.range((task, Exit::Success)..=(task, Exit::Uncaught));
@@ -117,7 +124,8 @@ impl Outages {
             Kind::Fail { error } => Some(error),
             _ => None,
         };
-        // A state that an importer has added stands for an ending that the engine does not report as its own error.
+        // A state that an importer has added stands for an ending that the engine does not report
+        // as its own error.
         let is_silent = match exit {
             Exit::Success => true,
             Exit::Raised(state) => {
@@ -131,7 +139,8 @@ impl Outages {
     }
 }
 
-/// Returns whether an execution has ended cleanly, without a failure in its recovery and without a handover.
+/// Returns whether an execution has ended cleanly, without a failure in its recovery and without a
+/// handover.
 fn is_routine(workflow: &Workflow, system: &System) -> bool {
     let is_in_recovery =
         |it: &Cause| matches!(it, Cause::Failure { task, .. } if !workflow.is_forward(*task));
