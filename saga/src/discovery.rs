@@ -27,11 +27,13 @@ pub enum Contents {
     /// A definition, or a template with a state machine. It may have errors.
     #[non_exhaustive]
     Definition {
-        /// The name of each state machine that another file defines, and the path of that file as it is written.
+        /// The name of each state machine that another file defines, and the path of that file as
+        /// it is written.
         references: Vec<(String, String)>,
         /// The names of the Express workflows, whose time limit another file does not show.
         express: Vec<String>,
-        /// Whether the file is a standalone definition whose own time limit is within that of an Express workflow.
+        /// Whether the file is a standalone definition whose own time limit is within that of an
+        /// Express workflow.
         fits_express: bool,
     },
     /// A file in an unknown format that seems to have a definition somewhere inside.
@@ -40,7 +42,8 @@ pub enum Contents {
     Other,
 }
 
-/// Returns whether a file is meant to be a definition. A definition with a syntax error still counts as one.
+/// Returns whether a file is meant to be a definition. A definition with a syntax error still
+/// counts as one.
 ///
 /// ```
 /// use coordinator_saga::{Contents, contents};
@@ -63,6 +66,7 @@ pub fn contents(bytes: &[u8]) -> Contents {
             Contents::Other
         };
     };
+
     if roots.iter().any(is_definition) {
         let locations = roots.iter().flat_map(step_functions::locations);
         let references = locations.filter_map(|(name, path)| Some((printable(&name), path?)));
@@ -82,10 +86,11 @@ pub fn contents(bytes: &[u8]) -> Contents {
     }
 }
 
-/// Returns the names of the Step Functions state machines of a file that show no sign of a rollback.
+/// Returns the names of the Step Functions state machines of a file that show no sign of a
+/// rollback.
 ///
-/// A task counts as a sign if it may undo an earlier one, even if the evidence is too weak to infer a compensation.
-/// A definition with an error is never listed.
+/// A task counts as a sign if it may undo an earlier one, even if the evidence is too weak to infer
+/// a compensation. A definition with an error is never listed.
 pub fn without_rollback(source: &str) -> Vec<String> {
     let roots = yaml::parse(source).unwrap_or_default();
     roots.iter().flat_map(step_functions::without_rollback).map(|it| printable(&it)).collect()

@@ -18,12 +18,14 @@ const ACCOUNT_DIGITS: usize = 12;
 /// The endings of host names, other than country codes.
 const DOMAINS: &str = "com net org edu gov biz app dev aws svc cloud corp lan local internal";
 
-/// Validates a definition after replacing each private word in its names. Distinct names stay distinct.
+/// Validates a definition after replacing each private word in its names. Distinct names stay
+/// distinct.
 pub(crate) fn workflow(lowered: Lowered, notes: &mut Vec<String>) -> Result<Workflow, Error> {
     workflow_with_methods(lowered, &|_| false, notes)
 }
 
-/// Like [`workflow`], but keeps the name of a method such as `Payment.do`, which only seems to end in a country code.
+/// Like [`workflow`], but keeps the name of a method such as `Payment.do`, which only seems to end
+/// in a country code.
 pub(crate) fn workflow_with_methods(
     (mut definition, mut origins): Lowered,
     is_method: &dyn Fn(&str) -> bool,
@@ -42,11 +44,13 @@ pub(crate) fn workflow_with_methods(
         let number = numbers.entry(stem.into()).or_insert(unused);
         format!("{PLACEHOLDER}{number}{}", &word[stem.len()..])
     };
+
     for name in
         names(&mut definition).into_iter().chain(origins.values_mut().map(|it| &mut it.name))
     {
         *name = name.split(' ').map(&mut hide).collect::<Vec<_>>().join(" ");
     }
+
     if !numbers.is_empty() {
         notes.push(format!(
             "Names that look like an address or an account id are shown as `{PLACEHOLDER}1` and so on"
@@ -84,7 +88,8 @@ fn names(definition: &mut Definition) -> Vec<&mut String> {
     names
 }
 
-/// Returns whether a text seems to contain an ARN, an account id, a path, or the address of a host or a mailbox.
+/// Returns whether a text seems to contain an ARN, an account id, a path, or the address of a host
+/// or a mailbox.
 pub(crate) fn is_private(text: &str) -> bool {
     let text = without_items(text);
     let parts = |extra: &'static str| {
@@ -96,6 +101,7 @@ pub(crate) fn is_private(text: &str) -> bool {
     };
     let is_ipv6 = |it: &str| it.len() > 2 && it.parse::<Ipv6Addr>().is_ok();
     let mut numbers = text.split(|it: char| !it.is_ascii_digit() && it != '.');
+
     text.strip_prefix('/').is_some_and(|it| it.starts_with(char::is_alphanumeric))
         || text.split(['/', '\\']).filter(|it| it.contains(char::is_alphanumeric)).count() > 2
         || text.split_once("://").is_some_and(|(_, address)| !address.is_empty())

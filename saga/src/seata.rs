@@ -1,6 +1,7 @@
 //! Imports the Seata state language.
 //!
-//! The semantics are those of Seata's engine. Comments name the classes in `org.apache.seata.saga` that define them.
+//! The semantics are those of Seata's engine. Comments name the classes in `org.apache.seata.saga`
+//! that define them.
 
 mod choices;
 mod designer;
@@ -76,7 +77,8 @@ struct Task {
     /// The variables that the task sets, and their expressions.
     output: Vec<(String, String)>,
     status: Vec<(Test, Status)>,
-    /// The classes that each rule retries, and its number of retries. A rule without classes retries network errors.
+    /// The classes that each rule retries, and its number of retries. A rule without classes
+    /// retries network errors.
     retry: Vec<(Vec<String>, u8)>,
     catch: Vec<(Vec<String>, usize)>,
 }
@@ -187,6 +189,7 @@ fn model(
     machine.assumptions = rows.values().cloned().collect();
     machine.notes.clone_from(&chart.notes);
     roles::validate(chart, &rows)?;
+
     let is_saga = rows.iter().any(|(index, row)| {
         matches!(row.assumption.role, TaskRole::Compensation | TaskRole::Pivot)
             || chart.states[*index].task().is_some_and(|it| it.kind == TaskType::SubMachine)
@@ -199,9 +202,11 @@ fn model(
                 .into(),
         ));
     }
+
     let abandoned = doubts::abandoning(chart, &rows, reading);
     let definition = lower::definition(&machine.name, chart, &rows, &abandoned)?;
     let workflow = privacy::workflow(definition, &mut machine.notes)?;
+
     machine.notes.extend(roles::early_endings(chart, &rows, &abandoned));
     if chart.is_persistent {
         machine.notes.push(

@@ -4,7 +4,8 @@ use alloc::vec::Vec;
 
 use crate::{Kind, Lane, Move, Role, StateId, TaskId, TaskSet, Workflow};
 
-/// An automorphism of a definition. Names, lines and services do not affect a run, so they may differ.
+/// An automorphism of a definition. Names, lines and services do not affect a run, so they may
+/// differ.
 pub(crate) struct Permutation {
     states: Vec<StateId>,
     tasks: Vec<TaskId>,
@@ -13,7 +14,8 @@ pub(crate) struct Permutation {
 }
 
 impl Permutation {
-    /// Returns the permutation with these distinct images of the states, if it maps the definition to itself.
+    /// Returns the permutation with these distinct images of the states, if it maps the definition
+    /// to itself.
     pub(crate) fn new(workflow: &Workflow, states: Vec<StateId>) -> Option<Self> {
         let image = |state: StateId| states[usize::from(state.0)];
         let tasks = workflow.task_ids().map(|it| workflow.callee(image(workflow.caller(it))));
@@ -32,6 +34,7 @@ impl Permutation {
             lanes: lanes.collect::<Option<_>>()?,
             states,
         };
+
         let definition = workflow.definition();
         let handlers = [definition.deadline, definition.cancellation].map(|it| it?.handler);
         let mut entries = handlers.into_iter().flatten().chain([definition.start]);
@@ -65,6 +68,7 @@ impl Permutation {
         {
             catch.iter_mut().map(|it| &mut it.next).chain(next).for_each(rename);
         }
+
         match &mut kind {
             Kind::Task { task, .. } => *task = self.task(*task),
             Kind::Pass { next } => next.iter_mut().for_each(rename),

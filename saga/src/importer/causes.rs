@@ -1,4 +1,5 @@
-//! Names the causes that a search sees only as a failure, because an importer has modelled them with ordinary states.
+//! Names the causes that a search sees only as a failure, because an importer has modelled them
+//! with ordinary states.
 
 use coordinator_workflow::{Event, Finding, FindingKind, Move, State, Workflow};
 
@@ -6,7 +7,8 @@ use crate::encoding::{
     EngineFailure, engine_failure, gated_reader, origin, starved_at, starved_name, starved_reader,
 };
 
-/// Returns the findings with their precise causes, and without those that repeat another for a copy of its state.
+/// Returns the findings with their precise causes, and without those that repeat another for a copy
+/// of its state.
 pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
     let has_markers = workflow.definition().states.iter().any(|it| marker(it).is_some());
     let mut refined: Vec<Finding> = Vec::new();
@@ -24,7 +26,8 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
             .or_else(|| inflates(workflow, finding))
         {
             Some((kind, message)) => {
-                // The step that had no effect tells this defect from a repeated update of the same task.
+                // The step that had no effect tells this defect from a repeated update of the same
+                // task.
                 let is_void = finding.kind == FindingKind::MustTolerateNothingToUndo;
                 let task = finding.state.and_then(|it| workflow.callee(it)).filter(|_| is_void);
                 let missing = task.map_or(finding.missing, |it| workflow.opposites(it));
@@ -32,6 +35,7 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
             }
             None => finding.clone(),
         };
+
         let source = |it: &Finding| it.state.map(|it| origin(workflow, it));
         let is_same = |it: &Finding| {
             (it.kind, it.line, source(it)) == (finding.kind, finding.line, source(&finding))
@@ -45,7 +49,8 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
     refined
 }
 
-/// Recognises a counter update that runs with nothing to undo. No service can meet that requirement for it.
+/// Recognises a counter update that can run with nothing to undo. Such an update cannot tolerate
+/// that, so the requirement becomes a defect.
 fn inflates(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, String)> {
     let state = finding.state.filter(|_| finding.kind == FindingKind::MustTolerateNothingToUndo)?;
     let task = workflow.task(workflow.callee(state)?);
@@ -110,12 +115,14 @@ fn not_awaited(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, S
         }
         _ => None,
     })?;
+
     // Seata's status `UN` is such a failure too, but comes with its counterpart after the effect.
     let is_alone =
         task.failures.iter().all(|it| it.error.is_some() || it.hangs() || !it.kind.takes_effect());
     let is_unnoticed = failure.error.is_none()
         && !failure.clears
         && failure.kind == coordinator_workflow::FailureKind::Failed;
+
     let (name, stay) = (&task.name, workflow.stay_applied(finding.applied));
     let consequence = match finding.kind {
         _ if !is_alone || !is_unnoticed => return None,

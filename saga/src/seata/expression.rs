@@ -1,5 +1,5 @@
-//! The part of Spring's expression language that relates a status map to a choice: comparisons with literals, joined
-//! by `&&`, `||` and `!`. Anything else is opaque, and may be true or false.
+//! The part of Spring's expression language that relates a status map to a choice: comparisons with
+//! literals, joined by `&&`, `||` and `!`. Anything else is opaque, and may be true or false.
 
 /// The maximum length of an expression that is analysed, in bytes.
 const MAX_LENGTH: usize = 400;
@@ -36,6 +36,7 @@ impl Condition {
         if text.len() > MAX_LENGTH || split(text, &[":"]).len() > 1 {
             return Self::Opaque { reads_root: false };
         }
+
         let parts = |operators| Some(split(text, operators)).filter(|it| it.len() > 1);
         let parse_all = |parts: Vec<&str>| parts.into_iter().map(Self::parse).collect();
         if let Some(parts) = parts(&["||", " or "]) {
@@ -44,6 +45,7 @@ impl Condition {
         if let Some(parts) = parts(&["&&", " and "]) {
             return Self::All(parse_all(parts));
         }
+
         let opaque = Self::Opaque {
             reads_root: ["#root.", "#root[", "["].iter().any(|it| text.starts_with(it)),
         };
@@ -118,6 +120,7 @@ impl Condition {
             Self::All(parts) => (parts, false),
             Self::Any(parts) => (parts, true),
         };
+
         let mut result = Truth::Known(!decisive);
         for part in parts {
             match part.evaluate(atom) {

@@ -1,4 +1,5 @@
-//! Finds the Lambda functions that tasks call in the template around a definition, for their timeouts.
+//! Finds the Lambda functions that tasks call in the template around a definition, for their
+//! timeouts.
 
 use std::collections::BTreeMap;
 
@@ -37,12 +38,14 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|it: char| !it.is_ascii_alphanumeric() && !"_-".contains(it))
 }
 
-/// Returns the timeout of each function by its logical id. A function whose timeout is a placeholder is left out.
+/// Returns the timeout of each function by its logical id. A function whose timeout is a
+/// placeholder is left out.
 fn timeouts(root: &Node) -> BTreeMap<String, f64> {
     let entries = |key| root.get(key).and_then(Node::as_mapping).unwrap_or_default();
     let seconds = |node: Option<&Node>, key| number(node?, key).unwrap_or(Some(f64::INFINITY));
     let global = seconds(root.get("Globals").and_then(|it| it.get("Function")), "Timeout");
     let mut timeouts = BTreeMap::new();
+
     for entry in entries("Resources") {
         let default = match entry.value.get("Type").and_then(Node::as_str) {
             Some("AWS::Serverless::Function") => global.unwrap_or(DEFAULT_TIMEOUT),
@@ -52,6 +55,7 @@ fn timeouts(root: &Node) -> BTreeMap<String, f64> {
         let own = seconds(entry.value.get("Properties"), "Timeout");
         timeouts.insert(entry.key.clone(), own.unwrap_or(default));
     }
+
     let shared = seconds(root.get("provider"), "timeout").unwrap_or(SERVERLESS_TIMEOUT);
     for entry in entries("functions") {
         let timeout = seconds(Some(&entry.value), "timeout").unwrap_or(shared);
@@ -61,6 +65,7 @@ fn timeouts(root: &Node) -> BTreeMap<String, f64> {
         let id = name.replace('-', "Dash").replace('_', "Underscore") + "LambdaFunction";
         timeouts.extend([(entry.key.clone(), timeout), (id, timeout)]);
     }
+
     timeouts.retain(|_, it| it.is_finite());
     timeouts
 }

@@ -9,7 +9,7 @@ const LIMITS: &str = "attempt retry retrie trie count counter limit max exceeded
 /// Parts of the paths and functions that read the clock.
 const CLOCKS: &str = "enteredtime starttime millis";
 
-/// A largest set of states that all lead to each other.
+/// A maximal set of states that all lead to each other.
 pub(super) struct Loop {
     pub(super) states: States,
     pub(super) limit: Limit,
@@ -31,6 +31,7 @@ pub(super) fn loops(machine: &StateMachine) -> Vec<Loop> {
     for (id, state) in machine.states.iter().enumerate() {
         state.successors().iter().for_each(|it| sources[*it].push(id));
     }
+
     let mut loops: Vec<Loop> = Vec::new();
     // A loop that can be left has a Choice.
     for (id, state) in machine.states.iter().enumerate().filter(|(_, it)| choice(it).is_some()) {
@@ -61,6 +62,7 @@ fn limit(machine: &StateMachine, cycle: &States) -> Limit {
             Name::new(input).has(LIMITS) && !own.is_empty() && own.iter().all(|it| it.is_computed);
         counts || Name::mentions(input, CLOCKS)
     };
+
     // A rule either leaves the loop at the limit, or stays in it until then and leaves by default.
     let ends = |choice: &Choice| {
         let leaves = |target: Option<&usize>| target.is_some_and(|it| !cycle.contains(it));
@@ -70,6 +72,7 @@ fn limit(machine: &StateMachine, cycle: &States) -> Limit {
         };
         choice.inputs.iter().enumerate().any(tests)
     };
+
     let exits: States =
         choices().flat_map(|it| &it.targets).copied().filter(|it| !cycle.contains(it)).collect();
     let polls_service = states().filter_map(State::task).any(|it| !it.resource.is_opaque());

@@ -7,7 +7,8 @@ use super::{
 
 /// The longest time for which a Lambda function can run, in seconds.
 const LAMBDA_LIMIT: f64 = 900.0;
-/// The time that a call to another service is assumed to take at most. It is also the limit of an HTTP task.
+/// The time that a call to another service is assumed to take at most. It is also the limit of an
+/// HTTP task.
 const CALL_LIMIT: f64 = 60.0;
 /// The number of retries above which a state counts as taking any time.
 const MAX_RETRIES: u32 = 10_000;
@@ -17,7 +18,9 @@ pub(super) fn latest(machine: &StateMachine) -> Vec<f64> {
     let count = machine.states.len();
     let mut times = Times { machine, once: vec![0.0; count], ends: vec![0.0; count] };
     times.branch(machine.start);
-    // Each end is relative to the start of its branch so far. An enclosing state has a smaller index.
+
+    // Each end is relative to the start of its branch so far. An enclosing state has a smaller
+    // index.
     for (id, state) in machine.states.iter().enumerate() {
         if let Some(parent) = state.parent {
             let last_start = times.ends[parent] - times.once[parent];
@@ -41,6 +44,7 @@ impl Times<'_> {
         let exits = |state: &State| -> Vec<usize> {
             state.successors().iter().copied().chain(state.handlers()).collect()
         };
+
         let members = machine.reach([start], |_, state| exits(state));
         let mut entries = vec![0_usize; machine.states.len()];
         let mut starts = vec![0.0_f64; machine.states.len()];
@@ -52,6 +56,9 @@ impl Times<'_> {
                 entries[next] += 1;
             }
         }
+
+        // Visit the states in topological order. Those in or after a loop never become ready, so
+        // their ends stay infinite.
         let mut ready = Vec::from_iter((entries[start] == 0).then_some(start));
         while let Some(id) = ready.pop() {
             self.ends[id] = starts[id] + durations[id];
@@ -61,6 +68,7 @@ impl Times<'_> {
                 ready.extend((entries[next] == 0).then_some(next));
             }
         }
+
         members.iter().map(|id| self.ends[*id]).fold(0.0, f64::max)
     }
 
@@ -73,6 +81,7 @@ impl Times<'_> {
             _ => state.branches().iter().map(|start| self.branch(*start)).fold(0.0, f64::max),
         };
         self.once[id] = once;
+
         let is_sequential = matches!(&state.body, Body::Map(map) if map.is_sequential);
         let attempt = if is_sequential { 2.0 * once } else { once };
         let mut total = attempt;

@@ -20,6 +20,7 @@ impl Search {
             }
             self.push(Edge { parent, next, attempts: Attempts::One }, cost);
         }
+
         for (next, cost) in self.outages(state, cost) {
             self.push(Edge { parent, next, attempts: Attempts::Outage }, cost);
         }
@@ -43,10 +44,12 @@ impl Search {
             let possible = branches.iter().filter(|it| system.may_choose(workflow, **it));
             return possible.map(choose).collect();
         }
+
         let one_more = Cost { failures: cost.failures.saturating_add(1), ..cost };
         let mut moves = Vec::new();
         for task in system.pending(workflow).iter() {
             moves.push((Move::Finish { task, failure: None }, cost));
+
             let is_allowed = if workflow.is_forward(task) {
                 state.failed_steps < self.bounds.steps
             } else {
@@ -57,6 +60,7 @@ impl Search {
                 (false, true) => one_more,
                 (false, false) => continue,
             };
+
             let cost = cost.after(1);
             let failures = (0..=u8::MAX).zip(&workflow.task(task).failures);
             let possible =
@@ -65,7 +69,9 @@ impl Search {
                 possible.map(|(index, _)| (Move::Finish { task, failure: Some(index) }, cost)),
             );
         }
-        // The crash of a plain function always leaves it half done, so it is reported once instead of searched.
+
+        // The crash of a plain function always leaves it half done, so it is reported once instead
+        // of searched.
         let possible = |it: &Interruption| {
             system.execution.may_interrupt(workflow, *it) && !workflow.is_crash(*it)
         };

@@ -42,11 +42,13 @@ pub(super) fn references(definition: &Definition) -> Result<Vec<StateId>, Invali
     if tasks.is_empty() {
         return Err(Invalid::whole("the workflow has no tasks"));
     }
+
     name(&definition.name).map_err(Invalid::whole)?;
     let handlers = Interruption::ALL.into_iter().filter_map(|it| definition.interrupt(it)?.handler);
     if handlers.chain([definition.start]).any(|id| usize::from(id.0) >= states.len()) {
         return Err(Invalid::whole("the first state or a handler does not exist"));
     }
+
     let mut callers = vec![None; tasks.len()];
     for (id, state) in (0..).map(StateId).zip(states) {
         let at_line = |message| Invalid { line: state.line, message };
@@ -75,6 +77,7 @@ pub(super) fn references(definition: &Definition) -> Result<Vec<StateId>, Invali
             _ => {}
         }
     }
+
     callers.into_iter().collect::<Option<_>>().ok_or_else(|| Invalid::whole("a task has no state"))
 }
 
@@ -99,6 +102,7 @@ fn check_state(definition: &Definition, state: &State) -> Result<(), &'static st
     if sizes.into_iter().any(|size| size > Workflow::MAX_RULES) {
         return Err("has too many branches, retriers or catchers");
     }
+
     let handlers = kind.catchers().iter().map(|catcher| catcher.next);
     let mut targets = handlers.chain(successors).chain(lanes.iter().map(|lane| lane.start));
     if targets.any(|id| usize::from(id.0) >= definition.states.len()) {
@@ -107,6 +111,7 @@ fn check_state(definition: &Definition, state: &State) -> Result<(), &'static st
     if (0..).zip(lanes).any(|(own, lane)| lane.after.iter().any(|other| *other >= own)) {
         return Err("has a lane that waits for a later one");
     }
+
     match kind {
         Kind::Choice { branches } if branches.is_empty() => Err("has no branches"),
         Kind::Choice { branches } => {

@@ -37,6 +37,7 @@ impl Recording {
             let advice = "check a part of the saga, or allow fewer failures";
             return Err(CodeError::new(format!("the recording exceeds {limit} MiB: {advice}")));
         }
+
         // The program may have printed text without a line break before it.
         let mut lines = output.lines().filter_map(|line| Some(&line[line.find(PREFIX)?..]));
         let json = lines.next().ok_or_else(|| {
@@ -51,6 +52,7 @@ impl Recording {
                 "the program printed several recordings: {advice}"
             )));
         }
+
         let Header { version, error } = serde_json::from_str(json).map_err(malformed)?;
         if !(1..=VERSION).contains(&version) {
             return Err(CodeError::new(format!(
@@ -66,6 +68,7 @@ impl Recording {
             };
             return Err(CodeError { file, error: Error::new(line, 0, message) });
         }
+
         let recording: Self = serde_json::from_str(json).map_err(malformed)?;
         recording.validate().map_err(malformed)?;
         recording.validate_indices().map_err(malformed)?;
@@ -86,11 +89,13 @@ impl Recording {
                 ));
             }
         }
+
         let results = self.nodes.iter().map(|it| it.result.0);
         let used = self.calls.iter().map(|it| it.values.0).chain(results).chain([self.inputs.0]);
         if let Some(index) = used.flatten().find(|it| *it >= self.values.0.len()) {
             return Err(format!("value {index} does not exist"));
         }
+
         let wrong =
             self.nodes.iter().position(|it| it.starts.iter().any(|it| *it >= self.calls.len()));
         wrong.map_or(Ok(()), |it| Err(format!("node {it} starts a call that does not exist")))
@@ -110,6 +115,7 @@ impl Recording {
                 return Err(format!("it has {count} {things}, but the limit is {limit}"));
             }
         }
+
         let has_role = |name: &Option<String>, role| {
             name.as_ref().is_none_or(|it| self.declared(it).is_some_and(|it| it.role == role))
         };
@@ -125,6 +131,7 @@ impl Recording {
                 return Err(format!("the declaration of `{}` contradicts another", own.name));
             }
         }
+
         for call in &self.calls {
             match &call.name {
                 Some(name) if self.declared(name).is_none() => {

@@ -11,8 +11,8 @@ use crate::{
     },
 };
 
-/// Changes a saga file for a finding. Only the first attempt sets a timeout in `defaults`, or retries a
-/// compensation.
+/// Changes a saga file for a finding. Only the first attempt sets a timeout in `defaults`, or
+/// retries a compensation.
 pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
     let workflow = case.workflow;
     let name = |task| &*workflow.task(task).name;
@@ -78,6 +78,7 @@ fn hand_over(root: &mut Node, case: &Case<'_>, task: TaskId) -> Option<Change> {
     if case.attempt == 0 && case.finding.kind == FindingKind::FailedCompensation && !has_retries {
         call(root, workflow, task)?.set("retries", literal("3"));
     }
+
     let alert = unused(workflow, ALERT)?;
     section(root, "handover", string(&alert))?;
     let change = if workflow.is_forward(task) {
@@ -85,6 +86,7 @@ fn hand_over(root: &mut Node, case: &Case<'_>, task: TaskId) -> Option<Change> {
     } else {
         Change::handover(case, name)
     };
+
     Some(
         change.leaving(format!(
             "Implement {alert}, which must tell a person who can finish the saga"
@@ -92,7 +94,8 @@ fn hand_over(root: &mut Node, case: &Case<'_>, task: TaskId) -> Option<Change> {
     )
 }
 
-/// Returns the value of a top-level key. A missing key is added before `steps`, with the value `empty`.
+/// Returns the value of a top-level key. A missing key is added before `steps`, with the value
+/// `empty`.
 fn section<'a>(root: &'a mut Node, key: &str, empty: Node) -> Option<&'a mut Node> {
     if root.get(key).is_none() {
         let steps = root.as_mapping()?.iter().position(|it| it.key == "steps")?;

@@ -7,7 +7,8 @@ use crate::{
     yaml::{self, Node},
 };
 
-/// The depth below which nothing is known about a value. It keeps the number of values in a loop finite.
+/// The depth below which nothing is known about a value. It keeps the number of values in a loop
+/// finite.
 const MAX_DEPTH: usize = 6;
 /// The number of known fields, at any depth, above which nothing is known about a value.
 const MAX_FIELDS: usize = 128;
@@ -87,8 +88,8 @@ impl Value {
         path.split_first().map_or_else(|| self.clone(), |(name, rest)| self.field(name).get(rest))
     }
 
-    /// Returns whether a path selects nothing, whatever the execution's input is. JSONata looks for a field in the items
-    /// of an array, but JSONPath does not.
+    /// Returns whether a path selects nothing, whatever the execution's input is. JSONata looks for
+    /// a field in the items of an array, but JSONPath does not.
     pub(super) fn lacks(&self, path: &[String], is_jsonata: bool) -> bool {
         let Some((name, rest)) = path.split_first() else { return false };
         match (self, self.field(name)) {
@@ -99,7 +100,8 @@ impl Value {
         }
     }
 
-    /// Returns this value with another at a path. Setting a field to [`Self::Absent`] creates no parent for it.
+    /// Returns this value with another at a path. Setting a field to [`Self::Absent`] creates no
+    /// parent for it.
     pub(super) fn with(&self, path: &[String], value: Self) -> Self {
         let Some((name, rest)) = path.split_first() else { return value };
         let (mut fields, is_closed, exists) = match self {
@@ -124,6 +126,7 @@ impl Value {
         if [self, other].contains(&&Self::Array) {
             return if self.exists() == other.exists() { Self::Array } else { Self::UNKNOWN };
         }
+
         let parts = |value: &Self| match value {
             Self::Partial { fields, is_closed, .. } => {
                 (fields.keys().cloned().collect(), *is_closed)
@@ -139,7 +142,8 @@ impl Value {
         }
     }
 
-    /// Forgets the fields that no state reads, so that runs which differ only in those are analysed together.
+    /// Forgets the fields that no state reads, so that runs which differ only in those are analysed
+    /// together.
     pub(super) fn simplified(self, names: &BTreeSet<String>) -> Self {
         Some(self.restricted(names, 0))
             .filter(|it| it.size() <= MAX_FIELDS)

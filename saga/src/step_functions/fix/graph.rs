@@ -75,7 +75,8 @@ impl Graph<'_> {
         steps.filter(|it| !self.workflow.opposites(*it).is_empty()).filter(is_exposed).collect()
     }
 
-    /// Returns the steps that every path from a state undoes, unless a task fails. Returns `None` if a step can run.
+    /// Returns the steps that every path from a state undoes, unless a task fails. Returns `None`
+    /// if a step can run.
     fn undone(&self, start: StateId) -> Option<TaskSet> {
         let onward = |kind: &Kind| [kind.successors(), starts(kind)].concat();
         let reached = self.reach(vec![start], onward);
@@ -84,6 +85,7 @@ impl Graph<'_> {
         {
             return None;
         }
+
         let (mut undone, mut seen, mut pending) = (TaskSet::EMPTY, BTreeSet::new(), vec![start]);
         while let Some(state) = pending.pop() {
             // The states after a choice may not run.
@@ -99,13 +101,15 @@ impl Graph<'_> {
         Some(undone)
     }
 
-    /// Returns the top-level state that starts the shortest rollback of some steps that leaves `spared` alone.
+    /// Returns the top-level state that starts the shortest rollback of some steps that leaves
+    /// `spared` alone.
     pub(super) fn rollback(&self, steps: TaskSet, spared: TaskSet) -> Option<StateId> {
         let top = self.reach(vec![self.workflow.definition().start], exits);
         let acts = |it: &StateId| match self.kind(*it) {
             Kind::Task { task, .. } => !self.workflow.is_forward(*task),
             kind => !kind.lanes().is_empty(),
         };
+
         let covering = top.into_iter().filter(acts).filter_map(|state| {
             let undone = self.undone(state).filter(|it| {
                 !it.is_empty() && (steps - *it).is_empty() && (spared & *it).is_empty()
