@@ -1,4 +1,5 @@
-//! Imports a saga that is written as code, from the recordings of a kit (`docs/recording-format.md`).
+//! Imports a saga that is written as code, from the recordings of a kit
+//! (`docs/recording-format.md`).
 
 mod account;
 pub(crate) mod advice;
@@ -96,12 +97,14 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
     let recording = Recording::parse(first)?;
     let difference = (first != second).then(|| Recording::parse(second)).transpose()?;
     let difference = difference.and_then(|second| gaps::difference(&recording, &second));
+
     let accepted = recording.accepted.clone();
     if accepted.len() > MAX_ACCEPTED || accepted.iter().any(|it| it.reason.trim().is_empty()) {
         return Err(CodeError::new(format!(
             "`accepted` must have at most {MAX_ACCEPTED} findings, each with a reason"
         )));
     }
+
     let mut recording = matching::resolve(recording)?;
     returns::resolve(&mut recording)?;
     let tree = Tree::new(&recording).map_err(recording::malformed)?;
@@ -116,6 +119,7 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
         // Every run would inherit the problem, and be reported as a defect.
         reactions.nodes = vec![Reaction::default()];
     }
+
     let mut notes = notes::all(&recording);
     let origin = |task: TaskId| {
         let mut origin = tree.tasks.all.get(usize::from(task.0))?.origin();
@@ -129,6 +133,7 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
     let workflow = Workflow::with_reactions(picture.definition().clone(), reactions)
         .map_err(|invalid| in_file(invalid.into()))?
         .with_origins(picture.origins().cloned().unwrap_or_default());
+
     let name = workflow.definition().name.clone();
     let machine = Machine { notes, ..Machine::new(&name, recording.line, Model::Saga(workflow)) };
     let code = Code { kit: recording.kit.id().into(), file };
@@ -138,7 +143,8 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
     Ok(Imported { machine, code, provenance, gaps, cautions, accepted, waivers })
 }
 
-/// The importer of recorded code. Its input is two recordings rather than a document, so [`import`] reads it.
+/// The importer of recorded code. Its input is two recordings rather than a document, so [`import`]
+/// reads it.
 pub(crate) struct Recorded;
 
 impl Importer for Recorded {

@@ -14,7 +14,8 @@ use crate::{AssumptionRow, error::printable};
 pub struct Fix {
     /// The change in the imperative, without a final full stop.
     pub title: String,
-    /// The defects that the edit removes, as indices into [`MachineReport::defects`](crate::MachineReport::defects).
+    /// The defects that the edit removes, as indices into
+    /// [`MachineReport::defects`](crate::MachineReport::defects).
     pub defects: Vec<usize>,
     /// The requirements that the edit removes, as indices into
     /// [`MachineReport::requirements`](crate::MachineReport::requirements).
@@ -33,7 +34,8 @@ pub struct Fix {
 pub(crate) struct Case<'a> {
     pub(crate) workflow: &'a Workflow,
     pub(crate) rows: &'a [AssumptionRow],
-    /// The claims of the doubts that have no answer, including those that are not shown as questions.
+    /// The claims of the doubts that have no answer, including those that are not shown as
+    /// questions.
     pub(crate) doubts: &'a BTreeSet<String>,
     pub(crate) finding: &'a Finding,
     /// The number of earlier attempts. A format that knows several changes takes them in turn.
@@ -73,6 +75,7 @@ impl Fix {
         let start: usize = before.chars().zip(after.chars()).map_while(length).sum();
         let ends = before[start..].chars().rev().zip(after[start..].chars().rev());
         let kept: usize = ends.map_while(length).sum();
+
         let titles = distinct(changes.iter().map(|it| &*it.title));
         let title = match titles[..] {
             [first, second] => {
@@ -83,6 +86,7 @@ impl Fix {
             [first, _, _, ..] => format!("{first}, with {} related changes", titles.len() - 1),
             _ => titles.concat(),
         };
+
         let remaining = distinct(changes.iter().flat_map(|it| &it.remaining).map(String::as_str));
         Self {
             title: printable(&title),

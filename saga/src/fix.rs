@@ -1,7 +1,7 @@
 //! Suggests edits that remove findings, and applies them.
 //!
-//! The module `fix` of each format changes a definition's tree, `yaml` carries the change over to the text, and `trial`
-//! checks the result.
+//! The module `fix` of each format changes a definition's tree, `yaml` carries the change over to
+//! the text, and `trial` checks the result.
 
 mod loops;
 mod trial;
@@ -24,20 +24,24 @@ const FIXING: Budget = Budget { checks: 500, states: 20_000_000, bytes: 64 << 20
 pub struct Fixed {
     /// The edited source.
     pub source: String,
-    /// The fixes in the order in which they were applied. Each refers to the source that the previous one produced.
+    /// The fixes in the order in which they were applied. Each refers to the source that the
+    /// previous one produced.
     pub applied: Vec<Fix>,
     /// The check of the edited source.
     pub review: Review,
 }
 
-/// Fills in the fixes of a review, which must come from checking the same source, assumptions and settings.
+/// Fills in the fixes of a review, which must come from checking the same source, assumptions and
+/// settings.
 ///
-/// Each fix applies to the source as it is, so check the file again after applying one. The work is limited to 40
-/// checks of edited files, 50,000 states and 4 MiB of text, so a large saga may get no fix here that [`fix_all`] finds.
+/// Each fix applies to the source as it is, so check the file again after applying one. The work is
+/// limited to 40 checks of edited files, 50,000 states and 4 MiB of text, so a large saga may get
+/// no fix here that [`fix_all`] finds.
 pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, review: &mut Review) {
     if review.code.is_some() {
         return;
     }
+
     let mut trials = Trials { saved, settings, budget: SUGGESTING };
     let mut document = None;
     for own in &mut review.machines {
@@ -51,6 +55,7 @@ pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, revi
         let Some(machine) = document.machines.iter().find(|it| it.name == own.report.name) else {
             continue;
         };
+
         let version = Version::new(source, document.format, machine, own);
         let mut removed = BTreeSet::new();
         for group in blame::groups(own) {
@@ -63,7 +68,8 @@ pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, revi
     }
 }
 
-/// Applies fixes until none is left. If `machine` is given, only the state machine of that name is fixed and reviewed.
+/// Applies fixes until none is left. If `machine` is given, only the state machine of that name is
+/// fixed and reviewed.
 ///
 /// The work is limited to 500 checks of edited files, 20 million states and 64 MiB of text.
 ///
@@ -82,9 +88,11 @@ pub fn fix_all(
         }
         Ok::<_, Error>(checker)
     };
+
     let checker = open(source)?;
     let document = checker.document().clone();
     let mut fixed = Fixed { source: source.into(), applied: Vec::new(), review: checker.finish() };
+
     let mut trials = Trials { saved, settings, budget: FIXING };
     for (machine, own) in document.machines.iter().zip(&mut fixed.review.machines) {
         let first = if fixed.applied.is_empty() {
@@ -99,6 +107,7 @@ pub fn fix_all(
             (fixed.source, *own) = (last.source, last.review);
         }
     }
+
     // An edit moves the lines of the other state machines.
     if document.machines.len() > 1 && !fixed.applied.is_empty() {
         fixed.review = open(&fixed.source)?.finish();
@@ -106,7 +115,8 @@ pub fn fix_all(
     Ok(fixed)
 }
 
-/// Returns a unified diff with `path` in both file headers, or an empty string if the texts are equal.
+/// Returns a unified diff with `path` in both file headers, or an empty string if the texts are
+/// equal.
 pub fn unified_diff(path: &str, before: &str, after: &str) -> String {
     TextDiff::from_lines(before, after).unified_diff().header(path, path).to_string()
 }

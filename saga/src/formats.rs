@@ -52,14 +52,17 @@ pub(crate) fn read_with_answers(
             format!("this is a recording of code, not a definition: {advice}"),
         ));
     }
+
     let explain = |error| unsupported::by_text(source).unwrap_or(error);
     let roots = yaml::parse(source).map_err(explain)?;
     let first = roots.first().ok_or_else(|| Error::new(1, 0, "the file is empty"))?;
     if let Some(error) = roots.iter().find_map(unsupported::by_keys) {
         return Err(error);
     }
+
     let format = roots.iter().find_map(detect).map(Importer::format);
     let format = format.ok_or_else(|| explain(unsupported::unknown(first.line)))?;
+
     let mut machines: Vec<Imported> = Vec::new();
     for root in &roots {
         let importer = detect(root).ok_or_else(|| unsupported::unknown(root.line))?;
@@ -73,9 +76,11 @@ pub(crate) fn read_with_answers(
             return Err(root.error(message));
         }
     }
+
     if machines.is_empty() {
         return Err(first.error("the file has no state machine"));
     }
+
     let (mut machines, answers): (Vec<_>, _) =
         machines.into_iter().map(|it| (it.machine, (it.answers, it.claims, it.warnings))).unzip();
     check_names(&mut machines)?;

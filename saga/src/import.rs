@@ -47,7 +47,8 @@ pub(crate) fn with_task_origins(
     (definition, origins)
 }
 
-/// Imports each reading of a state machine. `model` also fills in the assumptions and notes of its second argument.
+/// Imports each reading of a state machine. `model` also fills in the assumptions and notes of its
+/// second argument.
 pub(crate) fn readings(
     (name, line): (&str, u32),
     saved: &Assumptions,
@@ -60,6 +61,7 @@ pub(crate) fn readings(
             machine
         });
     machine.notes.dedup();
+
     let mut answers = vec![guesses];
     let mut alternatives: Vec<Workflow> = Vec::new();
     let mut varying = BTreeSet::new();
@@ -76,6 +78,7 @@ pub(crate) fn readings(
             has_more = true;
         }
     }
+
     for row in machine.assumptions.iter_mut().filter(|it| it.is_inferred) {
         let mut doubts = answers.iter().flatten().map(|(doubt, _)| doubt);
         if let Some(doubt) = doubts.find(|it| it.state == row.task) {
@@ -85,6 +88,7 @@ pub(crate) fn readings(
                 format!("{UNCERTAIN}It depends on a question about another task. {}", row.reason);
         }
     }
+
     if let Model::Saga(workflow) = machine.model {
         let workflow = workflow.with_alternatives(alternatives, has_more);
         let is_declared = machine

@@ -1,4 +1,5 @@
-//! The control flow of a saga that is written as code. Links store it as JSON, so fields and variants may only be added.
+//! The control flow of a saga that is written as code. Links store it as JSON, so fields and
+//! variants may only be added.
 
 mod effects;
 mod validate;
@@ -12,23 +13,25 @@ use crate::{Execution, Interruption, Move, Run, StateId, TaskId, TaskSet, Workfl
 
 /// A function's reaction to each input, as recorded from its runs.
 ///
-/// Code can react differently at every wait, and to every order of its concurrent calls, which the states of a
-/// [`Definition`](crate::Definition) cannot express. The definition then provides the tasks and their retriers, and its
-/// other control flow is only a picture.
+/// Code can react differently at every wait, and to every order of its concurrent calls, which the
+/// states of a [`Definition`](crate::Definition) cannot express. The definition then provides the
+/// tasks and their retriers, and its other control flow is only a picture.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Reactions {
     /// The name of the kit that made the recording.
     pub kit: String,
-    /// Whether the function continues after a crash of its process. If not, [a deadline](crate::Interruption::Deadline)
-    /// stands for such a crash.
+    /// Whether the function continues after a crash of its process. If not,
+    /// [a deadline](crate::Interruption::Deadline) stands for such a crash.
     pub is_durable: bool,
-    /// Whether the recording is known not to cover the function, so that no search of it is complete.
+    /// Whether the recording is known not to cover the function, so that no search of it is
+    /// complete.
     pub is_partial: bool,
     /// The tasks that belong to the recovery from a failure.
     pub recovery: Vec<TaskId>,
-    /// The choice whose branches lead to states that are named after an [`Input::Branch`]. Branch 0 is the usual case.
+    /// The choice whose branches lead to states that are named after an [`Input::Branch`]. Branch 0
+    /// is the usual case.
     pub choice: Option<StateId>,
     /// The reactions. Each leads only to earlier ones, and the last one starts the function.
     pub nodes: Vec<Reaction>,
@@ -54,12 +57,13 @@ pub struct Reaction {
     /// The ending, which abandons the calls in progress.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub end: Option<End>,
-    /// For an ending, one of the [requests](Effects::requests) of a step, and how many of them may be in effect. Each
-    /// limit is at least 1.
+    /// For an ending, one of the [requests](Effects::requests) of a step, and how many of them may
+    /// be in effect. Each limit is at least 1.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub limits: Vec<(TaskId, u8)>,
-    /// For a failed ending, the step whose own error it passes on, if no other step was left to call and no undo was
-    /// attempted. The saga is then complete if every step that it has called is in effect.
+    /// For a failed ending, the step whose own error it passes on, if no other step was left to
+    /// call and no undo was attempted. The saga is then complete if every step that it has called
+    /// is in effect.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lost_reply: Option<TaskId>,
 }
@@ -99,7 +103,8 @@ pub enum Target {
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum End {
-    /// It reports success, and so expects the first steps to be in effect and the second ones not to be.
+    /// It reports success, and so expects the first steps to be in effect and the second ones not
+    /// to be.
     Succeeded(StateId, Vec<TaskId>, Vec<TaskId>),
     /// It reports a failure.
     Failed(StateId),
@@ -150,7 +155,8 @@ impl Reactions {
         repeatable
     }
 
-    /// Returns the marked reactions, in which the inputs that lead to any other are skipped.
+    /// Returns a copy with only the marked reactions. An input that leads to any other reaction is
+    /// skipped.
     fn keep(&self, is_kept: &[bool]) -> Self {
         let mut indices: Vec<Option<u16>> = vec![None; self.nodes.len()];
         let mut nodes = Vec::new();
@@ -165,6 +171,7 @@ impl Reactions {
             indices[old] = u16::try_from(nodes.len()).ok();
             nodes.push(Reaction { edges, ..node.clone() });
         }
+
         let Self { kit, is_durable, recovery, choice, .. } = self;
         let (kit, recovery, effects) = (kit.clone(), recovery.clone(), self.effects.clone());
         Self {
@@ -180,10 +187,12 @@ impl Reactions {
 }
 
 impl Workflow {
-    /// Returns the workflow with only the reactions that a run needs, for a link that has no room for the others.
+    /// Returns the workflow with only the reactions that a run needs, for a link that has no room
+    /// for the others.
     #[must_use]
     pub fn restricted_to(&self, run: &Run) -> Self {
         let Some(reactions) = self.reactions() else { return self.clone() };
+
         let (mut is_kept, mut events) = (vec![false; reactions.nodes.len()], Vec::new());
         let mut execution = Execution::start(self, &mut events);
         for next in run.moves.iter().copied().map(Some).chain([None]) {
@@ -194,6 +203,7 @@ impl Workflow {
                 execution.apply(self, next, &mut events);
             }
         }
+
         if let Some(start) = is_kept.last_mut() {
             *start = true;
         }

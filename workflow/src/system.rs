@@ -24,8 +24,9 @@ pub enum Move {
 
 /// The state of an orchestrator, its services and the requests between them.
 ///
-/// A late request arrives only after the execution has ended. Any earlier arrival leaves the same effects as that, or
-/// as a timeout after the effect. Only a lookup can tell the difference, so a request may also arrive just before one.
+/// A late request arrives only after the execution has ended. Any earlier arrival leaves the same
+/// effects as that, or as a timeout after the effect. Only a lookup can tell the difference, so a
+/// request may also arrive just before one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct System {
     pub(crate) execution: Execution,
@@ -36,7 +37,8 @@ pub(crate) struct System {
     overtaken: TaskSet,
     /// The awaited tasks that will never reply and have no timeout.
     pub(crate) silent: TaskSet,
-    /// The awaited tasks that a newer, opposite request has overtaken. Only code compensates a call in progress.
+    /// The awaited tasks that a newer, opposite request has overtaken. Only code compensates a call
+    /// in progress.
     outrun: TaskSet,
     /// The steps that have taken effect, and [never will again](Workflow::remembers_key).
     spent: TaskSet,
@@ -92,7 +94,8 @@ impl System {
         }
     }
 
-    /// Returns whether the effects allow a branch of the pending choice, perhaps once a late request has arrived.
+    /// Returns whether the effects allow a branch of the pending choice, perhaps once a late
+    /// request has arrived.
     pub(crate) fn may_choose(&self, workflow: &Workflow, branch: u8) -> bool {
         agrees(workflow, self.ledger, branch) || self.arrival(workflow, branch).is_some()
     }
@@ -109,7 +112,7 @@ impl System {
         })
     }
 
-    /// Returns whether nothing but the user can make anything happen.
+    /// Returns whether no move other than the user's cancellation is possible.
     pub(crate) fn is_final(&self, workflow: &Workflow) -> bool {
         self.execution.choice().is_none()
             && self.pending(workflow).is_empty()
@@ -124,6 +127,7 @@ impl System {
             self.forget(task);
             self.execute(workflow, task, log);
         }
+
         match next {
             Move::Finish { task, failure } => self.finish(workflow, task, failure, log),
             _ => self.execution.apply(workflow, next, &mut log.events),
@@ -142,6 +146,7 @@ impl System {
             }
             _ => self.execute(workflow, task, log),
         }
+
         if details.is_some_and(Failure::hangs) {
             self.silent.insert(task);
         } else {
@@ -166,6 +171,7 @@ impl System {
                 _ => {}
             }
         }
+
         if !self.outrun.is_empty() {
             self.outrun = self.outrun & self.execution.calls(workflow);
         }
@@ -195,11 +201,14 @@ impl System {
         self.overtake(workflow, task);
         self.outrun =
             self.outrun | (self.execution.called_before(workflow, task) & workflow.opposites(task));
-        // Unless its step can run again, a late copy of a compensation that has taken effect is just a repeat.
+
+        // Unless its step can run again, a late copy of a compensation that has taken effect is
+        // just a repeat.
         let may_be_overtaken = !(workflow.opposites(task) & workflow.flow.repeatable()).is_empty();
         if !workflow.steps().contains(task) && !may_be_overtaken {
             self.forget(task);
         }
+
         if workflow.remembers_key(task) && !self.spent.insert(task) {
             return;
         }
@@ -212,7 +221,8 @@ impl System {
         log.reliances.push((kind, task));
     }
 
-    /// Returns the steps whose late request will be rejected, or will repeat an effect as after a lost reply.
+    /// Returns the steps whose late request will be rejected, or will repeat an effect as after a
+    /// lost reply.
     pub(crate) fn harmless_late_requests(&self, workflow: &Workflow) -> TaskSet {
         (self.overtaken | (self.late & self.ledger.applied(workflow))) & workflow.steps()
     }
@@ -231,7 +241,8 @@ impl System {
         (self.late, self.overtaken) = (TaskSet::EMPTY, TaskSet::EMPTY);
     }
 
-    /// Returns the effects that contradict the outcome, if the execution has ended and no handover excuses them.
+    /// Returns the effects that contradict the outcome, if the execution has ended and no handover
+    /// excuses them.
     pub(crate) fn half_done(&self, workflow: &Workflow) -> Option<HalfDone> {
         let Self { execution, ledger, .. } = self;
         execution.ending()?;
@@ -239,7 +250,8 @@ impl System {
         workflow.half_done(ledger.applied(workflow), completion, ledger.is_handed_over(workflow))
     }
 
-    /// Returns the applied requests of each step that is in effect more often than the ending allows.
+    /// Returns the applied requests of each step that is in effect more often than the ending
+    /// allows.
     pub(crate) fn excesses(&self, workflow: &Workflow) -> impl Iterator<Item = TaskSet> {
         let limits = self.execution.limits(workflow).iter();
         limits.filter_map(|limit| workflow.excess(self.ledger.applied(workflow), *limit))

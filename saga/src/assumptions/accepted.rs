@@ -21,7 +21,8 @@ pub(crate) const MAX_ACCEPTED: usize = 1_000;
 pub struct Acceptance {
     /// The kind of the defect.
     pub kind: FindingKind,
-    /// The state that the defect blames, if any, and then the steps that are missing or else stay applied, which may repeat it.
+    /// The state that the defect blames, if any, and then the steps that are missing or else stay
+    /// applied, which may repeat it.
     pub tasks: Vec<String>,
     /// The user's reason. It is empty in a link.
     pub reason: String,
@@ -38,7 +39,8 @@ impl Acceptance {
                 == tasks.iter().skip(blamed).collect()
     }
 
-    /// Returns whether the tasks identify one defect. A hidden name has only a number, which another task can take over.
+    /// Returns whether the tasks identify one defect. A hidden name is only a number, which can
+    /// come to stand for another task.
     pub(crate) fn is_specific(&self) -> bool {
         !self.tasks.is_empty() && !self.tasks.iter().any(|it| crate::privacy::is_hidden(it))
     }
@@ -56,9 +58,11 @@ impl Acceptance {
         let kind = serde_json::from_value(kind.text("`kind`")?.into()).map_err(|_| {
             kind.expected("`kind`", "the kind of a finding, such as `no-compensation`")
         })?;
+
         let tasks = node.require("tasks", subject)?.one_or_many().iter();
         let tasks =
             tasks.map(|it| it.name("`tasks`").map(String::from)).collect::<Result<_, _>>()?;
+
         let reason = node.require("reason", subject)?;
         match reason.text("`reason`")?.trim() {
             "" => Err(reason.error("`reason` is empty: say why the finding is acceptable")),
@@ -73,7 +77,8 @@ impl Assumptions {
         self.accepted.get(machine).map_or(&[], Vec::as_slice)
     }
 
-    /// Accepts a defect, or replaces the reason for it. An assumptions file needs a reason that is not empty.
+    /// Accepts a defect, or replaces the reason for it. An assumptions file needs a reason that is
+    /// not empty.
     pub fn accept(&mut self, machine: &str, mut acceptance: Acceptance) {
         self.revoke(machine, &acceptance);
         acceptance.reason = printable(&acceptance.reason);

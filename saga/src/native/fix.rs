@@ -37,6 +37,7 @@ fn remedy(workflow: &Workflow, finding: &Finding) -> Remedy {
         Move::Finish { task, failure: Some(_) } if workflow.is_forward(task) => Some(task),
         _ => None,
     });
+
     match (finding.kind, finding.state.and_then(|state| workflow.callee(state))) {
         (FindingKind::NoTimeout, Some(task)) => Remedy::Timeout(task),
         (FindingKind::NotIdempotent, Some(task)) => Remedy::Idempotence(task),
@@ -70,6 +71,7 @@ fn after_pivot(workflow: &Workflow, pivot: TaskId, failed: TaskId) -> Remedy {
             committed.insert(task);
         }
     }
+
     if committed.contains(failed) {
         Remedy::Completion(failed)
     } else {

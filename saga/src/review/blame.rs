@@ -8,7 +8,8 @@ use crate::{MachineReview, encoding::source_name, readings::Answers};
 
 /// The name of a state in the source, if one is blamed, and the kind of problem.
 ///
-/// An edit can turn one way of mishandling a failure into another, so all of those count as `UncaughtError`.
+/// An edit can turn one way of mishandling a failure into another, so all of those count as
+/// `UncaughtError`.
 pub(crate) type Blame = (Option<String>, FindingKind);
 pub(crate) type Blames = BTreeSet<Blame>;
 
@@ -30,7 +31,8 @@ pub(crate) struct Evidence {
 }
 
 impl Evidence {
-    /// Collects the certain defects and the requirements of a workflow, and the results of its readings.
+    /// Collects the certain defects and the requirements of a workflow, and the results of its
+    /// readings.
     pub(crate) fn new(
         workflow: &Workflow,
         (defects, requirements): (&[Finding], &[Finding]),
@@ -47,6 +49,7 @@ impl Evidence {
                 && results.iter().all(|it| it.is_complete),
             ..Self::default()
         };
+
         for (reading, result) in [workflow].into_iter().chain(workflow.alternatives()).zip(results)
         {
             for finding in result.findings.iter().filter(|it| is_defect(it) || is_alert(it)) {
@@ -78,12 +81,14 @@ pub(crate) const fn needs_handover(finding: &Finding) -> bool {
     matches!(finding.kind, FailedCompensation | SilentOutage | MustAlert)
 }
 
-/// Returns the sets of findings to try to remove with one edit, in order. Handovers are first tried all together.
+/// Returns the sets of findings to try to remove with one edit, in order. Handovers are first tried
+/// all together.
 pub(crate) fn groups(review: &MachineReview) -> Vec<Blames> {
     let evidence = &review.evidence;
     let findings = || evidence.findings().filter(|_| evidence.is_complete);
     let handovers = findings().filter(|(_, it)| needs_handover(it));
     let handovers: Blames = handovers.map(|(blame, _)| blame.clone()).collect();
+
     let mut groups = Vec::new();
     for (blame, finding) in findings() {
         let together = needs_handover(finding).then(|| handovers.clone());

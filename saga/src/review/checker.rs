@@ -39,15 +39,16 @@ impl Checker {
         Ok(Self::of(document, decisions, settings))
     }
 
-    /// Prepares the check of a model without its source, such as that of a link. Its format counts as a saga file.
+    /// Prepares the check of a model without its source, such as that of a link. Its format counts
+    /// as a saga file.
     pub fn of_workflow(workflow: Workflow, notes: Vec<String>, settings: Settings) -> Self {
         let (name, code) = (workflow.definition().name.clone(), Code::of(&workflow));
         let machine = Machine { notes, ..Machine::new(&name, 0, Model::Saga(workflow)) };
         Self { code, ..Self::of_machine(machine, settings) }
     }
 
-    /// Prepares the check of a saga that is written as code, given the whole output of two processes that recorded it
-    /// with the bounds in `settings`.
+    /// Prepares the check of a saga that is written as code, given the whole output of two
+    /// processes that recorded it with the bounds in `settings`.
     ///
     /// # Errors
     /// If an output has no valid recording, or has the kit's own error instead.
@@ -120,7 +121,8 @@ impl Checker {
         &self.document
     }
 
-    /// Returns the state machines. Each workflow records its contradiction, for a check that lacks the answers.
+    /// Returns the state machines. Each workflow records its contradiction, for a check that lacks
+    /// the answers.
     pub(super) fn into_document(mut self) -> Document {
         for (machine, decisions) in self.document.machines.iter_mut().zip(self.decisions) {
             if let Model::Saga(workflow) = &mut machine.model {
@@ -147,6 +149,7 @@ impl Checker {
             self.results.clear();
             return self.reviews.len() == self.document.machines.len();
         };
+
         if self.search.get_or_insert_with(|| self.settings.search(workflow)).advance(moves) {
             let is_full = self.bytes() > self.settings.bounds.bytes;
             let decisions = &self.decisions[self.reviews.len()];
@@ -163,6 +166,7 @@ impl Checker {
                 self.cautions.extend(lost);
                 result
             });
+
             self.reached_memory_limit |=
                 is_full && result.as_ref().is_some_and(|it| !it.is_complete);
             self.results.extend(result);
@@ -197,7 +201,8 @@ impl Checker {
         self.search.as_ref().map_or(0, Search::bytes)
     }
 
-    /// Returns the results so far. A saga whose check has not ended is inconclusive, unless it has a certain defect.
+    /// Returns the results so far. A saga whose check has not ended is inconclusive, unless it has
+    /// a certain defect.
     pub fn review(&self) -> Review {
         let current = self.reviews.len();
         let partial =

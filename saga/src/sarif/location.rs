@@ -18,14 +18,15 @@ impl<'a> File<'a> {
         Self { uri: uri(path), lines: lines.flat_map(|it| it.split('\r')).collect() }
     }
 
-    /// Returns the region of the key `name` on a line. Without that key, the region runs from the column, or from the
-    /// indentation if the column is 0, to the end of the line.
+    /// Returns the region of the key `name` on a line. Without that key, the region runs from the
+    /// column, or from the indentation if the column is 0, to the end of the line.
     pub(super) fn region(&self, line: u32, column: u32, name: &str) -> Value {
         let line = line.max(1) as usize;
         if self.lines.is_empty() {
             // SARIF takes a missing `endColumn` for the end of the line.
             return json!({ "startLine": line, "startColumn": column.max(1), "endLine": line });
         }
+
         // An error at the end of the file may lie after its last line.
         let line = line.min(self.lines.len());
         let text = self.lines[line - 1].trim_end();
@@ -38,7 +39,8 @@ impl<'a> File<'a> {
     }
 }
 
-/// Returns the bytes of a line at which a name is the key of a mapping. A minified file has every state on one line.
+/// Returns the bytes of a line at which a name is the key of a mapping. A minified file has every
+/// state on one line.
 fn key(line: &str, name: &str) -> Option<Range<usize>> {
     let is_key = |range: &Range<usize>| {
         let before = line[..range.start].trim_end_matches(['"', '\'', '\\', ' ', '\t']);
@@ -57,6 +59,7 @@ fn uri(path: &str) -> String {
         None if has_drive => (format!("file:///{}", &path[..2]), &path[2..]),
         None => (String::new(), path.trim_start_matches("./")),
     };
+
     for byte in rest.bytes() {
         if byte.is_ascii_alphanumeric() || b"-._~/".contains(&byte) {
             uri.push(byte.into());

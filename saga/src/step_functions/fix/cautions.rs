@@ -1,4 +1,5 @@
-//! Describes what a user would break by following the advice for a finding and changing nothing else.
+//! Describes what a user would break by following the advice for a finding and changing nothing
+//! else.
 
 use coordinator_workflow::{Finding, FindingKind, Kind, StateId, TaskId};
 
@@ -55,13 +56,14 @@ impl Graph<'_> {
 
     fn misdirection(&self, finding: &Finding, state: StateId) -> Option<String> {
         let step = self.workflow.callee(state).filter(|it| finding.applied.contains(*it))?;
-        // An entry in a history gives nothing back.
+        // Appending to a list, such as a history, does not give anything back.
         let gives_back = |task: &TaskId| {
             let caller = self.workflow.caller(*task);
             let mut rows = self.rows.iter().filter(|row| row.task == self.name(caller));
             origin(self.workflow, caller).accumulates
                 || rows.any(|row| row.assumption.idempotent == Some(false))
         };
+
         let undoing = self.workflow.opposites(step);
         let name = undoing.iter().filter(gives_back).find_map(|task| self.unrepeatable(task))?;
         Some(format!(

@@ -9,7 +9,8 @@ use crate::{
     yaml::Node,
 };
 
-/// Returns whether a second call of a task changes something again. An assumption overrides the definition.
+/// Returns whether a second call of a task changes something again. An assumption overrides the
+/// definition.
 pub(super) fn is_unrepeatable(state: &Node, assumption: Option<&Assumption>) -> bool {
     assumption.and_then(|it| it.idempotent).map_or_else(|| accumulation(state).is_some(), |it| !it)
 }
@@ -23,6 +24,7 @@ pub(crate) fn hazards(definition: &Node, rows: &[AssumptionRow]) -> Option<BTree
     };
     let undoes = |id: usize| assumption(id).map_or(&[][..], |it| &it.undoes);
     let onward: Vec<_> = (0..machine.states.len()).map(|it| machine.onward(it)).collect();
+
     let mut all = BTreeSet::new();
     for (task, _) in machine.tasks().filter(|(id, _)| is_unrepeatable(nodes[*id], assumption(*id)))
     {
@@ -34,6 +36,7 @@ pub(crate) fn hazards(definition: &Node, rows: &[AssumptionRow]) -> Option<BTree
             if machine.after(task).into_iter().any(|it| undoes(it).contains(&name(step))) {
                 all.insert(Hazard::UndoneTwice { step: name(step) });
             }
+
             // These states can be reached although the step has not succeeded.
             let early = machine.reach([machine.start], |id, state| {
                 let is_passed = machine.scopes(step).any(|it| it == id);
@@ -41,6 +44,7 @@ pub(crate) fn hazards(definition: &Node, rows: &[AssumptionRow]) -> Option<BTree
                     if is_passed { state.branches().to_vec() } else { state.onward().collect() };
                 next.into_iter().chain(state.handlers()).collect()
             });
+
             let skips_step =
                 |start: usize| onward[start].contains(&task) && !onward[start].contains(&step);
             for id in early.into_iter().filter(|it| !skips_step(*it)) {
