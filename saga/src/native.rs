@@ -1,4 +1,5 @@
-//! Imports the saga file, which `docs/saga-file.md` describes and `docs/saga.schema.json` specifies.
+//! Imports the saga file, which `docs/saga-file.md` describes and `docs/saga.schema.json`
+//! specifies.
 
 mod fix;
 mod lower;
@@ -18,7 +19,8 @@ use crate::{
     yaml::Node,
 };
 
-/// The number of retries above which a limit is checked as this one. Further attempts reach no new outcome.
+/// The number of retries above which a limit is checked as this one. Further attempts reach no new
+/// outcome.
 pub(crate) const MAX_RETRIES: u8 = 10;
 
 /// A saga file whose names have not been resolved.

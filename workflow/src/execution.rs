@@ -13,7 +13,8 @@ use crate::{Completion, Interruption, Kind, Move, StateId, TaskId, TaskSet, Work
 use interpreter::{Interpreter, Progress};
 pub(crate) use reacting::Stop;
 
-/// The state of an orchestrator. It knows what it has asked for and been told, but not what has taken effect.
+/// The state of an orchestrator. It knows what it has asked for and been told, but not what has
+/// taken effect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Execution {
     thread: Option<Thread>,
@@ -95,11 +96,12 @@ pub enum Ending {
     Succeeded,
     /// An error was not caught, or an interruption had no handler.
     Failed,
-    /// The execution went round a loop that calls no task and offers no choice, or recorded code cannot continue.
+    /// The execution went round a loop that calls no task and offers no choice, or recorded code
+    /// cannot continue.
     Endless,
 }
 
-/// Something that an execution does.
+/// An action of an execution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Event {
     /// A state is entered. A retry does not enter its state again.
@@ -144,7 +146,7 @@ impl Thread {
 }
 
 impl Execution {
-    /// Starts an execution, and adds what it does to `events`.
+    /// Starts an execution, and adds its actions to `events`.
     pub fn start(workflow: &Workflow, events: &mut Vec<Event>) -> Self {
         let start = workflow.definition().start;
         let history = History { ahead: workflow.flow.ahead(start), ..History::default() };
@@ -174,14 +176,15 @@ impl Execution {
         first
     }
 
-    /// Returns the branch to take if none is specified. A first visit completes the most steps, and a later one leaves
-    /// its loop.
+    /// Returns the branch to take if none is specified. On a first visit, this is the branch that
+    /// completes the most steps. On a later visit, it is the one that leaves the loop.
     pub fn default_branch(&self, workflow: &Workflow, is_first_visit: bool) -> Option<u8> {
         let (state, possible) = self.choice()?;
         workflow.control().default_branch(workflow, state, possible, is_first_visit)
     }
 
-    /// Takes a branch of the pending [choice](Self::choice). Does nothing if the branch is not possible.
+    /// Takes a branch of the pending [choice](Self::choice). Does nothing if the branch is not
+    /// possible.
     pub fn choose(&mut self, workflow: &Workflow, branch: u8, events: &mut Vec<Event>) {
         let Some((state, _)) = self.choice().filter(|(_, branches)| branches.contains(&branch))
         else {
@@ -190,8 +193,8 @@ impl Execution {
         self.resume(workflow, state, Some(branch), events);
     }
 
-    /// Ends an attempt, with an index into the task's failures unless it succeeded. Does nothing if the task is not
-    /// awaited.
+    /// Ends an attempt, with an index into the task's failures unless it succeeded. Does nothing if
+    /// the task is not awaited.
     pub fn finish(
         &mut self,
         workflow: &Workflow,
@@ -228,10 +231,11 @@ impl Execution {
         }
     }
 
-    /// Returns the effects that the execution expects, if it has ended with the intention of keeping them.
+    /// Returns the effects that the execution expects, if it has ended with the intention of
+    /// keeping them.
     ///
-    /// One that fails only after its last step and its last chance to give up, as in a final notification, has
-    /// completed. Recorded code has completed only if it reports success.
+    /// One that fails only after its last step and its last chance to give up, as in a final
+    /// notification, has completed. Recorded code has completed only if it reports success.
     pub fn completion(&self, workflow: &Workflow) -> Option<Completion> {
         workflow.control().completion(workflow, self)
     }

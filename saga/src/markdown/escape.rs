@@ -25,7 +25,8 @@ pub(super) fn text(text: &str) -> String {
     escaped
 }
 
-/// Like [`text`], but keeps the code in backticks as code. It is not for tables, where `|` ends a cell even in code.
+/// Like [`text`], but keeps the code in backticks as code. It is not for tables, where `|` ends a
+/// cell even in code.
 pub(super) fn prose(sentence: &str) -> String {
     let parts: Vec<&str> = sentence.split('`').collect();
     if parts.len().is_multiple_of(2) || sentence.contains("``") {

@@ -1,4 +1,5 @@
-//! A validated state machine. The states of all branches share one list, and refer to each other by index.
+//! A validated state machine. The states of all branches share one list, and refer to each other by
+//! index.
 
 use super::resource::Resource;
 
@@ -32,7 +33,8 @@ pub(super) struct State {
     pub(super) writes: Vec<Write>,
     /// The tasks that can get an error instead of their data when this state is left.
     pub(super) losses: Vec<LossAt>,
-    /// The values that are missing in the states to which this one leads, by the index of the reader.
+    /// The values that are missing in the states to which this one leads, by the index of the
+    /// reader.
     pub(super) missing: Vec<(usize, Missing)>,
 }
 
@@ -41,7 +43,8 @@ pub(super) struct State {
 pub(super) struct Missing {
     /// The error that AWS raises instead of running the state.
     pub(super) error: &'static str,
-    /// The part of an unknown reply that would hold the value, or `None` if the value is certainly missing.
+    /// The part of an unknown reply that would hold the value, or `None` if the value is certainly
+    /// missing.
     pub(super) unless: Option<ReplyField>,
 }
 
@@ -59,7 +62,8 @@ pub(super) enum Loss {
     Field,
     /// The whole input, which the task passes on.
     Input,
-    /// The result of the state itself, which its `ResultPath` cannot store. Both indices of the loss are that state.
+    /// The result of the state itself, which its `ResultPath` cannot store. Both indices of the
+    /// loss are that state.
     Result,
 }
 
@@ -85,9 +89,11 @@ pub(super) struct Write {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Origin {
     Source,
-    /// A further copy of a state, numbered from 2, for the runs whose data makes it continue differently.
+    /// A further copy of a state, numbered from 2, for the runs whose data makes it continue
+    /// differently.
     Copy(usize),
-    /// A Pass state that stands for the failure of the next state, which reads data that has been discarded.
+    /// A Pass state that stands for the failure of the next state, which reads data that has been
+    /// discarded.
     LostInput,
 }
 
@@ -127,7 +133,7 @@ pub(super) struct Task {
     pub(super) results: Vec<String>,
     /// Whether no later state can read the result.
     pub(super) discards_result: bool,
-    /// The thing to which each call adds again.
+    /// The kind of value to which each call adds again.
     pub(super) accumulation: Option<super::updates::Accumulation>,
     /// The timeout of the function, if the same template defines it.
     pub(super) function_timeout: Option<f64>,
@@ -137,7 +143,7 @@ pub(super) struct Task {
 pub(super) struct Choice {
     /// The target of each rule, and then of `Default`.
     pub(super) targets: Vec<usize>,
-    /// Whether no rule may match.
+    /// Whether it is possible that no rule matches.
     pub(super) is_partial: bool,
     /// The paths and expressions that each rule reads.
     pub(super) inputs: Vec<Vec<String>>,
@@ -255,13 +261,15 @@ impl StateMachine {
         self.reach(exits, |_, state| state.onward().chain(state.handlers()).collect())
     }
 
-    /// Returns the states on the paths that succeed without an error and without entering `avoided`.
+    /// Returns the states on the paths that succeed without an error and without entering
+    /// `avoided`.
     pub(super) fn successful(&self, avoided: &States) -> States {
         let mut succeeds = vec![false; self.states.len()];
         let mut sources = vec![Vec::new(); self.states.len()];
         for (id, state) in self.states.iter().enumerate() {
             state.onward().for_each(|it| sources[it].push(id));
         }
+
         let mut pending: Vec<usize> = (0..self.states.len()).collect();
         while let Some(id) = pending.pop() {
             let state = &self.states[id];
@@ -277,6 +285,7 @@ impl StateMachine {
                 pending.append(&mut sources[id]);
             }
         }
+
         let start = Some(self.start).filter(|id| succeeds[*id]);
         self.reach(start, |_, state| state.onward().filter(|it| succeeds[*it]).collect())
     }

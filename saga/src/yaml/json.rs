@@ -1,7 +1,8 @@
-//! Rewrites the parts of real JSON files that are not YAML, without moving anything to another line.
+//! Rewrites the parts of real JSON files that are not YAML, without moving anything to another
+//! line.
 //!
-//! These are tabs, surrogate pairs, the `//` and `/* */` comments that Seata's parser accepts, and `${…}` placeholders
-//! outside strings.
+//! These are tabs, surrogate pairs, the `//` and `/* */` comments that Seata's parser accepts, and
+//! `${…}` placeholders outside strings.
 
 use std::fmt::Write;
 
@@ -13,7 +14,8 @@ pub(super) fn to_yaml(source: &str) -> Option<String> {
     convert(source, |placeholder| format!("'{}'", placeholder.replace('\'', "''")))
 }
 
-/// Like [`to_yaml`], but overwrites each placeholder with letters, so that every value stays in its column.
+/// Like [`to_yaml`], but overwrites each placeholder with letters, so that every value stays in its
+/// column.
 pub(super) fn mask(source: &str) -> Option<String> {
     convert(source, |placeholder| placeholder.replace(|it| it != '\n', "x"))
 }
@@ -23,6 +25,7 @@ fn convert(source: &str, replace_placeholder: fn(&str) -> String) -> Option<Stri
     if !start.starts_with(['{', '[']) && !start.starts_with("//") && !start.starts_with("/*") {
         return None;
     }
+
     let (mut result, mut rest) = (String::with_capacity(source.len()), source);
     // Whether a value can start here, as opposed to the middle of an unquoted YAML scalar.
     let (mut is_between, mut follows_colon) = (true, false);
@@ -94,6 +97,7 @@ fn string(text: &str, result: &mut String) -> usize {
             break;
         }
     }
+
     result.extend(std::iter::repeat_n(' ', padding));
     end
 }

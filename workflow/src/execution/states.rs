@@ -67,6 +67,7 @@ impl Control for Definition {
             Cause::Choice { .. } => true,
             Cause::Interrupt(it) => *it == Interruption::Cancellation,
         };
+
         let is_done = match execution.ending {
             Some(Ending::Succeeded) => true,
             Some(Ending::Failed) => {

@@ -17,11 +17,13 @@ impl Reactions {
                 "the saga has {count} different reactions, but the limit is {limit}: check a part of it, or allow fewer failures"
             )));
         }
+
         let choice = self.choice.and_then(|it| definition.states.get(usize::from(it.0)));
         let branches = match choice.map(|it| &it.kind) {
             Some(Kind::Choice { branches }) => branches.len(),
             _ => 0,
         };
+
         let mut failures = definition.tasks.iter().flat_map(|it| &it.failures);
         let mut nodes = self.nodes.iter().enumerate();
         let is_valid = self.kit.len() <= MAX_KIT
@@ -57,6 +59,7 @@ impl Reaction {
                     _ => true,
                 }
         };
+
         self.abandons.iter().chain(self.calls.iter().map(|(task, _)| task)).all(exists)
             && self.edges.iter().all(is_edge)
             && self.successors().all(|next| next < index)

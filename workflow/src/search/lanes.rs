@@ -23,7 +23,8 @@ fn states(workflow: &Workflow, lane: &Lane) -> BTreeSet<StateId> {
     states
 }
 
-/// Returns whether no step can run at the same time as its compensation, and nothing depends on the order of the tasks.
+/// Returns whether no step can run at the same time as its compensation, and nothing depends on the
+/// order of the tasks.
 pub(super) fn are_independent(workflow: &Workflow) -> bool {
     let is_independent = |kind: &Kind| {
         let mut earlier = TaskSet::EMPTY;
@@ -35,12 +36,14 @@ pub(super) fn are_independent(workflow: &Workflow) -> bool {
             tasks.iter().all(|it| (workflow.opposites(it) & others).is_empty())
         })
     };
+
     let mut kinds = workflow.definition().states.iter().map(|it| &it.kind);
     !workflow.control().properties().observes_order
         && kinds.all(|it| !matches!(it, Kind::Compensate { .. }) && is_independent(it))
 }
 
-/// Returns whether the position of a lane is irrelevant, although lanes start and make their choices in order.
+/// Returns whether the position of a lane is irrelevant, although lanes start and make their
+/// choices in order.
 pub(super) fn is_movable(workflow: &Workflow, lane: &Lane) -> bool {
     let states = states(workflow, lane);
     let chooses = states.iter().any(|it| matches!(workflow.state(*it).kind, Kind::Choice { .. }));
@@ -50,7 +53,8 @@ pub(super) fn is_movable(workflow: &Workflow, lane: &Lane) -> bool {
     !(chooses && may_be_down) && only_calls(workflow, lane.start)
 }
 
-/// Returns whether entering a state does nothing but call tasks. A fallback also reads the failures of other lanes.
+/// Returns whether entering a state does nothing but call tasks. A fallback also reads the failures
+/// of other lanes.
 fn only_calls(workflow: &Workflow, mut state: StateId) -> bool {
     while let Kind::Pass { next: Some(next) } = workflow.state(state).kind {
         state = next;

@@ -1,7 +1,7 @@
 //! The runs in which a compensation, or another task of the rollback, fails on every attempt.
 //!
-//! An outage is one edge of the search, however many attempts it takes, so it adds few states. Its attempts all fail
-//! alike, because only the last error decides how the execution continues.
+//! An outage is one edge of the search, however many attempts it takes, so it adds few states. Its
+//! attempts all fail alike, because only the last error decides how the execution continues.
 
 use alloc::vec::Vec;
 
@@ -21,11 +21,13 @@ impl Search {
                 && workflow.task(*task).role != Role::Handover
                 && state.outage.map_or(may_start, |down| down == *task)
         };
+
         let cost = Cost {
             failures: cost.failures.saturating_add(state.outage.is_none().into()),
             failed_attempts: cost.failed_attempts.saturating_add(2),
             ..cost
         };
+
         let mut moves = Vec::new();
         for task in state.system.pending(workflow).iter().filter(may_be_down) {
             let failures = (0..=u8::MAX).zip(&workflow.task(task).failures);
@@ -38,9 +40,11 @@ impl Search {
         moves
     }
 
-    /// Repeats a failure of a task until the orchestrator stops calling it, and returns the number of attempts.
+    /// Repeats a failure of a task until the orchestrator stops calling it, and returns the number
+    /// of attempts.
     ///
-    /// Returns `None` if it never stops, or if the run is the same as one with a single failed attempt.
+    /// Returns `None` if it never stops, or if the run is the same as one with a single failed
+    /// attempt.
     pub(super) fn exhaust(
         &mut self,
         state: &mut State,
@@ -50,6 +54,7 @@ impl Search {
     ) -> Option<u16> {
         let workflow = &self.workflow;
         state.failed_compensations += u8::from(state.outage.replace(task).is_none());
+
         for attempts in 1..=MAX_ATTEMPTS {
             log.events.clear();
             state.system.apply(workflow, failure, log);
@@ -64,6 +69,7 @@ impl Search {
                 return None;
             }
         }
+
         self.is_truncated = true;
         None
     }

@@ -1,13 +1,14 @@
 //! A reduction that keeps the retry counts of forward tasks from multiplying the states.
 //!
-//! A count matters only when it reaches its limit, and repeating a failure changes nothing but the count. So one edge
-//! uses up all remaining retries, and a state is dropped if it was reached earlier with fewer retries.
+//! A count matters only when it reaches its limit, and repeating a failure changes nothing but the
+//! count. So one edge uses up all remaining retries, and a state is dropped if it was reached
+//! earlier with fewer retries.
 
 use super::{Cost, Search, State};
 use crate::{FailureKind, Move, StateId};
 
-/// A retrier with a limit, and its count before a failure that it applies to. From one state, failures with equal
-/// counters lead to the same state.
+/// A retrier with a limit, and its count before a failure that it applies to. From one state,
+/// failures with equal counters lead to the same state.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Counter {
     caller: StateId,
@@ -40,12 +41,14 @@ impl Search {
         if !workflow.flow.is_forward(caller) || workflow.task(task).idempotent == Some(false) {
             return None;
         }
+
         let failure = &workflow.task(task).failures[usize::from(failure)];
         let outcome = match failure.kind {
             FailureKind::TimedOut => FailureKind::Failed,
             FailureKind::TimedOutAfterEffect => FailureKind::FailedAfterEffect,
             kind => kind,
         };
+
         let error = failure.error.as_ref()?;
         let retriers = workflow.state(caller).kind.retriers();
         let retrier = retriers.iter().position(|it| it.errors.contains(error))?;
@@ -54,8 +57,8 @@ impl Search {
         (count < limit).then_some(Counter { caller, retrier, count, limit, outcome })
     }
 
-    /// Returns whether the state after a retry has been visited with fewer retries, and at a cost that leaves room for
-    /// them.
+    /// Returns whether the state after a retry has already been visited with fewer retries, at a
+    /// cost that is no higher even after the remaining failed attempts are added.
     pub(super) fn is_dominated(&self, state: &mut State, counter: Counter, cost: Cost) -> bool {
         let Counter { caller, retrier, count, .. } = counter;
         let is_dominated = (0..=count).rev().any(|lower| {

@@ -25,9 +25,11 @@ impl<'a> Matcher<'a> {
             }
             _ => false,
         };
+
         if is_fault && !path.ledger.has_fault {
             self.expect(node, &mut path.ledger)?;
         }
+
         let (Edge::Result { call, index, to } | Edge::Failure { call, index, to }) = *edge else {
             return Ok(None);
         };
@@ -56,7 +58,8 @@ impl<'a> Matcher<'a> {
             ledger.queried.extend(result);
         }
         for index in &pending.requests {
-            // A lookup may have one sample result for all requests, which then stands for the latest.
+            // A lookup may have one sample result for all requests, which then stands for the
+            // latest.
             for other in ledger.requests.iter_mut().filter(|it| it.found == result) {
                 other.found = other.found.filter(|_| role != Some(Role::NoEffect));
             }
@@ -73,12 +76,14 @@ impl<'a> Matcher<'a> {
         }
     }
 
-    /// Adds the requests that the run would make after a node without a fault. A rollback may cover those too.
+    /// Adds the requests that the run would make after a node without a fault. A rollback may cover
+    /// those too.
     fn expect(&self, mut node: usize, ledger: &mut Ledger<'a>) -> Result<(), CodeError> {
         let mut usual = ledger.clone();
         for request in usual.requests.iter_mut().filter(|it| it.is_made()) {
             request.progress = Progress::Returned;
         }
+
         let nodes = &self.recording.nodes;
         while let Some(To::Node(next)) = nodes[node].edges.first().map(Edge::to)
             && (node + 1..nodes.len()).contains(&next)
@@ -94,6 +99,7 @@ impl<'a> Matcher<'a> {
                 }
             }
         }
+
         ledger.has_fault = true;
         Ok(())
     }

@@ -13,12 +13,14 @@ pub(super) struct Reference {
     pub(super) path: Vec<String>,
 }
 
-/// Parses the reference at the start of a text, up to the first index, filter or operator, and returns the rest too.
+/// Parses the reference at the start of a text, up to the first index, filter or operator, and
+/// returns the rest too.
 fn prefix(text: &str, is_jsonata: bool) -> Option<(Reference, &str)> {
     let is_letter = |it: char| it.is_alphanumeric() || it == '_' || (it == '-' && !is_jsonata);
     let word = |text: &str| text.find(|it| !is_letter(it)).unwrap_or(text.len());
     let text = text.strip_prefix('$')?;
     let (head, mut rest) = text.split_at(word(text));
+
     let mut path = Vec::new();
     while path.len() < MAX_NAMES {
         let dotted =
@@ -29,6 +31,7 @@ fn prefix(text: &str, is_jsonata: bool) -> Option<(Reference, &str)> {
         path.push(name.to_owned());
         rest = tail;
     }
+
     let is_variable = match head {
         _ if rest.starts_with(['(', '$', '{']) => return None,
         "" if !is_jsonata => false,
@@ -62,14 +65,16 @@ pub(super) fn expression(node: &Node) -> Option<&str> {
     node.as_str()?.trim().strip_prefix("{%")?.strip_suffix("%}")
 }
 
-/// Returns the names and expressions that a value like `{% $merge([$states.input, {'a': 1}]) %}` adds to the input.
+/// Returns the names and expressions that a value like `{% $merge([$states.input, {'a': 1}]) %}`
+/// adds to the input.
 pub(super) fn merged(node: &Node) -> Option<Vec<(&str, &str)>> {
     let rest = ["$merge(", "[", "$states.input", ",", "{"]
         .iter()
         .try_fold(expression(node)?, |rest, it| rest.trim_start().strip_prefix(it))?;
     let fields =
         [")", "]", "}"].iter().try_fold(rest, |rest, it| rest.trim_end().strip_suffix(it))?;
-    // Without brackets, a comma is either between fields or inside a string, where the name's test fails.
+    // Without brackets, a comma is either between fields or inside a string, where the name's test
+    // fails.
     let fields = Some(fields).filter(|it| !it.contains(['(', '[', '{', '}']))?;
     fields
         .split(',')
@@ -100,8 +105,8 @@ fn without_strings(text: &str) -> String {
     text.chars().filter(is_code).collect()
 }
 
-/// Adds the references whose absence certainly raises an error. Many JSONata operators accept a missing operand, and a
-/// JSONPath wildcard may select nothing, so those are left out.
+/// Adds the references whose absence certainly raises an error. Many JSONata operators accept a
+/// missing operand, and a JSONPath wildcard may select nothing, so those are left out.
 pub(super) fn indispensable(node: &Node, is_jsonata: bool, all: &mut Vec<Reference>) {
     if let Some(text) = expression(node).filter(|_| is_jsonata) {
         let argument = |call: &&str| text.trim().strip_prefix(*call)?.strip_suffix(')');
@@ -137,6 +142,7 @@ pub(super) fn required(node: &Node, is_jsonata: bool, all: &mut Vec<Reference>) 
             all.extend(references(text, true));
         }
     }
+
     node.as_sequence().unwrap_or_default().iter().for_each(|it| required(it, is_jsonata, all));
     for entry in node.as_mapping().unwrap_or_default() {
         match json_path(&entry.value).filter(|_| !is_jsonata && entry.key.ends_with(".$")) {
@@ -146,7 +152,8 @@ pub(super) fn required(node: &Node, is_jsonata: bool, all: &mut Vec<Reference>) 
     }
 }
 
-/// Adds every reference anywhere in a state, except in the states inside it and in the paths that it writes.
+/// Adds every reference anywhere in a state, except in the states inside it and in the paths that
+/// it writes.
 pub(super) fn mentioned(node: &Node, is_jsonata: bool, all: &mut Vec<Reference>) {
     all.extend(node.as_str().into_iter().flat_map(|it| references(it, is_jsonata)));
     node.as_sequence().unwrap_or_default().iter().for_each(|it| mentioned(it, is_jsonata, all));

@@ -1,4 +1,5 @@
-//! The importer's notes on which the advice and the conclusion depend, because the workflow lacks these facts.
+//! The importer's notes on which the advice and the conclusion depend, because the workflow lacks
+//! these facts.
 
 use super::handover::TOPIC;
 use crate::{
@@ -27,7 +28,8 @@ pub(super) fn mentions(text: &str, path: &str) -> bool {
         .any(|rest| !rest.starts_with(|it: char| it.is_alphanumeric() || it == '_'))
 }
 
-/// Returns the notes on a state machine. `inputs` has the [`input_text`] of each state of the source.
+/// Returns the notes on a state machine. `inputs` has the [`input_text`] of each state of the
+/// source.
 pub(in crate::step_functions) fn notes(
     machine: &StateMachine,
     inputs: &[String],
@@ -35,6 +37,7 @@ pub(in crate::step_functions) fn notes(
 ) -> Vec<String> {
     let id = |name: &str| machine.states.iter().position(|it| it.name == name);
     let reads = |id: usize, path: &str| inputs.get(id).is_some_and(|it| mentions(it, path));
+
     let reads_result = |compensation: &str, step: &str| {
         let (compensation, step) = (id(compensation)?, id(step)?);
         // A field that the step or an earlier state reads also exists without the result.
@@ -48,10 +51,12 @@ pub(in crate::step_functions) fn notes(
                 && is_new(it)
         })
     };
+
     let mut notes = Vec::new();
     for row in rows {
         let steps = row.assumption.undoes.iter().filter(|it| reads_result(&row.task, it).is_some());
         notes.extend(steps.map(|it| result_note(&row.task, it)));
+
         let own: States = row.assumption.undoes.iter().filter_map(|it| id(it)).collect();
         for later in &machine.reach(own.clone(), |_, it| it.onward().collect()) - &own {
             let task = &machine.states[later].name;
@@ -61,6 +66,7 @@ pub(in crate::step_functions) fn notes(
             }
         }
     }
+
     notes.extend(inputs.iter().any(|it| it.contains(TOPIC)).then(|| PLACEHOLDER_NOTE.into()));
     notes
 }

@@ -13,7 +13,8 @@ use crate::{
     },
 };
 
-/// Returns whether the items of a Map state hold all steps, and no item can fail or stop another.
+/// Returns whether the items of a Map state contain all steps, and no item can fail or stop
+/// another.
 fn has_independent_items(machine: &StateMachine, roles: &Roles, id: usize, map: &Map) -> bool {
     let is_inside = |other: &usize| machine.scopes(*other).any(|it| it == id);
     let can_fail = |state: &syntax::State| match &state.body {
@@ -51,6 +52,7 @@ pub(super) fn instances(
                 ),
             ));
         }
+
         if let Body::Map(map) = &state.body {
             let name = quoted(&state.name);
             let (items, note) = if has_independent_items(machine, roles, id, map) {
@@ -66,6 +68,7 @@ pub(super) fn instances(
         }
         inside.push(paths);
     }
+
     all.sort_by_key(|(id, path)| (machine.states[*id].line, *id, path.clone()));
     Ok(all)
 }
