@@ -37,16 +37,19 @@ pub fn Unseen(props: &UnseenProps) -> Html {
     let CheckProps { state, check, table, worker, .. } = &props.page;
     let dispatch = Dispatch::from(state.dispatcher());
     {
-        // This effect must run before `use_address` reads the URL, which may name another run by now.
+        // This effect must run before `use_address` reads the URL, which may name another run by
+        // now.
         let dispatch = dispatch.clone();
         use_effect_with((), move |()| dispatch.dispatch(Action::Enable(Acts::ALL)));
     }
+
     use_address(state, &props.opened_by);
     use_remembered_details("coordinator-details", state.view.panel, &dispatch);
     let is_taken_up = use_kept_history(state);
     let line = (state.opened, state.history.current());
     use_recent_runs(&state.run, is_taken_up.then_some(line));
     use_kept_matrix(table);
+
     let searches = matches!(check.state.stage, Stage::Running(_)) || table.table.running;
     html! {
         <>

@@ -66,11 +66,13 @@ pub(crate) fn selector(open: Entry) -> Html {
     };
     let free = || [[Entry::Lab, Entry::Saga], Entry::programs(None)].concat();
     let entries = lesson.map_or_else(free, Entry::of_task);
+
     let choices: Vec<AttrValue> = entries.iter().map(|entry| entry.name().into()).collect();
     let chosen = entries.iter().position(|entry| *entry == open).unwrap_or(0);
     let onchange = Callback::from(move |index: usize| {
         page::navigate(&entries.get(index).unwrap_or(&open).url());
     });
+
     html! {
         <div class="lab-language">
             <label class="visually-hidden" for={ID}>{ "Language" }</label>

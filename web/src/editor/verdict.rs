@@ -29,7 +29,8 @@ pub(crate) struct HeadlineProps {
     pub(crate) is_same_run: bool,
 }
 
-/// The headline. It is never green while the run on screen violates a property, or if the pass has a caveat.
+/// The headline. It is never green while the run on screen violates a property, or if the pass has
+/// a caveat.
 #[component]
 pub(crate) fn Headline(props: &HeadlineProps) -> Html {
     let HeadlineProps { run, show, checked, is_same_run } = props;
@@ -39,6 +40,7 @@ pub(crate) fn Headline(props: &HeadlineProps) -> Html {
     let violated = (*of_run).as_ref().and_then(Verdict::violated).filter(|_| style == PASSED);
     let (class, shape) =
         if violated.is_some() || is_qualified_pass(checked) { UNSETTLED } else { style };
+
     html! {
         <>
             { answer(class, shape, &checked.report.sentence, show.clone()) }

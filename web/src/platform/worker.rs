@@ -1,4 +1,5 @@
-//! A handle to a web worker. The worker starts on the first request and stops when the last handle is dropped.
+//! A handle to a web worker. The worker starts on the first request and stops when the last handle
+//! is dropped.
 //!
 //! A search has a worker of its own. That of a design has no slices, so it is stopped by ending the
 //! worker. The fault matrix and batches use a pool.
@@ -72,8 +73,8 @@ impl Drop for Connection {
 }
 
 impl WorkerHandle {
-    /// Sends a request, starting the worker if necessary. `answered` receives every reply. Returns a ticket for
-    /// [`WorkerHandle::stop`].
+    /// Sends a request, starting the worker if necessary. `answered` receives every reply. Returns
+    /// a ticket for [`WorkerHandle::stop`].
     pub fn ask(&self, request: &Request, answered: Callback<Answer>) -> Ticket {
         let ticket;
         {
@@ -93,8 +94,8 @@ impl WorkerHandle {
         ticket
     }
 
-    /// Stops a search, which replies with its partial result. Returns `false` if the worker is not ready, in which case
-    /// the search has not started.
+    /// Stops a search, which replies with its partial result. Returns `false` if the worker is not
+    /// ready, in which case the search has not started.
     pub fn stop(&self, ticket: Ticket) -> bool {
         let mut requests = self.0.borrow_mut();
         let is_ready = requests.connection.as_ref().is_some_and(|connection| connection.ready);
@@ -121,12 +122,14 @@ impl Requests {
 }
 
 fn start(requests: &Weak<RefCell<Requests>>) -> Option<Connection> {
-    // In WebKit, the second of two workers that start together from one URL bypasses the offline cache.
+    // In WebKit, the second of two workers that start together from one URL bypasses the offline
+    // cache.
     static STARTED: AtomicU8 = AtomicU8::new(0);
     let url = format!("{}{FILE}?{}", page::root(), STARTED.fetch_add(1, Ordering::Relaxed));
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
     let worker = Worker::new_with_options(&url, &options).ok()?;
+
     let heard = {
         let requests = requests.clone();
         Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
@@ -148,6 +151,7 @@ fn start(requests: &Weak<RefCell<Requests>>) -> Option<Connection> {
             }
         })
     };
+
     worker.set_onmessage(Some(heard.as_ref().unchecked_ref()));
     worker.set_onerror(Some(failed.as_ref().unchecked_ref()));
     Some(Connection { worker, ready: false, _heard: heard, _failed: failed })

@@ -28,6 +28,7 @@ pub(crate) fn CopySql(CopySqlProps { run }: &CopySqlProps) -> Html {
             focus::give_first(".sql-actions button");
         }
     });
+
     let Ok(text) = &*sql else { return html! {} };
     let (opener, closer) = (is_open.setter(), is_open.setter());
     let about = "Paste each numbered statement into the psql session that it names.";
@@ -38,6 +39,7 @@ pub(crate) fn CopySql(CopySqlProps { run }: &CopySqlProps) -> Html {
             <textarea class="sql-text" aria-label="SQL" readonly=true spellcheck="false" wrap="off" value={text.clone()} />
         </>
     };
+
     html! {
         <>
             <button type="button" aria-haspopup="dialog" onclick={move |_| opener.set(true)}>

@@ -44,6 +44,7 @@ pub(crate) fn button(
         Destination::Design => "Open it as a design",
         _ => "Open it in the Lab",
     };
+
     let (name, text) = (name.to_owned(), text.to_owned());
     let onclick = Callback::from(move |_: MouseEvent| {
         let url = url(destination);
@@ -53,6 +54,7 @@ pub(crate) fn button(
         }
         page::navigate(&page::absolute(&url));
     });
+
     html! { <button type="button" class="primary" {onclick}>{ label }</button> }
 }
 

@@ -31,6 +31,7 @@ pub(super) fn allowed(state: &State, search: &SearchHandle, dispatch: &Dispatch)
         });
         html! { <button type="button" {onclick}>{ format!("Search for {}", anomaly.phrase()) }</button> }
     };
+
     html! {
         <div class="allowed-anomalies" role="group" aria-label="Allowed anomalies">
             <p>{ promise.sentence() }</p>

@@ -26,6 +26,7 @@ pub(super) fn questions(state: &State, search: &SearchHandle) -> Html {
             {
                 return page::navigate(&url);
             }
+
             search.start_preset(Preset {
                 question,
                 scenario: run.scenario().clone(),
@@ -40,6 +41,7 @@ pub(super) fn questions(state: &State, search: &SearchHandle) -> Html {
             </button>
         }
     };
+
     let blocking = if state.run.scenario().info().family == ProtocolFamily::Saga {
         "Can a failure leave the saga unable to finish, even after it is repaired?"
     } else {
@@ -50,6 +52,7 @@ pub(super) fn questions(state: &State, search: &SearchHandle) -> Html {
     } else {
         "Can crashes, lost messages, partitions or slow messages cause a wrong outcome?"
     };
+
     html! {
         <section class="check-questions" aria-label="Quick checks">
             { button(Question::Safety, safety) }

@@ -115,11 +115,13 @@ impl State {
                 notice = pattern.is_none().then(|| unknown.into());
             }
         }
+
         let saved = SavedDocument::open(storage, Location::Design(pattern));
         let linked = run.as_ref().and_then(|it| it.run.scenario().design());
         let linked = linked.map(|it| Rc::from(it.source()));
         let text = unix(linked.as_ref().unwrap_or_else(|| saved.text()));
         let front = if *content == Content::Saved { Part::Editor } else { Part::Run };
+
         Self {
             check: Check::of(&text),
             saved,
@@ -179,7 +181,8 @@ impl State {
         Some(self.hints.next(self.bug()?, self.diagnosis(), self.is_changed()))
     }
 
-    /// Returns the run, if it is one of the text in the editor, or of the selected caveat's weakening of that text.
+    /// Returns the run, if it is one of the text in the editor, or of the selected caveat's
+    /// weakening of that text.
     pub(super) fn current_run(&self) -> Option<&RunState> {
         let run = self.run.as_deref()?;
         let source = source_of(run.run.scenario())?;
@@ -187,7 +190,8 @@ impl State {
             .then_some(run)
     }
 
-    /// Returns the source of the current run, if it is a weakened design. That source is never edited or saved.
+    /// Returns the source of the current run, if it is a weakened design. That source is never
+    /// edited or saved.
     pub(super) fn weakened(&self) -> Option<&str> {
         source_of(self.current_run()?.run.scenario()).filter(|source| **source != *self.text)
     }
@@ -205,7 +209,8 @@ impl State {
                 .is_some_and(|it| Some(it.run.scenario()) != self.expected.as_ref())
     }
 
-    /// Returns whether the run is neither at one of its ends nor stopped where the selected rule breaks.
+    /// Returns whether the run is neither at one of its ends nor stopped where the selected rule
+    /// breaks.
     pub(super) fn is_midway(&self) -> bool {
         self.current_run().is_some_and(|run| {
             (1..run.run.end()).contains(&run.cursor)
@@ -253,8 +258,8 @@ impl State {
         self.check = progress.clone().after(answer);
         let Check::Done(report) = self.check.clone() else { return };
 
-        // A run from a link stays, and selects the subject whose story it is. A link to the start of the run without
-        // faults shares only the design, so it shows the first caveat.
+        // A run from a link stays, and selects the subject whose story it is. A link to the start
+        // of the run without faults shares only the design, so it shows the first caveat.
         let is_calm = |run: &RunState| report.run.scenario().as_ref() == Some(run.run.scenario());
         let first = Subject::all(&report).next();
         let has_caveat = matches!(first, Some(Subject::Caveat(_)));

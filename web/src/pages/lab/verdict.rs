@@ -37,6 +37,7 @@ pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Ht
     let checked = checked.as_ref();
     let is_same_run = requests.checked == requests.check;
     let runs = Counterexamples { url: lab::of_play_link, play: play(state) };
+
     html! {
         <>
             <div class="verdict" role="status">

@@ -19,6 +19,7 @@ pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
             None => {}
         })
     };
+
     let said = match (&job.job.progress, job.job.answer(request)) {
         (Progress::Running(figures), _) => {
             let states = labels::grouped(figures.states.into());
@@ -28,6 +29,7 @@ pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
         (_, Some(Reply::Weighed(weighed))) => words(weighed),
         _ => String::new(),
     };
+
     html! {
         <div class="lab-writes">
             <button type="button" class="plain" disabled={!is_running && request.is_none()} {onclick}

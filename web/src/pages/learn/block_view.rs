@@ -52,6 +52,7 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
     let grade = use_progress().unwrap_or_default().grade(&progress::name_of(&id));
     let (can_fold, title_node) = (folds && grade == Grade::Done, use_node_ref());
     let (is_folded, onclick) = use_fold(&title_node, can_fold);
+
     let inside = match &*block {
         block if is_folded => html! { <p class="exercise-ask">{ rich(summary(block)) }</p> },
         Block::Run(figure) => {
@@ -65,9 +66,11 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
         Block::Prove(prove) => html! { <ProveIt prove={prove.clone()} {id} {is_stated} /> },
         Block::Hunt(hunt) => html! { <HuntDown hunt={hunt.clone()} {id} /> },
         Block::Compare(compare) => html! { <CompareRows compare={compare.clone()} /> },
-        // The learner writes the program in the Lab, so this page keeps the static description of its checks.
+        // The learner writes the program in the Lab, so this page keeps the static description of
+        // its checks.
         Block::Write(_) => Html::from_html_unchecked(format!("<div>{as_it_came}</div>").into()),
     };
+
     html! {
         <>
             if let Some(title) = title {

@@ -26,6 +26,7 @@ pub(super) fn TaskPage() -> Html {
             show_title(title);
         }
     });
+
     let read = parsed.and_then(|(task, _)| Ok((task.block()?, task)));
     let (answer, damaged) = match answer.map(run::read) {
         Some(Ok(answer)) => (Some(answer), None),
@@ -37,6 +38,7 @@ pub(super) fn TaskPage() -> Html {
         ),
         None => (None, None),
     };
+
     match read {
         Ok(((block, _), task)) => html! {
             <>

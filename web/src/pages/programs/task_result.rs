@@ -34,7 +34,8 @@ pub(super) fn with_code(text: &str) -> Html {
     html! { <span>{ quoting(text) }</span> }
 }
 
-/// Renders the task's checks. They show a result only while the source is unchanged, and then those that did not run are counted.
+/// Renders the task's checks. They show a result only while the source is unchanged, and then those
+/// that did not run are counted.
 pub(super) fn requirements(state: &Store, task: &ProgramTask) -> Html {
     let judged = state.judged.as_ref().filter(|judged| state.is_current(&judged.source));
     let thorough = judged.into_iter().flat_map(|it| it.value.checks.iter().skip(task.checks.len()));
@@ -75,6 +76,7 @@ fn requirement(state: &Store, task: &ProgramTask, index: usize, check: &TaskChec
         None if is_running => ("is-running", Icon::Play, "Checking: "),
         Some(Ruling::Skipped) | None => ("open", Icon::Open, "Not checked yet: "),
     };
+
     let finding = outcome.filter(|outcome| match outcome.result {
         // A task with a baseline is about what its checks find, such as the number of messages.
         Ruling::Passed => task.baseline.is_some(),
@@ -82,6 +84,7 @@ fn requirement(state: &Store, task: &ProgramTask, index: usize, check: &TaskChec
         _ => judged.and_then(|judged| judged.value.failure()) != Some(outcome),
     });
     let finding = finding.and_then(|outcome| outcome.why.as_ref());
+
     let label = format!("Play the run of the check “{}”", check.name);
     let link = judged.zip(outcome.and_then(|it| it.link.as_ref())).map(|(judged, link)| {
         if check.baseline {
@@ -91,6 +94,7 @@ fn requirement(state: &Store, task: &ProgramTask, index: usize, check: &TaskChec
             run_link(label, link, &runs(state, &judged.source))
         }
     });
+
     html! {
         <li key={index} {class}>
             { icon(shape) }<span class="visually-hidden">{ word }</span>
@@ -130,7 +134,8 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
                 <p class="about">{ &report.bounds }</p>
             }
             { for report.broken_rule.iter().map(|rule| broken_rule::note(state, rule, false, is_current)) }
-            // A rule tells the failure. Without one the check does, because the list may be scrolled out of view.
+            // A rule tells the failure. Without one the check does, because the list may be
+            // scrolled out of view.
             if let Some(failure) = report.failure() && report.harmless_rule().is_none() {
                 if report.broken_rule.is_some() && failure.result == Ruling::Failed {
                     <details>
@@ -160,7 +165,8 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
     }
 }
 
-/// Renders the requirement that a solution does not meet, then the line unless a rule gives it, then the run.
+/// Renders the requirement that a solution does not meet, then the line unless a rule gives it,
+/// then the run.
 fn unmet(state: &Store, report: &TaskReport, failure: &CheckOutcome, source: &Rc<str>) -> Html {
     let is_current = state.is_current(source);
     let line = state.failing_line().filter(|_| report.rule_line().is_none());

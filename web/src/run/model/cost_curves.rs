@@ -132,6 +132,7 @@ impl Question {
                 curves.push(curve);
             }
         }
+
         curves
     }
 

@@ -98,6 +98,7 @@ pub(super) fn with_violation(trace: &Trace, violation: Option<u32>) -> Vec<Marke
             }
         }
     }
+
     let noted = trace.notes().into_iter().filter_map(|(cursor, _)| cursor.checked_sub(1));
     let noted = noted.map(|step| Marker { step, kind: MarkerKind::Noted });
     let violated = violation.map(|step| Marker { step, kind: MarkerKind::Violated });

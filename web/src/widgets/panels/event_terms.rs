@@ -25,6 +25,7 @@ pub fn event_terms(at: &AtCursor) -> Html {
     let trace = &at.run.trace;
     let events = at.cursor.checked_sub(1).map(|step| trace.events_of(step));
     let mut terms = Vec::new();
+
     if at.cursor == 0 && at.run.capabilities().family().is_some() {
         let scenario = at.run.scenario();
         let variant = scenario.info().variant_of(&scenario.options);
@@ -35,6 +36,7 @@ pub fn event_terms(at: &AtCursor) -> Html {
             terms.push(found);
         }
     }
+
     html! {
         <p class="event-terms">
             if !terms.is_empty() {

@@ -32,6 +32,7 @@ pub(super) fn Preview(PreviewProps { draft, start }: &PreviewProps) -> Html {
         |_| "Not set yet.".into(),
         |goal| labels::sentence(&goal.sentence(&start.trace.setup)),
     );
+
     html! {
         <section class="task-preview" aria-label="Preview">
             <p class="about">{ "Preview" }</p>

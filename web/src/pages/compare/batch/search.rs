@@ -27,6 +27,7 @@ pub(super) fn EverySchedule(props: &EveryScheduleProps) -> Html {
     let search = use_search();
     let answer = use_node_ref();
     use_focus_rescued(&answer, core::mem::discriminant(&search.state.stage));
+
     let begin = {
         let (search, EveryScheduleProps { link, rates }) = (search.clone(), props.clone());
         Callback::from(move |_: MouseEvent| {
@@ -43,6 +44,7 @@ pub(super) fn EverySchedule(props: &EveryScheduleProps) -> Html {
         let search = search.clone();
         Callback::from(move |_: MouseEvent| search.stop())
     };
+
     html! {
         <div ref={answer} class="every-schedule" tabindex="-1">{ match &search.state.stage {
             Stage::Idle => html! {

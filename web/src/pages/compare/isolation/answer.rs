@@ -10,7 +10,8 @@ use yew::prelude::*;
 use super::results::Progress;
 use crate::{routes, run::model::labels};
 
-/// Returns the CSS class and the label of a cell. Only a search that covered every order counts as prevention.
+/// Returns the CSS class and the label of a cell. Only a search that covered every order counts as
+/// prevention.
 pub(super) fn look(progress: &Progress) -> (&'static str, &'static str) {
     match progress {
         Progress::Waiting | Progress::Searching => ("is-neutral", "Checking…"),
@@ -59,6 +60,7 @@ pub(super) fn explanation(cell: LevelCell, progress: &Progress) -> Html {
         (None, Some(SearchResult::None)) => (cell.example(), "Watch it being prevented"),
         (None, _) => (cell.example(), "Watch the example"),
     };
+
     let (reply, evidence) = reply(cell, progress);
     let question = format!(
         "Is {} prevented at the level “{}”?",

@@ -73,9 +73,11 @@ pub(super) fn use_results(shards: u8) -> UseReducerHandle<Results> {
                 },
             )
         });
+
         let dispatcher = known.dispatcher();
         pool.start(requests.collect(), Callback::from(move |news| dispatcher.dispatch(news)));
         move || pool.stop()
     });
+
     results
 }
