@@ -106,6 +106,7 @@ impl Batch {
         if let Some(ticks) = rates.recover_after.filter(|ticks| !(1..=MAX_TICK).contains(ticks)) {
             return Err(BadRates::RecoverAfter(ticks));
         }
+
         let calm = simulate(scenario);
         let length = calm.at(calm.len()).0;
         Ok(Self { scenario: scenario.clone(), rates, convention, length })
@@ -117,12 +118,14 @@ impl Batch {
         let given = self.scenario.interventions.len();
         let mut draft = Draft { seed, ..self.scenario.draft() };
         self.crash(&mut draft);
+
         let is_lost = |message: MessageId| {
             let place = bounded::<u32>(message.index());
             let mut random = Random::new(seed ^ place.wrapping_mul(OF_MESSAGES));
             random.below(THOUSAND) < self.rates.lost.into()
         };
         let mut trace = simulate_with_losses(&valid(draft), &is_lost);
+
         // Remove the random faults that had no effect. The run may then end earlier and make others ineffective, so
         // repeat until none is left.
         loop {
@@ -131,9 +134,11 @@ impl Batch {
                 let here = |it: &Refused| usize::from(it.intervention) == place;
                 place >= given && (ruled_out == Some(place) || trace.refused.iter().any(here))
             };
+
             let mut draft = trace.scenario.draft();
             let mut place = 0..;
             draft.interventions.retain(|_| !place.next().is_some_and(without_effect));
+
             if draft.interventions.len() == trace.scenario.interventions.len() {
                 return trace;
             }
@@ -152,6 +157,7 @@ impl Batch {
         tally
     }
 
+    /// Adds the random crashes and recoveries for the draft's seed to its interventions.
     fn crash(&self, draft: &mut Draft) {
         let mut random = Random::new(!draft.seed);
         for process in 0..self.scenario.setup().processes.len() {
@@ -160,6 +166,7 @@ impl Batch {
             if share >= self.rates.crashed.into() {
                 continue;
             }
+
             let process = ProcessId(bounded(process));
             let recovery =
                 self.rates.recover_after.map(|after| (tick + after, Fault::Recover(process)));

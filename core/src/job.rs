@@ -85,6 +85,7 @@ impl JobBuilder {
             Err(SettingsError { why: WrongSetting::Unknown, .. }) => {}
             result => return result.map(|()| self),
         }
+
         self.query = SearchSettings::changed(self.query, name, &value)?;
         Ok(self)
     }
@@ -214,6 +215,7 @@ impl Job {
                 self.script = ScriptSearches::after(&self.check);
             }
         }
+
         self.is_finished()
     }
 
@@ -247,6 +249,7 @@ impl Job {
             caveats: Vec::new(),
             warnings: Vec::new(),
         };
+
         self.script.add_to(&mut report, &self.check);
         report.notes.extend(self.client_copy_note());
         report.notes.extend(self.deadlock.clone());
@@ -270,6 +273,7 @@ impl Job {
         if let Some(witness) = self.witness().filter(|_| self.has_notes) {
             return NoteReport::of_counterexample(self.query(), &witness.scenario);
         }
+
         let found = self.early_timeouts.iter().flat_map(|search| &search.found);
         let anomalies = self.anomalies.found.iter();
         let anomalies =

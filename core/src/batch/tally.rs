@@ -80,20 +80,24 @@ impl Tally {
     pub(super) fn count(&mut self, seed: u32, run: &Run<'_>, measures: &[Measure]) {
         let one = Group { runs: 1, seed };
         let mut tally = Self { runs: 1, ..Self::default() };
+
         if run.trace.setup.kind().has_decisions() {
             tally.endings.insert(Ending::of(run), one);
         } else if run.undecided_rules().is_some() {
             tally.endings.insert(Ending::Open, one);
         }
+
         let Verdict { blocked, .. } = &run.verdict;
         tally.blocked = (!blocked.is_empty()).then_some(one);
         tally.violated.extend(run.verdict.violated().map(|property| (property.id.into(), one)));
+
         let number = |(place, it): (usize, &Measure)| {
             let value = it.values.first().and_then(Value::number)?;
             let quantity = Quantity { place, id: it.id.into(), name: it.name.into() };
             Some((quantity, Distribution::of(value, seed)))
         };
         tally.costs.extend(measures.iter().enumerate().filter_map(number));
+
         self.merge(tally);
     }
 

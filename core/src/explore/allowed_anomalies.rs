@@ -19,7 +19,7 @@ const STATES: u64 = 50_000;
 pub(crate) struct AllowedAnomalies {
     /// The searches that have not finished, last first.
     searches: Vec<(Anomaly, Box<Strategy>)>,
-    /// A run for each anomaly that has been found, and whether it is the query's own.
+    /// A run for each anomaly that has been found, and whether it is the run of the query's own scenario.
     pub(crate) found: Vec<(Anomaly, Witness, bool)>,
 }
 
@@ -30,6 +30,7 @@ impl AllowedAnomalies {
         if *result != QueryResult::None || !matches!(target, Target::Violated | Target::Safety) {
             return all;
         }
+
         for anomaly in Anomaly::allowed(&query.scenario.setup()) {
             let target = Target::Properties([anomaly.id()].into());
             let own = Witness::of(&target, query.scenario.clone(), 0);
@@ -40,6 +41,7 @@ impl AllowedAnomalies {
                 skip: 0,
                 ..query.clone()
             };
+
             if own.reaches(&target) {
                 all.found.push((anomaly, own, true));
             } else if let Ok(search) = Strategy::new(&calm, target, Plan::default()) {
@@ -56,7 +58,8 @@ impl AllowedAnomalies {
     /// Searches about `states` more states.
     pub(crate) fn advance(&mut self, states: u32) {
         let Some((anomaly, mut search)) = self.searches.pop() else { return };
-        // Slices of one size make the result independent of the caller's.
+
+        // A fixed slice size makes the result independent of how the caller divides the work.
         for _ in 0..states.div_ceil(256) {
             search.advance(256);
             match search.answer() {
@@ -65,6 +68,7 @@ impl AllowedAnomalies {
                 _ => return,
             }
         }
+
         self.searches.push((anomaly, search));
     }
 }

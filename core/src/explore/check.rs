@@ -105,6 +105,7 @@ impl Check {
         if !has_table {
             return Ok(check);
         }
+
         check.smaller = SmallerSearches::new(query, &check.target, plan);
         let is_budgeted = !query.budget.unbounded && plan.method != Method::Monotonic;
         if check.target.is_about_properties()
@@ -117,6 +118,7 @@ impl Check {
                 .searches
                 .push((Phase::WithoutFaults, Strategy::new(&calm, check.target.clone(), plan)?));
         }
+
         Ok(check)
     }
 
@@ -137,12 +139,14 @@ impl Check {
     fn unsearched(query: &Query, has_table: bool) -> Result<Self, QueryError> {
         query.check()?;
         let target = query.target()?;
+
         let is_commit = query.scenario.info().family == ProtocolFamily::AtomicCommit;
         if is_commit && query.budget.rivals == 0 && target == Target::Properties(["ISO"].into()) {
             let why =
                 "checking isolation (ISO) needs a competing transaction: set `rivals` to 1 or more";
             return Err(QueryError::GoalNotApplicable(why.into()));
         }
+
         let (mut properties, mut violated_by_run, mut beyond_budget) =
             (Vec::new(), Vec::new(), Vec::new());
         if has_table && target.is_about_properties() {
@@ -157,6 +161,7 @@ impl Check {
                 properties.push(PropertyRow { info, kind, finding });
             }
         }
+
         Ok(Self {
             query: query.clone(),
             smaller: SmallerSearches::none(&target),
@@ -190,7 +195,7 @@ impl Check {
         &self.smaller.answered
     }
 
-    /// Records the result of a search for the open properties. Returns it, unless the scenario's own run contradicts it.
+    /// Records the result of a search for the open properties. Returns that result, or a limit if the scenario's own run contradicts it.
     fn record(&mut self, result: QueryResult, unproved: PropertySet) -> QueryResult {
         for (bit, PropertyRow { info, finding, .. }) in self.properties.iter_mut().enumerate() {
             *finding = match &result {
@@ -210,6 +215,7 @@ impl Check {
                 _ => Finding::Holds,
             };
         }
+
         let contradicted =
             self.properties.iter().any(|it| it.finding == Finding::Inconclusive(QueryLimit::Run));
         if contradicted && result == QueryResult::None {
@@ -251,6 +257,7 @@ impl Check {
         {
             return None;
         }
+
         let plan = Plan { method: Method::Monotonic, ..self.plan };
         Strategy::new(&self.query, Target::Properties(ids), plan).ok()
     }
@@ -265,6 +272,7 @@ impl Check {
             let proved = self.properties.iter_mut().filter(|it| ids.contains(&it.info.id));
             proved.for_each(|it| it.finding = Finding::Open);
         }
+
         if let Some(claim) = search.proved {
             let proved = self
                 .properties
@@ -272,6 +280,7 @@ impl Check {
                 .filter(|it| it.kind == PropertyKind::Safety && it.finding == Finding::Open);
             self.proof = Some((claim, proved.map(|it| it.info.id).collect()));
         }
+
         let is_found = matches!(answer, QueryResult::Found(_));
         let result = self.record(answer, search.unproved);
         match phase {
@@ -279,6 +288,7 @@ impl Check {
             Phase::Others => self.spent += search.work(),
             Phase::Salvage => {}
         }
+
         let next = match phase {
             _ if is_found => self.search_others().map(|search| (Phase::Others, search)),
             Phase::Query => self.salvage().map(|search| (Phase::Salvage, search)),
@@ -295,6 +305,7 @@ impl Exploration for Check {
             let smaller = if self.is_too_large() { self.smaller.advance(states) } else { None };
             return smaller.filter(|_| !self.is_finished()).unwrap_or(self.progress);
         };
+
         // Small slices ensure that the smaller cases start, and the extra searches stop, close to their thresholds.
         let states = states.min(10_000);
         if phase == Phase::Query
@@ -304,12 +315,14 @@ impl Exploration for Check {
             self.searches.push((phase, search));
             return Progress { bytes: progress.bytes + self.progress.bytes, ..progress };
         }
+
         let progress = search.advance(states);
         let answer = search.answer();
         if matches!(phase, Phase::WithoutFaults | Phase::Query) {
             self.progress = progress;
             self.reached.extend(search.reached());
         }
+
         let is_extra = matches!(phase, Phase::WithoutFaults | Phase::Others);
         match answer {
             QueryResult::Unfinished if is_extra && self.spent + search.work() > EXTRA_STATES => {}
@@ -317,6 +330,7 @@ impl Exploration for Check {
             QueryResult::None | QueryResult::Limit(_) if phase == Phase::WithoutFaults => {}
             answer => self.conclude(phase, &search, answer),
         }
+
         self.progress
     }
 

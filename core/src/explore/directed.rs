@@ -27,6 +27,7 @@ impl Directed {
         let Some(query) = self.waiting.pop() else { return QueryResult::None };
         let witness = Witness::of(&self.target, query.scenario.clone(), 0);
         self.has_occurred = self.has_occurred || simulate(&witness.scenario).refused.is_empty();
+
         if query.has_missing_reply() {
             QueryResult::Limit(QueryLimit::Engine)
         } else if witness.reaches(&self.target) {

@@ -54,11 +54,13 @@ impl EarlyTimeouts {
         if *result != QueryResult::None || holds_for_any_timing || query.skip > 0 {
             return None;
         }
+
         let target = match target {
             Target::Violated => Target::Safety,
             target if target.is_about_safety_only(&query.scenario) => target.clone(),
             _ => return None,
         };
+
         let mut searches: Vec<(Query, _, _)> = Vec::new();
         for case in &CASES {
             // Two cases coincide if the query has few participants, or needs all of its votes.
@@ -69,6 +71,7 @@ impl EarlyTimeouts {
                 searches.insert(0, (query, Box::new(search), case.states));
             }
         }
+
         Some(Self { searches, found: None })
     }
 
@@ -89,6 +92,7 @@ impl EarlyTimeouts {
             } else {
                 work();
             }
+
             match search.answer() {
                 QueryResult::Unfinished if search.work() < limit => {
                     self.searches.push((query, search, limit));
@@ -110,12 +114,14 @@ impl Case {
         if budget.timeouts == Some(0) || (self.has_faults && !budget.can_fail()) {
             return None;
         }
+
         let mut draft = Draft { interventions: vec![], ..scenario.draft() };
         (draft.notes.list, draft.environment.slow) = (vec![], None);
         draft.votes.truncate(query.fewest_participants(self.participants));
         for (option, least) in query.reducible_options() {
             draft.options.set(option, least);
         }
+
         let faults = if self.has_faults { *budget } else { budget.without_faults() };
         Some(Query {
             scenario: draft.build().ok()?,

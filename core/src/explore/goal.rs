@@ -113,6 +113,7 @@ impl Goal {
         // Menus list `safety` next to `violated`.
         let mut all = Self::NAMED.to_vec();
         all[1..].rotate_right(1);
+
         let every = all.into_iter().filter(move |it| match it {
             Self::Reached(Condition::LockedOut) => family != ProtocolFamily::Saga,
             Self::Undecided | Self::Reached(_) => family == ProtocolFamily::AtomicCommit,
@@ -163,6 +164,7 @@ impl Goal {
             };
             return ProtocolId::all().find_map(known).map(|it| Self::Reached(Condition::State(it)));
         }
+
         let id = OLD_IDS.iter().find(|(old, _)| *old == id).map_or(id, |(_, id)| id);
         Self::NAMED.iter().find(|goal| goal.word() == id).cloned()
     }

@@ -46,6 +46,7 @@ impl LevelCell {
             (Anomaly::WriteSkew, 1) => "kv-write-skew",
             (Anomaly::WriteSkew, _) => "kv-write-skew-across-shards",
         };
+
         let run = simulate(&entry(id).expect("it is in the library").scenario());
         let mut draft = at_level(&run, self.level).expect("it is a run of a built-in store").draft;
         if draft.votes.len() != usize::from(self.shards) {

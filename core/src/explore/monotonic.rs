@@ -88,8 +88,7 @@ pub(super) struct Proof {
 }
 
 impl Proof {
-    /// Starts a proof. Without `tables` it can only find a counterexample. Unless it `confirms` violations, it ends as
-    /// inconclusive at the first one that it suspects.
+    /// Starts a proof. Without `tables`, it can only find a counterexample. If `confirms` is false, the first suspected violation makes the result inconclusive.
     pub(super) fn new(
         query: &Query,
         target: &Target,
@@ -99,6 +98,7 @@ impl Proof {
     ) -> Self {
         let is_capped = tables.as_ref().is_ok_and(|it| it.processes.borrow().has_capped_log());
         let tables = if is_capped && !confirms { Err(QueryLimit::Tables) } else { tables };
+
         let reduction = tables.clone().map_or(Reduction::Undeliverable, Reduction::Tables);
         let recipe = Recipe { reduction, ..Recipe::exact(&query.scenario) };
         let start = |budget, limits, is_calm| {
@@ -106,11 +106,13 @@ impl Proof {
             let query = Query { budget, limits, timing, grain, symmetry: false, ..query.clone() };
             EveryVote::new(&query, target.clone(), Recipe { is_calm, ..recipe.clone() }).ok()
         };
+
         let none = Budget { all_votes: query.budget.all_votes, ..Budget::NONE };
         let needs_calm = *target == Target::Safety && tables.is_ok();
         let calm = needs_calm.then(|| start(none, query.limits, true)).flatten();
         // The calm search cannot start if there are too many combinations of votes.
         let tables = if needs_calm && calm.is_none() { Err(QueryLimit::States) } else { tables };
+
         let brief = Limits { states: PROBE_STATES.min(query.limits.states), ..query.limits };
         let probes = few_faults(&query.budget).into_iter().filter(|_| query.budget.unbounded);
         let search = |it| Box::new(MonotonicSearch::new(query, target, claim, it, confirms));
@@ -147,6 +149,7 @@ impl Exploration for Proof {
             }
             return progress;
         }
+
         if let Some(calm) = &mut self.calm {
             self.calm_progress = calm.advance(states);
             match calm.answer() {
@@ -155,6 +158,7 @@ impl Exploration for Proof {
             }
             return self.calm_progress;
         }
+
         let search = match &mut self.search {
             Ok(search) => search,
             Err(limit) => {
@@ -162,6 +166,7 @@ impl Exploration for Proof {
                 return NO_PROGRESS;
             }
         };
+
         if self.answer == QueryResult::Unfinished {
             self.answer = match search.advance(states) {
                 QueryResult::None | QueryResult::Limit(_) if self.is_capped => {
@@ -170,6 +175,7 @@ impl Exploration for Proof {
                 answer => answer,
             };
         }
+
         // This search is not breadth-first, so it has no depth to report.
         Progress { depth: 0, ..together(&self.calm_progress, search.progress()) }
     }

@@ -56,6 +56,7 @@ impl Options {
         let wrong = |why| SettingsError { word: format!("{id}={value}"), why };
         let index = index_of(id).ok_or_else(|| wrong(WrongSetting::Unknown))?;
         let max = Self::ALL[index].max;
+
         self.0[index] = match value.trim() {
             "" => None,
             text => {
@@ -89,6 +90,7 @@ impl Options {
     /// If an option does not apply to the protocol.
     pub fn applied_to(&self, query: &Query) -> Result<Query, QueryError> {
         let Some(refusals) = self.get(&REFUSALS) else { return Ok(query.clone()) };
+
         let mut draft = query.scenario.draft();
         let scenario = match draft.set_option(REFUSALS.id, bounded(refusals)) {
             Err(_) if refusals > 0 => None,

@@ -43,6 +43,7 @@ impl Exploration for Queries {
         let Some((_, exploration)) = self.waiting.last_mut() else { return self.progress };
         let progress = together(&self.progress, exploration.advance(states));
         let answer = exploration.answer();
+
         if answer != QueryResult::Unfinished {
             self.progress = progress;
             self.reached.extend(exploration.reached());
@@ -54,6 +55,7 @@ impl Exploration for Queries {
                 self.answer = answer;
             }
         }
+
         progress
     }
 

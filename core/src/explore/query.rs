@@ -165,6 +165,7 @@ impl Query {
         if self.budget.unbounded {
             return self.check_unbounded(&target);
         }
+
         let is_about_blocking = target.is_about_blocking();
         if is_about_blocking && self.budget.timeouts.is_some() {
             return Err(QueryError::BlockedWithTimeouts);
@@ -181,6 +182,7 @@ impl Query {
         if self.symmetry && self.grain == Grain::Effect && self.budget.halts() {
             return Err(QueryError::SymmetryWithCrashes);
         }
+
         Ok(())
     }
 
@@ -210,6 +212,7 @@ impl Query {
         if !is_known {
             return Err(QueryError::GoalNotApplicable(not_applicable(&self.goal, info)));
         }
+
         Ok(match &self.goal {
             Goal::Violated if self.budget.unbounded => Target::Safety,
             Goal::Violated => Target::Violated,
@@ -232,6 +235,7 @@ impl Query {
         if let Expression::Atom(Atom::Violated(id)) = expression {
             return Ok(id.map_or(Target::Violated, |id| Target::Properties([id].into())));
         }
+
         expression.searchable().map_err(QueryError::NotSearchable)?;
         let is_saga = self.scenario.info().family == ProtocolFamily::Saga;
         if is_saga && expression.is_about_blocking() {
@@ -302,14 +306,17 @@ impl Display for Query {
         if self.budget.has_faults() {
             write!(f, ", {}", self.budget)?;
         }
+
         if self.budget.unbounded {
             return Ok(());
         }
+
         f.write_str(if self.budget.total_failure { ", total failure allowed" } else { "" })?;
         f.write_str(if self.budget.partial_cuts { ", partial cuts allowed" } else { "" })?;
         if let Some(timeouts) = self.budget.timeouts {
             write!(f, ", at most {timeouts} timeouts")?;
         }
+
         f.write_str(match self.timing {
             Timing::Synchronous => ", synchronous timing",
             Timing::Asynchronous => ", asynchronous timing",
@@ -319,6 +326,7 @@ impl Display for Query {
             Grain::Step => ", no crashes while handling an event",
         })?;
         f.write_str(if self.symmetry { ", symmetry reduction" } else { "" })?;
+
         match self.skip {
             0 => Ok(()),
             1 => f.write_str(", excluding the last fault of the first run found"),

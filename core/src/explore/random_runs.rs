@@ -40,8 +40,10 @@ impl RandomRuns {
             let why = "random runs need a fault budget, and support neither symmetry nor skipping";
             return Err(QueryError::GoalNotApplicable(why.into()));
         }
+
         // Creating the search validates the query.
         EveryVote::new(query, target.clone(), Recipe::exact(&query.scenario))?;
+
         let queries = voted_queries(query, &target, false)?;
         let others = bounded::<u32>(queries.len()) - 1;
         if runs <= others {
@@ -51,6 +53,7 @@ impl RandomRuns {
             );
             return Err(QueryError::GoalNotApplicable(why));
         }
+
         let share = (runs / 2).checked_div(others).unwrap_or(0).max(1);
         let counts = [runs - share * others].into_iter().chain(core::iter::repeat(share));
         let mut waiting: Vec<_> = queries.into_iter().zip(counts).collect();
@@ -66,12 +69,14 @@ impl RandomRuns {
             let (mut model, mut archive) =
                 self.model.take().unwrap_or_else(|| (self.new_model(&query), Archive::new()));
             let result = self.play(&mut model, &mut archive);
+
             if query.has_missing_reply() {
                 return QueryResult::Limit(QueryLimit::Engine);
             }
             if result != QueryResult::None {
                 return result;
             }
+
             if runs > 1 {
                 self.model =
                     (model.bytes() + archive.bytes() < MAX_BYTES).then_some((model, archive));
@@ -95,6 +100,7 @@ impl RandomRuns {
         walker.walk.steps = archive.steps_to(start);
         let known = walker.walk.steps.len();
         walker.wander(&mut random);
+
         archive.add(walker.model, start, &walker.walk.steps[known..]);
         let steps: Vec<_> = walker.walk.steps.iter().map(|(it, _)| it.step).collect();
         let ending = walker.finish();
@@ -102,11 +108,13 @@ impl RandomRuns {
         if ending == Ending::Fine {
             return QueryResult::None;
         }
+
         let whole = walker.walk;
         // Shortening is slow, so a livelock is confirmed first.
         if ending == Ending::Stuck && self.witness(model, &whole).is_none() {
             return QueryResult::None;
         }
+
         let short = shortened(model, steps, ending);
         match self.witness(model, &short).or_else(|| self.witness(model, &whole)) {
             Some(witness) => QueryResult::Found(Box::new(witness)),
@@ -130,6 +138,8 @@ fn shortened(model: &mut Packed<32>, mut steps: Vec<ScheduleStep>, ending: Endin
         }
         (walker.finish(), walker.walk)
     };
+
+    // Try to remove each block of `size` steps, starting from the end, then halve the size.
     let mut size = steps.len();
     while size > 0 {
         let mut end = steps.len();
@@ -143,5 +153,6 @@ fn shortened(model: &mut Packed<32>, mut steps: Vec<ScheduleStep>, ending: Endin
         }
         size /= 2;
     }
+
     follow(&steps).1
 }

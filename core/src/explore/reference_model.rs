@@ -62,6 +62,7 @@ impl<P: Protocol> ReferenceModel<P> {
             let why = "this engine does not support `refusals`: use the default engine";
             return Err(QueryError::GoalNotApplicable(why.into()));
         }
+
         Ok(Self {
             target: query.target()?,
             outcomes: query.scenario.work_outcomes(&setup),
@@ -85,10 +86,12 @@ impl<P: Protocol> ReferenceModel<P> {
         let (mut world, mut events) = (World::new(&self.setup), Vec::new());
         let begun = world.apply(&self.setup, &Action::Begin, &mut events);
         begun.expect("every world begins once");
+
         let mut monitor = self.target.monitor(&self.query.scenario, &self.setup);
         for event in &events {
             monitor.see(&self.setup, event);
         }
+
         let mut nodes = world.nodes().to_vec();
         for node in &mut nodes {
             forget_attempts(node, &self.horizons);
@@ -142,10 +145,12 @@ impl<P: Protocol> ReferenceModel<P> {
             steps.extend(state.messages().map(ScheduleStep::Deliver));
             steps.extend(self.setup.ids().flat_map(|id| self.work_and_timers(state, id)));
         }
+
         let at = alone.map_or_else(|| self.setup.ids().collect(), ProcessSet::one);
         let kinds = FAULTS.iter().filter(|it| alone.is_none() || it.halts);
         let kinds = kinds.map(|it| it.kind).filter(|kind| state.left.count(*kind) > 0);
         steps.extend(kinds.flat_map(|kind| self.faults(state, kind, at)));
+
         let may_flush = |id: &ProcessId| match state.node(*id).next_effect() {
             _ if state.node(*id).log.stable() == state.node(*id).log.records().len() => false,
             Some(Effect::Append(_)) => state.left.halts(),
@@ -155,6 +160,7 @@ impl<P: Protocol> ReferenceModel<P> {
         steps.extend(
             at.into_iter().filter(may_flush).map(|id| ScheduleStep::Fault(Fault::Flush(id))),
         );
+
         steps
     }
 
@@ -162,6 +168,7 @@ impl<P: Protocol> ReferenceModel<P> {
         let Some(running) = &state.node(id).running else {
             return vec![];
         };
+
         let mut work = running.work.clone();
         work.sort_unstable();
         work.dedup();
@@ -177,6 +184,7 @@ impl<P: Protocol> ReferenceModel<P> {
         if self.query.timing == Timing::Asynchronous {
             return true;
         }
+
         let is_up = |id: ProcessId| state.node(id).running.is_some();
         let crossing = || state.flights.iter().filter(|it| !state.is_cut(it.from, it.to));
         let is_missing = |other: ProcessId| {
@@ -184,6 +192,7 @@ impl<P: Protocol> ReferenceModel<P> {
             (lost || !is_up(other) || state.is_cut(other, id))
                 && !crossing().any(|it| (it.from, it.to) == (other, id))
         };
+
         let awaited = match &state.node(id).running {
             Some(running) => running.awaits(&self.setup, id, kind),
             None => ProcessSet::EMPTY,
@@ -192,6 +201,7 @@ impl<P: Protocol> ReferenceModel<P> {
             let running = state.node(id).running.as_ref();
             running.is_some_and(|it| !it.work.is_empty() || !it.queue.is_empty())
         };
+
         (!awaited.is_empty() && awaited.into_iter().all(is_missing))
             || !(self.setup.ids().any(acts) || crossing().any(|it| is_up(it.to)))
     }
@@ -256,9 +266,11 @@ impl<P: Protocol> ReferenceModel<P> {
             self.setup.ids().map(|id| self.setup.on_host_of(id)).collect();
         machines.sort_by_key(|machine| machine.into_iter().next());
         machines.dedup();
+
         if machines.len() > 8 {
             return machines;
         }
+
         let mut sides = vec![ProcessSet::EMPTY];
         for machine in machines.into_iter().skip(1) {
             let with: Vec<ProcessSet> = sides.iter().map(|side| side.union(machine)).collect();
@@ -278,6 +290,7 @@ impl<P: Protocol> ReferenceModel<P> {
         if let Some(side) = state.cut {
             world.apply(&self.setup, &Action::Fault(self.cut(side)), &mut ()).ok()?;
         }
+
         let action = self.action(&mut world, state, step)?;
         let (mut monitor, mut events) = (state.monitor.clone(), Vec::new());
         if matches!(action, Action::Fire(..)) && world.is_idle() {
@@ -294,10 +307,12 @@ impl<P: Protocol> ReferenceModel<P> {
             cut: state.cut,
             crashed: state.crashed,
         };
+
         if let Some(kind) = step.fault().filter(|kind| *kind != FaultKind::Flush) {
             let left = after.left.count_mut(kind)?;
             *left = left.checked_sub(1)?;
         }
+
         for event in &events {
             self.observe(&mut after, state, event)?;
         }
@@ -305,6 +320,7 @@ impl<P: Protocol> ReferenceModel<P> {
         {
             return None;
         }
+
         after.nodes.iter_mut().for_each(|node| forget_attempts(node, &self.horizons));
         let is_copy = matches!(step, ScheduleStep::Fault(Fault::Duplicate(_)));
         for flight in world.network().flights() {
@@ -316,6 +332,7 @@ impl<P: Protocol> ReferenceModel<P> {
                 after.flights.push(envelope);
             }
         }
+
         after.flights = in_order(after.flights);
         Some(after)
     }
@@ -326,6 +343,7 @@ impl<P: Protocol> ReferenceModel<P> {
             let place = state.flights.iter().position(|it| it == envelope);
             place.map(|place| MessageId(bounded(place))).ok_or(())
         };
+
         Some(match step {
             ScheduleStep::Advance(id) => Action::Advance(*id),
             ScheduleStep::Deliver(envelope) => Action::Deliver(message(envelope).ok()?),

@@ -133,10 +133,12 @@ impl<const W: usize> Refinement<W> {
             self.earlier = self.search.progress();
             return self.restart(|model| model.0.ignore_awaits());
         }
+
         if self.postponed == Postponed::Now {
             self.postponed = Postponed::Before;
             return self.restart(|model| model.0.set_cap(model.0.copies.cap));
         }
+
         if self.copies().cap == MAX_COPIES {
             return QueryResult::Limit(QueryLimit::Copies);
         }
@@ -149,12 +151,14 @@ impl<const W: usize> Refinement<W> {
         if !is_unlimited {
             self.capped_states = progress.states;
         }
+
         let outcome = match progress.outcome {
             SearchOutcome::Holds if self.search.model().0.is_truncated => {
                 SearchOutcome::Stopped(Limit::States)
             }
             outcome => outcome,
         };
+
         // Another message has exceeded the cap, so the unlimited pass must start again to cover it.
         if grew
             && is_unlimited
@@ -162,6 +166,7 @@ impl<const W: usize> Refinement<W> {
         {
             return self.lift_limit();
         }
+
         let may_postpone =
             self.postponed == Postponed::Never && !is_unlimited && !self.trusts_awaits();
         let is_long =
@@ -170,9 +175,11 @@ impl<const W: usize> Refinement<W> {
             self.postponed = Postponed::Now;
             return self.lift_limit();
         }
+
         if progress.states > self.capped_states * MAX_GROWTH {
             return self.refine();
         }
+
         match outcome {
             SearchOutcome::Unfinished => QueryResult::Unfinished,
             SearchOutcome::Stopped(_) if is_unlimited => self.refine(),
@@ -194,6 +201,7 @@ impl<const W: usize> Refinement<W> {
             (self.search, self.query) = (Search::new(model, query.limits), query);
             return QueryResult::Unfinished;
         }
+
         if self.search.model().0.has_obligations() && !self.sweep.advance(&mut self.search, states)
         {
             return QueryResult::Unfinished;
@@ -212,9 +220,11 @@ impl<const W: usize> Refinement<W> {
             let spread = shown.iter().step_by(shown.len().div_ceil(MAX_REPLAYS));
             return self.confirm(&spread.copied().collect::<Vec<_>>());
         }
+
         if self.trusts_awaits() {
             return self.refine();
         }
+
         let all = stuck.iter().fold(Obligations::NONE, |all, it| all.union(*it));
         match (all.starves_timer(), self.copies().is_unlimited) {
             (true, true) => return self.refine(),
@@ -222,9 +232,11 @@ impl<const W: usize> Refinement<W> {
             (false, false) if self.copies().grew => return self.lift_limit(),
             (false, _) => {}
         }
+
         if let Some(run) = self.plain_violation() {
             return QueryResult::Found(Box::new(run));
         }
+
         self.unproved = if self.target.is_about_liveness() { all.unproved() } else { 0 };
         if self.unproved == 0 { QueryResult::None } else { QueryResult::Limit(QueryLimit::Bound) }
     }
@@ -250,6 +262,7 @@ impl<const W: usize> Refinement<W> {
         if self.skip > 0 && self.pass_over(states[0]) {
             return QueryResult::Unfinished;
         }
+
         let needs_property = self.target.is_about_properties() || self.target == Target::Undecided;
         let may_be_spurious = self.target == Target::Blocked && !self.query.scenario.is_built_in();
         for number in states {
@@ -261,6 +274,7 @@ impl<const W: usize> Refinement<W> {
                 return QueryResult::Found(Box::new(witness));
             }
         }
+
         if self.trusts_awaits() || (self.copies().grew && self.copies().cap < MAX_COPIES) {
             return self.refine();
         }
@@ -276,6 +290,7 @@ impl<const W: usize> Refinement<W> {
         let Some((fault, before)) = steps.filter(|(step, _)| step.fault().is_some()).last() else {
             return false;
         };
+
         self.skip -= 1;
         self.restart(|schedules| schedules.leave_out(fault, before));
         true

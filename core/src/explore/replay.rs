@@ -42,8 +42,7 @@ impl<L> Plan<L> {
     }
 }
 
-/// Returns a scenario that follows a plan and then continues normally. If the processes of the search `may_differ` from
-/// the real ones, impossible steps are skipped.
+/// Returns a scenario that follows a plan and then continues normally. `may_differ` says that the processes of the search may differ from the real ones, in which case impossible steps are skipped.
 pub(super) fn scenario<P: Protocol>(
     query: &Query,
     plan: &Plan<Envelope<P::Message>>,
@@ -63,6 +62,7 @@ pub(super) fn scenario<P: Protocol>(
         query,
         setup,
     };
+
     replay.take(Action::Begin);
     replay.settle();
     for planned in &plan.steps {
@@ -72,6 +72,7 @@ pub(super) fn scenario<P: Protocol>(
         }
         replay.settle();
     }
+
     // The search ignores the order of statements, so its runs do not depend on it either.
     steer(&without_order(&query.scenario), &replay.actions)
 }
@@ -101,6 +102,7 @@ impl<P: Protocol> Replay<'_, P> {
         if done.is_err() {
             return;
         }
+
         for event in &events {
             match *event {
                 Event::WorkBegan { process, work } => {
@@ -118,6 +120,7 @@ impl<P: Protocol> Replay<'_, P> {
                 _ => {}
             }
         }
+
         if !matches!(action, Action::Begin | Action::Fault(Fault::Rival(_) | Fault::Flush(_)))
             && let Some(id) = events.iter().find_map(Event::process)
         {
@@ -181,6 +184,7 @@ impl<P: Protocol> Replay<'_, P> {
                 self.take(Action::Fault(Fault::Crash(*id)));
             }
         }
+
         // Only the faults that stop a machine determine which effects are one step.
         if let Some(kind) = step.fault().filter(|kind| kind.info().halts)
             && self.plan.is_exact

@@ -134,6 +134,7 @@ impl SearchSettings {
                 words.push(format!("{}={count}", info.id));
             }
         }
+
         if let Some(timeouts) = self.budget.timeouts {
             words.push(format!("timeouts={timeouts}"));
         }
@@ -146,6 +147,7 @@ impl SearchSettings {
         if self.memory != usual.memory {
             words.push(format!("memory={}", self.memory));
         }
+
         for (is_so, word) in [
             (self.budget.total_failure, "total-failure"),
             (self.budget.partial_cuts, "partial-cuts"),
@@ -159,6 +161,7 @@ impl SearchSettings {
                 words.push(word.into());
             }
         }
+
         words.join("&")
     }
 
@@ -190,11 +193,13 @@ impl SearchSettings {
     pub(crate) fn changed(query: Query, name: &str, value: &str) -> Result<Query, SettingsError> {
         let Query { scenario, budget, timing, grain, goal, symmetry, skip, mut limits } = query;
         let mut settings = Self { budget, timing, grain, goal, symmetry, skip, memory: 0 };
+
         let word = format!("{name}={}", escaped(value));
         let switched = value.parse().ok().and_then(|is_on| settings.switch(name, is_on).ok());
         if switched.is_none() {
             settings.take(&word).map_err(|why| SettingsError { word, why })?;
         }
+
         if settings.memory > 0 {
             limits.bytes = u64::from(settings.memory) << 20;
         }
@@ -221,6 +226,7 @@ impl SearchSettings {
             Some((name, value)) => (name, Some(value)),
             None => (word, None),
         };
+
         match (name.to_ascii_lowercase().as_str(), value) {
             (name, None) if self.switch(name, true).is_ok() => {}
             ("votes", Some(votes)) if votes.eq_ignore_ascii_case("all") => {

@@ -59,6 +59,7 @@ pub fn shrink(scenario: &Scenario) -> Scenario {
     let trace = simulate(scenario);
     let mut shrinking =
         Shrinking { symptom: Symptom::of(&trace), rules: broken_rules(&trace), runs: 0 };
+
     let mut best = shrinking.with_plain_moments(scenario.clone());
     best = shrinking.without_halves(best);
     best = shrinking.with_plain_moments(best);
@@ -83,6 +84,7 @@ impl Shrinking {
             return None;
         }
         self.runs += 1;
+
         let mut draft = scenario.draft();
         draft.interventions.clear();
         draft.interventions.extend_from_slice(these);
@@ -90,11 +92,12 @@ impl Shrinking {
         let trace = simulate(&scenario);
         // A costly run of a design counts as several.
         self.runs += bounded::<u32>(trace.design_work() / 50_000);
+
         let is_alike = self.symptom.shows(&trace) && broken_rules(&trace) == self.rules;
         (trace.refused.is_empty() && is_alike && is_recorded(&scenario)).then_some(scenario)
     }
 
-    /// Delta debugging (Zeller, Hildebrandt, 2002): leaves out halves, then quarters, then single ones.
+    /// Removes interventions by delta debugging (Zeller, Hildebrandt, 2002): first halves, then quarters, and finally single ones.
     fn without_halves(&mut self, mut best: Scenario) -> Scenario {
         let mut size = best.interventions.len().div_ceil(2);
         while size > 0 {
@@ -119,6 +122,7 @@ impl Shrinking {
         if count > FEW {
             return best;
         }
+
         let mut selections: Vec<u32> = (0..1 << count).collect();
         selections.sort_by_key(|selection| selection.count_ones());
         for selection in selections {
@@ -155,6 +159,7 @@ fn selected(scenario: &Scenario, kept: &[bool]) -> Vec<Intervention> {
         });
         bounded::<u32>(before.count())
     };
+
     let chosen = scenario.interventions.iter().zip(kept).filter(|(_, kept)| **kept);
     chosen
         .map(|(intervention, _)| match intervention.trigger {
@@ -173,6 +178,7 @@ fn plain_moments(trace: &Trace, place: usize) -> Vec<Trigger> {
     let Trigger::Step(step) = intervention.trigger else {
         return Vec::new();
     };
+
     match &intervention.fault {
         Fault::Drop(message) | Fault::Duplicate(message) | Fault::Deliver(message) => {
             alloc::vec![Trigger::Sent(*message)]
@@ -186,6 +192,7 @@ fn plain_moments(trace: &Trace, place: usize) -> Vec<Trigger> {
                     _ => {}
                 }
             }
+
             let process = *process;
             let after_send = (sends > 0).then_some(Trigger::AfterSend { process, nth: sends });
             let after_write = (writes > 0).then_some(Trigger::AfterWrite { process, nth: writes });

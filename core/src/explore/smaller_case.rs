@@ -78,12 +78,14 @@ impl Query {
         draft.interventions.clear();
         let mut case =
             SmallerCase { scenario: draft.build().ok()?, grain: self.grain, changes: Vec::new() };
+
         for (place, least) in self.reducible_options() {
             let name = self.scenario.info().options[place].name.to_lowercase();
             let (now, before) = (least.into(), self.scenario.options.get(place).into());
             let change = Change::Value { name, now, before };
             self.reduce(&mut case, change, |draft| draft.options.set(place, least));
         }
+
         // A goal that may hold only briefly also depends on the states between two effects.
         let is_in_passing = matches!(self.goal, Goal::Reached(_) | Goal::Expression(_));
         let has_grain = self.budget.halts() && !self.budget.unbounded;
@@ -91,10 +93,12 @@ impl Query {
             case.grain = Grain::Step;
             case.changes.push(Change::Grain);
         }
+
         self.leave_out_participants(&mut case, FEWEST);
         if case.changes.is_empty() {
             self.leave_out_participants(&mut case, 1);
         }
+
         (!case.changes.is_empty()).then_some(case)
     }
 

@@ -46,6 +46,7 @@ impl SmallerSearches {
             let search = Strategy::new(&query, self.target.clone(), self.plan).ok()?;
             Some((query, Box::new(search)))
         })?;
+
         let progress = search.advance(states);
         match search.answer() {
             QueryResult::Unfinished => self.current = Some((query, search)),
@@ -68,15 +69,18 @@ fn smaller_cases(query: &Query) -> Vec<Query> {
     for (option, least) in &retries {
         draft.options.set(*option, *least);
     }
+
     let sizes = query.fewest_participants(FEWEST).min(full.votes.len())..=full.votes.len();
     let mut drafts: Vec<Draft> =
         sizes.map(|size| Draft { votes: full.votes[..size].into(), ..draft.clone() }).collect();
+
     for (option, least) in retries {
         for value in usize::from(least) + 1..=full.options.get(option).into() {
             draft.options.set(option, bounded(value));
             drafts.push(draft.clone());
         }
     }
+
     // The last one is the query itself.
     drafts.pop();
     let scenarios = drafts.into_iter().filter_map(|draft| draft.build().ok());

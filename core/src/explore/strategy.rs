@@ -30,8 +30,7 @@ use crate::{
 
 /// The number of states after which the exact search gives way to a reduced one.
 const EXACT_STATES: u64 = 5_000;
-/// The same for a program in another language. Its tables need thousands of replies, which take about as long as this
-/// many states, so a smaller search cannot gain from them.
+/// The same threshold for a program in another language. Its tables need thousands of replies, which take about as long as this many states, so a smaller search cannot gain from them.
 const EXTERNAL_EXACT_STATES: u64 = 150_000;
 /// The length of a turn, in states.
 const TURN: u32 = 256;
@@ -105,6 +104,7 @@ impl Strategy {
     pub(super) fn new(query: &Query, target: Target, plan: Plan) -> Result<Self, QueryError> {
         let mut query = query.clone();
         query.limits.states = plan.options.get(&options::STATES).unwrap_or(query.limits.states);
+
         let method = match plan.method {
             Method::Exact | Method::Reduced if query.budget.unbounded => {
                 return Err(not_applicable("an unbounded search needs reductions to be enabled"));
@@ -116,14 +116,17 @@ impl Strategy {
             }
             method => method,
         };
+
         let claim = Claim::of(&query, &target).filter(|_| method != Method::Reduced);
         if method == Method::Monotonic && claim.is_none() {
             return Err(not_applicable(
                 "this goal cannot be checked for any number of faults: set a fault budget, or choose another goal",
             ));
         }
+
         // Creating the search validates the query.
         let search = EveryVote::new(&query, target.clone(), Recipe::exact(&query.scenario))?;
+
         let includes_runs = target.is_about_properties() && target.covers(RUNS.id);
         let runs = if query.scenario.protocol.is_custom() && !includes_runs {
             let query = Query { goal: Goal::Safety, skip: 0, ..query.clone() };
@@ -131,6 +134,7 @@ impl Strategy {
         } else {
             None
         };
+
         let mut strategy = Self {
             query,
             search: matches!(method, Method::Automatic | Method::Exact).then_some(search),
@@ -147,6 +151,7 @@ impl Strategy {
             method,
             claim,
         };
+
         if strategy.search.is_none() {
             strategy.tabulate();
         }
@@ -189,6 +194,7 @@ impl Strategy {
             Err(_) if self.method == Method::Reduced => self.restart(Reduction::Undeliverable),
             Err(_) => {}
         }
+
         let proof = |claim| Proof::new(&self.query, &self.target, claim, tables.clone(), confirms);
         self.helper = self.claim.map_or(Helper::Done, |it| Helper::Proving(Box::new(proof(it))));
     }
@@ -213,10 +219,12 @@ impl Strategy {
         if !self.needs_smaller_model() && self.claim.is_none() {
             self.helper = Helper::Done;
         }
+
         let is_external = is_external(&self.query);
         let is_large =
             self.progress.states > if is_external { EXTERNAL_EXACT_STATES } else { EXACT_STATES };
         let table_turn = if is_external && self.search.is_some() { EXTERNAL_TURN } else { TURN };
+
         match &mut self.helper {
             Helper::Waiting if self.search.is_none() || is_large => {
                 self.restart(Reduction::Undeliverable);
@@ -238,10 +246,12 @@ impl Strategy {
                 let turn = if is_alone { Some(prove()) } else { speculate(&self.query, prove) };
                 let (progress, answer) =
                     turn.unwrap_or((self.progress, QueryResult::Limit(QueryLimit::Tables)));
+
                 if is_alone || answer == QueryResult::None {
                     self.progress = progress;
                     self.reached.extend(proof.reached());
                 }
+
                 match answer {
                     QueryResult::Unfinished => return if is_alone { 0 } else { progress.bytes },
                     QueryResult::None => (self.answer, self.proved) = (answer, self.claim),
@@ -252,6 +262,7 @@ impl Strategy {
                 self.helper = Helper::Done;
             }
         }
+
         0
     }
 
@@ -268,6 +279,7 @@ impl Strategy {
             QueryResult::Found(_) => self.give_up(QueryLimit::Engine),
             QueryResult::Limit(limit) => self.give_up(limit),
         }
+
         // A proof for any number of faults needs `RUNS` to hold for any number too.
         self.proved = runs.proved.and(self.proved);
         bytes
@@ -286,11 +298,13 @@ impl Strategy {
         if self.answer != QueryResult::Unfinished {
             return self.progress.bytes;
         }
+
         let helper_bytes = self.help();
         let bytes = helper_bytes + if self.search.is_some() { self.progress.bytes } else { 0 };
         if helper_bytes > 0 && bytes > self.query.limits.bytes {
             self.helper = Helper::Done;
         }
+
         let is_over = self.search.is_none() && matches!(self.helper, Helper::Done);
         if is_over && self.answer == QueryResult::Unfinished {
             self.answer = QueryResult::Limit(self.limit.unwrap_or(QueryLimit::States));
@@ -327,6 +341,7 @@ impl Exploration for Strategy {
                 bytes = self.confirm(runs);
             }
         }
+
         if let (QueryResult::Limit(limit), Some(_)) = (&self.answer, &self.runs) {
             self.give_up(*limit);
         }
@@ -334,10 +349,12 @@ impl Exploration for Strategy {
             // A process that got no reply has halted, so nothing that was found applies to the program.
             self.give_up(QueryLimit::Engine);
         }
+
         let workflow = self.query.scenario.program.as_ref().and_then(Program::workflow);
         if self.answer == QueryResult::None && workflow.is_some_and(Workflow::has_choices) {
             self.give_up(QueryLimit::Choices);
         }
+
         if self.answer != QueryResult::Unfinished {
             (self.search, self.helper) = (None, Helper::Done);
         }

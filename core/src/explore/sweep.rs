@@ -28,24 +28,30 @@ impl Sweep {
     ) -> bool {
         self.stuck.reserve_exact(search.found() as usize - self.stuck.len());
         let mut edges: Vec<(Move, u32)> = Vec::new();
+
         for _ in 0..states {
+            // First compute the obligations of every state.
             if let Ok(number) = u32::try_from(self.stuck.len())
                 && number < search.found()
             {
                 self.stuck.push(search.model().obligations(&search.state(number)));
                 continue;
             }
+
+            // Then pass over the states from last to first, until a pass changes nothing.
             if self.next == 0 {
                 if self.is_stable {
                     return true;
                 }
                 (self.next, self.is_stable) = (search.found(), true);
             }
+
             self.next -= 1;
             let before = self.stuck[self.next as usize];
             if before.is_empty() {
                 continue;
             }
+
             search.follow(self.next, |step, to| edges.extend(to.map(|to| (step, to))));
             let after = edges.drain(..).fold(before, |stuck, (step, to)| {
                 let unhelped =
@@ -55,6 +61,7 @@ impl Sweep {
             self.is_stable &= after == before;
             self.stuck[self.next as usize] = after;
         }
+
         false
     }
 

@@ -36,6 +36,7 @@ pub(crate) struct Suspicion {
 pub(crate) fn overtaking(trace: &Trace) -> Option<Overtaking> {
     let info = trace.scenario.info();
     let length = |kind: u8| u32::from(info.timers[usize::from(kind)].timeouts);
+
     // Time is counted in timeouts and passes only when a timer fires, because a forced timeout takes no ticks.
     let (mut now, mut deadlines) = (0, BTreeMap::<ProcessTimer, u32>::new());
     for (step, about) in (0..).zip(&trace.steps) {
@@ -62,6 +63,7 @@ pub(crate) fn overtaking(trace: &Trace) -> Option<Overtaking> {
             }
         }
     }
+
     None
 }
 
@@ -70,6 +72,7 @@ pub(crate) fn suspicion(trace: &Trace, except: Option<u32>) -> Option<Suspicion>
     // A trace does not record which processes a timer awaits, so the processes are replayed.
     let (setup, mut world) = (&trace.setup, World::<Erased>::new(&trace.setup));
     let last = trace.steps.iter().rposition(|step| step.intervention.is_some())?;
+
     for (step, about) in (0..).zip(&trace.steps[..=last]) {
         let Some(action) = action(trace.events_of(step)) else { continue };
         if let Action::Fire(process, kind) = action
@@ -85,6 +88,7 @@ pub(crate) fn suspicion(trace: &Trace, except: Option<u32>) -> Option<Suspicion>
         }
         world.apply(setup, &action, &mut ()).ok()?;
     }
+
     None
 }
 
@@ -125,9 +129,11 @@ impl Suspicion {
                 _ => false,
             })
         };
+
         if awaited.into_iter().any(|it| !now.processes[it.index()].up) {
             return None;
         }
+
         let senders = now.flights.iter().filter(|it| it.to == process).map(|it| it.from);
         let late: ProcessSet =
             senders.filter(|it| awaited.contains(*it) && now.connected(*it, process)).collect();

@@ -30,7 +30,7 @@ pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {
     combinations(scenario, alike, 64).unwrap_or_else(|| vec![scenario.clone()])
 }
 
-/// Returns `None` if there are more than `most` combinations.
+/// Returns a scenario for each combination of votes, or `None` if there are more than `most`.
 fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Scenario>> {
     let outcomes = scenario.info().outcomes;
     let mut combinations: Vec<Vec<usize>> = vec![vec![]];
@@ -44,6 +44,7 @@ fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Sce
             return None;
         }
     }
+
     let voted = |votes: Vec<usize>| {
         let votes: Vec<WorkOutcome> = votes.iter().map(|vote| outcomes[*vote].outcome).collect();
         Draft { votes, ..scenario.draft() }.build().expect("its protocol knows these votes")
@@ -51,7 +52,7 @@ fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Sce
     Some(combinations.into_iter().map(voted).collect())
 }
 
-/// Returns a query for each combination of votes that `query` covers. With `alike`, their order does not matter.
+/// Returns a query for each combination of votes that `query` covers. If `alike` is set, combinations that differ only in order are omitted.
 pub(super) fn voted_queries(
     query: &Query,
     target: &Target,
@@ -63,6 +64,7 @@ pub(super) fn voted_queries(
     } else {
         vec![query.scenario.clone()]
     };
+
     // Unlike other expressions, `violated(…)` does not need the states between two effects.
     let goal = if target.is_about_properties() { &Goal::Violated } else { &query.goal };
     let voted = |scenario| Query { scenario, goal: goal.clone(), ..query.clone() };
@@ -95,6 +97,7 @@ impl EveryVote {
                 P::interchangeable(self.0)
             }
         }
+
         query.check()?;
         let setup = query.scenario.setup();
         let interchangeable = query.scenario.protocol.with(Ask(&setup));
@@ -102,12 +105,14 @@ impl EveryVote {
             return Err(QueryError::NotInterchangeable);
         }
         Schedules::check_size(&setup, &query.budget)?;
+
         // A crash in the middle of a broadcast distinguishes participants, and so does a goal that names one.
         let alike = interchangeable
             && (query.grain == Grain::Step || !query.budget.halts())
             && !matches!(&target, Target::Expression(it) if !it.processes().is_empty());
         let mut waiting = voted_queries(query, &target, alike)?;
         waiting.reverse();
+
         Ok(Self {
             waiting,
             target,
@@ -154,10 +159,12 @@ impl Exploration for EveryVote {
             Some(refinement::start(query, self.target.clone(), self.recipe.clone()))
         });
         let Some(mut search) = search else { return self.progress };
+
         let before = self.counted_restarts();
         let progress = together(&self.progress, search.advance(states));
         self.is_approximate |= self.counted_restarts() != before;
         self.reached.extend(search.reached());
+
         let (answer, unproved) = self.result(&mut *search);
         match answer {
             QueryResult::Unfinished => {
@@ -178,6 +185,7 @@ impl Exploration for EveryVote {
                 self.answer = answer;
             }
         }
+
         self.waiting.pop();
         (self.progress, self.is_approximate) = (progress, false);
         progress

@@ -46,6 +46,7 @@ impl Witness {
         let scenario = recorded(scenario);
         let trace = simulate(&scenario);
         let verdict = Verdict::asking(&trace, trace.len(), target.asked());
+
         let mut cursor = None;
         let (property, why, who) = match target {
             Target::Violated | Target::Safety | Target::Properties(_) | Target::Undecided => {
@@ -83,6 +84,7 @@ impl Witness {
                 (None, why, expression.processes())
             }
         };
+
         Self { scenario, property, why, who, steps, cursor, digest: trace.digest() }
     }
 }
@@ -102,6 +104,7 @@ pub(super) fn violations<'a>(
     let monitor = Monitor::asked_at(trace, trace.len(), target.asked());
     let for_good = monitor.violated(&trace.setup);
     let asked = target.covered(&monitor) & if *target == Target::Safety { for_good } else { !0 };
+
     let mut violated: Vec<_> = (0..).zip(&verdict.properties).collect();
     violated.retain(|(bit, it)| asked >> bit & 1 == 1 && it.ruling == Ruling::Violated);
     violated.sort_by_key(|(bit, it)| match for_good >> bit & 1 {

@@ -105,6 +105,7 @@ impl WriteSearch {
         if self.trial == Trial::Done || answer == QueryResult::Unfinished {
             return Ok(self.trial == Trial::Done);
         }
+
         self.states += progress.states;
         match (self.trial, answer) {
             (Trial::Everything, QueryResult::None) => {
@@ -148,6 +149,7 @@ impl WriteSearch {
             }
             (Trial::Done, _) => {}
         }
+
         Ok(self.trial == Trial::Done)
     }
 

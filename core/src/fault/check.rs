@@ -14,6 +14,7 @@ impl Fault {
         if let Some(message) = self.message() {
             message.check(setup)?;
         }
+
         if let Some(process) = self.process() {
             known(setup, *process)?;
             let works = setup.processes[process.index()].role.works();
@@ -23,6 +24,7 @@ impl Fault {
                 return Err(format!("{} {otherwise}", setup.name(*process)));
             }
         }
+
         if let Some(design) = setup.design() {
             let applies = match self {
                 Self::Fail { process, times } => {
@@ -38,6 +40,7 @@ impl Fault {
                 return Err("a design allows only network faults and crashes, and a role with `memory` crashes as a whole".into());
             }
         }
+
         match self {
             Self::Delay { ticks, .. } => bounded(*ticks, 1, MAX_TICK, "a delay in ticks"),
             Self::Fire { timer, .. } => {
@@ -103,6 +106,7 @@ fn cuts_something(setup: &Setup, from: ProcessSet, to: ProcessSet) -> Result<(),
     if from.is_empty() || to.is_empty() {
         return Err("a partition needs at least one process on each side".into());
     }
+
     let mut pairs = from.into_iter().flat_map(|a| to.into_iter().map(move |b| (a, b)));
     if pairs.all(|(a, b)| setup.share_host(a, b)) {
         return Err("processes on the same machine cannot be partitioned from each other".into());

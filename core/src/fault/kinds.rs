@@ -371,6 +371,7 @@ impl core::fmt::Display for Budget {
             }
             return f.write_str(" and timeouts");
         }
+
         let mut separator = "";
         for info in BUDGET_KINDS {
             let count = self.count(info.kind);

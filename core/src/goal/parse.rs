@@ -35,7 +35,7 @@ impl Expression {
         }
     }
 
-    /// Returns `state` or `process` with the name, if parsing fails on one that the scenario lacks.
+    /// Returns the kind (`state` or `process`) and the name, if parsing fails on a name that the scenario does not have.
     pub(crate) fn undeclared<'a>(text: &'a str, scenario: &'a Scenario) -> Option<Name<'a>> {
         let mut parser = Parser::bounded(text, scenario).ok()?;
         parser.or(0).err().and(parser.undeclared)
@@ -104,10 +104,12 @@ impl<'a> Parser<'a> {
         if depth > MAX_DEPTH {
             return Err(self.scanner.error(format!("nesting exceeds {MAX_DEPTH} levels")));
         }
+
         let begin = self.scanner.token().0;
         if self.scanner.take_word("not") {
             return Ok(Expression::Not(Box::new(self.unary(depth + 1)?)));
         }
+
         if self.scanner.take_word("ever") {
             if self.ever.is_some() {
                 return Err(self.scanner.error_at(begin, "`ever` cannot be nested".to_owned()));
@@ -117,12 +119,14 @@ impl<'a> Parser<'a> {
             self.ever = None;
             return Ok(Expression::Ever(Box::new(part)));
         }
+
         if self.scanner.peek() == Token::Sign('(') && !self.begins_number() {
             self.scanner.take();
             let inner = self.or(depth + 1)?;
             self.close()?;
             return Ok(inner);
         }
+
         self.atom(depth).map(Expression::Atom)
     }
 
@@ -139,17 +143,20 @@ impl<'a> Parser<'a> {
                 .scanner
                 .error(format!("the expression has more than {MAX_ATOMS} conditions")));
         }
+
         let (begin, token) = self.scanner.token();
         let Token::Word(word) = token else {
             return self.comparison(depth);
         };
         let word = &*word.to_ascii_lowercase();
+
         if let Some(predicate) = Predicate::ALL.into_iter().find(|it| it.word() == word) {
             self.scanner.take();
             let processes =
                 if self.scanner.peek() == Token::Sign('(') { self.processes()? } else { vec![] };
             return Ok(Atom::Is(predicate, processes));
         }
+
         match word {
             "at" => {
                 self.scanner.take();
@@ -209,10 +216,12 @@ impl<'a> Parser<'a> {
                 .scanner
                 .error_at(begin, "`state` takes exactly one process".to_owned()));
         };
+
         if self.scanner.peek() != Token::Compare(Comparison::Equal) {
             return Err(self.scanner.expected("`=` and a state"));
         }
         self.scanner.take();
+
         let name = self.scanner.word("a state")?;
         let states = &self.info.states;
         let state = self.info.state_meant_by(name).cloned().ok_or_else(|| {
@@ -221,6 +230,7 @@ impl<'a> Parser<'a> {
             self.scanner.error(unknown("state", name, near))
         })?;
         self.scanner.take();
+
         Ok(Atom::State(process, state))
     }
 
@@ -231,6 +241,7 @@ impl<'a> Parser<'a> {
             return Err(self.scanner.expected("a comparison: =, !=, <, <=, > or >="));
         };
         self.scanner.take();
+
         let right = self.number(depth)?;
         self.refuse_within_ever(begin, "a number")?;
         Ok(Atom::Compare(left, comparison, right))
@@ -253,6 +264,7 @@ impl<'a> Parser<'a> {
         let mut product = self.factor(depth)?;
         loop {
             let next = self.scanner.peek();
+            // A literal followed by `N`, as in `4N`, is a product without the `*`.
             let short = matches!((&product, next), (Number::Literal(_), Token::Word("N" | "n")));
             if self.scanner.peek() == Token::Sign('*') {
                 self.scanner.take();
@@ -267,6 +279,7 @@ impl<'a> Parser<'a> {
         if depth > MAX_DEPTH {
             return Err(self.scanner.error(format!("nesting exceeds {MAX_DEPTH} levels")));
         }
+
         let (begin, token) = self.scanner.token();
         match token {
             Token::Digits(digits) => {
@@ -294,9 +307,11 @@ impl<'a> Parser<'a> {
                     self.scanner.error(unknown("counter", word, near))
                 })?;
                 self.scanner.take();
+
                 if self.scanner.peek() != Token::Sign('(') {
                     return Ok(Number::Counted(counter, None));
                 }
+
                 let processes = self.processes()?;
                 match processes[..] {
                     [process] if counter.is_per_process() => {
@@ -387,6 +402,7 @@ impl<'a> Parser<'a> {
     }
 }
 
+/// Returns the only part, or else combines the parts with `many`.
 fn single_or(mut parts: Vec<Expression>, many: fn(Vec<Expression>) -> Expression) -> Expression {
     match (parts.len(), parts.pop()) {
         (1, Some(only)) => only,

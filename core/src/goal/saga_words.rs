@@ -19,11 +19,12 @@ const STEP_STATES: [(&str, &str); 6] = [
 const ENDINGS: [(&str, Decision); 2] =
     [("COMPLETED", Decision::Commit), ("ABORTED", Decision::Abort)];
 
-/// Describes `atom`, or its opposite unless `holds`. Returns `None` if the general wording applies.
+/// Describes `atom`, or its opposite if `holds` is false. Returns `None` if the general wording applies.
 pub(super) fn sentence(atom: &Atom, holds: bool, setup: &Setup) -> Option<String> {
     if !setup.is_shop() || !setup.is_built_in() || setup.with_role(Role::Service).is_empty() {
         return None;
     }
+
     match atom {
         Atom::Decided(decision, None) => {
             let (which, ending) = (if holds { "some" } else { "no" }, ending_word(*decision));

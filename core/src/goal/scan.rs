@@ -89,6 +89,7 @@ impl<'a> Scanner<'a> {
         let Some(first) = rest.chars().next() else {
             return (begin, Token::End);
         };
+
         let until = |fits: fn(char) -> bool| {
             let end = rest.find(|char: char| !fits(char)).unwrap_or(rest.len());
             &rest[..end]

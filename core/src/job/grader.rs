@@ -177,12 +177,14 @@ impl Grader {
             self.pending.push_front((index, work));
             return false;
         };
+
         self.states += work.states();
         match work {
             _ if grade.mark != Mark::Passed => self.pending.clear(),
             Work::Search { job, .. } => self.reached.extend(job.reached()),
             _ => {}
         }
+
         // A requirement has passed only when its last case has.
         if self.current() != Some(index) {
             self.grades[index] = grade;

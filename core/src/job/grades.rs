@@ -138,6 +138,7 @@ impl Grade {
         let (goal, scenario) = (&query.goal, recorded(query.scenario.clone()));
         let trace = simulate(&scenario);
         let verdict = Verdict::at(&trace, trace.len());
+
         let (condition, is_reached) = match query.target() {
             Ok(Target::Expression(it)) => {
                 (it.sentence(&trace.setup), it.first_cursor(&trace).is_some())
@@ -149,6 +150,7 @@ impl Grade {
             Ok(Target::Properties(ids)) => (format!("{} is violated", ids.join(" or ")), false),
             _ => (format!("the goal `{goal}` is reached"), false),
         };
+
         let shown = shown_run(&trace, is_reached);
         let why = format!("There is no run {bounds} in which {condition}. {shown}");
         let grade = match verdict.violated().filter(|property| property.id == "RUNS") {
@@ -177,6 +179,7 @@ impl Grade {
         let scenario = recorded(scenario.clone());
         let trace = simulate(&scenario);
         let verdict = Verdict::at(&trace, trace.len());
+
         let grade = if let Some(property) = verdict.violated() {
             Self::new(false, property.id, &scenario, &property.why)
         } else if verdict.decisions.contains(&Some(Decision::Commit)) {
@@ -189,6 +192,7 @@ impl Grade {
         } else {
             Self::new(false, "commit", &scenario, "The run without faults does not commit.")
         };
+
         Self { run: Some(Link::new(scenario)), ..grade }
     }
 
@@ -215,6 +219,7 @@ impl Grade {
             let why = Some(format!("Line {line}: {why}."));
             return Self { mark: Mark::Failed, because, why, ..Self::default() };
         }
+
         grade
     }
 }
@@ -241,6 +246,7 @@ fn shown_run(trace: &Trace, is_reached: bool) -> String {
             _ => None,
         })
     });
+
     match timeout {
         Some((name, step)) if is_reached => {
             format!("The run shown gets there, but {name} times out in step {step}.")

@@ -174,6 +174,7 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
             report.caveats.push(caveat);
         }
     }
+
     let stopped = searches.waiting.first().map(|writes| undecided(writes, "it was stopped"));
     report.caveats.extend(stopped);
     if let Some(warning) = unsettled(searches) {

@@ -55,6 +55,7 @@ impl Attempt {
 /// If the run needs more interventions than a scenario may have.
 pub fn workflow_scenario(workflow: &Workflow, run: &Run) -> Result<Scenario, Invalid> {
     let attempts = attempts(workflow, run);
+
     let mut decisions = Decisions::default();
     let mut counts = [0_u16; 256];
     for Attempt { task, failure, .. } in &attempts {
@@ -69,9 +70,11 @@ pub fn workflow_scenario(workflow: &Workflow, run: &Run) -> Result<Scenario, Inv
     }
     let cancels = run.moves.contains(&Move::Interrupt(Interruption::Cancellation));
     decisions.never_cancels = !cancels && run.outcome(workflow).ending.is_none();
+
     let program = program(workflow, run, decisions);
     let calm = Draft::of_program(&program, bounded(workflow.services().len())).build()?;
     let Some(plan) = program.plan() else { return Ok(calm) };
+
     let mut director = Director {
         simulation: Simulation::new(&calm),
         messages: vec![None; attempts.len()],
@@ -84,6 +87,7 @@ pub fn workflow_scenario(workflow: &Workflow, run: &Run) -> Result<Scenario, Inv
         run,
     };
     director.play();
+
     Draft { interventions: director.interventions, ..calm.draft() }.build()
 }
 
@@ -139,6 +143,7 @@ fn attempts(workflow: &Workflow, run: &Run) -> Vec<Attempt> {
             None => {}
         }
     }
+
     // If a late request is still awaited in the end, its reply must be lost, or the saga would continue.
     for task in execution.calls(workflow).iter() {
         let last = attempts.iter_mut().rfind(|it| it.task == task);
@@ -157,6 +162,7 @@ fn hasten(workflow: &Workflow, moves: &[Move], execution: &Execution, attempts: 
         .map(|it| Run { moves: it.into(), loses_late_requests: true }.outcome(workflow).applied);
     let tasks =
         (before - after).iter().fold(after - before, |all, it| all | workflow.opposites(it));
+
     let mut awaited = execution.calls(workflow);
     for attempt in attempts.iter_mut().rev().filter(|it| tasks.contains(it.task)) {
         if awaited.contains(attempt.task) {
@@ -195,7 +201,9 @@ impl Director<'_> {
                 if is_spent || self.simulation.trace.len() >= MAX_STEPS {
                     return;
                 }
+
                 let is_urgent = is_last && matches!(next, Move::Interrupt(_));
+                // The simulator's own next action needs no intervention, so it goes first if it cannot change the run.
                 match self.simulation.next_action() {
                     Some(natural) if natural != action && !is_urgent && self.is_free(&natural) => {
                         self.perform(&natural);
@@ -205,9 +213,11 @@ impl Director<'_> {
                 }
             }
         }
+
         if self.run.moves.last().is_some_and(|it| self.is_crash(*it)) {
             self.perform(&Action::Fault(Fault::Recover(ORCHESTRATOR)));
         }
+
         // The last move may have sent requests that are abandoned at once.
         while self.simulation.world.node(ORCHESTRATOR).next_effect().is_some()
             && self.perform(&Action::Advance(ORCHESTRATOR))
@@ -239,6 +249,7 @@ impl Director<'_> {
         if is_busy(ORCHESTRATOR) {
             return Some((Action::Advance(ORCHESTRATOR), false));
         }
+
         let timer = match next {
             Move::Choose { .. } => return None,
             _ if self.is_crash(next) => {
@@ -256,12 +267,14 @@ impl Director<'_> {
                 let index =
                     arriving.or_else(|| self.attempts.iter().position(|it| it.end == now))?;
                 let is_held = self.attempts[index].arrival > now;
+
                 if let Some((_, service)) = self.serving.iter().find(|it| it.0 == index) {
                     let finish = || self.simulation.finish_of(*service).ok();
                     let action =
                         if is_busy(*service) { Action::Advance(*service) } else { finish()? };
                     return Some((action, false));
                 }
+
                 if let Some(id) = self.messages[index].filter(|_| !is_held) {
                     let to = self.simulation.trace.messages[id.index()].to;
                     return Some(if is_busy(to) {
@@ -270,6 +283,7 @@ impl Director<'_> {
                         (Action::Deliver(id), to == ORCHESTRATOR)
                     });
                 }
+
                 if self.attempts[index].hangs {
                     return None;
                 }
@@ -285,6 +299,7 @@ impl Director<'_> {
         if !self.simulation.force(action, &mut self.interventions) {
             return false;
         }
+
         if let Action::Deliver(id) = action
             && let Some(index) = self.messages.iter().position(|it| *it == Some(*id))
         {
@@ -292,6 +307,7 @@ impl Director<'_> {
             let to = self.simulation.trace.messages[id.index()].to;
             self.serving.extend((to != ORCHESTRATOR).then_some((index, to)));
         }
+
         if let Some(message) = self.simulation.trace.messages.get(known) {
             let (id, from) = (MessageId(bounded(known)), message.from);
             if from == ORCHESTRATOR {
@@ -300,6 +316,7 @@ impl Director<'_> {
                 self.reply(id, from);
             }
         }
+
         true
     }
 
@@ -319,12 +336,14 @@ impl Director<'_> {
         let index = self.sent;
         let Some(attempt) = self.attempts.get(index).copied() else { return };
         self.sent += 1;
+
         let kind = attempt.kind;
         let is_late = attempt.is_late();
         let is_refused_later = self.plan.workflow.remembers_refusal(attempt.task)
             && self.attempts[index..].iter().any(|later| {
                 later.task == attempt.task && later.kind == Some(FailureKind::Refused)
             });
+
         if kind == Some(FailureKind::TimedOut)
             || is_late
                 && (self.run.loses_late_requests || is_refused_later || self.is_overruled(index))
@@ -344,11 +363,13 @@ impl Director<'_> {
     fn reply(&mut self, id: MessageId, service: ProcessId) {
         let name = &self.simulation.trace.messages[id.index()].name;
         let Some((_, task)) = Reply::decode(name) else { return };
+
         let is_answered = |(index, own): &(usize, ProcessId)| {
             *own == service && self.plan.workflow.task(self.attempts[*index].task).name == task
         };
         let place = self.serving.iter().position(is_answered);
         let Some((index, _)) = place.and_then(|place| self.serving.remove(place)) else { return };
+
         let Attempt { kind, arrival, .. } = self.attempts[index];
         if kind == Some(FailureKind::TimedOutAfterEffect) || arrival.is_some() {
             self.intervene(id, Fault::Drop);

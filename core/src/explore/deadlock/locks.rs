@@ -98,6 +98,7 @@ impl Locks {
 
         let mut lock_order = Vec::new();
         if self.without_upgrades(&keys).cycle().is_none() {
+            // Keep only the keys that are needed to prevent the cycle.
             for key in keys.clone() {
                 let others: Vec<u8> = keys.iter().copied().filter(|other| *other != key).collect();
                 if self.without_upgrades(&others).cycle().is_none() {

@@ -86,11 +86,13 @@ impl CellSearch {
             queries.extend(row.proof(limits));
             queries.extend(class.queries(row, Goal::Safety, limits));
         }
+
         let about_blocking = class.queries(row, Goal::Blocked, limits);
         let asked_who_blocks = !about_blocking.is_empty();
         let cell = Cell { asked_who_blocks, states: proof.unwrap_or(0), ..Cell::default() };
         queries.extend(about_blocking);
         queries.reverse();
+
         let mut search = Self { row: *row, limits, queries, current: None, proof, cell };
         search.next()?;
         Ok(search)
@@ -104,6 +106,7 @@ impl CellSearch {
         let Some((query, exploration)) = &mut self.current else {
             return Ok(None);
         };
+
         let progress = exploration.advance(states);
         let mut skip_same_goal = || self.queries.retain(|it| it.goal != query.goal);
         match exploration.answer() {
@@ -124,6 +127,7 @@ impl CellSearch {
                 *(if query.goal == Goal::Safety { unsafe_run } else { blocked_run }) = Some(*run);
             }
         }
+
         self.cell.states += progress.states;
         self.next()?;
         Ok(Some(progress))

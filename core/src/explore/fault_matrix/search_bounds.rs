@@ -134,12 +134,14 @@ pub(super) fn cases(row: &Row, class: FaultClass, goal: &Goal) -> Vec<Case> {
     {
         return cases.into();
     }
+
     let (budgets, timing) = class.budgets();
     // A search for blocking cannot stop early, and no monotonic proof applies to the other classes. It is largest where
     // a protocol is unsafe, so those cells grow only to confirm a published result.
     let is_cheap =
         matches!(class, FaultClass::None | FaultClass::CrashStop | FaultClass::Asynchrony);
     let grows = !is_blocking || (is_cheap && (published.safe || published.blocking.is_some()));
+
     let larger = (grows && row.participants < REALISTIC).then_some((REALISTIC, budgets[0], timing));
     budgets.iter().map(|budget| (row.participants, *budget, timing)).chain(larger).collect()
 }

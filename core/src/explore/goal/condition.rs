@@ -44,6 +44,7 @@ impl Condition {
         };
         let knows = |it: &Status| matches!(it.outcome_status, OutcomeStatus::Decided(_));
         let doubts = |it: &Status| it.outcome_status == OutcomeStatus::InDoubt;
+
         match self {
             Self::EverybodyKnows => {
                 let settled =
@@ -81,6 +82,7 @@ impl Condition {
         let decided = |decision| those(&|it| it.outcome_status == OutcomeStatus::Decided(decision));
         let knowing = decided(Decision::Commit).union(decided(Decision::Abort));
         let doubting = those(&|it| it.outcome_status == OutcomeStatus::InDoubt);
+
         match self {
             Self::EverybodyKnows => {
                 (format!("All know the outcome: {}.", setup.names(knowing)), knowing)

@@ -80,12 +80,14 @@ impl Cover {
         if key as usize == self.heads.len() {
             self.heads.push(NONE);
         }
+
         let (mut before, mut entry) = (None, self.heads[key as usize]);
         while entry != NONE {
             let (known, next) = (self.network(entry), self.entries[entry as usize].next);
             if networks.chunks_exact(self.words).any(|new| bits::is_subset(new, known)) {
                 return None;
             }
+
             // No stored state covers another, so after this the new state cannot turn out to be covered.
             if networks.chunks_exact(self.words).any(|new| bits::is_subset(known, new)) {
                 self.entries[entry as usize].next = entry;
@@ -98,6 +100,7 @@ impl Cover {
             }
             entry = next;
         }
+
         let number = bounded(self.entries.len());
         let next = core::mem::replace(&mut self.heads[key as usize], number);
         self.entries.push(Entry { key, next, parent: parent.unwrap_or(NONE) });

@@ -78,6 +78,7 @@ impl Monitors {
         if let Some(known) = self.memo.get(key) {
             return known;
         }
+
         let mut after = self.known.value(monitor).clone();
         for event in events {
             after.see(setup, event);
@@ -135,6 +136,7 @@ impl Builder {
             seen.for_each(|event| monitor.see(&setup, event));
             monitors.known.number(monitor)
         };
+
         let mut locals = Vec::new();
         for id in setup.ids() {
             let monitor = blank.isolated(&setup, id).map(|it| begun(it, Some(id)));
@@ -145,6 +147,7 @@ impl Builder {
             let vote = votes.first().copied().filter(|_| votes.len() == 1);
             locals.push(Interner::starting_with(Local { class: 0, monitor, vote }));
         }
+
         Self {
             query: query.clone(),
             events: Interner::starting_with(Vec::new()),
@@ -169,12 +172,14 @@ impl Builder {
                 if count > MAX_MOVES {
                     return None;
                 }
+
                 let monitor = local.monitor.map(|it| self.monitors.known.value(it).clone());
                 let summary = monitor.map(|it| it.summary(&self.setup, id)).unwrap_or_default();
                 vertices.push(Vertex { summary, moves: moves.iter().map(|it| it.0).collect() });
             }
             processes.push(vertices);
         }
+
         let all =
             processes.iter().flatten().fold(Summary::default(), |all, it| all.union(it.summary));
         for Vertex { summary, .. } in processes.iter_mut().flatten() {
@@ -183,6 +188,7 @@ impl Builder {
                 Claim::NonBlocking => summary.for_blocking(),
             };
         }
+
         Some(Graph { processes, messages: self.tables.messages(), sets: self.sets.clone() })
     }
 
@@ -195,12 +201,14 @@ impl Builder {
         let tables = self.tables.clone();
         let classes = &tables.automaton(id, Future::MayRestart).classes;
         let local = *self.locals[id.index()].value(state);
+
         let (mut open, mut moves) =
             (vec![Partial { local, path: vec![], is_chance: false }], vec![]);
         while let Some(partial) = open.pop() {
             if moves.len() > MAX_MOVES_PER_STATE {
                 return None;
             }
+
             for transition in &classes[partial.local.class as usize].transitions {
                 let label = tables.labels.value(transition.label);
                 let continues =
@@ -222,6 +230,7 @@ impl Builder {
                 }
             }
         }
+
         Some(moves)
     }
 
@@ -255,11 +264,13 @@ impl Builder {
         }
     }
 
+    /// Converts a finished sequence of transitions to a move.
     fn completed(&mut self, id: ProcessId, partial: &Partial) -> Move {
         let labels = || partial.path.iter().map(|it| self.tables.labels.value(it.label));
         let mut sends: Vec<u32> = labels().flat_map(|it| &it.sent).copied().collect();
         sends.sort_unstable();
         sends.dedup();
+
         // Timers matter to a monitor only until something has failed.
         let is_seen = |event: &&Event| {
             self.global.is_some()
@@ -269,6 +280,7 @@ impl Builder {
                 )
         };
         let events = labels().flat_map(|it| &it.events).filter(is_seen).cloned().collect();
+
         Move {
             input: partial.path.first().and_then(|it| it.stimulus.message()),
             to: self.locals[id.index()].number(partial.local),

@@ -63,6 +63,7 @@ impl Model {
                 bits::insert(set, *message);
             }
         }
+
         let (mut live, mut replies) = (vec![], vec![]);
         for vertices in &graph.processes {
             live.push(LiveMessages::new(vertices.len(), graph.messages, |state| {
@@ -73,6 +74,7 @@ impl Model {
             });
             replies.push(loops.collect());
         }
+
         let (postponed, wanted) = (vec![], vec![0; words]);
         Self { builder, graph, is_lazy, words, sets, live, replies, postponed, wanted }
     }
@@ -129,6 +131,7 @@ impl Model {
         let mut postponed = core::mem::take(&mut self.postponed);
         postponed.clear();
         steps.clear();
+
         for (process, (vertices, start)) in
             self.graph.processes.iter().zip(&state.locals).enumerate()
         {
@@ -140,10 +143,12 @@ impl Model {
                     if taken.input.is_some_and(|it| !bits::contains(&state.network, it)) {
                         continue;
                     }
+
                     let is_quiet = taken.events == 0 && !self.sends_wanted(taken);
                     if is_quiet && (taken.to == from || taken.to == *start) {
                         continue;
                     }
+
                     let step = Step { process, taken, after };
                     if is_quiet && self.is_lazy && vertices[taken.to as usize].summary == summary {
                         if postponed[first_postponed..].iter().all(|it| it.taken.to != taken.to) {
@@ -153,11 +158,14 @@ impl Model {
                         steps.push(step);
                     }
                 }
+
+                // Continue from the state that the next postponed step leads to.
                 let next = after.map_or(first_postponed, |it| it + 1);
                 let Some(step) = postponed.get(next) else { break };
                 (from, after) = (step.taken.to, Some(next));
             }
         }
+
         self.postponed = postponed;
     }
 
@@ -179,14 +187,17 @@ impl Model {
         let Step { process, taken, .. } = step;
         state.locals[process] = taken.to;
         bits::extend(&mut state.network, self.sent_by(taken));
+
         let Builder { monitors, setup, events, .. } = &mut self.builder;
         state.monitor =
             monitors.after(setup, state.monitor, taken.events, events.value(taken.events));
         self.saturate(state, replied);
     }
 
+    /// Sends every reply that adds a live message, until there is none left, and calls `replied` with each.
     fn saturate(&mut self, state: &mut State, replied: &mut impl FnMut(usize, Move)) {
         self.find_wanted(&state.locals, &mut state.network);
+
         let mut is_stable = false;
         while !core::mem::replace(&mut is_stable, true) {
             for (process, local) in state.locals.iter().enumerate() {

@@ -82,6 +82,7 @@ impl MonotonicSearch {
             self.space = Space::new(builder, self.claim, &self.target);
         }
         let Some(space) = &mut self.space else { return QueryResult::Limit(QueryLimit::Tables) };
+
         space.expand(u64::from(states) * SUCCESSORS_PER_STATE);
         for suspect in core::mem::take(&mut space.suspects) {
             if self.replays == 0 {
@@ -93,6 +94,7 @@ impl MonotonicSearch {
             }
             self.is_doubtful = true;
         }
+
         let limits = space.model.builder.query.limits;
         if space.cover.len() > limits.states.min(u32::MAX / 2) as usize {
             return self.stop(Limit::States);
@@ -101,14 +103,17 @@ impl MonotonicSearch {
         if space.bytes() > limits.bytes / 3 * 2 {
             return self.stop(Limit::Memory);
         }
+
         if !space.frontier.is_empty() {
             return QueryResult::Unfinished;
         }
+
         let holds = match self.claim {
             Claim::Safety => Some(!self.is_doubtful),
             Claim::NonBlocking => self.way_out.advance(space, states),
         };
         let Some(holds) = holds else { return QueryResult::Unfinished };
+
         self.outcome = SearchOutcome::Holds;
         // A state with no known path to termination is also a suspected violation.
         if holds { QueryResult::None } else { QueryResult::Limit(QueryLimit::Replay) }
@@ -139,6 +144,7 @@ impl Space {
         let symmetry = Symmetry::of(&builder, &mut graph, &classes);
         let monitor = target.monitor(&builder.query.scenario, &builder.setup);
         let model = Model::new(builder, graph, claim == Claim::Safety);
+
         let mut space = Self {
             cover: Cover::new(&model.graph, model.words, model.builder.global.is_some())?,
             covered: if claim == Claim::Safety { target.covered(&monitor) } else { 0 },
@@ -153,6 +159,7 @@ impl Space {
             classes,
             symmetry,
         };
+
         let initial = space.model.initial(&mut |_, _| {});
         space.store(&initial, None);
         Some(space)
@@ -168,6 +175,7 @@ impl Space {
             if self.cover.is_covered(entry) {
                 continue;
             }
+
             self.cover.read(entry, &mut state);
             self.model.steps(&mut state, &mut steps);
             for step in &steps {
@@ -177,6 +185,7 @@ impl Space {
                 self.model.take(&mut next, *step, &mut |_, _| {});
                 self.store(&next, Some(entry));
             }
+
             self.transitions += steps.len() as u64;
             work += steps.len() as u64 + SUCCESSORS_PER_STATE / 2;
         }
@@ -189,6 +198,7 @@ impl Space {
         else {
             return;
         };
+
         if self.suspected(state) & self.covered == 0 {
             self.frontier.push(Reverse((self.model.missing(), entry)));
         } else {
@@ -202,6 +212,7 @@ impl Space {
         if global.is_none() {
             return self.conflicts.suspected(self.model.summary(&state.locals));
         }
+
         let new = &monitors.known.values()[self.violated.len()..];
         self.violated.extend(new.iter().map(|it| it.violated(setup)));
         self.violated[state.monitor as usize]

@@ -51,6 +51,7 @@ impl WayOut {
         let Space { model, symmetry, cover, .. } = space;
         let mut state = State { network: vec![0; model.words], ..State::default() };
         cover.read_key(start, &mut state);
+
         let (mut locals, mut networks) = (vec![], vec![]);
         let mut possible: Vec<(usize, Move)> = vec![];
         for _ in 0..MAX_MOVES {
@@ -59,6 +60,7 @@ impl WayOut {
             if has_way_out || !model.summary(&state.locals).is_waiting() {
                 return true;
             }
+
             possible.clear();
             for (process, vertices) in model.graph.processes.iter().enumerate() {
                 let moves = vertices[state.locals[process] as usize].moves.iter().filter(|it| {
@@ -66,6 +68,7 @@ impl WayOut {
                 });
                 possible.extend(moves.map(|it| (process, *it)));
             }
+
             if possible.iter().any(|it| it.1.input.is_some()) && self.random.below(TIMEOUT_ODDS) > 0
             {
                 possible.retain(|it| it.1.input.is_some());
@@ -73,6 +76,7 @@ impl WayOut {
             if possible.is_empty() {
                 return false;
             }
+
             let (process, taken) = possible[self.random.below(bounded(possible.len())) as usize];
             taken.input.into_iter().for_each(|it| bits::remove(&mut state.network, it));
             bits::extend(&mut state.network, model.sent_by(taken));

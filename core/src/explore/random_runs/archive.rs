@@ -19,7 +19,7 @@ const MAX_DEPTH: u32 = 160;
 /// A tree of steps. A point in it is the index of its last step, or `None` for the initial state.
 pub(super) struct Archive {
     steps: Vec<Step>,
-    /// The points to start from, each with the number of walks that have.
+    /// The points to start from, each with the number of walks that have started there.
     starts: Vec<(u32, u32)>,
     features: Interner<u64>,
 }
@@ -40,6 +40,7 @@ impl Archive {
         if self.starts.is_empty() || random.below(8) == 0 {
             return None;
         }
+
         let drawn = (0..4).map(|_| random.below(bounded(self.starts.len())) as usize);
         let index = drawn.min_by_key(|it| self.starts[*it].1)?;
         self.starts[index].1 += 1;
@@ -66,6 +67,7 @@ impl Archive {
         for (depth, taken) in (before + 1..=MAX_DEPTH).zip(steps) {
             let index = bounded(self.steps.len());
             self.steps.push(Step { previous: point.replace(index), depth, taken: *taken });
+
             let known = self.features.len();
             model.features(&taken.1, |feature| _ = self.features.number(feature));
             if self.features.len() > known {
@@ -73,6 +75,7 @@ impl Archive {
                 needed = self.steps.len();
             }
         }
+
         self.steps.truncate(needed);
     }
 

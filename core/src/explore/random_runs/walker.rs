@@ -86,6 +86,7 @@ impl<'a> Walker<'a> {
             let chosen = choices.into_iter().find(|it| {
                 drawn.checked_sub(weights.of(it.0.step)).map(|rest| drawn = rest).is_none()
             });
+
             let Some(choice) = chosen else { return };
             self.take(choice);
         }
@@ -103,6 +104,7 @@ impl<'a> Walker<'a> {
                 choices.get(fired % choices.len().max(1))
             });
             let Some(choice) = choice.copied() else { break };
+
             self.take(choice);
             if seen.insert(choice.1) {
                 progress = self.walk.steps.len();
@@ -110,9 +112,11 @@ impl<'a> Walker<'a> {
                 break;
             }
         }
+
         if self.is_at_goal {
             return Ending::AtGoal;
         }
+
         let state = self.state();
         let is_stuck = self.model.is_stuck_at_goal(&state, self.model.obligations(&state));
         self.walk.steps.truncate(progress);

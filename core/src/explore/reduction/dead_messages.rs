@@ -32,6 +32,7 @@ impl LiveMessages {
     ) -> Self {
         let words = bits::words(messages);
         let mut live = Self { words, sets: vec![0; states * words] };
+
         let (mut set, mut is_stable) = (vec![0; words], false);
         while !core::mem::replace(&mut is_stable, true) {
             // States are numbered in order of discovery, so most successors come later.
@@ -43,11 +44,13 @@ impl LiveMessages {
                     }
                     bits::extend(&mut set, live.of(to));
                 }
+
                 let known = &mut live.sets[state * words..][..words];
                 is_stable &= bits::is_subset(&set, known);
                 bits::extend(known, &set);
             }
         }
+
         live
     }
 

@@ -40,6 +40,8 @@ pub(in crate::explore) fn refine(
             known.find(&words).unwrap_or_else(|| known.number(words.clone()))
         });
         blocks = split.collect();
+
+        // Blocks only split, so an unchanged number of blocks means that the partition is stable.
         if core::mem::replace(&mut count, known.len()) == known.len() {
             return Some(blocks);
         }
@@ -47,6 +49,7 @@ pub(in crate::explore) fn refine(
             break;
         }
     }
+
     None
 }
 
@@ -70,6 +73,7 @@ pub(super) fn appearance(
 ) -> (NodeView, Vec<ProcessSet>) {
     let mut view = processes.node(node);
     let awaited = view.timers.iter().map(|kind| processes.awaits(setup, id, node, *kind)).collect();
+
     // The length of the log only determines the disk faults, which are transitions.
     view.records = 0;
     view.status.facts.retain(|fact| matches!(fact.value, FactValue::Spent(_)));
@@ -80,6 +84,7 @@ pub(super) fn appearance(
     if setup.is_built_in() {
         view.steady = vec![];
     }
+
     (view, awaited)
 }
 
@@ -120,11 +125,13 @@ impl Unmerged<'_> {
                 words.extend([it.stimulus.code(), it.label, it.to]);
             }
         })?;
+
         let class = |state: usize| {
             let (node, activity) = self.nodes[state];
             Class { node, activity, transitions: self.between(state, &class_of, future).collect() }
         };
         let classes: Vec<Class> = first_states(&class_of).into_iter().map(class).collect();
+
         let live = LiveMessages::new(classes.len(), self.inbox_size, |class| {
             let index = |envelope: u32| self.inbox_index[envelope as usize];
             classes[class]
@@ -132,6 +139,7 @@ impl Unmerged<'_> {
                 .iter()
                 .map(move |it| (it.stimulus.message().map(index), it.to))
         });
+
         Some(Automaton { class_of, classes, live })
     }
 }

@@ -84,6 +84,7 @@ impl Tabulation {
         let processes = (recipe.make_processes)(&setup, &query.budget, Detail::Relevant);
         let Beginning { nodes, events, reached } = processes.borrow_mut().begin(&setup);
         covered.extend(reached);
+
         let draft = |node| Draft {
             states: Interner::starting_with(node),
             given: vec![],
@@ -126,6 +127,7 @@ impl Tabulation {
         if self.cursor.0 == self.drafts.len() {
             return self.minimise_next();
         }
+
         let (until, mut visits) = (self.work() + u64::from(states), 0);
         while self.work() + visits / IGNORED_PER_STATE < until {
             visits += 1;
@@ -144,6 +146,7 @@ impl Tabulation {
                 (self.cursor, self.is_stable) = ((0, 0), true);
             }
         }
+
         let limits = self.query.limits;
         let states: usize = self.drafts.iter().map(|it| it.states.len()).sum();
         if states > MAX_STATES as usize || self.stimuli > MAX_STIMULI || self.bytes() > MAX_BYTES {
@@ -171,6 +174,8 @@ impl Tabulation {
     fn visit(&mut self, id: ProcessId, state: usize) -> bool {
         let draft = &mut self.drafts[id.index()];
         let node = *draft.states.value(bounded(state));
+
+        // On its first visit, a state gets every stimulus that is not a message.
         if state == draft.given.len() {
             let view = self.processes.borrow().node(node);
             if view.records > MAX_RECORDS || view.work.len() > MAX_WORK {
@@ -178,10 +183,13 @@ impl Tabulation {
             }
             draft.given.push((view.activity == Activity::Idle).then_some(0));
             draft.transitions.push(Vec::new());
+
             for stimulus in self.spontaneous(id, &view) {
                 self.add(id, state, node, stimulus);
             }
         }
+
+        // Every visit delivers the messages that have joined the inbox since the last one.
         loop {
             let draft = &mut self.drafts[id.index()];
             let Some(given) = &mut draft.given[state] else { return true };
@@ -205,6 +213,7 @@ impl Tabulation {
         let waits = !self.setup.is_built_in()
             && self.query.timing == Timing::Synchronous
             && !self.query.budget.unbounded;
+
         let simple = [
             (Stimulus::Advance, is_up && !is_idle),
             (Stimulus::Stop { kept: false }, stops),
@@ -218,9 +227,11 @@ impl Tabulation {
             (Stimulus::Wait, waits && (is_idle || !is_up) && view.work.is_empty()),
         ];
         let mut stimuli: Vec<_> = simple.iter().filter(|it| it.1).map(|it| it.0).collect();
+
         for info in FAULTS.iter().filter(|info| budget.count(info.kind) > 0) {
             stimuli.extend(info.at_disk(id, view.records).into_iter().map(Stimulus::Disk));
         }
+
         if is_idle {
             stimuli.extend(view.timers.iter().copied().map(Stimulus::Fire));
             for work in &view.work {
@@ -233,6 +244,7 @@ impl Tabulation {
                 stimuli.extend(outcomes.into_iter().map(|it| Stimulus::Finish(*work, it)));
             }
         }
+
         stimuli
     }
 
@@ -240,6 +252,8 @@ impl Tabulation {
     fn add(&mut self, id: ProcessId, state: usize, node: u32, stimulus: Stimulus) {
         let mut processes = self.processes.borrow_mut();
         let Some(reaction) = processes.react(&self.setup, id, node, stimulus) else { return };
+
+        // Each new message joins the inbox of its receiver, whose states must then be visited again.
         while let Some((_, to)) = processes.ends(self.inbox_index.len()) {
             let inbox = &mut self.drafts[to.index()].inbox;
             let index = bounded(inbox.len());
@@ -247,6 +261,7 @@ impl Tabulation {
             self.inbox_index.push(index);
             self.is_stable = false;
         }
+
         let events = reaction.events.into_iter().filter(Monitor::depends_on);
         let label = self.labels.number(Label {
             sent: reaction.sent.into(),
@@ -255,6 +270,8 @@ impl Tabulation {
             pauses: reaction.pauses,
         });
         self.transitions += 1;
+
+        // A message that the process ignores needs no transition.
         if reaction.node != node || label != 0 || !matches!(stimulus, Stimulus::Receive(_)) {
             let draft = &mut self.drafts[id.index()];
             let to = draft.states.number(reaction.node);
@@ -275,12 +292,14 @@ impl Tabulation {
                 by_process: core::mem::take(&mut self.tables),
             });
         };
+
         let (mut known, mut nodes, mut appearances) = (Interner::new(), vec![], vec![]);
         for node in draft.states.values() {
             let appearance = appearance(&*self.processes.borrow(), &self.setup, id, *node);
             nodes.push((*node, appearance.0.activity));
             appearances.push(known.number(appearance));
         }
+
         let unmerged = Unmerged {
             nodes: &nodes,
             appearances: &appearances,
@@ -294,6 +313,7 @@ impl Tabulation {
         let (Some(first), Some(last)) = (first, last) else {
             return Tabulated::TooLarge(QueryLimit::Tables);
         };
+
         let states = core::mem::replace(&mut draft.states, Interner::new());
         self.tables.push(Table { states, automata: [first, last] });
         Tabulated::Unfinished

@@ -17,6 +17,7 @@ impl Schedules {
         if self.rest(&state).monitor.may_give_up() {
             return;
         }
+
         let mut steps = Vec::new();
         self.steps(state, &mut |step, after| steps.push((step, after)));
         for envelope in self.rest(&state).delivered.clone() {
@@ -24,6 +25,7 @@ impl Schedules {
                 self.deliver(state, envelope, None, &mut |step, after| steps.push((step, after)));
             }
         }
+
         for (step, mut after) in steps {
             if let ScheduleStep::Deliver(envelope) = step
                 && let (from, to) = self.transitions.ends(envelope)

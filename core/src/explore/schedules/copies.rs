@@ -60,6 +60,8 @@ impl Schedules {
                     exceeded.push(*envelope);
                 }
             }
+
+            // The lowest bit of the result records whether a message exceeded the cap.
             let result =
                 self.networks.number(flights.into()) << 1 | u32::from(!exceeded.is_empty());
             for envelope in exceeded {
@@ -69,6 +71,7 @@ impl Schedules {
             }
             self.deliveries.insert(key, result)
         });
+
         state[NETWORK] = result >> 1;
         // Under asynchronous timing an uncounted copy is simply late; under synchronous timing it holds back timers.
         if self.tracks_overdue_timers() {

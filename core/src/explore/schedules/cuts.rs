@@ -38,6 +38,7 @@ pub(super) fn check_size(setup: &Setup, budget: &Budget) -> Result<(), QueryErro
 pub(super) fn possible(setup: &Setup, budget: &Budget) -> Vec<Cut> {
     let (machines, all) = (setup.machines(), setup.ids().collect::<ProcessSet>());
     let split = |from| Cut { from, to: all.without(from), both_ways: true };
+
     if budget.cuts == 0 {
         return vec![];
     }
@@ -47,6 +48,7 @@ pub(super) fn possible(setup: &Setup, budget: &Budget) -> Vec<Cut> {
     if !budget.partial_cuts {
         return groups(&machines[1..]).into_iter().map(split).collect();
     }
+
     let (groups, mut cuts) = (groups(&machines), vec![]);
     for &from in &groups {
         for &to in groups.iter().filter(|to| to.intersection(from).is_empty()) {

@@ -138,11 +138,13 @@ impl EnvironmentTable {
         if turn == EnvironmentStep::None && happening.0 == 0 {
             return before;
         }
+
         let turn_number = self.turns.number(turn);
         let key = [before, turn_number, happening.0];
         if let Some(known) = self.memo.get(key) {
             return known;
         }
+
         let mut after = self.known.value(before).clone();
         after.take(setup, turn);
         if !self.keeps_losses {
@@ -151,6 +153,7 @@ impl EnvironmentTable {
         for event in happening.1 {
             after.monitor.see(setup, event);
         }
+
         let number = self.number(setup, after);
         self.memo.insert(key, number)
     }

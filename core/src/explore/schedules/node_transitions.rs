@@ -110,14 +110,17 @@ impl NodeTransitions {
         if let Some(known) = self.memo.get(key) {
             return Some(known).filter(|number| *number != IMPOSSIBLE);
         }
+
         let Some(reaction) = self.processes.borrow_mut().react(setup, id, node, stimulus) else {
             self.memo.insert(key, IMPOSSIBLE);
             return None;
         };
+
         let Reaction { node, mut sent, mut events, reached, .. } = reaction;
         self.cached(node);
         self.cache_envelopes();
         self.reached.extend(reached);
+
         sent.sort_unstable();
         events.retain(Monitor::depends_on);
         let happening = self.happenings.number(events);

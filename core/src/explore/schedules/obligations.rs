@@ -64,6 +64,7 @@ impl Schedules {
         let facts = self.environments.facts(state[REST]);
         let any = |is_so: &dyn Fn(ProcessId) -> bool| self.setup.ids().any(is_so);
         let mut open = Obligations::NONE;
+
         if self.target.is_about_liveness() {
             let unfulfilled = facts.unfulfilled & self.covered;
             if unfulfilled != 0 && !any(&|id| self.keeps_failing(state, id)) {
@@ -82,6 +83,7 @@ impl Schedules {
             }
             open.0 |= if facts.waits { UNFINISHED } else { 0 };
         }
+
         let flights = self.networks.value(state[NETWORK]);
         let waits = |id| {
             self.node(state, id).timers.iter().any(|it| !self.may_fire(state, id, *it, flights))
@@ -89,6 +91,7 @@ impl Schedules {
         if self.tracks_overdue_timers() && any(&waits) {
             open.0 |= TIMER;
         }
+
         open
     }
 
@@ -118,6 +121,7 @@ impl Schedules {
         if step.fault().is_some() || (self.copies.is_unlimited && !is_exact) {
             return Obligations(u64::MAX);
         }
+
         match step {
             ScheduleStep::Fire(id, kind) if self.may_be_starved(before, id, kind) => {
                 Obligations(u64::MAX)

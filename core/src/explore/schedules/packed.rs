@@ -55,6 +55,7 @@ impl<const W: usize> Packed<W> {
             steps.push(Planned::Step(*step));
             before = after;
         }
+
         Plan { steps, may_pause: !self.0.setup.is_built_in(), is_exact: true }
     }
 
@@ -65,6 +66,7 @@ impl<const W: usize> Packed<W> {
         if model.busy(&row).is_some() {
             return;
         }
+
         let names = model.setup.ids().fold(0, |others, id| {
             FxBuildHasher.hash_one((
                 others,
@@ -72,6 +74,7 @@ impl<const W: usize> Packed<W> {
                 model.is_up(&row, id),
             ))
         });
+
         for id in model.setup.ids() {
             found(FxBuildHasher.hash_one((id, node(&row, id), model.rest(&row).left)));
             found(FxBuildHasher.hash_one((id, &model.node(&row, id).status, names)));
@@ -153,6 +156,7 @@ impl<const W: usize> Model for Packed<W> {
             .into_iter()
             .filter(|(fault, at)| self.0.place(fault, &row) == *at);
         let left_out: Vec<ScheduleStep> = left_out.map(|(fault, _)| fault).collect();
+
         self.0.every_successor(row, &mut |step, after| {
             if !left_out.contains(&without_flush(step)) {
                 found(Move { step, is_exact: after[INEXACT] == 0 }, packed(&after));

@@ -13,6 +13,7 @@ use crate::{
 /// Returns whether others may act before the next effect of a process that has just caused these events.
 pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>) -> bool {
     let Some(running) = &process.running else { return false };
+
     // `Keeps` concerns only the process itself.
     let is_noted =
         events.iter().any(|it| matches!(it, Event::Noted { note, .. } if *note != Note::Keeps));
@@ -20,6 +21,7 @@ pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>
         Event::Sent { vote, .. } => Some(*vote),
         _ => None,
     });
+
     let is_judged = |effect: &Effect<P::Message, P::Record>| match effect {
         Effect::Force(_) | Effect::Append(_) => true,
         Effect::Note(note) => *note != Note::Keeps,
@@ -27,6 +29,7 @@ pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>
         Effect::Perform(_) | Effect::Arm(_) | Effect::Disarm(_) => false,
     };
     let Some(judged) = running.queue.iter().position(is_judged) else { return false };
+
     // Sending earlier hides nothing, so one pause after the last message of a broadcast is enough. A note takes effect
     // together with the effect before it.
     let sends = running.queue.iter().take(judged).filter(|it| matches!(it, Effect::Send { .. }));

@@ -136,10 +136,13 @@ impl<P: Protocol> ProcessesOf<P> {
         if self.compacts {
             local.node.log.compact();
         }
+
         let records = size_of_val(local.node.log.records())
             + local.node.running.as_ref().map_or(0, |it| size_of_val(&*it.work));
         let queued = local.node.running.as_ref().map_or(0, |it| it.queue.len());
         let records = records + queued * size_of::<Effect<P::Message, P::Record>>();
+
+        // Only a new state adds to the memory in use.
         let known = self.nodes.len();
         let number = self.nodes.number(local);
         self.log_bytes += (records * (self.nodes.len() - known)) as u64;
@@ -198,9 +201,11 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
                 reached.extend(P::reached_by_step(cx, &running.state, &Input::Start));
             }
         }
+
         let mut events: Vec<Event> = Vec::new();
         let begun = world.apply(setup, &Action::Begin, &mut events);
         debug_assert!(begun.is_ok(), "every world begins once");
+
         let local = |id| Local {
             node: world.node(id).clone(),
             is_paused: false,
@@ -226,6 +231,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
             *outcome = local.finish(*work, *outcome);
         }
         let reached = self.reached_by(Context::new(setup, id), node, stimulus);
+
         let (mut events, mut sent) = (Vec::new(), Vec::new());
         if stimulus == Stimulus::Wait {
             local.wait(setup);
@@ -234,22 +240,26 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
             let halts = matches!(stimulus, Stimulus::Stop { .. } | Stimulus::Disk(_));
             let mut copy = halts.then(|| alone(self.bench.clone(), setup, id));
             let world = copy.as_mut().unwrap_or(&mut self.bench);
+
             let original = world.put(id, local.node);
             let is_done = apply(world, setup, id, stimulus, &self.envelopes, &mut events);
             local.node = world.put(id, original);
             if !is_done {
                 return None;
             }
+
             sent.extend(world.take_network().flights().iter().map(|flight| {
                 let message = flight.message.clone();
                 self.envelopes.number(Envelope { from: flight.from, to: flight.to, message })
             }));
+
             local.follow(setup, stimulus, &events);
             self.limit_repeats(Context::new(setup, id), &mut local);
             if self.detail == Detail::Relevant {
                 local.forget_display(Context::new(setup, id));
             }
         }
+
         let pauses = pauses(&events, &local.node);
         Some(Reaction { node: self.node_number(local), sent, events, reached, pauses })
     }
@@ -258,6 +268,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
         // A handler of a Lab program counts as having run, even if it does nothing.
         let running = self.nodes.value(node).node.running.as_ref();
         let Some(running) = running.filter(|_| setup.program.is_none()) else { return false };
+
         let Envelope { from, message, .. } = self.envelopes.value(envelope).clone();
         let (mut state, mut out) = (running.state.clone(), Outbox::default());
         P::step(Context::new(setup, id), &mut state, Input::Message { from, message }, &mut out);
@@ -373,6 +384,7 @@ fn apply<P: Protocol>(
         Stimulus::Rival => Action::Fault(Fault::Rival(id)),
         Stimulus::Disk(fault) => Action::Fault(fault.widened()),
     };
+
     let done = world.apply(setup, &action, events);
     let may_fail = matches!(stimulus, Stimulus::Disk(_));
     debug_assert!(done.is_ok() || may_fail, "the stimulus is enabled: {action:?}, {done:?}");

@@ -42,11 +42,13 @@ impl Schedules {
                 state = merged;
             }
         }
+
         let (gone, restarting) = (self.gone(&state), self.restarting(&state));
         let rest = self.rest(&state);
         if !rest.lost.is_empty() || !rest.crashed.is_empty() {
             state = self.turned(state, EnvironmentStep::Forget(gone), None);
         }
+
         let flights = self.networks.value(state[NETWORK]);
         let mut keeps_one = self.tracks_overdue_timers();
         let mut stays = |it: &u32| {
@@ -57,6 +59,7 @@ impl Schedules {
             let kept = flights[..first].iter().chain(later).copied().collect();
             state[NETWORK] = self.networks.number(kept);
         }
+
         state
     }
 
@@ -80,6 +83,7 @@ impl Schedules {
         if rest.is_undeliverable(gone, from, to) {
             return true;
         }
+
         let Reduction::Tables(tables) = &self.recipe.reduction else { return false };
         // Timers that await a process also react to the loss or arrival of a message that its receiver ignores.
         let affects_timers = self.timer_rule == TimerRule::Awaited

@@ -81,12 +81,14 @@ impl CappedLog {
             let mut effects = Outbox::default();
             (recover(cx, log, &mut effects), effects)
         };
+
         let mut capped = None;
         for (first, record) in log.iter().enumerate() {
             let copies: Vec<usize> = (0..log.len()).filter(|it| log[*it] == *record).collect();
             if copies[0] != first || copies.len() < MAX_RECORD_COPIES {
                 continue;
             }
+
             // Any missing copies were between these two positions.
             let (earliest, latest) = (copies[OLDEST_COPIES - 1] + 1, copies[OLDEST_COPIES]);
             let probes = PROBED_COPIES.map(|count| (latest, count - MAX_RECORD_COPIES));
@@ -96,6 +98,7 @@ impl CappedLog {
                 longer.splice(place..place, repeat_n(record.clone(), missing));
                 restart(&longer) != stored
             });
+
             let record = external.record_type(&record.name())?;
             external.observe(Repeat::Capped, record);
             capped = Some(Self { record, is_counted });
@@ -103,10 +106,11 @@ impl CappedLog {
                 break;
             }
         }
+
         capped
     }
 
-    /// Stores that a search has restarted a process from this log.
+    /// Records that a search has restarted a process from this log.
     pub(super) fn observe_restart(self, setup: &Setup) {
         if let Some(external) = setup.program.as_ref().and_then(Program::external) {
             external.observe(

@@ -42,6 +42,7 @@ impl Symmetry {
             let swapped: Vec<Names> = swapped.collect();
             renamings.extend(swapped);
         }
+
         Self { renamings, ..Self::none() }
     }
 
@@ -79,6 +80,7 @@ impl Schedules {
         let which = bounded(place);
         renamed[NETWORK] = self.renamed_network(state[NETWORK], place, which);
         renamed[REST] = self.renamed_rest(state[REST], place, which);
+
         for id in self.setup.ids() {
             let after = self.symmetry.renamings[place].of(id);
             let number = self.renamed_node(node(state, id), place, which);
@@ -101,6 +103,7 @@ impl Schedules {
         if let Some(known) = self.symmetry.networks.get(key) {
             return known;
         }
+
         let names = &self.symmetry.renamings[place];
         let envelopes = self.networks.value(number).iter();
         let renamed = envelopes.map(|it| self.transitions.renamed_envelope(*it, names));

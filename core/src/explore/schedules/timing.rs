@@ -45,6 +45,7 @@ impl Schedules {
             TimerRule::Overdue => return self.node(state, id).overdue.contains(&kind),
             TimerRule::Awaited => {}
         }
+
         let rest = self.rest(state);
         let on_its_way = |from: ProcessId| {
             flights.iter().any(|envelope| {
@@ -56,6 +57,7 @@ impl Schedules {
             let down = !self.is_up(state, other);
             (down || lost || !rest.connects(other, id)) && !on_its_way(other)
         };
+
         let awaited = self.transitions.awaits(&self.setup, id, node(state, id), kind);
         (!awaited.is_empty() && awaited.into_iter().all(missing)) || self.is_quiet(state, flights)
     }
@@ -100,6 +102,7 @@ impl Schedules {
         if plan.is_some_and(|it| it.timer_of(Interruption::Cancellation) == kind) {
             return true;
         }
+
         let length = |kind: u8| self.query.scenario.info().timers[usize::from(kind)].timeouts;
         let mut steady = self.setup.ids().flat_map(|other| &self.node(state, other).steady);
         self.tracks_overdue_timers()
