@@ -1,5 +1,5 @@
-//! Checks a service design, and reports the result as plain data for the CLI, the JavaScript API and the web worker.
-//! Fields may be added, but not renamed or removed.
+//! Checks a service design, and reports the result as plain data for the CLI, the JavaScript API
+//! and the web worker. Fields may be added, but not renamed or removed.
 
 mod caveats;
 
@@ -38,6 +38,7 @@ pub fn check_with(
     let design = Design::parse(source)?;
     let search = design.search_with(limits, &mut |size| on_progress(DesignProgress::Search(size)));
     let search = search.map_err(|error| vec![error])?;
+
     let mut report = DesignReport::of(&design, &search);
     let idle = design.idle_assumptions().into_iter();
     report
@@ -262,6 +263,7 @@ impl DesignReport {
         let doubts = search.doubt.iter();
         let doubts = doubts.map(|doubt| Remark::new(&explained(doubt, search), doubt.line()));
         let (mut doubts, mut rules): (Vec<_>, Vec<_>) = (doubts.collect(), Vec::new());
+
         for (index, (rule, ruling)) in design.rules().iter().zip(&search.rules).enumerate() {
             let (name, line) = (rule.name.clone(), rule.lines.0);
             let (result, counterexample) = match ruling {
@@ -281,12 +283,14 @@ impl DesignReport {
             };
             rules.push(RuleReport { name, line, result, counterexample });
         }
+
         let notes = |are_reminders| {
             let notes = search.notes.iter().filter(|it| it.is_reminder() == are_reminders);
             notes.map(|it| Remark::new(it, it.line())).collect()
         };
         let (result, sentence) = conclusion(&rules);
         let run = rules.iter().find_map(|it| Some(it.counterexample.as_ref()?.run.clone()));
+
         Self {
             title: design.title().into(),
             result,
@@ -318,6 +322,7 @@ fn conclusion(rules: &[RuleReport]) -> (DesignResult, String) {
     } else {
         (DesignResult::Holds, "holds", "hold")
     };
+
     let sentence = match (count(result), rules.len()) {
         (1, 1) => format!("The rule {singular}."),
         (1, all) => format!("1 of {all} rules {singular}."),
@@ -332,9 +337,11 @@ impl Counterexample {
     fn replay(design: &Design, rule: usize, witness: &Witness) -> Result<Self, Invalid> {
         let run = DesignLink::new(witness_scenario(design, rule, witness)?);
         let story = witness.tell(design, rule);
+
         let steps = story.steps.into_iter();
         let steps =
             steps.map(|it| DesignStep { sentence: it.text, line: it.line, fault: it.is_fault });
+
         let marks = story.marks.into_iter().map(|it| {
             let kind = match it.kind {
                 MarkKind::Crash => "crash",
@@ -345,6 +352,7 @@ impl Counterexample {
             };
             DesignMark { kind: kind.into(), line: it.lines.0, last_line: it.lines.1, text: it.text }
         });
+
         Ok(Self {
             why: story.headline,
             diagnosis: story.diagnosis,

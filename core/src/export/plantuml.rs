@@ -6,12 +6,14 @@ use core::fmt::Write;
 use super::sequence::{Arrow, Line, escaped, lane, lines};
 use crate::trace::Trace;
 
-/// Writes the diagram, with messages in sending order. A lost message ends in a cross and shows the cause.
+/// Writes the diagram, with messages in sending order. A lost message ends in a cross and shows the
+/// cause.
 pub(super) fn plantuml(trace: &Trace) -> String {
     let mut text = String::from("@startuml\n");
     let mut put = |line: core::fmt::Arguments<'_>| {
         writeln!(text, "{line}").expect("a string takes every text");
     };
+
     let title = &trace.scenario.notes.title;
     if !title.is_empty() {
         put(format_args!("title {}", plain(title)));
@@ -22,6 +24,7 @@ pub(super) fn plantuml(trace: &Trace) -> String {
             (name, shown) => put(format_args!("participant \"{}\" as {name}", plain(shown))),
         }
     }
+
     for line in lines(trace) {
         match line {
             Line::Message { from, to, arrow, words } => {
@@ -40,6 +43,7 @@ pub(super) fn plantuml(trace: &Trace) -> String {
             }
         }
     }
+
     put(format_args!("@enduml"));
     text
 }

@@ -1,5 +1,5 @@
-//! A user's protocol as stored in a scenario: a Lab program, a program in another language, a saga workflow or a
-//! service design. A script with values is stored in the same way.
+//! A user's protocol as stored in a scenario: a Lab program, a program in another language, a saga
+//! workflow or a service design. A script with values is stored in the same way.
 
 pub(super) mod design;
 mod external;
@@ -31,16 +31,16 @@ use super::{
     wire::{External, Recording},
 };
 
-/// A shared handle to a checked program. Programs are equal if their [texts](Self::text) are, except that a
-/// [connected](Self::connected) program equals only itself.
+/// A shared handle to a checked program. Programs are equal if their [texts](Self::text) are,
+/// except that a [connected](Self::connected) program equals only itself.
 #[derive(Clone)]
 pub struct Program(Arc<Checked>);
 
 struct Checked {
     program: lab::Program,
     info: ProtocolInfo,
-    /// Compresses the source for a link. A pointer, so that code that only passes programs on does not link the
-    /// compressor.
+    /// Compresses the source for a link. A pointer, so that code that only passes programs on does
+    /// not link the compressor.
     pack: fn(&str) -> Vec<u8>,
     queries: Queries,
     content: Content,
@@ -50,7 +50,8 @@ struct Checked {
 enum Content {
     Lab,
     External(Box<External>),
-    /// A [`workflow::Plan`]. Its type is hidden, so that code that only passes programs on does not link its destructor.
+    /// A [`workflow::Plan`]. Its type is hidden, so that code that only passes programs on does not
+    /// link its destructor.
     Workflow(Box<dyn Any + Send + Sync>),
     /// A [`workload::Stored`], hidden for the same reason.
     Workload(Box<dyn Any + Send + Sync>),
@@ -105,8 +106,8 @@ pub(super) const STEPS: [WorkOutcomeInfo; 2] = [
 ];
 
 impl Program {
-    /// Parses and checks a source. Line endings are converted to LF and a final one is added, so that the source
-    /// survives a round trip through a file unchanged.
+    /// Parses and checks a source. Line endings are converted to LF and a final one is added, so
+    /// that the source survives a round trip through a file unchanged.
     ///
     /// # Errors
     /// Returns all diagnostics, in source order.
@@ -138,7 +139,8 @@ impl Program {
         Self(Arc::new(Checked { program, info, pack, queries: Queries::ALL, content }))
     }
 
-    /// Parses a source, recording, workflow or design embedded in a file, and reports any error as one sentence.
+    /// Parses a source, recording, workflow or design embedded in a file, and reports any error as
+    /// one sentence.
     pub(crate) fn read(text: &str) -> Result<Self, String> {
         if let Some(design) = Self::read_design(text) {
             return design;
@@ -162,7 +164,8 @@ impl Program {
         String::from_utf8(decompress_to_vec_with_limit(packed, Recording::MAX_LENGTH).ok()?).ok()
     }
 
-    /// Returns the text that files and links store: a Lab source, a recording, a workflow, a design or a script.
+    /// Returns the text that files and links store: a Lab source, a recording, a workflow, a design
+    /// or a script.
     pub fn text(&self) -> &str {
         match self.kind() {
             RunKind::Lab => self.checked().source(),
@@ -180,7 +183,8 @@ impl Program {
         self.checked().name()
     }
 
-    /// Returns the Lab's checked representation of the program. For any other program, it has only a name.
+    /// Returns the Lab's checked representation of the program. For any other program, it has only
+    /// a name.
     pub fn checked(&self) -> &lab::Program {
         &self.0.program
     }
@@ -248,8 +252,8 @@ impl Program {
         }
     }
 
-    /// Returns the leader, the participants or services, and the acceptors, omitting roles that the source does not
-    /// define.
+    /// Returns the leader, the participants or services, and the acceptors, omitting roles that the
+    /// source does not define.
     fn lab_processes(&self, participants: u8) -> Vec<Process> {
         let is_defined =
             |role: &lab::Role| self.checked().roles().iter().any(|known| known.role == *role);
@@ -317,12 +321,14 @@ fn info(program: &lab::Program) -> ProtocolInfo {
         awaits: Cow::Owned(it.name.clone()),
         timeouts: it.timeouts,
     };
+
     let mut states: Vec<Cow<'static, str>> = Vec::new();
     for state in program.roles().iter().flat_map(|role| &role.states) {
         if !states.iter().any(|known| **known == *state.name) {
             states.push(Cow::Owned(state.name.clone()));
         }
     }
+
     let reads = program.votes().contains(&lab::Outcome::ReadOnly);
     let (family, outcomes): (_, &[WorkOutcomeInfo]) = match program.judge() {
         Judge::AtomicCommit if reads => (ProtocolFamily::AtomicCommit, &VOTES_AND_READ),

@@ -1,8 +1,9 @@
 //! Runs a program in another language as a protocol, by exchanging requests and replies with it.
 //!
-//! A handler that throws an exception, or whose reply is invalid, leaves its process *broken*, as in a Lab program. A
-//! process whose request gets no reply halts too, but that is not a result: drivers watch
-//! [`Replies::misses`](crate::protocol::wire::Replies::misses), and report no verdict.
+//! A handler that throws an exception, or whose reply is invalid, leaves its process *broken*, as
+//! in a Lab program. A process whose request gets no reply halts too, but that is not a result:
+//! drivers watch [`Replies::misses`](crate::protocol::wire::Replies::misses), and report no
+//! verdict.
 
 use alloc::{string::String, sync::Arc, vec::Vec};
 use core::hash::{Hash, Hasher};
@@ -34,8 +35,8 @@ pub struct Node {
     /// The state after the last valid reply, if there was one.
     state: Option<Arc<State>>,
     halt: Option<Halt>,
-    /// A bit for each timer that is running once the pending effects have happened, or none after a halt. The world's
-    /// timers and pending effects determine it, so it adds no states to a search.
+    /// A bit for each timer that is running once the pending effects have happened, or none after a
+    /// halt. The world's timers and pending effects determine it, so it adds no states to a search.
     timers: u64,
     /// The source line of the last handler, which is only displayed.
     line: Option<u32>,
@@ -76,6 +77,7 @@ impl protocol::Machine for External {
         let request =
             wire::boot_request(&cx.external().declarations, cx.setup, cx.me, &cx.given(log));
         let mut node = Node { state: None, halt: None, timers: 0, line: None };
+
         match cx.exchange(&request, 0) {
             reply if !log.is_empty() => node.apply(reply, out),
             // Nothing may happen before the transaction starts, so the failure is reported then.
@@ -99,8 +101,10 @@ impl protocol::Machine for External {
             }
             return;
         };
+
         let declarations = &cx.external().declarations;
         let request = wire::step_request(declarations, cx.setup, cx.me, &state.json, &input);
+
         let mut attempt = 0;
         if let Input::Timeout(timer) = input {
             attempt = timer.attempt;
@@ -117,6 +121,7 @@ impl protocol::Machine for External {
             facts: Vec::new(),
         };
         let mut status = node.state.as_ref().map_or_else(unbooted, |it| it.status.clone());
+
         status.facts.extend(node.halt.as_ref().map(|halt| {
             let (name, text) = match halt {
                 Halt::Broken(failure) => (Fact::ERROR, failure.message.clone()),
@@ -168,7 +173,8 @@ impl Node {
         }
     }
 
-    /// Notes the timers that a reply starts and stops, and fails if `awaits` has failed for one that is left running.
+    /// Records the timers that a reply starts and stops. Fails if `awaits` has failed for a timer
+    /// that is left running.
     fn follow_timers(&mut self, reply: Reply) -> Result<Reply, Halt> {
         for effect in &reply.effects {
             match effect {

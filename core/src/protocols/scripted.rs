@@ -1,8 +1,9 @@
-//! Runs a Lab program as a protocol, by translating inputs and effects between the simulator and the program.
+//! Runs a Lab program as a protocol, by translating inputs and effects between the simulator and
+//! the program.
 //!
-//! A program can have a runtime error, such as a subtraction with a negative result. The process is then *broken*: it
-//! stops handling input until it restarts. A [`Note`] reports the source line and the cause to observers, because a
-//! correct program has no runtime errors.
+//! A program can have a runtime error, such as a subtraction with a negative result. The process is
+//! then *broken*: it stops handling input until it restarts. A [`Note`] reports the source line and
+//! the cause to observers, because a correct program has no runtime errors.
 
 use alloc::{
     borrow::Cow,
@@ -48,7 +49,8 @@ pub type Message = Described<lab::Message, (Phase, Option<WorkOutcome>)>;
 /// The log records of the protocol.
 pub type Record = Described<lab::Record, Purpose>;
 
-// Only the value is compared: it determines the name and kind, and the source line does not affect any process.
+// Only the value is compared: it determines the name and kind, and the source line does not affect
+// any process.
 impl<T: PartialEq, K> PartialEq for Described<T, K> {
     fn eq(&self, other: &Self) -> bool {
         self.value == other.value
@@ -105,6 +107,7 @@ impl protocol::Machine for Scripted {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> lab::Node {
         let mut effects = lab::Outbox::new();
         let node = cx.program().checked().boot(&cx.cast(), &log_to(log), &mut effects);
+
         // A process that boots with an empty log must have no effects until the transaction starts.
         if !log.is_empty() {
             cx.emit(effects, out);
@@ -121,6 +124,7 @@ impl protocol::Machine for Scripted {
             }
             return;
         }
+
         let mut effects = lab::Outbox::new();
         cx.program().checked().step(&cx.cast(), node, input_to(&input), &mut effects);
         cx.emit(effects, out);
@@ -135,6 +139,7 @@ impl protocol::Machine for Scripted {
         if let Some(failure) = node.failure() {
             facts.push(Fact::new("broken at", FactValue::Word(failure.to_string().into())));
         }
+
         let outcome_status = match state.standing {
             lab::Standing::Undecided | lab::Standing::Parked => OutcomeStatus::Undecided,
             lab::Standing::InDoubt => OutcomeStatus::InDoubt,
@@ -181,8 +186,8 @@ impl Protocol for Scripted {
         setup.program.as_ref().is_some_and(|program| program.checked().interchangeable())
     }
 
-    // The display names of messages and records are not updated. No process reads them, and a search replays each run
-    // that it reports.
+    // The display names of messages and records are not updated. No process reads them, and a
+    // search replays each run that it reports.
     fn rename_message(message: &mut Message, names: &Names) {
         message.value.rename(&|process| names.of(ProcessId(process)).0);
     }
@@ -261,6 +266,7 @@ impl<'a> protocol::Context<'a, Scripted> {
             lab::Vote::No => WorkOutcome::Refused,
             lab::Vote::Read => WorkOutcome::ReadOnly,
         });
+
         let name = program.message_text(&value, &|id| self.name(id)).into();
         Described { value, name, kind: (phase, vote), line }
     }
@@ -284,6 +290,7 @@ impl<'a> protocol::Context<'a, Scripted> {
             | lab::Purpose::Reserves
             | lab::Purpose::Releases => Purpose::Effect,
         };
+
         let name = program.record_text(&value, &|id| self.name(id)).into();
         Described { value, name, kind, line }
     }

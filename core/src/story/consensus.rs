@@ -1,4 +1,5 @@
-//! Explains Paxos Commit by the votes that the acceptors held, what a new ballot found, and what was chosen.
+//! Explains Paxos Commit by the votes that the acceptors held, what a new ballot found, and what
+//! was chosen.
 
 mod fact;
 
@@ -21,7 +22,8 @@ use crate::{
     vocabulary::paxos::{PaxosMessage, Votes},
 };
 
-/// Returns the account of a run of the built-in Paxos Commit in which the acceptors or a leader reached a decision.
+/// Returns the account of a run of the built-in Paxos Commit in which the acceptors or a leader
+/// reached a decision.
 pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
     let Run { trace, reactions, .. } = run;
     StoredVotes::applies(&trace.setup).then_some(())?;
@@ -97,7 +99,8 @@ fn received(
     })
 }
 
-/// Returns the votes that the senders of some messages had when they sent them, with the participant of each.
+/// Returns the votes that the senders of some messages had when they sent them, with the
+/// participant of each.
 fn reported<'a>(
     trace: &Trace,
     messages: impl Iterator<Item = &'a MessageView>,
@@ -142,7 +145,8 @@ fn chosen(run: Run<'_>, index: usize, votes: Votes) -> Option<Link<'_>> {
     Some(Link::Fact(index, reaction.main_step(), Statement::Several(parts)))
 }
 
-/// Describes the last newer ballot in which a leader reached the same decision, since the acceptors then hold that ballot.
+/// Describes the last newer ballot in which a leader reached the same decision, since the acceptors
+/// then hold that ballot.
 fn repeated(Run { trace, reactions, .. }: Run<'_>, index: usize, chosen: Votes) -> Option<Fact> {
     let decision = reactions[index].decision;
     reactions[index..].iter().rev().filter(|later| later.decision == decision).find_map(|later| {
@@ -155,7 +159,8 @@ fn repeated(Run { trace, reactions, .. }: Run<'_>, index: usize, chosen: Votes) 
     })
 }
 
-/// Describes the rejection of an older ballot that proposed the opposite of the chosen votes, unless the run has a violation.
+/// Describes the rejection of an older ballot that proposed the opposite of the chosen votes,
+/// unless the run has a violation.
 fn rejected(Run { trace, verdict, .. }: Run<'_>, chosen: Votes) -> Option<Fact> {
     let rival =
         trace.messages.iter().find_map(|sent| match trace.setup.paxos_message(&sent.name)? {
@@ -178,7 +183,8 @@ fn rejected(Run { trace, verdict, .. }: Run<'_>, chosen: Votes) -> Option<Fact> 
     (!by.is_empty()).then_some(Fact::Rejected { by, leader, proposal })
 }
 
-/// Describes what the leader of a ballot found and proposed, and where the votes were that it did not find.
+/// Describes what the leader of a ballot found and proposed, and where the votes were that it did
+/// not find.
 fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, Option<Link<'_>>)> {
     let Run { trace, reactions, .. } = run;
     let proposes = |event: &Event| match event {
@@ -211,6 +217,7 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
 
     let takes_over = trace.setup.leaders().into_iter().next() != Some(leader);
     let asked = promises.clone().map(|promise| promise.from).collect();
+
     let holds_all = |promise: &&MessageView| {
         let own = reported(trace, [*promise].into_iter());
         let is_yes = found == Found::AllYes;
@@ -223,12 +230,14 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
     };
     let at = promises.clone().filter(holds_all).map(|promise| promise.from).collect();
     let fact = Fact::Proposed { leader, takes_over, ballot: votes.ballot, asked, at, found };
+
     let start = promises.map(|promise| promise.sent_in).min()?;
     let held = matches!(found, Found::Missing { .. }).then(|| held(run, missing, start)).flatten();
     Some((link(run, index, fact), held))
 }
 
-/// Says which acceptors the votes of some participants had reached before a step, if they were no majority.
+/// Says which acceptors the votes of some participants had reached before a step, if they were no
+/// majority.
 fn held(Run { trace, reactions, .. }: Run<'_>, missing: ProcessSet, step: u32) -> Option<Link<'_>> {
     let state = StoredVotes::at(trace, step)?;
     let status = |id| {
@@ -262,7 +271,8 @@ fn voted(Run { trace, .. }: Run<'_>, step: u32) -> Option<Link<'_>> {
     ))
 }
 
-/// Returns the first reaction before the violation in which an acceptor accepts a ballot below its promise.
+/// Returns the first reaction before the violation in which an acceptor accepts a ballot below its
+/// promise.
 fn broken_promise(run: Run<'_>) -> Option<Link<'_>> {
     let trace = run.trace;
     let (end, _) = violating_step(trace, run.verdict)?;

@@ -129,6 +129,7 @@ fn moment(
         if replay.design_run().is_some_and(|it| it.contradiction().is_some()) {
             return Moment { step, result: Ending::Unknown, outcome: RULED_OUT.into(), harm: None };
         }
+
         let verdict = Verdict::at(&replay, replay.len());
         let outcome = outcome::sentence(&replay, &verdict);
         let violated = outcome::violation(&verdict).and_then(|it| harm(it.id)).map(String::from);
@@ -163,7 +164,8 @@ fn process_of(trace: &Trace, name: &str) -> Result<ProcessId, CrashMapError> {
 /// Returns the same run with faults that are triggered by events, because an added step would move those that are
 /// triggered by a step number.
 fn anchored_run(trace: &Trace) -> Option<Trace> {
-    // A running program and its recording must get the same triggers, so that either can play a moment of the map.
+    // A running program and its recording must get the same triggers, so that either can play a
+    // moment of the map.
     let interventions = anchored(&recorded(trace.scenario.clone())).draft().interventions;
     let scenario = Draft { interventions, ..trace.scenario.draft() }.build().ok()?;
     let anchored = simulate_to_end(&scenario).0.named_like(trace);
@@ -203,6 +205,7 @@ impl Crash {
             Intervention { trigger, fault }
         });
         let crash = Intervention { trigger: Trigger::Step(step), fault: self.fault };
+
         let mut draft = trace.scenario.draft();
         // A design's restart stays with its own crash, which is now one crash later.
         for own in draft.interventions.iter_mut().filter(|_| trace.design_run().is_some()) {
@@ -213,7 +216,9 @@ impl Crash {
                 *own = own.saturating_add(1);
             }
         }
-        // The first intervention wins a tie, so the crash is the next step even if one of the run's own is due.
+
+        // The first intervention wins a tie, so the crash is the next step even if one of the run's
+        // own is due.
         draft.interventions.splice(0..0, [crash].into_iter().chain(sequel));
         draft.build()
     }
@@ -224,6 +229,7 @@ impl fmt::Display for CrashMap {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let then = if self.restart { " and restarts at once" } else { "" };
         writeln!(f, "If {} crashes{then}:\n\n  After step  Result", self.process)?;
+
         for same in
             self.moments.chunk_by(|a, b| a.outcome == b.outcome && a.step + self.stride == b.step)
         {
@@ -237,6 +243,7 @@ impl fmt::Display for CrashMap {
                 first.outcome
             )?;
         }
+
         if self.stride > 1 {
             writeln!(f, "\nThe run is long, so only one step in {} was tried.", self.stride)?;
         }

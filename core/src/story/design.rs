@@ -17,8 +17,8 @@ use crate::{
     trace::{DesignRun, End, RuleStatus, Trace},
 };
 
-/// Returns the story of the rule that a design's run breaks, or else of the whole run. Each of its `act` fields
-/// is a step, counted from 1.
+/// Returns the story of the rule that a design's run breaks, or else of the whole run. Each of its
+/// `act` fields is a step, counted from 1.
 #[doc(hidden)]
 pub fn design_story(trace: &Trace) -> Option<Story> {
     Some(DesignNarrator::of(trace, &[])?.story())
@@ -36,7 +36,8 @@ pub(super) struct DesignNarrator<'a> {
 }
 
 impl<'a> DesignNarrator<'a> {
-    /// Returns `None` for a run that is explained by its messages and decisions. Prefers a broken rule that `asked` names by its label or property.
+    /// Returns `None` for a run that is explained by its messages and decisions. Prefers a broken
+    /// rule that `asked` names by its label or property.
     pub(super) fn of(trace: &'a Trace, asked: &[&str]) -> Option<Self> {
         let design = match trace.setup.kind() {
             RunKind::BuiltIn
@@ -113,6 +114,7 @@ impl<'a> DesignNarrator<'a> {
     pub(super) fn explanation(&self) -> Explanation {
         let Story { steps, marks, .. } = self.story();
         let beats = self.beats();
+
         let told = steps.into_iter().filter(|_| self.broken.is_some());
         let mut cause: Vec<_> =
             told.map(|it| Cause::new(it.text, bounded(it.act), it.line, it.is_fault)).collect();
@@ -123,6 +125,7 @@ impl<'a> DesignNarrator<'a> {
             cause.extend(faults.take(MAX_STATEMENTS));
             cause.push(Cause::new(narrate::end(self.trace), self.trace.len(), None, false));
         }
+
         let mark = |Mark { kind, lines, text, act, .. }| {
             let kind =
                 if kind == MarkKind::Crash { SourceMarkKind::Crash } else { SourceMarkKind::Cause };

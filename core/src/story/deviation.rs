@@ -1,6 +1,8 @@
-//! Finds the reaction in which a mistake shows, by comparing a run with its replay under the right rules.
+//! Finds the reaction in which a mistake shows, by comparing a run with its replay under the right
+//! rules.
 //!
-//! A process may differ only because another one made the mistake, so nothing here says what it should have done.
+//! A process may behave differently only because another process made the mistake, so this module
+//! never states what it should have done.
 
 use alloc::{format, string::String};
 
@@ -26,7 +28,8 @@ pub(super) struct Deviation<'a> {
     /// The index of the reaction.
     pub(super) reaction: usize,
     pub(super) omitted: Option<Omitted<'a>>,
-    /// Whether the process did something else in place of the omitted effect, which may be right for what it knew.
+    /// Whether the process did something else in place of the omitted effect, which may be right
+    /// for what it knew.
     pub(super) is_replaced: bool,
 }
 
@@ -40,8 +43,9 @@ pub(super) enum Omitted<'a> {
 }
 
 impl<'a> Deviation<'a> {
-    /// Returns the first difference in the causal past of the violation or at a process that a fault hit, or else the
-    /// first one. `fixed` is the run without mistakes, and `faults` are the steps of the faults.
+    /// Returns the first difference in the causal past of the violation or at a process that a
+    /// fault hit, or else the first one. `fixed` is the run without mistakes, and `faults` are the
+    /// steps of the faults.
     pub(super) fn of(
         run: Run<'a>,
         fixed: &'a Trace,
@@ -52,6 +56,7 @@ impl<'a> Deviation<'a> {
         let end = violating_step(trace, verdict).map_or(u32::MAX, |(step, _)| step);
         let hit: ProcessSet =
             faults.iter().filter_map(|it| fault(trace, *it)?.process().copied()).collect();
+
         let found =
             differences(trace, fixed).into_iter().filter(|it| it.step <= end).filter_map(|it| {
                 let index = reactions
@@ -59,13 +64,15 @@ impl<'a> Deviation<'a> {
                     .position(|own| (own.process, own.step) == (it.process, it.step))?;
                 Self::at(trace, index, &reactions[index], &it)
             });
+
         let is_related = |it: &Self| {
             suspects.past.contains(&it.reaction) || hit.contains(reactions[it.reaction].process)
         };
         found.chain(Self::unlocked(run, fixed)).min_by_key(|it| (!is_related(it), it.reaction))
     }
 
-    /// Returns the deviation in a reaction, unless the difference is in the order, in a record's name, or due to a crash.
+    /// Returns the deviation in a reaction, unless the difference is in the order, in a record's
+    /// name, or due to a crash.
     fn at(
         trace: &'a Trace,
         index: usize,
@@ -79,11 +86,13 @@ impl<'a> Deviation<'a> {
         });
         let plan = plan.unwrap_or_default();
         let is_cut_short = plan.len() > reaction.effects().count();
+
         let extra = || {
             let own = here.iter().map(|(_, it)| *it);
             own.filter(|own| !there.iter().any(|(_, it)| is_same(own, it)) && !is_receipt(own))
         };
         let renames = extra().any(|it| matches!(it, Event::Wrote { .. }));
+
         let missing =
             there.iter().map(|(_, it)| *it).filter(|it| match (planned(it), it.new_decision()) {
                 (Some(Planned::Write { .. }), _) if renames => false,
@@ -118,7 +127,8 @@ impl<'a> Deviation<'a> {
         Some(Self { reaction: index, omitted, is_replaced })
     }
 
-    /// Returns a restart after which a process is in doubt without its locks, if the right rules take them again.
+    /// Returns a restart after which a process is in doubt without its locks, if the right rules
+    /// take them again.
     fn unlocked(Run { reactions, .. }: Run<'_>, fixed: &Trace) -> Option<Self> {
         let locks = |event: &Event| match event {
             Event::Changed { status, .. } if status.outcome_status == OutcomeStatus::InDoubt => {
@@ -126,6 +136,7 @@ impl<'a> Deviation<'a> {
             }
             _ => None,
         };
+
         let reaction = reactions.iter().position(|it| {
             let own = || fixed.events.iter().filter(|event| event.process() == Some(it.process));
             it.is_restart()
@@ -160,8 +171,9 @@ fn sent_before<'a>(
         .filter(move |it| it.from == id && it.sent_in < step && it.phase != Phase::Receipt)
 }
 
-/// Returns whether a process of a saga had moved past a message before it restarted. The replay then crashed it at an
-/// earlier point, and what it sends there is not due in this run.
+/// Returns whether a process of a saga had moved past a message before it restarted. In that case
+/// the replay crashed it at an earlier point, so the message that it sends there is not due in this
+/// run.
 fn is_outdated(trace: &Trace, reaction: &Reaction<'_>, name: &str) -> bool {
     let mut since = sent_before(trace, reaction).skip_while(|it| it.name != name);
     saga::is_built_in(trace)

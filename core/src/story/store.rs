@@ -39,7 +39,8 @@ pub(super) struct Store<'a> {
 pub(super) struct Place(pub(super) ProcessId, usize);
 
 impl<'a> Store<'a> {
-    /// Returns `None` for other protocols, including users' stores, whose story follows their source.
+    /// Returns `None` for other protocols, including users' stores, which are explained by their
+    /// source.
     pub(super) fn of(trace: &'a Trace, verdict: &Verdict) -> Option<Self> {
         let level = Level::of(&trace.setup)?;
         let mut store =
@@ -61,7 +62,8 @@ impl<'a> Store<'a> {
         (0..self.transaction(client).statements.len()).map(move |index| Place(client, index))
     }
 
-    /// Returns the reads or the writes of a key that a shard has executed for a client. An update is both.
+    /// Returns the reads or the writes of a key that a shard has executed for a client. An update
+    /// is both.
     fn accesses(&self, client: ProcessId, key: u8, writes: bool) -> Vec<Place> {
         let is_match = |it: &Statement| {
             let fits = if writes { it.verb == Verb::Write } else { it.reads() };
@@ -98,7 +100,8 @@ impl<'a> Store<'a> {
             .filter(|client| self.history.workload.retry_of(client.index()).is_none())
     }
 
-    /// Returns the clients left to retry that the store has refused in order to isolate them.
+    /// Returns the clients in `left_to_retry` that the store refused in order to preserve
+    /// isolation.
     fn refused(&self) -> ProcessSet {
         let is_refused = |client: &ProcessId| {
             matches!(
@@ -200,6 +203,7 @@ impl<'a> Store<'a> {
                 format!("{}. {retry}", self.commits())
             };
         }
+
         if !self.history.retried().is_empty() {
             return self.outcome_of_retries();
         }
@@ -218,7 +222,8 @@ impl<'a> Store<'a> {
         }
     }
 
-    /// States the outcome of a run in which every transaction commits, some of them on their retries.
+    /// States the outcome of a run in which every transaction commits, some of them on their
+    /// retries.
     fn outcome_of_retries(&self) -> String {
         let retried = self.history.retried();
         let verbs = agree(retried, "retries and commits", "retry and commit");
@@ -229,11 +234,12 @@ impl<'a> Store<'a> {
         format!("{} {verbs}{values}.", self.clients(retried))
     }
 
-    /// Returns the last sentence of the run: the harm, or else what the store is left with.
+    /// Returns the last sentence of the run: the harm, or else the final state of the store.
     pub(super) fn consequence(&self) -> String {
         if let Some(harm) = &self.harm {
             return harm.consequence(self);
         }
+
         let (setup, last) = (&self.trace.setup, self.trace.snapshot(self.trace.len()));
         let down: ProcessSet =
             setup.workers().into_iter().filter(|id| !last.processes[id.index()].up).collect();
@@ -249,13 +255,15 @@ impl<'a> Store<'a> {
             2 => format!(", and {} stay locked", list(&locked)),
             count => format!(", and {count} rows stay locked"),
         };
+
         match &self.changed()[..] {
             [] => format!("No value changes{rest}."),
             keys => format!("{}{rest}.", self.final_values(keys)),
         }
     }
 
-    /// States the values of the changed keys. If a condition tests their total, one of them alone could look wrong.
+    /// States the values of the changed keys. If a condition tests their total, one of them alone
+    /// could look wrong.
     fn final_values(&self, changed: &[u8]) -> String {
         let checked = self.history.workload.checked_total();
         let checked = checked.filter(|pair| changed.iter().all(|key| pair.contains(key)));

@@ -13,7 +13,8 @@ use crate::{
     trace::Trace,
 };
 
-/// The indices of the reactions that may explain an outcome. Each list has the most telling one first.
+/// The indices of the reactions that may explain an outcome. Each list has the most telling one
+/// first.
 #[derive(Default)]
 pub(super) struct Suspects {
     /// The reactions that fix the outcome, or at which progress stopped.
@@ -84,8 +85,9 @@ impl Run<'_> {
         Suspects { decisive, restarts: of_past(&|reaction| reaction.is_restart()), near, far, past }
     }
 
-    /// Explains a reaction in which a program's process reverses a decision that it discarded without a crash. Returns
-    /// the first decision, the reaction that discarded it, and the next one that changed the state.
+    /// Explains a reaction in which a program's process reverses a decision that it discarded
+    /// without a crash. Returns the first decision, the reaction that discarded it, and the next
+    /// one that changed the state.
     pub(super) fn reversal(self, last: usize) -> Vec<usize> {
         let Reaction { process, decision, .. } = self.reactions[last];
         let own = (0..last).filter(|index| self.reactions[*index].process == process);
@@ -141,7 +143,8 @@ impl Run<'_> {
             .rposition(|reaction| reaction.process == process && reaction.step <= step)
     }
 
-    /// Returns the reaction that caused the input of another. The start of local work is skipped unless it has a line.
+    /// Returns the reaction that caused the input of another. The start of local work is skipped
+    /// unless it has a line.
     fn trigger(self, index: usize) -> Option<usize> {
         let trigger = self.reactions[index].trigger?;
         let cause = &self.reactions[trigger];
@@ -157,7 +160,8 @@ impl Run<'_> {
             .rposition(|reaction| reaction.process == id && reaction.states.0 != reaction.states.1)
     }
 
-    /// Returns the reactions that may be why a program's timer fired: the last input that got no reply, and the request.
+    /// Returns the reactions that may be why a program's timer fired: the last input that got no
+    /// reply, and the request.
     fn before_timeout(self, index: usize) -> Vec<usize> {
         if !self.reactions[index].is_timeout() || !self.trace.setup.has_source() {
             return Vec::new();
@@ -185,7 +189,8 @@ impl Run<'_> {
         index
     }
 
-    /// Returns the reactions in the causal past of some others. What is missing from a stalled run has no such past.
+    /// Returns the reactions in the causal past of some others. What is missing from a stalled run
+    /// has no such past.
     fn past(self, ends: &[usize], is_stalled: bool) -> Vec<usize> {
         let mut past: BTreeSet<u32> = ends.iter().map(|end| self.reactions[*end].step).collect();
         for step in (0..self.trace.len()).rev() {
@@ -200,7 +205,8 @@ impl Run<'_> {
         self.indices().filter(|index| is_past(&self.reactions[*index])).collect()
     }
 
-    /// Returns the reaction that violates a safety property in `step`, and those that the evidence names.
+    /// Returns the reaction that violates a safety property in `step`, and those that the evidence
+    /// names.
     fn violating(self, step: u32) -> Vec<usize> {
         let last_note = |is_match: &dyn Fn(Note) -> bool| last_note(self.trace, step, is_match);
         let access = |by, key, writes| last_note(&|note| is_access(note, by, key, writes));
@@ -258,7 +264,8 @@ impl Run<'_> {
         steps.into_iter().flatten().filter_map(|step| self.at(step)).collect()
     }
 
-    /// Returns the reactions that decide each transaction or saga, or else the last one that has an effect.
+    /// Returns the reactions that decide each transaction or saga, or else the last one that has an
+    /// effect.
     fn deciding(self) -> Vec<usize> {
         let is_parked =
             |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
@@ -279,7 +286,8 @@ impl Run<'_> {
         found
     }
 
-    /// Returns the last input of a service that ignores it and never begins its step, which is where a saga stops.
+    /// Returns the last input of a service that ignores it and never begins its step, which is
+    /// where a saga stops.
     fn idle_service(self) -> Option<usize> {
         self.trace.setup.with_role(Role::Service).into_iter().find_map(|id| {
             let mut own = self.indices().filter(|index| self.reactions[*index].process == id);
@@ -294,8 +302,8 @@ impl Run<'_> {
         })
     }
 
-    /// Returns the last input that was ignored, the decision that the waiting processes miss, and the last progress of
-    /// one of them and of the others.
+    /// Returns the last input that was ignored, the decision that the waiting processes miss, and
+    /// the last progress of one of them and of the others.
     fn stalled(self, waiting: ProcessSet) -> Vec<usize> {
         let last =
             |is_match: &dyn Fn(&Reaction<'_>) -> bool| self.reactions.iter().rposition(is_match);
@@ -312,6 +320,7 @@ impl Run<'_> {
         });
         let is_ignored = |reaction: &Reaction<'_>| is_ignored(self.trace, reaction);
         let ignored = last(&is_ignored);
+
         if self.trace.setup.is_built_in() && self.verdict.violated().is_none() {
             // A correct process may queue a request, so only an inquiry is known to go unanswered.
             let asks = |index: &usize| {
@@ -376,7 +385,8 @@ fn is_access(note: Note, by: ProcessId, wanted: u8, writes: bool) -> bool {
     }
 }
 
-/// Returns whether a message, a timeout or unsuccessful work had no effect on its process. A receipt does not count.
+/// Returns whether a message, a timeout or unsuccessful work had no effect on its process. A
+/// receipt does not count.
 fn is_ignored(trace: &Trace, reaction: &Reaction<'_>) -> bool {
     let is_input = reaction.is_timeout()
         || matches!(

@@ -1,8 +1,8 @@
 //! Scores the documents of an index for a query.
 //!
-//! A score is the sum of BM25F (Robertson and Zaragoza 2009), a bonus for a name or title that resembles the whole
-//! query, and a larger bonus for a name that equals it. Fractions are in thousandths, because `no_std` has no
-//! logarithm for floats.
+//! A score is the sum of BM25F (Robertson and Zaragoza 2009), a bonus for a name or title that
+//! resembles the whole query, and a larger bonus for a name that equals it. Fractions are in
+//! thousandths, because `no_std` has no logarithm for floats.
 
 use alloc::{collections::BTreeMap, string::String, vec::Vec};
 use core::cmp::Reverse;
@@ -21,7 +21,8 @@ const SYNONYM: usize = 600;
 const PREFIX: usize = 400;
 /// The bonus for a name or title with the same words as the query.
 const RESEMBLANCE: usize = 600;
-/// The bonus for a name with the same words as the query. It doubles if they are also written alike.
+/// The bonus for a name with the same words as the query. It doubles if they are also written
+/// alike.
 const NAMED: usize = 5 * WHOLE;
 /// The greatest impact of a word that a document mentions only in passing.
 const PASSING: usize = MAX_IMPACT / 2;
@@ -39,9 +40,11 @@ struct Term<'a> {
 impl<'a> Term<'a> {
     /// Looks up a word in the lines of an index of `total` documents.
     fn new(word: &Word, lines: &[(&'a str, &str)], total: usize) -> Self {
-        // Three letters begin too many words, unless the user is still typing them.
+        // A prefix of three letters matches too many words, so it counts only while the user is
+        // still typing it.
         let is_prefix = word.stem.len() > if word.is_last { 2 } else { 3 };
         let synonyms = word.synonyms();
+
         let mut stems = Vec::new();
         let mut scores = BTreeMap::new();
         let mut exact = None;
@@ -62,7 +65,8 @@ impl<'a> Term<'a> {
             }
         }
 
-        // A rare word for a common thing, such as “dies”, says no more than its synonyms do.
+        // A rare word for a common concept, such as “dies”, is no more informative than its
+        // synonyms.
         let frequency = exact.unwrap_or(scores.len()).midpoint(scores.len());
         Self { stems, scores, rarity: rarity(frequency, total) }
     }
@@ -110,6 +114,7 @@ pub(super) fn find(index: &str, query: &str, weight: &dyn Fn(usize) -> u8) -> Fo
         if asked.contains(&word.stem) {
             continue;
         }
+
         let term = Term::new(&word, &stems, total);
         let is_indirect = term.likeness(&[&word.stem]) == 0;
         asked.push(word.stem);
@@ -117,6 +122,7 @@ pub(super) fn find(index: &str, query: &str, weight: &dyn Fn(usize) -> u8) -> Fo
             found.unknown.push(word.written);
             continue;
         };
+
         if *best <= WHOLE * PASSING / MAX_IMPACT && !is_indirect {
             found.mentioned.push(word.written);
         }
@@ -130,7 +136,8 @@ pub(super) fn find(index: &str, query: &str, weight: &dyn Fn(usize) -> u8) -> Fo
     found
 }
 
-/// Scores every document that has a term. `names` are the phrases that equal the query, the most exact last.
+/// Scores every document that has a term. `names` are the phrases that equal the query, the most
+/// exact last.
 fn scores(
     terms: &[Term<'_>],
     phrases: &[(&str, &str)],
@@ -172,12 +179,13 @@ fn scores(
     scores
 }
 
-/// Returns the bonus for a name or title. It grows with the share of the query that the phrase has, and with the share of
-/// the phrase that the query has.
+/// Returns the bonus for a name or title. It grows with the share of the query that the phrase has,
+/// and with the share of the phrase that the query has.
 fn resemblance(terms: &[Term<'_>], rarities: usize, phrase: &str) -> usize {
     if phrase.starts_with(PHRASE) {
         return 0;
     }
+
     let stems: Vec<&str> = phrase.split(' ').collect();
     let mut of_query = 0;
     let mut of_phrase = 0;
@@ -186,6 +194,7 @@ fn resemblance(terms: &[Term<'_>], rarities: usize, phrase: &str) -> usize {
         of_query += likeness * term.rarity / rarities;
         of_phrase += likeness / stems.len();
     }
+
     RESEMBLANCE * of_query / WHOLE * (WHOLE + 2 * of_phrase.min(WHOLE)) / (3 * WHOLE)
 }
 

@@ -1,12 +1,13 @@
 //! Module `PaxosCommit`: an instance of Paxos consensus for every resource manager's vote.
 //!
-//! A resource manager proposes its vote in ballot 0 of its instance, and the acceptors store it. A leader may start a
-//! higher ballot in any instance. It asks a majority of the acceptors what they have accepted, and proposes the value
-//! with the highest ballot, or `aborted` if they report none. The transaction commits once every instance has chosen
-//! `prepared`, and aborts once any has chosen `aborted`. Leader election is unspecified, and there may be several
-//! leaders at once.
+//! A resource manager proposes its vote in ballot 0 of its instance, and the acceptors store it. A
+//! leader may start a higher ballot in any instance. It asks a majority of the acceptors what they
+//! have accepted, and proposes the value with the highest ballot, or `aborted` if they report none.
+//! The transaction commits once every instance has chosen `prepared`, and aborts once any has
+//! chosen `aborted`. Leader election is unspecified, and there may be several leaders at once.
 //!
-//! With 2 resource managers, 3 acceptors and ballots 0 and 1, there are 1,321,761 states and the depth is 28.
+//! With 2 resource managers, 3 acceptors and ballots 0 and 1, there are 1,321,761 states and the
+//! depth is 28.
 
 mod sent;
 
@@ -21,8 +22,8 @@ use super::{
 };
 use crate::checker::{Invariant, Model};
 
-/// The `PaxosCommit` model. A state is a `u64` with one row per resource manager, followed by one bit each for `Commit`
-/// and `Abort` in `msgs`. The layout of a row, lowest bits first, is:
+/// The `PaxosCommit` model. A state is a `u64` with one row per resource manager, followed by one
+/// bit each for `Commit` and `Abort` in `msgs`. The layout of a row, lowest bits first, is:
 ///
 /// ```text
 /// 2 bits                rmState[rm]
@@ -33,10 +34,11 @@ use crate::checker::{Invariant, Model};
 ///     1 bit per ballot > 0    whether its phase1b with ins = rm is in msgs
 /// ```
 ///
-/// The rest of the module's state can be derived. A ballot of an instance has at most one phase2a message, which gives
-/// the value of all its phase2b messages. An acceptor sends a message whenever it changes `aState`, so `mbal` is the
-/// highest ballot in which it sent anything and `bal` the highest in which it sent phase2b. A phase1b message reports
-/// the highest phase2b below its ballot, because the acceptor accepts no lower ballot afterwards.
+/// The rest of the module's state can be derived. A ballot of an instance has at most one phase2a
+/// message, which gives the value of all its phase2b messages. An acceptor sends a message whenever
+/// it changes `aState`, so `mbal` is the highest ballot in which it sent anything and `bal` the
+/// highest in which it sent phase2b. A phase1b message reports the highest phase2b below its
+/// ballot, because the acceptor accepts no lower ballot afterwards.
 #[derive(Clone, Copy, Debug)]
 pub struct PaxosCommit {
     resource_managers: u32,
@@ -124,8 +126,8 @@ impl PaxosCommit {
     const MOST_ACCEPTORS: u32 = 5;
     const HIGHEST_BALLOT: u32 = 3;
 
-    /// Creates the model for 1 to 8 resource managers, 1 to 5 acceptors and a highest ballot of 0 to 3, with optional
-    /// symmetry reduction. The state must fit in a `u64`.
+    /// Creates the model for 1 to 8 resource managers, 1 to 5 acceptors and a highest ballot of 0
+    /// to 3, with optional symmetry reduction. The state must fit in a `u64`.
     pub fn new(instance: &Instance) -> Result<Self, Invalid> {
         let Instance { acceptors, max_ballot, symmetry, .. } = *instance;
         let resource_managers = resource_managers("PaxosCommit", instance.resource_managers, 8)?;
@@ -135,12 +137,14 @@ impl PaxosCommit {
         if max_ballot > Self::HIGHEST_BALLOT {
             return Err(Invalid::MaxBallot { greatest: Self::HIGHEST_BALLOT, found: max_ballot });
         }
+
         let majority = acceptors / 2 + 1;
         let model = Self { resource_managers, acceptors, max_ballot, majority, symmetry };
         let bits = model.abort_bit() + 1;
         if bits > u64::BITS {
             return Err(Invalid::TooWide { resource_managers, acceptors, max_ballot, bits });
         }
+
         Ok(model)
     }
 
@@ -171,7 +175,8 @@ impl PaxosCommit {
         self.commit_bit() + 1
     }
 
-    /// Returns the position of a phase1a bit. This and the next three functions give offsets within a row.
+    /// Returns the position of a phase1a bit. This and the next three functions give offsets within
+    /// a row.
     const fn phase1a_bit(ballot: u32) -> u32 {
         RmState::BITS + ballot - 1
     }
@@ -194,7 +199,7 @@ impl PaxosCommit {
         Value::from_bits(row >> self.phase2a_bits(ballot))
     }
 
-    /// Returns the highest ballot under `below` in which the acceptor accepted a value.
+    /// Returns the highest ballot less than `below` in which the acceptor accepted a value.
     fn accepted(&self, row: u64, acceptor: u32, below: u32) -> Option<u32> {
         (0..below).rev().find(|ballot| row >> self.phase2b_bit(acceptor, *ballot) & 1 == 1)
     }
@@ -210,7 +215,8 @@ impl PaxosCommit {
         promised.max(accepted).unwrap_or(0)
     }
 
-    /// Returns whether the instance has chosen this value, meaning that a majority accepted it in one ballot.
+    /// Returns whether the instance has chosen this value, meaning that a majority accepted it in
+    /// one ballot.
     fn has_chosen(&self, row: u64, value: Value) -> bool {
         (0..self.ballots()).any(|ballot| {
             let took = |acceptor: &u32| row >> self.phase2b_bit(*acceptor, ballot) & 1 == 1;
@@ -219,8 +225,8 @@ impl PaxosCommit {
         })
     }
 
-    /// Returns whether some majority's reports allow the leader of a ballot to propose this value: it must be the value
-    /// of their highest ballot, or `aborted` if they report none.
+    /// Returns whether some majority's reports allow the leader of a ballot to propose this value:
+    /// it must be the value of their highest ballot, or `aborted` if they report none.
     fn may_propose(&self, row: u64, ballot: u32, value: Value) -> bool {
         let promised = (0..self.acceptors).filter(|it| self.has_promised(row, *it, ballot));
         let reports = promised.map(|acceptor| self.accepted(row, acceptor, ballot));
@@ -237,6 +243,7 @@ impl PaxosCommit {
         let place = rm * self.row();
         let with = |to: RmState| state & !(ones(RmState::BITS) << place) | to.bits() << place;
         let vote = |value: Value| value.bits() << (place + self.phase2a_bits(0));
+
         if RmState::from_bits(state >> place) == RmState::Working {
             found(Action::RMPrepare(rm), with(RmState::Prepared) | vote(Value::Prepared));
             found(Action::RMChooseToAbort(rm), with(RmState::Aborted) | vote(Value::Aborted));
@@ -257,6 +264,7 @@ impl PaxosCommit {
             if self.proposed(row, ballot).is_some() {
                 continue;
             }
+
             for value in [Value::Prepared, Value::Aborted] {
                 if self.may_propose(row, ballot, value) {
                     let sent = value.bits() << (place + self.phase2a_bits(ballot));
@@ -280,6 +288,7 @@ impl PaxosCommit {
         let place = rm * self.row();
         let row = state >> place;
         let mbal = self.mbal(row, acceptor);
+
         for ballot in 0..self.ballots() {
             let is_asked = ballot > 0 && row >> Self::phase1a_bit(ballot) & 1 == 1;
             if is_asked && mbal < ballot {
@@ -305,7 +314,8 @@ impl PaxosCommit {
         exchanged
     }
 
-    /// Returns the smallest state under all renamings of the resource managers and the first `free` acceptors.
+    /// Returns the smallest state under all renamings of the resource managers and the first `free`
+    /// acceptors.
     fn least(&self, state: u64, free: u32) -> u64 {
         if free <= 1 {
             return sorted(state, self.row(), self.resource_managers);
@@ -366,6 +376,7 @@ impl Model for PaxosCommit {
                 ));
             }
         }
+
         let announced = [(self.commit_bit(), "Commit sent"), (self.abort_bit(), "Abort sent")];
         let sent = announced.into_iter().filter(|(bit, _)| state >> bit & 1 == 1);
         parts.extend(sent.map(|(_, words)| words.into()));

@@ -1,11 +1,11 @@
 //! Module `TwoPhase`: two-phase commit.
 //!
-//! Resource managers prepare spontaneously and send `Prepared`. The transaction manager (TM) commits once it has all
-//! these messages, and may abort at any earlier time. A resource manager does not announce its own abort, because the
-//! TM can abort spontaneously.
+//! Resource managers prepare spontaneously and send `Prepared`. The transaction manager (TM)
+//! commits once it has all these messages, and may abort at any earlier time. A resource manager
+//! does not announce its own abort, because the TM can abort spontaneously.
 //!
-//! With N resource managers there are 6ᴺ + 4ᴺ + 2ᴺ states: 6ᴺ after the TM aborts, 4ᴺ before it decides and 2ᴺ after it
-//! commits. The depth is 3N + 2.
+//! With N resource managers there are 6ᴺ + 4ᴺ + 2ᴺ states: 6ᴺ after the TM aborts, 4ᴺ before it
+//! decides and 2ᴺ after it commits. The depth is 3N + 2.
 
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
@@ -25,8 +25,8 @@ use crate::checker::{Invariant, Model};
 /// bits 60, 61         tmState
 /// ```
 ///
-/// `Commit` is in `msgs` if and only if `tmState` is "committed", and `Abort` if and only if it is "aborted", because
-/// they change together and irreversibly.
+/// `Commit` is in `msgs` if and only if `tmState` is "committed", and `Abort` if and only if it is
+/// "aborted", because they change together and irreversibly.
 #[derive(Clone, Copy, Debug)]
 pub struct TwoPhase {
     resource_managers: u32,
@@ -199,6 +199,7 @@ impl Model for TwoPhase {
             }
             found(Action::TMAbort, with_tm(state, TmState::Aborted));
         }
+
         for rm in 0..self.resource_managers {
             if tm_state == TmState::Init && is_sent(state, rm) {
                 found(Action::TMRcvPrepared(rm), with_received(state, rm));
@@ -235,6 +236,7 @@ impl Model for TwoPhase {
             let names = (0..self.resource_managers).filter(has).map(|rm| format!("r{}", rm + 1));
             names.collect::<Vec<_>>().join(" ")
         };
+
         format!(
             "{}; TM {tm}, Prepared sent by {{{}}}, received from {{{}}}",
             self.describe_rm_states(state),

@@ -61,7 +61,9 @@ pub(super) fn workload(text: &str) -> Result<Workload, WorkloadError> {
             parser.declarations(tokens)?;
         }
     }
-    // The first pass only finds the keys, because indexes and default formulas depend on all of them.
+
+    // The first pass only finds the keys, because indexes and default formulas depend on all of
+    // them.
     parser.body(text)?;
     let usual = |key: &Key| derived::NAMES.iter().position(|it| *it == key.name);
     if parser.keys.iter().all(|key| !key.is_declared && usual(key).is_some()) {
@@ -70,6 +72,7 @@ pub(super) fn workload(text: &str) -> Result<Workload, WorkloadError> {
         }
         parser.keys.sort_by_key(Key::index);
     }
+
     let (transactions, order) = parser.body(text)?;
     let unlabelled = unlabelled(text);
     let Parser { keys, originals } = parser;
@@ -117,11 +120,13 @@ impl Parser {
         if key.is_declared {
             return Err(Problem::Redeclared);
         }
+
         tokens.require("=", "`=` and an initial value")?;
         let is_negative = tokens.skip_minus();
         let is_money = tokens.skip("$");
         let sign = if is_negative || tokens.skip_minus() { -1 } else { 1 };
         (key.initial, key.is_money, key.is_declared) = (sign * tokens.number()?, is_money, true);
+
         let mut next = *tokens;
         if next.has_item() && !(next.name("a key").is_ok() && next.skip("=")) {
             return Err(tokens.unexpected("a semicolon or a new line after the value"));
@@ -227,6 +232,7 @@ impl Parser {
         }
         tokens.require("(", "a key in parentheses")?;
         let key = self.key(tokens.name("a key")?)?.clone();
+
         let (statement, expected) = if writes && tokens.skip("=") {
             let formula = self.formula(tokens, &key, earlier)?;
             let has_if = formula.condition.is_some();
@@ -243,6 +249,7 @@ impl Parser {
         } else {
             (Statement::Read(key.index), "`)` or `for update`")
         };
+
         tokens.require(")", expected)?;
         Ok(statement)
     }

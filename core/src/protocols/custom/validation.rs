@@ -88,6 +88,7 @@ pub(super) fn processes(processes: &[Process], participants: u8) -> Result<(), S
     if processes.len() > ProcessSet::CAPACITY {
         return Err(format!("`processes` may return at most {} processes", ProcessSet::CAPACITY));
     }
+
     for Process { name, role, host } in processes {
         let is_word = name.len() <= MAX_NAME
             && name.starts_with(|it: char| it.is_ascii_alphabetic())
@@ -103,13 +104,16 @@ pub(super) fn processes(processes: &[Process], participants: u8) -> Result<(), S
         };
         return Err(format!("the process {name:?} {why}"));
     }
+
     if let Some(it) = repeated(processes, |one, other| one.name.eq_ignore_ascii_case(&other.name)) {
         return Err(format!("two processes have the name {:?}: rename one", it.name));
     }
-    // The search interleaves the handlers of users' code only between processes on different machines.
+    // The search interleaves the handlers of users' code only between processes on different
+    // machines.
     if let Some(it) = repeated(processes, |one, other| one.host == other.host) {
         return Err(format!("the process {:?} needs a `host` of its own", it.name));
     }
+
     let found = processes.iter().filter(|it| it.role == Role::Participant).count();
     if found != usize::from(participants) {
         return Err(format!(

@@ -9,7 +9,8 @@ use crate::{
 const CHECKOUT_STEPS: u8 = 3;
 
 options! {
-    /// The options of orchestrated sagas. Step numbers start at 1, and 0 means that no step is selected.
+    /// The options of orchestrated sagas. Step numbers start at 1, and 0 means that no step is
+    /// selected.
     pub struct Config {
         /// The business domain of the services.
         business: Business = OptionInfo {
@@ -204,13 +205,15 @@ mistakes! {
 }
 
 impl Config {
-    /// Returns whether a step, counted from 0, always succeeds eventually, and so is retried until it does.
+    /// Returns whether a step, counted from 0, always succeeds eventually, and so is retried until
+    /// it does.
     pub(super) fn is_retriable(self, step: u8) -> bool {
         let from = self.retriable_from;
         from != 0 && step + 1 >= from && !self.makes(Mistake::NoRetryAfterPivot)
     }
 
-    /// Returns whether a step, counted from 0, is the pivot: once it is done the saga only goes forward.
+    /// Returns whether a step, counted from 0, is the pivot: once it is done the saga only goes
+    /// forward.
     pub(super) fn is_pivot(self, step: u8) -> bool {
         step + 1 == self.pivot
     }
@@ -232,6 +235,7 @@ impl Config {
                 "in a checkout, only shipping can be retriable: set `retriable-from` to 3 (the shipping step) or 0 (no retriable steps)",
             );
         }
+
         if pivot > participants {
             return Err("`pivot` cannot exceed the number of steps, which is one per participant");
         }
@@ -251,6 +255,7 @@ impl Config {
                  roll back: set `retriable-from` to the step after the pivot",
             );
         }
+
         match self.mistake {
             Some(Mistake::NoSemanticLock) if !checkout => {
                 Err("mistake M22 applies only to the checkout: set `business` to checkout")

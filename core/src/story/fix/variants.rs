@@ -1,6 +1,7 @@
 //! The variants that remove a weakness of another one.
 //!
-//! Other variants are not tried. If one of them survived a run, it would be through an accident of timing.
+//! Other variants are not tried. If one of them survived a run, it would be through an accident of
+//! timing.
 
 use crate::{compare::as_variant, protocols::ProtocolId, scenario::Draft};
 
@@ -91,12 +92,14 @@ pub(super) fn near(run: &Draft) -> impl Iterator<Item = (&'static Remedy, Draft)
     })
 }
 
-/// Switches a run to a variant. Within one protocol, only the options that distinguish the two variants change.
+/// Switches a run to a variant. Within one protocol, only the options that distinguish the two
+/// variants change.
 fn switched(run: &Draft, id: &str) -> Option<Draft> {
     let (protocol, variant) = ProtocolId::variant(id)?;
     if protocol != run.protocol {
         return as_variant(run, id);
     }
+
     let (info, mut other) = (run.info(), run.clone());
     if variant.set.is_empty() {
         for (option, _) in info.variant_of(&run.options).set {

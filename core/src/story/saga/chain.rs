@@ -49,6 +49,7 @@ pub(in crate::story) fn chain<'a>(
             run.reactions[entry.reaction].step <= end && concerns(&entry.fact, reason)
         });
     }
+
     if is_choreographed(trace)
         && entries.iter().any(|entry| matches!(entry.fact, Fact::Resumed { .. }))
     {
@@ -63,6 +64,7 @@ pub(in crate::story) fn chain<'a>(
                 && !matches!(entry.fact, Fact::Recognised { .. })
         });
     }
+
     let entries = merge_effects(entries).into_iter().chain(stays_down(run));
 
     let rank = |fact: &Fact<'_>| {
@@ -118,8 +120,9 @@ fn concerns(fact: &Fact<'_>, reason: SagaReason) -> bool {
     })
 }
 
-/// Gives the steps of each saga one fact, and its compensations another. A fact is placed at its last effect, so a step
-/// that takes effect after a compensation does not take the earlier steps with it.
+/// Gives the steps of each saga one fact, and its compensations another. A fact is placed at its
+/// last effect, so a step that takes effect after a compensation does not take the earlier steps
+/// with it.
 fn merge_effects(entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
     let mut merged: Vec<Entry<'_>> = Vec::new();
     let kind = |fact: &Fact<'_>| match fact {
@@ -159,7 +162,8 @@ fn jobs(fact: &Fact<'_>) -> impl Iterator<Item = Job> {
     all.iter().map(|(_, job)| *job)
 }
 
-/// Ranks a fact of a run that violates nothing: first what decided the outcome, then how the saga recovered.
+/// Ranks a fact of a run that violates nothing: first what decided the outcome, then how the saga
+/// recovered.
 fn rank_if_correct(trace: &Trace, fact: &Fact<'_>) -> Option<u8> {
     let is_alone = trace.setup.leaders().len() == 1;
     Some(match fact {
@@ -233,7 +237,8 @@ fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u
     })
 }
 
-/// Adds the reaction in which a mistake shows. If a message is never sent, also adds the work that it would have started.
+/// Adds the reaction in which a mistake shows. If a message is never sent, also adds the work that
+/// it would have started.
 fn add_deviation<'a>(
     run: Run<'a>,
     deviation: Deviation<'a>,
@@ -268,7 +273,8 @@ fn add_deviation<'a>(
     }
 }
 
-/// Describes the work that an unsent message would have started, unless that message arrives or the work takes effect anyway.
+/// Describes the work that an unsent message would have started, unless that message arrives or the
+/// work takes effect anyway.
 fn never_asked<'a>(
     trace: &Trace,
     sender: ProcessId,
@@ -331,7 +337,8 @@ fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
     })
 }
 
-/// Returns what the receiver of a lost message missed. That is nothing if the message had arrived before and is no retry.
+/// Returns what the receiver of a lost message missed. That is nothing if the message had arrived
+/// before and is no retry.
 fn missed<'a>(trace: &Trace, lost: &'a MessageView) -> Option<Missed<'a>> {
     if has_arrived(trace, lost.to, &lost.name) {
         lost.again.then_some(Missed::Retry(&lost.name))

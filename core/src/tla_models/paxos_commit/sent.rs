@@ -52,15 +52,17 @@ impl PaxosCommit {
         state & !(ones(RmState::BITS) << place) | to.bits() << place
     }
 
-    /// Returns the state with `sent` added to `msgs`, or `None` if the messages would be inconsistent. The result need
-    /// not be reachable. A ballot must have one value, accepted values must have been proposed, reports must match the
-    /// last accepted value, and everything must be within the instance's bounds.
+    /// Returns the state with `sent` added to `msgs`, or `None` if the messages would be
+    /// inconsistent. The result need not be reachable. A ballot must have one value, accepted
+    /// values must have been proposed, reports must match the last accepted value, and everything
+    /// must be within the instance's bounds.
     pub fn with_sent(&self, state: u64, sent: Sent) -> Option<u64> {
         let (rm, said) = match sent {
             Sent::Of(rm, said) => (rm, said),
             Sent::Commit => return Some(state | 1 << self.commit_bit()),
             Sent::Abort => return Some(state | 1 << self.abort_bit()),
         };
+
         let (acceptor, ballot, least) = match said {
             OfInstance::Phase1a(ballot) => (0, ballot, 1),
             OfInstance::Phase1b { acceptor, ballot, .. } => (acceptor, ballot, 1),
@@ -73,6 +75,7 @@ impl PaxosCommit {
         if !is_within {
             return None;
         }
+
         let place = rm * self.row();
         self.part(state >> place, said).map(|part| state | part << place)
     }
