@@ -1,5 +1,5 @@
-//! `--base-url`: turns the `#/play/…` fragments that commands print into complete URLs. `--links` decides
-//! which of them a text shows.
+//! `--base-url`: turns the `#/play/…` fragments that commands print into complete URLs. `--links`
+//! decides which of them a text shows.
 
 use std::{
     cell::Cell,
@@ -39,6 +39,7 @@ impl BaseUrl {
         if text.is_empty() {
             return Ok(Self::default());
         }
+
         normalised(text.trim()).map(|site| Self { site, ..Self::default() }).map_err(|why| {
             Problem::new(format_args!(
                 "{source} {why}: give the URL of the site, such as `http://127.0.0.1:8080/`"
@@ -74,7 +75,8 @@ impl BaseUrl {
         shown
     }
 
-    /// Returns the paragraph on how to open a link, if [`Self::present`] has shown one that lacks a site.
+    /// Returns the paragraph on how to open a link, if [`Self::present`] has shown one that lacks a
+    /// site.
     pub(crate) fn advice(&self) -> String {
         let is_needed = self.has_shown_link.get() && self.site.is_empty();
         if is_needed { format!("\n{HOW_TO_OPEN}\n") } else { String::new() }
@@ -99,7 +101,8 @@ impl BaseUrl {
         }
     }
 
-    /// Completes the link in an exported file. A title or note that looks like a link is left unchanged.
+    /// Completes the link in an exported file. A title or note that looks like a link is left
+    /// unchanged.
     pub(crate) fn in_export(&self, format: Format, mut text: String) -> String {
         let (end, url) = match format {
             Format::Svg | Format::Animation => ("</desc>", self.site.replace('&', "&amp;")),
@@ -108,6 +111,7 @@ impl BaseUrl {
                 return text;
             }
         };
+
         if let Some(start) = text.split_once(end).and_then(|(head, _)| head.rfind(ROUTE)) {
             text.insert_str(start, &url);
         }
@@ -119,15 +123,18 @@ fn normalised(text: &str) -> Result<String, String> {
     // A URL copied from the browser ends with the fragment of the current run.
     let text = text.split_once('#').map_or(text, |(site, _)| site);
     let url = Iri::parse(text).map_err(|why| format!("is not a valid URL ({why})"))?;
+
     let scheme = url.scheme().as_str().to_ascii_lowercase();
     if scheme != "http" && scheme != "https" {
         return Err("must start with http:// or https://".into());
     }
+
     let authority = url.authority().filter(|it| !it.host().is_empty()).ok_or("has no host")?;
     authority.port_to_u16().map_err(|_| "has an invalid port")?;
     if authority.has_userinfo() {
         return Err("contains a user name or password, which every link would reveal".into());
     }
+
     // The site's relative URLs resolve only if a directory ends with a slash.
     let path = url.path().as_str();
     let is_page = path.rsplit_once('.').is_some_and(|(_, it)| it.eq_ignore_ascii_case("html"));

@@ -24,13 +24,16 @@ const SLICE: u32 = 1 << 16;
 /// Checks `TCConsistent` in every state.
 pub(crate) fn spec(args: &Spec) -> Result<Answer, Problem> {
     let instance = instance(args)?;
+
     let start = Instant::now();
     let mut search = check(&instance, limits(args.memory)).map_err(Problem::new)?;
     while search.advance(SLICE).outcome == SearchOutcome::Unfinished {}
+
     let progress = search.progress();
     if let SearchOutcome::Stopped(_) = progress.outcome {
         return Ok(too_little_memory(args.memory, &progress));
     }
+
     let report = Report::new(&instance, &progress, start, search.as_mut());
     let text = if args.json { json(&report) } else { report.text() };
     Ok(Answer { text, note: None, status: Status::failed_if(!report.holds) })
@@ -44,6 +47,7 @@ fn instance(args: &Spec) -> Result<Instance, Problem> {
             "unknown specification `{found}`; expected one of {known}"
         )));
     };
+
     let given = [("acceptors", args.acceptors), ("max-ballot", args.max_ballot)];
     if specification != Specification::PaxosCommit
         && let Some((option, _)) = given.into_iter().find(|(_, value)| value.is_some())
@@ -53,6 +57,7 @@ fn instance(args: &Spec) -> Result<Instance, Problem> {
             "--{option} applies only to PaxosCommit, not {name}: remove it"
         )));
     }
+
     let published = Instance::of(specification);
     Ok(Instance {
         resource_managers: args.resource_managers.unwrap_or(published.resource_managers),
@@ -135,6 +140,7 @@ impl Report {
         if self.symmetry {
             head.push("symmetry reduction".to_string());
         }
+
         let mut lines = vec![
             head.join(", "),
             format!("  distinct states  {:>12}", self.distinct),
@@ -143,6 +149,7 @@ impl Report {
             format!("  seconds          {:>12.3}", self.seconds),
             format!("  bytes per state  {:>12}", self.bytes_per_state),
         ];
+
         match &self.counterexample {
             None => lines.push("TCConsistent holds in every state.".to_string()),
             Some(steps) => {
@@ -152,6 +159,7 @@ impl Report {
                 }));
             }
         }
+
         lines.join("\n") + "\n"
     }
 }

@@ -1,4 +1,5 @@
-//! `coordinator table`: computes the fault matrix by searching each protocol under each fault class.
+//! `coordinator table`: computes the fault matrix by searching each protocol under each fault
+//! class.
 
 mod notes;
 
@@ -42,12 +43,14 @@ pub(crate) fn table(args: &args::Table, base: &BaseUrl) -> Result<Answer, Proble
             known.join(", ")
         )));
     }
+
     let limits = limits(args.memory);
     let (mut entries, mut line) = (Vec::new(), progress::on_terminal());
     for row in &rows {
         entries.extend(search_row(row, limits, &mut line).map_err(Problem::new)?);
     }
     base.apply(entries.iter_mut().flat_map(|it| &mut it.cell.link));
+
     let text = if args.json {
         json(&entries)
     } else {
@@ -65,10 +68,12 @@ fn search_row(row: &Row, limits: Limits, line: &mut Terminal) -> Result<Vec<Entr
             Some(previous) => previous.in_same_row(class)?,
             None => CellSearch::new(row, class, limits)?,
         };
+
         let label = format!("{} {}", row.variant, class.id());
         while let Some(progress) = search.advance(SLICE)? {
             line.update(&label, &progress, Vec::new);
         }
+
         let cell = CellReport::new(row, class, search.cell());
         entries.push(Entry {
             bounds: cell.bounds(row, class),
@@ -96,6 +101,7 @@ fn words(entries: &[Entry]) -> String {
             .into(),
     );
     lines.push(String::new());
+
     let ids = FaultClass::ALL.map(|class| format!("{:<6}", class.id())).concat();
     lines.push(format!("{:<22}{ids}states", "protocol"));
     for row in entries.chunks(FaultClass::ALL.len()) {
@@ -114,9 +120,11 @@ fn words(entries: &[Entry]) -> String {
             let mark = if exception.is_some() { "*" } else { "" };
             format!("{:<6}", format!("{safe} {blocking}{mark}"))
         });
+
         let states: u64 = row.iter().map(|it| it.cell.states).sum();
         let protocol = row.first().map_or("", |it| &it.cell.protocol);
         lines.push(format!("{protocol:<22}{}{states}", cells.collect::<String>()));
     }
+
     lines.join("\n") + "\n"
 }

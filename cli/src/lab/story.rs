@@ -35,7 +35,8 @@ impl Story {
         Self::until(&witness.scenario, witness.cursor, witness.property)
     }
 
-    /// Formats the steps of a job's run with an early timeout, or returns an empty string if it has none.
+    /// Formats the steps of a job's run with an early timeout, or returns an empty string if it has
+    /// none.
     pub(crate) fn of_early_timeout(job: &Job) -> String {
         let text = |run| format!("\nThe run with an early timeout:{}", Self::of(run).text());
         job.early_timeout_run().map(text).unwrap_or_default()
@@ -75,6 +76,7 @@ fn first_violation(trace: &Trace, id: &str) -> u32 {
             .property(id)
             .is_some_and(|it| it.ruling == Ruling::Violated)
     };
+
     // A violated property stays violated, so bisection finds the step.
     let (mut before, mut at) = (0, trace.len());
     while before + 1 < at {
@@ -88,6 +90,7 @@ fn first_violation(trace: &Trace, id: &str) -> u32 {
 fn before_repetition(trace: &Trace) -> u32 {
     let last_intervention = trace.steps.iter().rposition(|step| step.intervention.is_some());
     let start: u32 = bounded(last_intervention.map_or(0, |step| step + 1));
+
     let mut seen = BTreeSet::new();
     let mut end = start;
     for step in (start..trace.len()).take(MAX_ENDLESS_STEPS) {

@@ -23,13 +23,16 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
         Some(task) if args.answer => task.answer(language),
         Some(task) => task.starter(language),
     };
+
     let mut files = language.files(main);
     files.extend(task.map(|task| ("README.md".into(), specification(task))));
     create_all(folder, &files)?;
+
     let mut text = String::new();
     for (name, _) in &files {
         let _ = writeln!(text, "Wrote {}", folder.join(name).display());
     }
+
     let flags = task
         .map_or_else(|| "--crashes 1 --recoveries 1".into(), |it| format!("--task {}", it.number));
     let command = command(language, folder);
@@ -54,6 +57,7 @@ fn command(language: Language, folder: &Path) -> String {
         let is_plain = path.chars().all(|it| it.is_alphanumeric() || "/\\._-:".contains(it));
         if is_plain { path } else { format!("'{}'", path.replace('\'', r"'\''")) }
     };
+
     match language {
         Language::Python => format!("python3 {}", path("main.py")),
         Language::JavaScript => format!("node {}", path("main.mjs")),

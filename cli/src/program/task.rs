@@ -29,6 +29,7 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
         Err(_) => input::task(name)?,
     };
     let task = if args.thorough { task.thorough()? } else { task };
+
     // In any other task, a second `--` belongs to the command.
     let commands = &args.launch.command;
     let split = commands
@@ -37,6 +38,7 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
         .filter(|_| task.checks.iter().any(|it| it.baseline));
     let (own, baseline) =
         split.map_or((&commands[..], None), |at| (&commands[..at], Some(&commands[at + 1..])));
+
     Connection::with(&args.launch, own, |connection| {
         let mut report = run(connection, &task, false)?;
         let outcome = &mut report.outcome;
@@ -55,8 +57,10 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
                 *check = other;
             }
         }
+
         base.apply(outcome.checks.iter_mut().flat_map(|check| &mut check.link));
         base.apply(report.broken_rule.iter_mut().flat_map(|rule| &mut rule.link));
+
         let verdict = if outcome.passed {
             CheckVerdict::of_pass(
                 report.warning.as_ref().map(|_| Certainty::Shown),
@@ -65,6 +69,7 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
         } else {
             failed_check(outcome).map_or(CheckVerdict::Inconclusive, |_| CheckVerdict::Fail)
         };
+
         let graded = Graded { explanation: explanation(outcome), task: report };
         let text = Text {
             task: &task,
@@ -91,7 +96,8 @@ fn failed_check(outcome: &TaskOutcome) -> Option<&CheckOutcome> {
     outcome.checks.iter().find(|it| it.result == CheckResult::Failed)
 }
 
-/// Explains the counterexample of the failed check. A run that only costs too much or breaks a rule is none.
+/// Explains the counterexample of the failed check. A run that only costs too much or breaks a rule
+/// is not a counterexample.
 fn explanation(outcome: &TaskOutcome) -> Option<Explanation> {
     let does_harm =
         |it: &&CheckOutcome| !matches!(it.because.as_deref(), Some("cost" | "silence" | "rule"));

@@ -33,10 +33,12 @@ pub(in crate::saga) fn totals(outcomes: &[Outcome<'_>]) -> String {
     if outcomes.is_empty() {
         return "Checked 0 files.".into();
     }
+
     let mut totals = BTreeMap::new();
     for outcome in outcomes {
         *totals.entry(group(outcome)).or_insert(0_usize) += 1;
     }
+
     let totals = totals.iter().map(|((_, label), files)| format!("{files} {label}"));
     let files = count(outcomes.len(), "file", "files");
     format!("Checked {files}: {}.", totals.collect::<Vec<_>>().join(", "))
@@ -66,7 +68,8 @@ pub(in crate::saga) fn skipped(all: &[Skipped<'_>]) -> String {
     )])
 }
 
-/// Puts the verdict and the totals before the reports of several files, and one line for each file after them.
+/// Puts the verdict and the totals before the reports of several files, and one line for each file
+/// after them.
 pub(in crate::saga) fn around(
     outcomes: &[Outcome<'_>],
     verdict: CheckVerdict,
@@ -91,6 +94,7 @@ fn result(Checked { review, verdict, .. }: &Checked<'_>) -> String {
     let is_unexplained = machines().any(|it| {
         it.report.verdict == Verdict::Inconclusive && (it.stopped_early || it.questions.is_empty())
     });
+
     let parts = [
         (*verdict == CheckVerdict::Pass && accepted == 0).then(|| "passed".into()),
         (*verdict == CheckVerdict::PassWithCaveats).then(|| "passed with caveats".into()),
