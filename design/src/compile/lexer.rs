@@ -1,4 +1,4 @@
-//! Splits any text into tokens. It is the parser that rejects those that the language lacks.
+//! Splits any text into tokens. The parser rejects the tokens that are not part of the language.
 
 use alloc::{string::String, vec::Vec};
 
@@ -64,6 +64,7 @@ pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
     let mut rest = source.trim_start_matches(BYTE_ORDER_MARK);
     let mut at = Position { line: 1, column: 1 };
     let mut last = Span { at, start: 0, end: 0 };
+
     while let Some(first) = rest.chars().next() {
         if matches!(first, '\r' | '\n') {
             rest = &rest[1 + usize::from(rest.starts_with("\r\n"))..];
@@ -81,14 +82,17 @@ pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
             last = Span { at, start: span.end, end: span.end };
         }
     }
+
     tokens.push(Token { kind: Kind::End, text: "", span: last });
     tokens
 }
 
-/// Returns the kind and length of the token at the start of `text`, whose first character is `first`.
+/// Returns the kind and length of the token at the start of `text`, whose first character is
+/// `first`.
 fn measure(first: char, text: &str) -> (Kind, usize) {
     let until = |is_end: fn(char) -> bool| text.find(is_end).unwrap_or(text.len());
     let line = || &text[..until(|it| matches!(it, '\r' | '\n'))];
+
     if first == '#' || text.starts_with("//") {
         (Kind::Comment, line().len())
     } else if first.is_ascii_digit() {

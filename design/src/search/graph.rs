@@ -29,11 +29,12 @@ pub(super) struct Scope<'a> {
     /// `None` for the design as it is written.
     pub(super) slice: Option<&'a Slice>,
     pub(super) limits: SearchLimits,
-    /// Whether a state is not expanded if one of its numbers has already taken [`MAX_NUMBERS`] other values.
+    /// Whether a state is not expanded if one of its numbers has already taken [`MAX_NUMBERS`]
+    /// other values.
     pub(super) caps_numbers: bool,
 }
 
-/// The faults and the moves on the way to a state.
+/// The number of faults and of moves on the path to a state.
 type Cost = (u32, u32);
 
 /// One outcome of an action.
@@ -49,7 +50,7 @@ pub(super) struct Transition {
 
 pub(super) struct Node {
     cost: Cost,
-    /// The last transition of the cheapest way here.
+    /// The last transition of the cheapest path to this state.
     pub(super) via: Option<Transition>,
     /// `None` unless the state has been expanded.
     owed: Option<Vec<Edge>>,
@@ -138,7 +139,8 @@ impl<'a> Graph<'a> {
         self.nodes[node as usize].cost
     }
 
-    /// Returns the endings of a level. No ending spans two levels, because its states reach each other without a fault.
+    /// Returns the endings of a level. No ending spans two levels, because its states reach each
+    /// other without a fault.
     pub(super) fn endings(&mut self, level: &[Id]) -> Vec<Vec<Id>> {
         let owed = |node: Id| self.nodes[node as usize].owed.as_deref();
         let expanded = level.iter().copied().filter(|&it| owed(it).is_some()).collect();
@@ -148,13 +150,15 @@ impl<'a> Graph<'a> {
             self.limit.get_or_insert(limit);
             false
         };
+
         self.marks.resize(self.nodes.len(), DONE);
         endings(expanded, &mut self.marks, |it| owed(it).unwrap_or_default(), can_afford)
     }
 
     /// Visits and returns the unvisited states that need the fewest faults, nearest first.
     ///
-    /// A state at a limit is not expanded, but the search goes on, because other states may break a rule.
+    /// A state at a limit is not expanded, but the search goes on, because other states may break a
+    /// rule.
     pub(super) fn next_level(
         &mut self,
         on_progress: &mut dyn FnMut(SearchProgress),
@@ -164,10 +168,13 @@ impl<'a> Graph<'a> {
             if level.first().is_some_and(|&first| self.cost(first).0 < cost.0) {
                 break;
             }
+
             self.queue.pop();
+            // Skip a queue entry that a cheaper path has superseded.
             if cost != self.cost(node) {
                 continue;
             }
+
             self.visited += 1;
             if self.visited.is_multiple_of(PROGRESS_INTERVAL) {
                 on_progress(SearchProgress { states: self.nodes.len(), bytes: self.parts.bytes });
@@ -180,7 +187,7 @@ impl<'a> Graph<'a> {
             });
             match visit {
                 Err(Halt::Limit(limit)) => {
-                    // The work before a step is given up has not been counted.
+                    // A step that was abandoned has not counted its work, so charge the maximum.
                     if matches!(limit, Limit::Step(_) | Limit::Size(_)) {
                         self.parts.spend(OPERATION * MAX_OPERATIONS);
                     }
@@ -189,12 +196,14 @@ impl<'a> Graph<'a> {
                 other => other?,
             }
         }
+
         Ok(level)
     }
 
     /// Evaluates the rules in a state, and returns whether its values are within the limits.
     fn judge(&mut self, node: Id, state: &State) -> Result<bool, Halt> {
         self.parts.check_budget()?;
+
         let (world, is_new) = self.world_ids.intern(state.values.as_slice());
         self.nodes[node as usize].world = world;
         if is_new {
@@ -210,6 +219,7 @@ impl<'a> Graph<'a> {
             self.worlds[world as usize].is_within_limits =
                 !self.caps_numbers || self.note_values(state);
         }
+
         Ok(self.worlds[world as usize].is_within_limits)
     }
 
@@ -250,14 +260,17 @@ impl<'a> Graph<'a> {
                 self.parts.design.label(&self.parts.messages[event]),
             )));
         }
+
         let (faults, moves) = self.cost(node);
         let actions = state.actions(&mut self.parts)?;
         let mut owed = Vec::with_capacity(actions.len());
+
         for (index, action) in actions.into_iter().enumerate() {
             let is_owed = action.is_owed(&self.parts);
             if self.is_calm && !is_owed {
                 continue;
             }
+
             self.parts.check_budget()?;
             self.transitions(node, state, action, found)?;
             for transition in found.drain(..) {
@@ -272,12 +285,14 @@ impl<'a> Graph<'a> {
                 }
             }
         }
+
         self.parts.bytes += 8 * owed.capacity();
         self.nodes[node as usize].owed = Some(owed);
         Ok(())
     }
 
-    /// Appends the outcomes of an action to `found`. The bounds only ever withhold outcomes that have a fault.
+    /// Appends the outcomes of an action to `found`. The bounds only ever withhold outcomes that
+    /// have a fault.
     pub(super) fn transitions(
         &mut self,
         from: Id,
@@ -303,6 +318,7 @@ impl<'a> Graph<'a> {
                 return Ok(());
             }
         };
+
         let role = self.parts.summary(stack).active_role;
         for (outcome, change) in self.parts.changes(stack, state.values[role])?.iter().enumerate() {
             let faults = change.faults + u32::from(action.is_fault());

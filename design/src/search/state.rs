@@ -15,7 +15,8 @@ pub(super) struct State {
     pub(super) values: Vec<Id>,
     /// In ascending order.
     pub(super) stacks: Vec<Id>,
-    /// The broker's events, by role. A role's events are in ascending order, unless it handles them `in order`.
+    /// The broker's events, by role. A role's events are in ascending order, unless it handles them
+    /// `in order`.
     pub(super) waiting: Vec<Id>,
     /// The `once` jobs that have started, in ascending order.
     pub(super) spent: Vec<Id>,
@@ -128,6 +129,7 @@ impl State {
         let mut actions = Vec::with_capacity(16);
         actions.extend(self.stacks.iter().copied().map(Action::Continue));
         actions.dedup();
+
         for (position, &event) in self.waiting.iter().enumerate() {
             if self.can_deliver(parts, position) {
                 actions.push(Action::Deliver(event));
@@ -136,6 +138,7 @@ impl State {
                 }
             }
         }
+
         let running = self.running(parts);
         for (index, role) in parts.design.roles.iter().enumerate() {
             if !self.is_busy(parts, index) {
@@ -147,10 +150,12 @@ impl State {
                     }
                 }
             }
+
             if role.has_memory() && !role.assumes(Assumption::NoCrashes) {
                 actions.push(Action::Restart(index));
             }
         }
+
         Ok(actions)
     }
 
@@ -178,7 +183,8 @@ impl State {
         self.apply(parts, role, change);
     }
 
-    /// Becomes the state that follows `before` when a whole role crashes. Returns false if that crash is withheld.
+    /// Becomes the state that follows `before` when a whole role crashes. Returns false if that
+    /// crash is withheld.
     pub(super) fn follow_restart(
         &mut self,
         before: &Self,
@@ -190,6 +196,7 @@ impl State {
         self.stacks.clear();
         self.values[index] =
             parts.number_values(index, &role.restarted(&parts.values[before.values[index]]));
+
         before.stacks.iter().all(|&stack| {
             let change = parts.restart(stack, index);
             self.apply(parts, index, &change);
@@ -221,8 +228,10 @@ impl State {
         } else {
             self.waiting.partition_point(|&it| (parts.role(it), it) < (index, event))
         };
+
         let (before, after) = self.waiting.split_at(position);
-        // A waiting copy can already arrive any number of times, so an identical neighbour adds nothing.
+        // A waiting copy can already arrive any number of times, so an identical neighbour adds
+        // nothing.
         let has_twin = before.last() == Some(&event) || after.first() == Some(&event);
         if !has_twin || role.assumes(Assumption::NoDuplicates) {
             self.waiting.insert(position, event);

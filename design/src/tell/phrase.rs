@@ -57,7 +57,8 @@ fn missing(members: &[Value], from: &[Value]) -> Vec<String> {
     members.iter().filter(|it| !from.contains(it)).map(show).collect()
 }
 
-/// Formats a value for a sentence. A word has quotes unless it looks like an id, such as `Ann` or `k1`.
+/// Formats a value for a sentence. A word has quotes unless it looks like an id, such as `Ann` or
+/// `k1`.
 pub(super) fn show(value: &Value) -> String {
     let is_id = |word: &str| {
         word.starts_with(char::is_alphabetic)
@@ -104,7 +105,8 @@ pub(super) struct Phrase {
     /// The role, and the run where that is not obvious.
     pub(super) subject: String,
     pub(super) clauses: Vec<String>,
-    /// The index of a clause that ends in `while` and the values that were read, and its length without them.
+    /// The index of a clause that ends in `while` and the values that were read, and its length
+    /// without them.
     pub(super) context: Option<(usize, usize)>,
     /// Whole sentences that follow the clauses.
     pub(super) remarks: Vec<String>,
@@ -113,7 +115,8 @@ pub(super) struct Phrase {
 }
 
 impl Phrase {
-    /// Adds a remark on a stale read. The current values are dropped, as they would suggest that the step tested them.
+    /// Adds a remark on a stale read. The current values are dropped, as they would suggest that
+    /// the step tested them.
     pub(super) fn blame(&mut self, remark: String) {
         if let Some((clause, length)) = self.context.take() {
             self.clauses[clause].truncate(length);
@@ -135,6 +138,7 @@ pub(super) fn groups<'a>(phrases: impl Iterator<Item = &'a Phrase>) -> Vec<Vec<&
                     || next.weight == Weight::Implied
                     || has_room && !next.is_fault)
         };
+
         match groups.last_mut() {
             Some(group) if fits(group) => group.push(next),
             _ => groups.push(vec![next]),
@@ -158,6 +162,7 @@ pub(super) fn sentences(phrases: &[Phrase]) -> Vec<Sentence> {
         let line = group.iter().max_by_key(|it| it.weight).map(|it| it.line).filter(|&it| it > 0);
         Sentence { text: text(group), line, is_fault: last.is_fault, act: last.act }
     };
+
     let told = phrases.iter().filter(|it| it.weight > Weight::Implied);
     groups(told).iter().map(|group| sentence(group)).collect()
 }
