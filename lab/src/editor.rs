@@ -40,16 +40,18 @@ const CONNECTIVES: [&str; 12] = [
 /// The keywords that precede a record name.
 const BEFORE_RECORDS: [&str; 4] = ["force", "append", "has", "with"];
 
-/// Returns the span and class of every token, in order. Accepts source with errors, but returns an empty list if the
-/// source is too long.
+/// Returns the span and class of every token, in order. Accepts source with errors, but returns an
+/// empty list if the source is too long.
 pub fn classes(source: &str) -> Vec<(Span, Class)> {
     if source.len() > Program::MAX_LENGTH {
         return Vec::new();
     }
+
     let protocol = parser::parse(source).protocol;
     let messages: BTreeSet<&str> = protocol.messages.iter().map(|it| it.name.text).collect();
     let states = protocol.roles.iter().flat_map(|role| &role.states);
     let states: BTreeSet<&str> = states.map(|state| state.name.text).collect();
+
     let mut before = "";
     let mut classes = Vec::new();
     let step_lines: BTreeSet<u32> = protocol.steps.iter().map(|line| line.span.start).collect();
@@ -60,6 +62,7 @@ pub fn classes(source: &str) -> Vec<(Span, Class)> {
             "}" => depth = depth.saturating_sub(1),
             _ => {}
         }
+
         // Anywhere else, these words are ordinary names.
         let declares_design = step_lines.contains(&token.span.start)
             || (depth == 0 && matches!(token.text, "steps" | "resource"));
@@ -75,6 +78,7 @@ pub fn classes(source: &str) -> Vec<(Span, Class)> {
             TokenKind::Name if keywords().any(|word| word == token.text) => Class::Keyword,
             TokenKind::Name => Class::Name,
         };
+
         before = token.text;
         classes.push((token.span, class));
     }
@@ -98,11 +102,13 @@ pub fn completions(source: &str, beginning: &str) -> Vec<String> {
             found.insert(word.to_owned());
         }
     };
+
     keywords().chain(STATE_CLAUSES).for_each(&mut add);
     words(PHASES).chain(words(PURPOSES)).chain(words(ROLES)).chain(words(KINDS)).for_each(&mut add);
     words(STEP_CLAUSES).chain(["steps", "resource"]).for_each(&mut add);
     words(JUDGES).chain(words(DECISIONS)).for_each(&mut add);
     words(VOTE_OUTCOMES).chain(words(STEP_OUTCOMES)).for_each(&mut add);
+
     if source.len() <= Program::MAX_LENGTH {
         let protocol = parser::parse(source).protocol;
         protocol.messages.iter().for_each(|message| add(message.name.text));
@@ -114,6 +120,7 @@ pub fn completions(source: &str, beginning: &str) -> Vec<String> {
             role.functions.iter().for_each(|function| add(function.name.text));
         }
     }
+
     found.into_iter().collect()
 }
 

@@ -1,4 +1,5 @@
-//! Evaluates expressions. The code is type-checked, so a value of the wrong type must come from another program.
+//! Evaluates expressions. The code is type-checked, so a value of the wrong type must come from
+//! another program.
 
 use alloc::boxed::Box;
 
@@ -90,6 +91,7 @@ impl Run<'_> {
         let Some(found) = log.iter().rfind(|written| written.declaration == record) else {
             return Ok(false);
         };
+
         for (place, value) in first.into_iter().flat_map(|first| first..).zip(&found.arguments) {
             self.assign(Place::Local(place), *value)?;
         }
@@ -109,10 +111,12 @@ impl Run<'_> {
             }
             _ => {}
         }
+
         let right = self.value(right)?;
         if let (Value::Number(left), Value::Number(right)) = (left, right) {
             return self.arithmetic(operator, left, right);
         }
+
         Ok(match operator {
             Operator::And | Operator::Or => right,
             Operator::Equal => Value::Truth(left == right),
@@ -149,6 +153,7 @@ impl Run<'_> {
                 return self.fail(Reason::Foreign);
             }
         };
+
         let number = number.filter(|number| *number <= Program::MAX_NUMBER);
         number.map_or_else(|| self.fail(Reason::Number), |number| Ok(Value::Number(number)))
     }
@@ -157,6 +162,7 @@ impl Run<'_> {
         let [first, rest @ ..] = arguments else { return self.fail(Reason::Foreign) };
         let first = self.set(first)?;
         let second = rest.first().map(|second| self.value(second)).transpose()?;
+
         let below = |process: u8| Processes(Processes::one(process).0 - 1);
         match (function, second) {
             (Builtin::Count, None) => Ok(Value::Number(first.count())),

@@ -9,7 +9,8 @@ use crate::{
     path::Path,
 };
 
-/// Maps each purpose to the statement that made its last record durable: the write itself, or a later forced write.
+/// Maps each purpose to the statement that made its last record durable: the write itself, or a
+/// later forced write.
 type Written<'a> = BTreeMap<Purpose, &'a Statement>;
 
 /// The length of the word `append`.
@@ -21,8 +22,9 @@ impl Lints<'_, '_> {
         if self.program.judge() != Judge::AtomicCommit {
             return;
         }
+
         let mut broken = vec![];
-        // Who boots has just read what is on disk.
+        // A booting process has just read its log, so its records are already on disk.
         for way in self.ways.iter().filter(|way| !way.boots()) {
             let mut written = Written::new();
             for statement in way.statements() {
@@ -43,6 +45,7 @@ impl Lints<'_, '_> {
                 }
             }
         }
+
         self.warnings.extend(broken);
     }
 
@@ -55,6 +58,7 @@ impl Lints<'_, '_> {
         span: Span,
     ) -> Option<Diagnostic> {
         let message = self.program.messages().get(usize::from(message))?;
+
         // A last resource commits instead of preparing, so its decision record backs its YES.
         let commits = |state: &StateInfo| state.standing == Standing::Decided(Decision::Commit);
         let is_last_resource = self.program.design.last_resource.is_some()
@@ -67,7 +71,9 @@ impl Lints<'_, '_> {
             (None, Phase::Acknowledgement) => (Purpose::Decision, "what it acknowledged"),
             _ => return None,
         };
-        // A process in such a state has already written the record. One that has committed was prepared before.
+
+        // A process in such a state has already written the record. One that has committed was
+        // prepared before.
         let knows = |standing| match purpose {
             Purpose::Prepare => {
                 matches!(standing, Standing::InDoubt | Standing::Decided(Decision::Commit))
@@ -79,6 +85,7 @@ impl Lints<'_, '_> {
         {
             return None;
         }
+
         let name = &message.name;
         let Some(writes) = written.get(&purpose) else {
             let text = format!(
@@ -89,6 +96,7 @@ impl Lints<'_, '_> {
         if matches!(writes.kind, StatementKind::Write { forced: true, .. }) {
             return None;
         }
+
         let text = format!(
             "`{name}` is sent before this record is on disk, so a crash can make the process forget \
                 {after_a_crash}. Use `force` to wait for the write.",
@@ -98,14 +106,15 @@ impl Lints<'_, '_> {
         Some(Diagnostic { fix, ..Diagnostic::warning(writes.span, text, "forced-write") })
     }
 
-    /// Returns whether a path reaches a decision that needs no record, because it is implied by an empty log or, for
-    /// ABORT, by a log with only a `begin` record.
+    /// Returns whether a path reaches a decision that needs no record, because it is implied by an
+    /// empty log or, for ABORT, by a log with only a `begin` record.
     fn is_presumed(&self, way: &Path<'_>) -> bool {
         let mut presumptions: Vec<Decision> =
             self.code.states.iter().filter_map(|state| state.presumes).collect();
         if self.notes_the_beginning() {
             presumptions.push(Decision::Abort);
         }
+
         let mut entered =
             way.entered().filter_map(|state| self.info.states.get(usize::from(state)));
         entered.any(|state| match state.standing {

@@ -20,6 +20,7 @@ impl<'a> Parser<'a> {
         let Some(operators) = OPERATORS.get(row) else {
             return self.operand();
         };
+
         let mut left = self.operation(row + 1)?;
         while let Some(operator) = meaning(operators, self.peek().text) {
             self.operators += 1;
@@ -27,6 +28,7 @@ impl<'a> Parser<'a> {
                 let message = format!("An expression can have at most {MAX_OPERATORS} operators.");
                 return self.fail(Diagnostic::error(self.peek().span, message));
             }
+
             self.next();
             let right = Box::new(self.operation(row + 1)?);
             let span = self.span_from(left.span);
@@ -80,6 +82,7 @@ impl<'a> Parser<'a> {
             }
             _ => return self.missing("a value"),
         };
+
         Ok(Expression { span: self.span_from(span), kind })
     }
 
@@ -103,6 +106,7 @@ impl<'a> Parser<'a> {
         if !["size", "length", "len", "count"].contains(&self.peek().text) {
             return self.fail(error);
         }
+
         self.next();
         let fix = Fix { span: self.span_from(value.span), text: format!("count({})", value.text) };
         self.fail(Diagnostic { fix: Some(fix), ..error })

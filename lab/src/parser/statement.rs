@@ -36,6 +36,7 @@ impl<'a> Parser<'a> {
                     );
                     return self.fail(Diagnostic::error(self.end_of_last(), text));
                 }
+
                 self.expect("to")?;
                 StatementKind::Send {
                     again: verb.text == "repeat",
@@ -67,6 +68,7 @@ impl<'a> Parser<'a> {
             }
             _ => self.change(verb)?,
         };
+
         Ok(Statement { span: self.span_from(verb.span), kind })
     }
 
@@ -86,6 +88,7 @@ impl<'a> Parser<'a> {
                 return self.fail(if is_near { error } else { self.no_statement(name) });
             }
         };
+
         self.next();
         Ok(StatementKind::Assign { name, operator, value: self.expression()? })
     }
@@ -100,6 +103,7 @@ impl<'a> Parser<'a> {
             let message = format!("To send a message, write `send {text} to …`.");
             return Diagnostic::error(span, message).instead(format!("send {text}"));
         }
+
         let message = format!(
             "`{text}` is not a statement. To change a variable, write `{text} = …`, `{text} += …` or `{text} -= …`. \
                 To call a function, write `{text}()`.",
@@ -111,6 +115,7 @@ impl<'a> Parser<'a> {
         let condition = self.expression()?;
         self.reject_assignment()?;
         let then = self.block()?;
+
         let otherwise = match (self.eat("else"), self.peek()) {
             (false, _) => vec![],
             (true, Token { text: "if", span, .. }) => {
@@ -120,6 +125,7 @@ impl<'a> Parser<'a> {
             }
             (true, _) => self.block()?,
         };
+
         Ok(StatementKind::If { condition, then, otherwise })
     }
 

@@ -24,8 +24,8 @@ impl Value {
         Self { text, kind, operator: None }
     }
 
-    /// Formats the value as an operand of `operator`. TLA+ leaves most operator precedence undefined, so an expression
-    /// with a different outermost operator is parenthesised.
+    /// Formats the value as an operand of `operator`. TLA+ leaves most operator precedence
+    /// undefined, so an expression with a different outermost operator is parenthesised.
     pub(super) fn within(&self, operator: &str) -> String {
         const CHAINED: [&str; 6] = ["\\cup", "\\cap", "+", "*", "/\\", "\\/"];
         match self.operator {
@@ -63,6 +63,7 @@ impl Value {
             Operator::Subtract => ("-", Kind::Number),
             Operator::Multiply => ("*", Kind::Number),
         };
+
         let (left, right) = match kind {
             Kind::Processes => (self.into_set(), right.into_set()),
             _ => (self, right),
@@ -102,13 +103,14 @@ impl Scope<'_> {
         if let Some(variable) = self.variables.iter().find(|variable| variable.name == name) {
             return Value::plain(variable.kind, format!("{}.{}", self.state, field(name)));
         }
+
         let (kind, text) = match name {
             "me" => (Kind::Process, "self".into()),
             "attempt" => (Kind::Number, format!("{}.fired", self.state)),
             "coordinator" => (Kind::Process, "Coordinator".into()),
             "participants" => (Kind::Processes, "Participants".into()),
             "acceptors" => (Kind::Processes, "Acceptors".into()),
-            // Every name was found when the text was checked, so this is `all`.
+            // The checker has resolved every name, so this one is `all`.
             _ => (Kind::Processes, "Processes".into()),
         };
         Value::plain(kind, text)
@@ -143,7 +145,7 @@ impl Scope<'_> {
                     "nth" => ("Nth", Kind::Process),
                     "before" => ("Before", Kind::Processes),
                     "after" => ("After", Kind::Processes),
-                    // The language has no other function with a value but `count`.
+                    // `count` is the only remaining built-in function.
                     _ => ("Cardinality", Kind::Number),
                 };
                 Value::plain(kind, format!("{function}({})", self.list(arguments)))
@@ -163,7 +165,8 @@ impl Scope<'_> {
         format!("<<{}{comma}{}>>", quoted(name.text), self.list(arguments))
     }
 
-    /// Translates a call's explicit arguments, which are passed along with the process and its state.
+    /// Translates a call's explicit arguments, which are passed along with the process and its
+    /// state.
     pub(super) fn arguments(&self, expressions: &[Expression<'_>]) -> String {
         let comma = if expressions.is_empty() { "" } else { ", " };
         format!("(self, {}{comma}{})", self.state, self.list(expressions))
@@ -175,7 +178,8 @@ pub(super) fn quoted(name: &str) -> String {
     format!("\"{name}\"")
 }
 
-/// Returns a variable's field name, avoiding the built-in fields and the upper-case keywords of TLA+.
+/// Returns a variable's field name, avoiding the built-in fields and the upper-case keywords of
+/// TLA+.
 pub(super) fn field(name: &str) -> String {
     let name = identifier(name);
     let is_taken = ["state", "todo", "timers", "prepares", "fired"].contains(&name.as_str())
