@@ -1,4 +1,5 @@
-//! The learner's progress: one versioned record that is saved in the browser and can be exported as JSON.
+//! The learner's progress: one versioned record that is saved in the browser and can be exported as
+//! JSON.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,7 +29,8 @@ const MAX_ANSWER: usize = 4_000;
 /// A learner's answer to an exercise.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answer {
-    /// The answer in the exercise's own format: a number, the index of a choice, or the link code of a run.
+    /// The answer in the exercise's own format: a number, the index of a choice, or the link code
+    /// of a run.
     pub value: String,
     /// How the answer was graded.
     pub grade: Grade,
@@ -99,7 +101,8 @@ pub struct Record {
     /// The latest answer to each exercise. Older records have none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     answers: BTreeMap<String, Answer>,
-    /// The learner's programs, by [slot name](crate::solution::Slot::name). Older records have none.
+    /// The learner's programs, by [slot name](crate::solution::Slot::name). Older records have
+    /// none.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     solutions: BTreeMap<String, Solution>,
     /// The marks of Play's challenges, which are not exercises. Older records have none.
@@ -127,13 +130,16 @@ impl Record {
         struct Head {
             version: u32,
         }
+
         if text.len() > MAX_FILE {
             return Err(RecordError::TooLarge);
         }
+
         let Head { version } = serde_json::from_str(text)?;
         if version != VERSION {
             return Err(RecordError::Version(version));
         }
+
         let record: Self = serde_json::from_str(text)?;
         record.check()?;
         Ok(record)
@@ -154,6 +160,7 @@ impl Record {
         {
             return Err(RecordError::TooLarge);
         }
+
         match self.cards.values().find(|card| card.place >= drill::DAYS.len()) {
             Some(card) => Err(RecordError::Box(card.place)),
             None => Ok(()),
@@ -165,8 +172,8 @@ impl Record {
         serde_json::to_string(&self.answers).is_ok_and(|text| text.len() <= MAX_ANSWERS)
     }
 
-    /// Saves an answer, and marks the exercise as solved if the answer is correct. An answer that exceeds the size limits
-    /// is graded but not saved.
+    /// Saves an answer, and marks the exercise as solved if the answer is correct. An answer that
+    /// exceeds the size limits is graded but not saved.
     pub fn submit(&mut self, name: &str, answer: Answer) {
         if answer.grade == Grade::Done {
             self.solve(name);
@@ -182,7 +189,8 @@ impl Record {
         self.answers.get(name)
     }
 
-    /// Returns the state of an exercise. A solved exercise stays solved when the learner tries other answers.
+    /// Returns the state of an exercise. A solved exercise stays solved when the learner tries
+    /// other answers.
     pub fn grade(&self, name: &str) -> Grade {
         match self.submitted(name) {
             _ if self.has_solved(name) => Grade::Done,
@@ -219,13 +227,14 @@ impl Record {
         Self { solutions, ..self }
     }
 
-    /// Marks an exercise as solved and returns whether the record changed. A full record accepts no new entries.
+    /// Marks an exercise as solved and returns whether the record changed. A full record accepts no
+    /// new entries.
     pub fn solve(&mut self, name: &str) -> bool {
         self.solved.len() < MOST && name.len() <= LONGEST && self.solved.insert(name.to_owned())
     }
 
-    /// Marks a challenge, unless it has a greater mark, and returns whether the record changed. A full record accepts
-    /// no new entries.
+    /// Marks a challenge, unless it has a greater mark, and returns whether the record changed. A
+    /// full record accepts no new entries.
     pub fn settle(&mut self, challenge: &str, mark: Mark) -> bool {
         let is_accepted = match self.mark(challenge) {
             Some(before) => mark > before,
@@ -247,7 +256,8 @@ impl Record {
         self.challenges.iter().map(|(challenge, mark)| (challenge.as_str(), *mark))
     }
 
-    /// Records a drill answer and returns whether the record changed. A full record accepts no new entries.
+    /// Records a drill answer and returns whether the record changed. A full record accepts no new
+    /// entries.
     pub fn answer(&mut self, question: &str, knew: bool, today: u32) -> bool {
         let before = self.cards.get(question).copied();
         let fits = before.is_some() || self.cards.len() < MOST && question.len() <= LONGEST;
@@ -291,26 +301,31 @@ impl Record {
     pub fn with(&self, other: &Self) -> Result<Self, RecordError> {
         let mut both = self.clone();
         both.solved.extend(other.solved.iter().cloned());
+
         for (question, card) in &other.cards {
             let own = both.cards.entry(question.clone()).or_insert(*card);
             if card.seen > own.seen {
                 *own = *card;
             }
         }
+
         for (name, answer) in &other.answers {
             let is_better = other.has_solved(name) && !self.has_solved(name);
             if is_better || !self.answers.contains_key(name) {
                 both.answers.insert(name.clone(), answer.clone());
             }
         }
+
         for (name, solution) in &other.solutions {
             let own = self.solutions.get(name);
             both.solutions.insert(name.clone(), own.unwrap_or(solution).with(solution));
         }
+
         for (challenge, mark) in other.marks() {
             let own = both.challenges.entry(challenge.to_owned()).or_insert(mark);
             *own = mark.max(*own);
         }
+
         both.check()?;
         Ok(both)
     }
@@ -326,7 +341,8 @@ impl Record {
         if both.text().len() > MAX_FILE { Err(RecordError::TooLarge) } else { Ok(both) }
     }
 
-    /// Parses the record in a link, and ignores its programs. Opening a link must not change the learner's code.
+    /// Parses the record in a link, and ignores its programs. Opening a link must not change the
+    /// learner's code.
     pub fn parse_link(text: &str) -> Result<Self, RecordError> {
         Ok(Self::parse(text)?.with_solutions(BTreeMap::new()))
     }
@@ -345,7 +361,8 @@ impl Change {
         Self { before, after }
     }
 
-    /// Removes the programs that did not change. Undo does not need them, and they may fill the browser's storage.
+    /// Removes the programs that did not change. Undo does not need them, and they may fill the
+    /// browser's storage.
     #[must_use]
     pub fn compacted(mut self) -> Self {
         self.before.solutions.retain(|name, solution| {

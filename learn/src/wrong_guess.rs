@@ -16,8 +16,8 @@ use crate::{
 impl Choice {
     /// Returns a sentence about the run that contradicts this choice.
     ///
-    /// Returns `None` if the choice holds, or if only a counter or a property contradicts it. Those stand for
-    /// something else in a choice's condition, so the author must give the reason.
+    /// Returns `None` if the choice holds, or if only a counter or a property contradicts it. Those
+    /// stand for something else in a choice's condition, so the author must give the reason.
     pub fn contradiction(&self, trace: &Trace) -> Result<Option<String>, JudgeError> {
         let parts = match judge::expression(&self.holds, &trace.scenario)? {
             Expression::And(parts) => parts,
@@ -40,9 +40,11 @@ fn is_about_processes(condition: &Expression) -> bool {
 }
 
 impl Predict {
-    /// Returns plain text that says what `guess` leaves out of the count, or which things alone are counted.
+    /// Returns plain text that says what `guess` leaves out of the count, or which things alone are
+    /// counted.
     ///
-    /// Returns `None` if the guess is correct, or if the question does not count messages or forced writes.
+    /// Returns `None` if the guess is correct, or if the question does not count messages or forced
+    /// writes.
     pub fn miscount(&self, guess: i64, trace: &Trace) -> Result<Option<String>, JudgeError> {
         let Some(answer) = &self.answer else { return Ok(None) };
         let number = judge::number(answer, &trace.scenario)?;
@@ -51,6 +53,7 @@ impl Predict {
             Number::Counted(Counter::ForcedWrites, _) => "forced write",
             _ => return Ok(None),
         };
+
         let counted = counted(&number, trace);
         let Ok(index) = usize::try_from(guess) else {
             return Ok(Some("A count cannot be negative.".into()));
@@ -59,6 +62,7 @@ impl Predict {
             let (place, action) = (index + 1, &next.action);
             return Ok(Some(format!("{guess} is too few. In {noun} {place}, {action}.")));
         }
+
         let mut kinds: Vec<&str> = Vec::new();
         for Counted { kind, .. } in &counted {
             if !kinds.contains(&kind.as_str()) {
@@ -81,7 +85,8 @@ struct Counted {
     action: String,
 }
 
-/// Lists what `number` counts, in order. The counter itself decides, so the list agrees with the answer.
+/// Lists what `number` counts, in order. The counter itself decides, so the list agrees with the
+/// answer.
 fn counted(number: &Number, trace: &Trace) -> Vec<Counted> {
     let setup = &trace.setup;
     let counts_messages = matches!(number, Number::Counted(Counter::Messages, _));
@@ -97,6 +102,7 @@ fn counted(number: &Number, trace: &Trace) -> Vec<Counted> {
         }
         _ => None,
     };
+
     let value = |cursor| number.value(&TraceCursor::new(trace, cursor, Convention::RStar));
     let steps = (0..trace.len()).filter(|step| value(step + 1) > value(*step));
     steps.flat_map(|step| trace.events_of(step).iter().filter_map(describe)).collect()
