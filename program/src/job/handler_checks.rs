@@ -1,6 +1,8 @@
-//! Runs the checks of rules and of silence after a task's searches, and names the rule behind a failure.
+//! Runs the checks of rules and of silence after a task's searches, and names the rule behind a
+//! failure.
 //!
-//! The searches come first, because a run in which a mistake does harm teaches more than the rule alone.
+//! The searches come first, because a run in which a mistake does harm teaches more than the rule
+//! alone.
 
 use std::{
     collections::VecDeque,
@@ -70,8 +72,8 @@ impl HandlerChecks {
         self.pending.front().map(|it| it.0)
     }
 
-    /// Works for a short time, and returns whether all work is done. Once a check has failed, the rules are used only to
-    /// explain that failure.
+    /// Works for a short time, and returns whether all work is done. Once a check has failed, the
+    /// rules are used only to explain that failure.
     pub(super) fn advance(
         &mut self,
         session: &Session,
@@ -79,6 +81,7 @@ impl HandlerChecks {
         grades: &mut [Grade],
     ) -> Result<bool, Error> {
         let Some((index, work)) = self.pending.pop_front() else { return Ok(true) };
+
         // A broken rule settles a result that a search has left inconclusive.
         let failed = grades.iter().position(|it| it.mark == Mark::Failed);
         if let Some(at) = failed {
@@ -96,6 +99,7 @@ impl HandlerChecks {
                 }
             }
         }
+
         match self.step(session, task, &task.checks[index].participants, work)? {
             Continue(work) => self.pending.push_front((index, work)),
             Break(grade) if failed.is_none() => grades[index] = grade,
@@ -128,15 +132,18 @@ impl HandlerChecks {
                 if !probe.advance(session, PROBE_SLICE) {
                     return Ok(Continue(work));
                 }
+
                 self.warning = probe.warning.as_ref().and_then(|it| it.report(session, None));
                 if let Some(finding) = probe.finding.take() {
                     let search = RunSearch::new(session, &finding);
                     return Ok(Continue(Work::Illustrate(Box::new((finding, search)))));
                 }
+
                 self.bounds = Some(bounds(probe)?);
                 if probe.untried.is_empty() && !probe.is_cut_off {
                     return Ok(Break(graded(None)));
                 }
+
                 work = Work::Runs(
                     *number,
                     SingleFaults::new(&rules::cases(session, sizes)?, task.faults()),
@@ -193,6 +200,7 @@ fn bounds(probe: &Probe) -> Result<String, Error> {
     if probe.situations == 0 {
         return Err(sentence("the program has none of the roles that the task's rules describe"));
     }
+
     let inputs = if probe.is_cut_off { "the shortest sequences" } else { "every sequence" };
     let untried: Vec<_> = probe.untried.iter().copied().collect();
     let except = (!untried.is_empty()).then(|| {

@@ -111,7 +111,8 @@ impl Watched {
         })
     }
 
-    /// Returns a reply as the core reads it: as an error, if `awaits` has failed for a timer that is left running.
+    /// Returns a reply as the core reads it: as an error, if `awaits` has failed for a timer that
+    /// is left running.
     pub(super) fn effective(&self, input: &Value, reply: Value) -> Value {
         let is_running = |timer: &str| {
             let mut after = self.process.clone();
@@ -121,6 +122,7 @@ impl Watched {
             }
             after.timers.contains_key(timer)
         };
+
         let failure =
             reply["awaits"].as_object().into_iter().flatten().find_map(|(timer, awaited)| {
                 let error = awaited["error"].as_str().filter(|_| is_running(timer))?;
@@ -131,8 +133,8 @@ impl Watched {
         failure.unwrap_or(reply)
     }
 
-    /// Applies an exchange, and returns the rules that the reply breaks. `allowed` is `None` for an input that the
-    /// rules do not cover.
+    /// Applies an exchange, and returns the rules that the reply breaks. `allowed` is `None` for an
+    /// input that the rules do not cover.
     pub(super) fn react(
         &mut self,
         allowed: Option<&Input>,
@@ -143,6 +145,7 @@ impl Watched {
         let timers = self.process.timers.clone();
         let mut before = self.process.clone();
         before.take(input);
+
         let effects = effects_of(reply);
         let has_failed = !reply["error"].is_null();
         self.process = Process {
@@ -154,6 +157,7 @@ impl Watched {
         for effect in effects {
             self.process.apply(effect);
         }
+
         // A solution with several timers may let one of them run out unused.
         let is_unused_timer =
             allowed == Some(&Input::Timeout) && self.process == before && !before.timers.is_empty();
@@ -163,6 +167,7 @@ impl Watched {
         let (Some(mut monitor), Some(allowed)) = (self.monitor.take(), allowed) else {
             return Vec::new();
         };
+
         let mut reaction = Reaction::new(self.task, allowed, effects, (&before, &self.process));
         reaction.is_cycle =
             self.process.timers == timers && self.process.variables == before.variables;

@@ -1,4 +1,5 @@
-//! One input of a process and the effects of its handler, with the assertions that rules are written in.
+//! One input of a process and the effects of its handler, with the assertions that rules are
+//! written in.
 
 use serde_json::{Value, json};
 
@@ -57,7 +58,8 @@ pub(super) struct Reaction<'a> {
     pub(super) breaches: Vec<Breach>,
     /// Whether the specification determines what the process must do from now on.
     pub(super) is_specified: bool,
-    /// Whether the handler leaves the variables and timers as they were, so that a timeout repeats forever.
+    /// Whether the handler leaves the variables and timers as they were, so that a timeout repeats
+    /// forever.
     pub(super) is_cycle: bool,
     task: u8,
     rule: &'static str,
@@ -91,7 +93,8 @@ impl<'a> Reaction<'a> {
             self.task
         );
         self.rule = id;
-        // The first rule that a monitor selects is the one for the input, which a handler that fails cannot follow.
+        // The first rule that a monitor selects is the one for the input, which a handler that
+        // fails cannot follow.
         if self.after.has_failed && self.breaches.is_empty() {
             self.breaks(None, "handle this input without an error");
         }
@@ -104,7 +107,8 @@ impl<'a> Reaction<'a> {
         self
     }
 
-    /// Records an effect that the selected rule forbids. `action` is a phrase that follows "it must not".
+    /// Records an effect that the selected rule forbids. `action` is a phrase that follows "it must
+    /// not".
     pub(super) fn forbids(&mut self, effect: usize, action: &str) -> &mut Self {
         let breach = self.breach(Some(effect), format!("not {action}"));
         self.breaches.push(Breach { forbids_effect: true, ..breach });
@@ -199,15 +203,18 @@ impl<'a> Reaction<'a> {
         self
     }
 
-    /// Requires that a record is on disk before the first of these messages is sent, or else when the handler ends.
+    /// Requires that a record is on disk before the first of these messages is sent, or else when
+    /// the handler ends.
     pub(super) fn forces(&mut self, record: &str, fields: &Value, messages: &[&str]) -> &mut Self {
         let first = self.find(|it| messages.iter().any(|kind| it["body"]["type"] == *kind));
         let effects = &self.effects[..first.unwrap_or(self.effects.len())];
+
         // A forced write also flushes the records before it.
         let flushed = effects.iter().rposition(|it| it.get("force").is_some()).map(|it| it + 1);
         let old = flushed.map_or(self.before.stable, |_| self.before.log.len());
         let new = effects[..flushed.unwrap_or(0)].iter().filter_map(record_of);
         let mut on_disk = self.before.log[..old].iter().map(AsRef::as_ref).chain(new);
+
         if !on_disk.any(|it| kind_of(it) == record && has_fields(it, fields)) {
             let when =
                 first.map(|it| format!(" before it sends {}", kind_of(&self.effects[it]["body"])));
@@ -236,8 +243,8 @@ impl<'a> Reaction<'a> {
         }
     }
 
-    /// Requires that the handler ends in none of these states. A rule lists the wrong states of the specification
-    /// instead of the right one, because a solution may rename its states.
+    /// Requires that the handler ends in none of these states. A rule lists the wrong states of the
+    /// specification instead of the right one, because a solution may rename its states.
     pub(super) fn never_ends_in(&mut self, states: &[&str], must: &str) -> &mut Self {
         let state = &self.after.state;
         if states.contains(&state.as_str()) {

@@ -1,7 +1,7 @@
 //! Checks that a fresh instance of the program gives the same replies in the reverse order.
 //!
-//! Repeating a request at once would miss a global variable, because it usually has the same value both times. The
-//! check is evidence of determinism, not a proof.
+//! Repeating a request at once would miss a global variable, because it usually has the same value
+//! both times. The check is evidence of determinism, not a proof.
 
 use serde_json::Value;
 
@@ -14,8 +14,8 @@ use super::{
 const ADVICE: &str = "Look for a global or class variable, a clock, random numbers, or a loop over an unordered set, which needs `sorted(…)` in Python.";
 
 impl Session {
-    /// Returns the requests to send to a fresh instance of the program, in order. The first is the greeting, and the
-    /// others have not been confirmed yet.
+    /// Returns the requests to send to a fresh instance of the program, in order. The first is the
+    /// greeting, and the others have not been confirmed yet.
     pub fn questions(&self) -> Vec<String> {
         let table = self.table.lock();
         let rows = table.unconfirmed().into_iter();
@@ -46,16 +46,19 @@ impl Session {
                 "The determinism check is incomplete, so there is no verdict.".into(),
             ));
         };
+
         if wire::canonical(&parse_greeting(greeting)?.0) != self.greeting {
             return Err(Error(format!(
                 "The program is not deterministic: its declarations changed when it was started again. {ADVICE}"
             )));
         }
+
         for ((id, (request, first)), line) in rows.zip(replies) {
             let (text, second) = parse_reply(line, id)?;
             if *text == **first {
                 continue;
             }
+
             let first: Value = serde_json::from_str(first).unwrap_or_default();
             let compared = |reply| wire::canonical(&without_exceptions(reply));
             if compared(&first) != compared(&second) {
@@ -66,6 +69,7 @@ impl Session {
                 )));
             }
         }
+
         Ok(())
     }
 }
@@ -80,14 +84,17 @@ pub(super) fn difference(first: &Value, second: &Value) -> String {
         let subject = format!("the variable `{}`", excerpt(name, 40));
         (subject, &first["state"][name], &second["state"][name])
     });
+
     let field = |subject: &str, key: &str| (subject.to_owned(), &first[key], &second[key]);
     let mut parts = [field("the error", "error")]
         .into_iter()
         .chain(effects)
         .chain(variables)
         .chain([field("the state", "is"), field("`awaits`", "awaits")]);
+
     let differing = parts.find(|(_, one, other)| wire::canonical(one) != wire::canonical(other));
     let (subject, one, other) = differing.unwrap_or_else(|| ("the reply".into(), first, second));
+
     let line = [one, other, first, second].into_iter().find_map(|it| it["line"].as_u64());
     let line = line.map(|line| format!(" (line {line})")).unwrap_or_default();
     format!("{subject} was {} the first time and {} the second{line}", shown(one), shown(other))

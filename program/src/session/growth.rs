@@ -1,7 +1,7 @@
 //! Detects a value that grows without bound, such as a message counter.
 //!
-//! Such a value multiplies the states of a search long before the table of replies becomes large, so each variable, and
-//! each field of a message or record, is watched separately.
+//! Such a value multiplies the states of a search long before the table of replies becomes large,
+//! so each variable, and each field of a message or record, is watched separately.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -49,9 +49,11 @@ impl Growth {
         let request: Value = serde_json::from_str(request).unwrap_or_default();
         let roles = request["nodes"].as_object().into_iter().flat_map(|it| it.values());
         let processes: usize = roles.filter_map(Value::as_array).map(Vec::len).sum();
+
         let effects = reply["do"].as_array().into_iter().flatten();
         let bodies = effects.flat_map(|effect| ["body", "force", "append"].map(|key| &effect[key]));
         let bodies = bodies.map(|body| ("field", &body["type"], body));
+
         for (kind, owner, object) in bodies.chain([("variable", &request["node"], &reply["state"])])
         {
             let owner = owner.as_str().unwrap_or_default();
@@ -132,6 +134,7 @@ impl Values {
             }
             Value::Null | Value::Bool(_) | Value::String(_) => None,
         };
+
         inside.unwrap_or(0).max(self.numbers.len()).max(self.lengths.len())
     }
 }

@@ -33,7 +33,8 @@ pub(super) struct Table {
     /// The first error. The program gets no requests after it.
     pub(super) failure: Option<Error>,
     pub(super) is_at_limit: bool,
-    /// The error of a speculative request. It becomes the `failure` only if a real run needs another reply.
+    /// The error of a speculative request. It becomes the `failure` only if a real run needs
+    /// another reply.
     speculative_failure: Option<Error>,
     misses: u32,
     /// The rows used since recording began.
@@ -84,9 +85,11 @@ impl Shared {
 }
 
 impl Table {
-    /// Returns the row of a request. Known rows stay available after a failure, because drivers replay their steps.
+    /// Returns the row of a request. Known rows stay available after a failure, because drivers
+    /// replay their steps.
     fn row(&mut self, request: &str) -> Option<usize> {
         let row = self.index.get(request).copied().or_else(|| self.add(request))?;
+
         if !self.is_aside && self.aside.remove(&row) {
             self.confirmed = self.confirmed.min(row);
         }
@@ -94,11 +97,13 @@ impl Table {
             let reply = serde_json::from_str(&self.rows[row].1).unwrap_or_default();
             self.growth.observe(request, &reply);
         }
+
         if !self.allows_growth
             && let Some(why) = self.growth.exceeded()
         {
             self.stop_at_limit(why);
         }
+
         self.passes_repeat_test(row).then_some(row)
     }
 
@@ -107,6 +112,7 @@ impl Table {
         if !self.may_send() {
             return None;
         }
+
         let is_full = self.rows.len() >= MAX_ROWS || self.bytes > MAX_BYTES;
         if self.speculation.is_some() {
             let is_spent = self.speculative.len() >= MAX_SPECULATIVE_ROWS;
@@ -122,6 +128,7 @@ impl Table {
             ));
             return None;
         }
+
         let row = self.rows.len();
         let line = self.transport.exchange(&numbered(request, row));
         let (text, reply) = match line.and_then(|line| parse_reply(&line, row)) {
@@ -131,6 +138,7 @@ impl Table {
                 return None;
             }
         };
+
         if self.speculation.is_some() {
             self.speculative.insert(row);
             self.aside.extend(self.is_aside.then_some(row));
@@ -138,13 +146,15 @@ impl Table {
         } else {
             self.growth.observe(request, &reply);
         }
+
         self.bytes += request.len() + text.len();
         self.rows.push((request.into(), text.into()));
         self.index.insert(self.rows[row].0.clone(), row);
         Some(row)
     }
 
-    /// Returns whether the program can still reply. If not, and a real run needs the reply, the session fails.
+    /// Returns whether the program can still reply. If not, and a real run needs the reply, the
+    /// session fails.
     pub(super) fn may_send(&mut self) -> bool {
         if self.speculation.is_none() && self.failure.is_none() {
             self.failure = self.speculative_failure.take();
@@ -189,6 +199,7 @@ impl Replies for Shared {
             }
             return None;
         };
+
         if let Some(recorded) = &mut table.recorded {
             recorded.insert(row);
             table.endless.count(row, request);
@@ -204,6 +215,7 @@ impl Replies for Shared {
     fn record(&self, work: &mut dyn FnMut()) -> Vec<Exchange> {
         self.lock().recorded = Some(BTreeSet::new());
         work();
+
         let mut table = self.lock();
         let rows = table.recorded.take().unwrap_or_default();
         let limit = table.endless.finish();

@@ -1,14 +1,16 @@
-//! Generates starters and model answers from a marked source. `web/site/WRITING.md` describes the markers.
+//! Generates starters and model answers from a marked source. `web/site/WRITING.md` describes the
+//! markers.
 //!
-//! `xtask` includes this file to lint its output without compiling the core, so it may use only `std`.
+//! `xtask` includes this file to lint its output without compiling the core, so it may use only
+//! `std`.
 
 use std::collections::BTreeSet;
 
 /// A set of versions, by their positions in the header of a source.
 type Versions = BTreeSet<usize>;
 
-/// Returns the name and text of each file that is generated from `source`. `file` is the name of the source, whose
-/// extension selects the comment syntax.
+/// Returns the name and text of each file that is generated from `source`. `file` is the name of
+/// the source, whose extension selects the comment syntax.
 ///
 /// # Errors
 /// If a marker is invalid. The message starts with the file name and line number.
@@ -18,12 +20,14 @@ pub(crate) fn expand(file: &str, source: &str) -> Result<Vec<(String, String)>, 
         Some((_, "mjs")) => ("mjs", "//:"),
         _ => return Err(format!("{file}: a marked source must be a `.py` or `.mjs` file")),
     };
+
     let mut parser = Parser { marker, ..Parser::default() };
     let mut lines = source.lines().zip(1..).peekable();
     while let Some((line, number)) = lines.next() {
         let next = lines.peek().map_or("", |(next, _)| next);
         parser.read(line, next).map_err(|why| format!("{file}:{number}: {why}"))?;
     }
+
     let generate = |(version, stem)| {
         let lines = parser.lines.iter().filter(|(_, versions)| versions.contains(&version));
         (format!("{stem}.{extension}"), lines.flat_map(|(text, _)| [text, "\n"]).collect())
@@ -51,6 +55,7 @@ impl<'a> Parser<'a> {
         let Some((code, marker)) = line.split_once(self.marker) else {
             return self.push_code(line, self.enclosing());
         };
+
         if !code.trim().is_empty() {
             return self.push_code(code.trim_end(), self.select(marker)?);
         }
@@ -73,6 +78,7 @@ impl<'a> Parser<'a> {
         if self.names.contains(&name) || self.stems.contains(&stem) {
             return Err(format!("`{name}` or `{stem}` is already declared; choose another name"));
         }
+
         self.names.push(name);
         self.stems.push(stem);
         Ok(())
@@ -82,6 +88,7 @@ impl<'a> Parser<'a> {
         let Some(last) = self.names.last() else {
             return Err(format!("the file must start with `{} version NAME = FILE`", self.marker));
         };
+
         // A mistyped marker is an ordinary comment, which would expose the answer in a starter.
         if let Some(name) = self.names.iter().find(|name| code.contains(**name)) {
             return Err(format!("`{name}` is outside a marker; start one with `{}`", self.marker));
@@ -92,6 +99,7 @@ impl<'a> Parser<'a> {
                 self.marker
             ));
         }
+
         self.lines.push((code.into(), versions));
         Ok(())
     }
@@ -114,6 +122,7 @@ impl<'a> Parser<'a> {
         if !continues_block(next, indent) {
             return Err("this marker applies to no line; put it directly above its code".into());
         }
+
         // The blank lines above a method are omitted with the method.
         for (_, blank) in self.lines.iter_mut().rev().take_while(|(text, _)| text.is_empty()) {
             *blank = &*blank & &versions;
@@ -140,6 +149,7 @@ impl<'a> Parser<'a> {
                 }
             }
         }
+
         if versions.is_empty() {
             return Err("no version satisfies this marker and those of its blocks".into());
         }

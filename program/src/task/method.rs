@@ -23,7 +23,8 @@ pub(crate) enum Runs {
     Directed(Vec<String>),
     /// The runs with at most one fault, whose messages must stop.
     Silence,
-    /// Every sequence of inputs of each process, under the rules of the course's task with this number.
+    /// Every sequence of inputs of each process, under the rules of the course's task with this
+    /// number.
     Rules(u8),
 }
 
@@ -39,6 +40,7 @@ impl TaskCheck {
     pub(crate) fn method(&self) -> Result<Option<Method>, Error> {
         let Some(query) = &self.query else { return Ok(None) };
         let invalid = |why: &str| Error(format!("The check `{}` {why}.", self.name));
+
         let (mut runs, mut options, mut others) = (Runs::All, Options::default(), Vec::new());
         for word in query.split('&') {
             match word.split_once('=') {
@@ -68,12 +70,14 @@ impl TaskCheck {
                 _ => others.push(word),
             }
         }
+
         let mut settings = SearchSettings::parse(&others.join("&")).map_err(sentence)?;
         settings.budget.all_votes = true;
         Ok(Some(Method { runs, settings, options }))
     }
 
-    /// Returns the requirement as shown to the learner, with a label if the check is not exhaustive.
+    /// Returns the requirement as shown to the learner, with a label if the check is not
+    /// exhaustive.
     pub fn labelled(&self) -> String {
         match self.method().ok().flatten().map(|it| it.runs) {
             Some(Runs::Random(runs)) => {
@@ -113,6 +117,7 @@ impl Widest {
             }
         }
         parts.extend(self.is_asynchronous.then(|| "early timeouts".into()));
+
         match parts.as_slice() {
             [size] => format!("up to {size} and no faults"),
             [] => String::new(),
@@ -146,6 +151,7 @@ impl Task {
     pub fn bounds(&self) -> String {
         let (mut searched, mut sampled) = (Widest::default(), Widest::default());
         let (mut random, mut directed, mut proofs) = (0, 0, 0);
+
         for check in self.checks.iter().filter(|it| !it.baseline && !it.finds) {
             let Ok(Some(Method { runs, settings, .. })) = check.method() else { continue };
             let sizes = check.participants.len() as u64;
@@ -160,11 +166,13 @@ impl Task {
                 Runs::Silence | Runs::Rules(_) => {}
             }
         }
+
         let noun = match self.judge.as_deref() {
             Some("saga") => "service",
             Some("store") => "shard",
             _ => "participant",
         };
+
         let mut parts = Vec::new();
         if searched.size > 0 {
             parts.push(format!(
@@ -179,6 +187,7 @@ impl Task {
             parts.push(format!("{} with {}", counted(random, "random run"), sampled.phrase(noun)));
         }
         parts.extend((directed > 0).then(|| counted(directed, "directed scenario")));
+
         if parts.is_empty() {
             return "Checked: only the listed runs.".into();
         }

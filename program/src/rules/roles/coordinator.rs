@@ -39,8 +39,8 @@ impl Coordinator {
         self.participants.iter().copied().collect()
     }
 
-    /// Returns the participants that still need the decision. One that voted NO has aborted, so skipping it
-    /// does no harm.
+    /// Returns the participants that still need the decision. One that voted NO has aborted, so
+    /// skipping it does no harm.
     fn uninformed(&self) -> BTreeSet<Name> {
         &self.missing - &self.no
     }
@@ -57,6 +57,7 @@ impl Coordinator {
         let must = format!("enter {}", message(outcome));
         it.never_ends_in(&["WAIT", message(opposite(outcome))], &must);
         self.missing.retain(|to| it.has_sent(to, message(outcome)));
+
         if self.version > Version::Votes {
             it.rule("log-decision").forces(outcome.name(), &Value::Null, &[message(outcome)]);
         } else if self.missing != self.all() {
@@ -67,13 +68,15 @@ impl Coordinator {
     fn count_vote(&mut self, it: &mut Reaction<'_>, from: Name) {
         self.missing.remove(from);
         if !self.no.is_empty() {
-            // The specification does not say whether the coordinator may first collect the other votes.
+            // The specification does not say whether the coordinator may first collect the other
+            // votes.
             if self.missing.is_empty() || it.sent("ABORT").or_else(|| it.written("abort")).is_some()
             {
                 self.decide(it.rule("abort-on-no"), Abort);
             }
             return;
         }
+
         it.rule(if self.version < Version::PreCommit {
             "commit-on-yes"
         } else {
@@ -123,7 +126,8 @@ impl Coordinator {
                 let outcome = decision(kind).unwrap_or(Abort);
                 it.rule("adopt-as-coordinator").writes(outcome.name());
                 self.begin(Phase::Decided(outcome));
-                // The specification does not say whether the coordinator then announces the outcome too.
+                // The specification does not say whether the coordinator then announces the outcome
+                // too.
                 it.is_specified = self.uninformed().iter().all(|to| it.has_sent(to, kind));
                 self.missing.retain(|to| it.has_sent(to, kind));
             }
@@ -202,6 +206,7 @@ impl Coordinator {
                 } else if it.written("end").is_some() {
                     (self.phase, self.missing) = (Phase::Ended(outcome), BTreeSet::new());
                 }
+
                 if let Some(silent) = self.uninformed().first().filter(|_| it.is_specified) {
                     let reply = self.version.acknowledgement();
                     let must = format!("wait for the {reply} of {silent}");
@@ -232,6 +237,7 @@ impl Role for Coordinator {
         let repeats = self.version > Version::Votes;
         let is_warned = self.phase == Phase::PreCommitting || outcome == Some(Commit);
         let elects = self.version == Version::Election && self.phase != Phase::Idle;
+
         let from = |from: &Name| {
             let (yes, no) = (self.yes.contains(from), self.no.contains(from));
             let kinds = [
@@ -289,6 +295,7 @@ impl Role for Coordinator {
             }
             _ => {}
         }
+
         self.conclude(it, before);
     }
 }

@@ -91,12 +91,14 @@ impl Orchestrator {
         if let Phase::Executing(step) = phase {
             (self.furthest, self.answer) = (step, None);
         }
+
         let (command, step) = phase.command().unwrap_or(("", 0));
         let (to, fields) = (self.services[step], json!({ "step": step }));
         it.rule(rule);
         if !command.is_empty() {
             it.sends_with(to, command, &fields);
         }
+
         let is_other = |it: &Value| {
             it["dest"] != to || kind_of(&it["body"]) != command || !has_fields(&it["body"], &fields)
         };
@@ -105,6 +107,7 @@ impl Orchestrator {
             let body = &it.effects[at]["body"];
             it.forbids(at, &format!("send {}", label(kind_of(body), body)));
         }
+
         let endings = ["COMPLETED", "COMPENSATED"];
         match phase {
             Phase::Completed => {
@@ -115,9 +118,11 @@ impl Orchestrator {
                 .never_ends_in(&["EXECUTING", "COMPENSATING", "COMPLETED"], "enter COMPENSATED"),
             _ => it.never_ends_in(&endings, &format!("wait for the reply to {command}")),
         };
+
         if self.version >= Version::Log {
             let (record, fields, rule) = phase.record();
             it.rule(rule).forces(record, &fields, &[command]);
+
             let last = it.effects.iter().enumerate().rev().find_map(|(at, it)| {
                 record_of(it).filter(|it| RECORDS.contains(&kind_of(it))).map(|it| (at, it))
             });
@@ -130,6 +135,7 @@ impl Orchestrator {
                 );
             }
         }
+
         if self.version >= Version::Timeouts {
             it.rule("reply-timer");
             if command.is_empty() {
@@ -177,7 +183,8 @@ impl Orchestrator {
                 if it.sent("DO").is_some()
                     && (!self.has_retried || self.version == Version::Checkout) =>
             {
-                // The checkout does not restate the limit, and task 14 never gives up on the first step.
+                // The checkout does not restate the limit, and task 14 never gives up on the first
+                // step.
                 if self.has_retried && step > 0 {
                     let sent = it.sent("DO");
                     it.rule("retry-once").warns(sent, "give up and send UNDO");
@@ -208,11 +215,13 @@ impl Role for Orchestrator {
                 _ => Vec::new(),
             };
         }
+
         let undoing = match self.phase {
             Phase::Compensating(step) => step,
             Phase::Compensated => 0,
             _ => usize::MAX,
         };
+
         let mut inputs = Vec::new();
         for step in 0..=self.furthest {
             let answer = if step < self.furthest { Some("DONE") } else { self.answer };
@@ -225,6 +234,7 @@ impl Role for Orchestrator {
             ];
             inputs.extend(kinds.into_iter().filter(|it| it.1).map(|it| reply(it.0, step)));
         }
+
         if self.version == Version::Checkout
             && matches!(self.phase, Phase::Confirming | Phase::Completed)
         {

@@ -72,6 +72,7 @@ impl Relay {
             }
             return;
         }
+
         self.request = if is_forward { self.request } else { Some(kind) };
         let is_handled = if is_forward { last.is_some() } else { last == Some("undid") };
         match (is_handled, it.before.work.is_empty()) {
@@ -95,7 +96,8 @@ impl Relay {
     }
 }
 
-/// Forbids a bare `sent` record. One with fields may be about an earlier event, so only a restart can judge it.
+/// Forbids a bare `sent` record. One with fields may be about an earlier event, so only a restart
+/// can judge it.
 fn keeps_event(it: &mut Reaction<'_>) {
     let bare = json!({ "type": "sent" });
     if let Some(at) = it.effects.iter().position(|it| record_of(it) == Some(&bare)) {
@@ -109,6 +111,7 @@ impl Role for Relay {
         let may_ask = |kind, later| {
             has_done && self.later >= later && self.request.is_none_or(|it| it == kind)
         };
+
         let messages = [
             (self.previous, if self.step == 0 { "ORDERED" } else { "DONE" }, true),
             (self.next, "RECEIPT", has_done),
@@ -126,6 +129,7 @@ impl Role for Relay {
 
     fn judge(&mut self, it: &mut Reaction<'_>) {
         let last = it.before.last_of(&RECORDS).map(|it| it.0);
+
         let mut record = None;
         match *it.input {
             Input::Message(from, kind, _) => self.receive(it, from, kind, last),
@@ -143,10 +147,12 @@ impl Role for Relay {
             Some((record, rule, cause)) => self.publish(it.rule(rule), record, cause),
             None => _ = it.rule("repeat-receipt").never_writes(&RECORDS),
         }
+
         let Some(latest) = record.map(|it| it.0).or(last) else {
             it.rule("log-step").never_sends(&EVENTS);
             return;
         };
+
         let (event, to) = self.event(latest);
         let is_restart = *it.input == Input::Restart;
         it.rule(if is_restart { "resend-after-restart" } else { "resend-until-receipt" });
@@ -154,6 +160,7 @@ impl Role for Relay {
             &EVENTS
                 .map(|it| if it == event || (it == "DONE" && latest == "undid") { "" } else { it }),
         );
+
         // A request for compensation proves that DONE has arrived, so it may count as a receipt.
         let is_optional = latest == "did" && self.request.is_some();
         if self.has_receipt && *it.input == Input::Timeout {
