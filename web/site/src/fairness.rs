@@ -1,4 +1,5 @@
-//! Rejects exercises that give their answer away, and finds the figures that must be folded for the same reason.
+//! Rejects exercises that give their answer away, and finds the figures that must be folded for the
+//! same reason.
 
 use coordinator_learn::blocks::{Block, Figure};
 
@@ -12,7 +13,8 @@ use crate::{
 /// The number of characters by which a correct choice may be longer than the longest wrong one.
 const MOST_LEAD: usize = 10;
 
-/// Returns the errors in a page's exercises. An invalid run or condition is left to [`crate::verify`].
+/// Returns the errors in a page's exercises. An invalid run or condition is left to
+/// [`crate::verify`].
 pub(crate) fn complaints(page: &Page, body: &Body, runs: &Runs) -> Vec<Complaint> {
     let mut figures: Vec<&Figure> = Vec::new();
     let mut complaints = Vec::new();
@@ -36,14 +38,16 @@ pub(crate) fn complaints(page: &Page, body: &Body, runs: &Runs) -> Vec<Complaint
             ),
             _ => None,
         };
+
         let errors = leak.map(String::from).into_iter().chain(conspicuous(&choices(block, runs)));
         complaints.extend(errors.map(|what| page.complaint(*line, what)));
     }
     complaints
 }
 
-/// Returns whether the piece at `index` is a figure directly below a prediction. Such a figure is on the screen
-/// together with the question, and shows the answer even if its run differs in size or in a fault.
+/// Returns whether the piece at `index` is a figure directly below a prediction. Such a figure is
+/// on the screen together with the question, and shows the answer even if its run differs in size
+/// or in a fault.
 pub(crate) fn is_folded(body: &Body, index: usize) -> bool {
     matches!(
         &body.pieces[..=index],
@@ -92,10 +96,12 @@ fn conspicuous(choices: &[(&str, bool)]) -> Option<String> {
         let labels = choices.iter().filter(|choice| choice.1 == is_correct);
         labels.map(|(label, _)| (label.chars().count(), *label)).max()
     };
+
     let (length, correct) = longest(true)?;
     let Some((wrong_length, _)) = longest(false) else {
         return Some("every choice is correct; add a wrong one at the end".into());
     };
+
     (length > wrong_length + MOST_LEAD).then(|| {
         let lead = length - wrong_length;
         format!(

@@ -9,7 +9,8 @@ use crate::body::escaped;
 /// The maximum number of steps in a text description. Longer runs are truncated.
 const MAX_STEPS: u32 = 80;
 
-/// The maximum height of a narrow figure, about two phone screens. Taller ones use a wider layout and scroll sideways.
+/// The maximum height of a narrow figure, about two phone screens. Taller ones use a wider layout
+/// and scroll sideways.
 const MOST_HEIGHT: u32 = 2_000;
 /// The width of a figure on a tablet.
 const MEDIUM: u16 = 590;
@@ -19,14 +20,15 @@ const MEDIUM: u16 = 590;
 pub(crate) struct Figures(BTreeMap<String, String>);
 
 impl Figures {
-    /// Adds a figure and returns its HTML, with page-relative URLs. Includes versions for phones and tablets unless
-    /// they are too tall. `at` is the step after which a cursor line is drawn.
+    /// Adds a figure and returns its HTML, with page-relative URLs. Includes versions for phones
+    /// and tablets unless they are too tall. `at` is the step after which a cursor line is drawn.
     pub(crate) fn add(&mut self, trace: &Trace, at: Option<u32>) -> String {
         let run = match entry_of(&trace.scenario) {
             Some(entry) => entry.id.to_owned(),
             None => format!("run-{:08x}-{}", trace.digest(), trace.len()),
         };
         let name = at.map_or_else(|| run.clone(), |at| format!("{run}-at-{at}"));
+
         let trace = &trace.clone().with_shop_names();
         let mut save = |suffix: &str, svg: String| {
             let (width, height) = size(&svg);
@@ -38,6 +40,7 @@ impl Figures {
         };
         let (url, dimensions) =
             save("", at.map_or_else(|| export::svg(trace), |at| export::svg_at(trace, at)));
+
         let smaller = [
             ("-narrow", 640, export::svg_narrow(trace, at)),
             ("-medium", 960, export::svg_within(trace, at, MEDIUM)),
@@ -45,11 +48,14 @@ impl Figures {
         let smaller = smaller.into_iter().filter(|(.., svg)| size(svg).1 <= MOST_HEIGHT);
         let smaller: Vec<_> =
             smaller.map(|(suffix, screen, svg)| (screen, save(suffix, svg))).collect();
+
         let alt = escaped(&format!(
             "Sequence diagram of {}. A text description follows.",
             trace.scenario.info().name
         ));
-        // Not every browser passes the page's colour scheme on to an image, so the style sheet picks one of two.
+
+        // Not every browser passes the page's colour scheme on to an image, so the style sheet
+        // picks one of two.
         let themed = |theme| {
             let sources = smaller.iter().map(|(screen, (url, dimensions))| {
                 format!(r#"<source media="(max-width: {screen}px)" srcset="{url}#{theme}" {dimensions}>"#)

@@ -1,6 +1,8 @@
-//! Generates Learn and the manual from Markdown. A wrong number, an unsolvable exercise or a broken link fails the build.
+//! Generates Learn and the manual from Markdown. A wrong number, an unsolvable exercise or a broken
+//! link fails the build.
 //!
-//! The pages are static, so they have ordinary URLs, suit search engines, and add nothing to the first load.
+//! The pages are static, so they have ordinary URLs, suit search engines, and add nothing to the
+//! first load.
 
 mod body;
 mod catalogue;
@@ -114,6 +116,7 @@ impl Site {
             complaints.extend(
                 verify::front(page, &references).into_iter().map(|what| page.complaint(1, what)),
             );
+
             let (mut body, found) = body::read_body(page, &references);
             complaints.extend(verify::folded(page, &body).map(|what| page.complaint(1, what)));
             complaints.extend(found);
@@ -137,6 +140,7 @@ fn blocks_of(page: &Page, body: &Body, references: &References<'_>) -> Vec<Compl
         if let Piece::Block(block, line) = piece {
             let wrong = verify::block(block, references);
             complaints.extend(wrong.into_iter().map(|what| page.complaint(*line, what)));
+
             let block: Block = (**block).clone();
             let _: Block = block.map_texts(|text| {
                 let (html, wrong) = body::inline(text, page, *line, references);
@@ -145,6 +149,7 @@ fn blocks_of(page: &Page, body: &Body, references: &References<'_>) -> Vec<Compl
             });
         }
     }
+
     complaints.extend(fairness::complaints(page, body, references.runs));
     complaints
 }
@@ -169,8 +174,10 @@ fn check(files: &[PathBuf], search: bool) -> Result<String> {
     let is_of = |path: &str, file: &Path| Path::new(path).starts_with(file);
     let is_asked = |path: &str| files.is_empty() || files.iter().any(|file| is_of(path, file));
     let searches = |page: &Page| search && is_asked(&page.path);
+
     let Site { pages, mut complaints, .. } = Site::read(&root()?, &Runs::default(), searches);
     let manual = Manual::read(&root()?, &pages, &mut complaints);
+
     let paths: Vec<&str> =
         pages.iter().map(|(page, _)| &*page.path).chain(manual.paths()).collect();
     let mut known = paths.clone();
@@ -181,6 +188,7 @@ fn check(files: &[PathBuf], search: bool) -> Result<String> {
             none.display()
         );
     }
+
     complaints.retain(|complaint| is_asked(&complaint.path));
     if complaints.is_empty() {
         Ok(format!("{} pages, no errors", paths.len()))
@@ -204,9 +212,11 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
     if !complaints.is_empty() {
         bail!(listed(&complaints));
     }
+
     let pages: Vec<Page> = read.iter().map(|(page, _)| page.clone()).collect();
     let references = References { pages: &pages, runs: &runs, root: &root, searches: false };
     let mut figures = Figures::default();
+
     let write = |name: &str, text: &str| -> Result<()> {
         let file = out.join(name);
         if let Some(folder) = file.parent() {
@@ -214,6 +224,7 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
         }
         fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))
     };
+
     for (page, body) in &read {
         for (address, mut html) in html::editions(page, body, &references, &mut figures, head_tags)
         {
@@ -227,10 +238,12 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
             write(&stages::file(page), &serde_json::to_string(&stage)?)?;
         }
     }
+
     for task in &tasks {
         write(&format!("programs/{}.json", task.number), &implement::json(task)?)?;
     }
     write("programs/examples.json", &serde_json::to_string(&implement::examples())?)?;
+
     // The catalogue is the index of the mistakes.
     for kind in Kind::ALL.into_iter().filter(|kind| *kind != Kind::Mistake) {
         write(&format!("{}/index.html", kind.folder()), &html::list(kind, &read, head_tags))?;
@@ -242,9 +255,11 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
     write("search.html", &html::search(&read, &manual, head_tags))?;
     write("directory.txt", &directory::of(&read, &manual).text())?;
     manual.write(out, head_tags)?;
+
     write("learn.css", STYLE)?;
     for (name, picture) in figures.files() {
         write(&format!("figures/{name}"), &picture)?;
     }
+
     Ok(format!("wrote {} pages to {}", pages.len() + manual.documents.len(), out.display()))
 }

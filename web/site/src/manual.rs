@@ -1,6 +1,7 @@
 //! The manual: the Markdown files that `docs/README.md` lists, published in `manual/`.
 //!
-//! Unlike a page of Learn, a manual is plain Markdown with relative links, so that it can also be read in the repository.
+//! Unlike a page of Learn, a manual is plain Markdown with relative links, so that it can also be
+//! read in the repository.
 
 mod contents;
 pub(crate) mod document;
@@ -32,14 +33,16 @@ const FOLDER: &str = "manual";
 const DOCS: &str = "docs";
 /// The table of contents, relative to the project root.
 const CONTENTS: &str = "docs/README.md";
-/// The archive of the repository, at the root of the site. The build adds it after the generator has run.
+/// The archive of the repository, at the root of the site. The build adds it after the generator
+/// has run.
 pub(crate) const ARCHIVE: &str = "coordinator-source.tar.gz";
 
 /// The parsed manual, with its links rewritten for the site.
 #[derive(Debug, Default)]
 pub(crate) struct Manual {
     pub(crate) groups: Vec<Group>,
-    /// The table of contents, followed by the files that it lists. Pages of Learn are not among them.
+    /// The table of contents, followed by the files that it lists. Pages of Learn are not among
+    /// them.
     pub(crate) documents: Vec<Document>,
     docs: PathBuf,
     /// The schemas, images and other files that the manuals link to, relative to `docs`.
@@ -61,6 +64,7 @@ impl Manual {
                 return Self::default();
             }
         };
+
         let groups = contents::groups(&contents, pages, complaints);
         let mut documents = vec![contents];
         let items = groups.iter().flat_map(|group| &group.items);
@@ -70,6 +74,7 @@ impl Manual {
                 Err(what) => complaints.push(documents[0].complaint(item.line, what)),
             }
         }
+
         let mut links = Links::new(root, &documents, pages);
         // Subfolders are left out: `docs/reference` only forwards paths that releases have printed.
         for file in page::files(&docs) {
@@ -81,6 +86,7 @@ impl Manual {
                 complaints.push(Complaint { path, line: 1, what });
             }
         }
+
         for document in &mut documents {
             links.rewrite(document, complaints);
         }
@@ -110,6 +116,7 @@ impl Manual {
             let written = folder.and_then(|()| fs::write(&file, bytes));
             written.with_context(|| format!("cannot write {}", file.display()))
         };
+
         for document in &self.documents {
             let page = html::manual::page(self, document, head_tags);
             write(&file_name(&document.path), page.as_bytes())?;
@@ -121,6 +128,7 @@ impl Manual {
             let bytes = fs::read(self.docs.join(path));
             write(path, &bytes.with_context(|| format!("cannot read docs/{path}"))?)?;
         }
+
         Ok(())
     }
 }
@@ -133,7 +141,8 @@ fn leads_to(path: &str, document: &Document) -> bool {
     document.path == path || (is_listed && file_name(&document.path) == file_name(path))
 }
 
-/// Returns the name under which a Markdown file is published. `path` is relative to the project root.
+/// Returns the name under which a Markdown file is published. `path` is relative to the project
+/// root.
 fn file_name(path: &str) -> String {
     if path == CONTENTS {
         return "index.html".into();
@@ -155,6 +164,7 @@ pub(crate) fn link(root: &Path, reference: &str) -> Result<String, String> {
     if name.contains('/') || !root.join(&path).is_file() {
         return Err(format!("there is no manual `{path}`"));
     }
+
     let fragment = links::fragment_in_file(root, &path, anchor)?;
     Ok(format!("{TO_LEARN}{}{fragment}", address(&path)))
 }

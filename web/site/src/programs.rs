@@ -49,7 +49,8 @@ pub(crate) fn failure(program: &Program, checks: &[Check]) -> Result<Option<Fail
     Ok(StageSearch::new(program, checks)?.finish()?.err())
 }
 
-/// Returns the checks of a stage with two participants only. Three would slow down every build of the site.
+/// Returns the checks of a stage with two participants only. Three would slow down every build of
+/// the site.
 pub(crate) fn quick_checks(write: &Write) -> Vec<Check> {
     write.checks.iter().map(Check::with_two_only).collect()
 }
@@ -77,17 +78,21 @@ pub(crate) fn command(check: &Check, size: u8, program: &Program) -> String {
     let run = Draft::of_program(program, size).build();
     let is_saga = run.is_ok_and(|run| run.info().family == ProtocolFamily::Saga);
     let settings = check.settings().unwrap_or_default();
+
     let verb = if check.lean { "writes" } else { "check" };
     let mut words = vec![format!("coordinator lab {verb} mine.lab --participants {size}")];
     for info in BUDGET_KINDS {
         let count = settings.budget.count(info.kind);
         words.extend((count > 0).then(|| format!("--{} {count}", info.id)));
     }
+
     // The CLI allows a saga one work failure by default.
     let overrides_default = is_saga && settings.budget.work_failures == 0;
     words.extend(overrides_default.then(|| "--work-failures 0".into()));
+
     words.extend((settings.timing == Timing::Asynchronous).then(|| "--timing async".into()));
     words.extend((settings.grain == Grain::Step).then(|| "--grain step".into()));
+
     let has_goal = !check.lean && settings.goal != Goal::Violated;
     words.extend(has_goal.then(|| format!("--goal '{}'", settings.goal)));
     let expected = if check.finds { "found" } else { "none" };

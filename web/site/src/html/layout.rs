@@ -24,7 +24,8 @@ pub(super) fn is_sheet(page: &Page) -> bool {
     page.kind == Kind::Reference && page.slug == paths::SHEET
 }
 
-/// Lays out a page's HTML. Matching on tags is safe because authors cannot write HTML and all text is escaped.
+/// Lays out a page's HTML. Matching on tags is safe because authors cannot write HTML and all text
+/// is escaped.
 pub(super) fn arrange(page: &Page, html: &str) -> String {
     let html = with_former_anchors(page, scrollable(html));
     let html = page.front.folded.iter().fold(html, |html, id| fold_section(&html, id));
@@ -34,6 +35,7 @@ pub(super) fn arrange(page: &Page, html: &str) -> String {
     if !has_cards(page) {
         return html;
     }
+
     let html = html
         .replace("<blockquote>", r#"<div class="card-grid"><blockquote>"#)
         .replace("</blockquote>\n", "</blockquote></div>")
@@ -55,7 +57,8 @@ pub(super) fn scrollable(html: &str) -> String {
     html.replace("<pre>", r#"<pre tabindex="0">"#).replace("<table>", r#"<table tabindex="0">"#)
 }
 
-/// Folds a figure that would answer the prediction above it. The fold is outside the block, which the live page replaces.
+/// Folds a figure that would answer the prediction above it. The fold is outside the block, which
+/// the live page replaces.
 pub(super) fn spoiler(figure: &str) -> String {
     format!(
         r#"<details class="spoiler"><summary>Show a diagram that explains the answer</summary>{figure}</details>"#
@@ -67,9 +70,11 @@ fn fold_section(html: &str, id: &str) -> String {
     let start = html.find(&format!(r#"<h2 id="{id}">"#)).unwrap_or(html.len());
     let (before, section) = html.split_at(start);
     let Some((heading, rest)) = section.split_once("</h2>") else { return html.into() };
+
     let ends = [FOLDED, "<h2 "];
     let end = ends.iter().filter_map(|end| rest.find(end)).min().unwrap_or(rest.len());
     let (body, after) = rest.split_at(end);
+
     let count = match body.matches(" data-exercise=\"").count() {
         0 => String::new(),
         1 => r#" <span class="may">1 exercise</span>"#.into(),
@@ -78,10 +83,12 @@ fn fold_section(html: &str, id: &str) -> String {
     format!("{before}{FOLDED}<summary>{heading}</h2>{count}</summary>{body}</details>{after}")
 }
 
-/// Folds each section that has a table and follows the `compare` block, which already summarises it.
+/// Folds each section that has a table and follows the `compare` block, which already summarises
+/// it.
 fn fold_tables(html: &str) -> String {
     let block = html.find(r#"<section class="block compare""#).unwrap_or(html.len());
     let (before, after) = html.split_at(block);
+
     let mut sections = after.split("<h2 ");
     let mut folded = [before, sections.next().unwrap_or_default()].concat();
     for section in sections {
