@@ -1,6 +1,7 @@
 //! The Coordinator web application, built on `coordinator-core`.
 //!
-//! Data flows one way: a [`run::store::Action`] produces a new [`run::store::State`], from which the page is rendered.
+//! Data flows one way: a [`run::store::Action`] produces a new [`run::store::State`], from which
+//! the page is rendered.
 //!
 //! The layers, from the top, are [`app`], [`pages`], `editor`, [`widgets`], [`hooks`], [`run`],
 //! [`platform`] and [`routes`]. No layer imports a higher one, which `tests/tidy` checks.

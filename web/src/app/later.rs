@@ -1,7 +1,7 @@
 //! Loads the views that the first run does not need, after the first render.
 //!
-//! Code that only [`Later::views`] reaches goes into a separate chunk. Calling one of these views directly from Play
-//! moves it into the first load.
+//! Code that only [`Later::views`] reaches goes into a separate chunk. Calling one of these views
+//! directly from Play moves it into the first load.
 
 use std::{
     future::{Future, ready},
@@ -47,7 +47,8 @@ pub struct Later {
     /// Mounts the background work: updating the URL, saving runs and importing files.
     pub unseen: fn(CheckProps, AttrValue) -> Html,
     pub(super) widget: fn(Lazy) -> Html,
-    /// Loads any further code that the background work needs. The future returns `false` if that fails.
+    /// Loads any further code that the background work needs. The future returns `false` if that
+    /// fails.
     prepare: fn() -> Pin<Box<dyn Future<Output = bool>>>,
 }
 

@@ -1,4 +1,5 @@
-//! The entry point. Mounts the playground, Compare, the Lab or Learn's widgets, depending on the page.
+//! The entry point. Mounts the playground, Compare, the Lab or Learn's widgets, depending on the
+//! page.
 use std::rc::Rc;
 
 use coordinator_web::{
@@ -23,8 +24,8 @@ fn main() {
     homework::register(|| Box::pin(async { parts::homework().await.ok() }));
 
     match page::mounts().as_deref() {
-        // If a chunk fails to load, the static page remains. It is either readable on its own, or a loading message
-        // that says what to do.
+        // If a chunk fails to load, the static page remains. It is either readable on its own, or a
+        // loading message that says what to do.
         Some("compare") => spawn_local(async { drop(parts::compare().await) }),
         #[cfg(feature = "course")]
         Some("lab") => spawn_local(async { drop(parts::lab().await) }),
@@ -50,7 +51,8 @@ fn playground() {
             Opening::Page(other) => page::go_on_to(&other),
             Opening::Playground(mut state) => {
                 state.playing &= !reduced_motion();
-                // Wait for the remaining chunks only if the page would have nothing to show without them.
+                // Wait for the remaining chunks only if the page would have nothing to show without
+                // them.
                 let is_there = state.screen == Screen::Play && state.problem.is_none();
                 let arrival = if is_there { Arrival::Coming } else { SOURCE.arrival().await };
                 mount(*state, address, arrival);
@@ -67,8 +69,8 @@ fn mount(first: State, opened_by: String, arrival: Arrival) {
 
 const SOURCE: Source = Source(|| Box::pin(async { parts::later().await.ok() }));
 
-/// Code that a first visit does not need. In a release build, each entry becomes a chunk that is fetched on demand and
-/// contains the code reachable only from that entry.
+/// Code that a first visit does not need. In a release build, each entry becomes a chunk that is
+/// fetched on demand and contains the code reachable only from that entry.
 mod parts {
     use std::{future::Future, pin::Pin};
 

@@ -17,7 +17,8 @@ pub(crate) fn first_settings(family: ProtocolFamily) -> SearchSettings {
     settings
 }
 
-/// Resets the settings that depend on the kind of protocol. Sagas exist to handle failed steps, so one may fail.
+/// Resets the settings that depend on the kind of protocol. Sagas exist to handle failed steps, so
+/// one may fail.
 pub(crate) fn reset_for(family: ProtocolFamily, settings: &mut SearchSettings) {
     settings.goal = Goal::Violated;
     settings.budget.work_failures = u8::from(family == ProtocolFamily::Saga);

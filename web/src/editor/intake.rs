@@ -1,5 +1,5 @@
-//! Receives the text that is pasted, dropped or opened in a view of the Lab. It cleans the text that belongs there,
-//! and offers the right view for any other, which therefore replaces nothing.
+//! Receives the text that is pasted, dropped or opened in a view of the Lab. It cleans the text
+//! that belongs there, and offers the right view for any other, which therefore replaces nothing.
 
 mod sorting;
 
@@ -43,12 +43,14 @@ pub(crate) struct IntakeProps {
     /// The editor's text, while it can be edited and has an error.
     #[prop_or_default]
     pub(crate) invalid: Option<Rc<str>>,
-    /// Opens a file name, which may be empty, and a clean text. Only the first render's callback is used.
+    /// Opens a file name, which may be empty, and a clean text. Only the first render's callback is
+    /// used.
     pub(crate) on_open: Callback<(String, String)>,
     pub(crate) send: Callback<Command>,
 }
 
-/// Listens for pasted and dropped text, opens what another page has handed over, and renders the notices about both.
+/// Listens for pasted and dropped text, opens what another page has handed over, and renders the
+/// notices about both.
 #[component]
 pub(crate) fn Intake(props: &IntakeProps) -> Html {
     let (found, worker) = (use_state(|| None), use_worker());
@@ -127,7 +129,8 @@ pub(crate) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Cal
     worker.ask(&Request::Read { name: name.into(), text: text.into() }, Callback::from(answered));
 }
 
-/// Returns a whole text in its clean form. If it belongs in another view, shows the notice and returns `None`.
+/// Returns a whole text in its clean form. If it belongs in another view, shows the notice and
+/// returns `None`.
 pub(crate) fn admit(name: &str, text: &str) -> Option<String> {
     MOUNTED.with_borrow(Clone::clone)?.admit(name, text, Extent::Whole)
 }
@@ -200,7 +203,8 @@ impl Receiver {
         }
     }
 
-    /// Returns the callback that accepts a text in this view after all, since its kind is only a guess.
+    /// Returns the callback that accepts a text in this view after all, since its kind is only a
+    /// guess.
     fn keeping(self, found: Misplaced) -> Callback<MouseEvent> {
         Callback::from(move |_| {
             self.set_found.set(None);
@@ -212,7 +216,8 @@ impl Receiver {
         })
     }
 
-    /// Handles a paste, a drag or a drop. Returns whether the browser and the editor must ignore it.
+    /// Handles a paste, a drag or a drop. Returns whether the browser and the editor must ignore
+    /// it.
     fn takes(&self, event: &Event) -> bool {
         let Some(transfer) = transfer_of(event) else { return false };
         // The editor also contains its search field.

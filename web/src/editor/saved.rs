@@ -1,11 +1,12 @@
 //! Saves the user's work in the browser, under the same rules in every view of the Lab.
 //!
-//! - **Backups.** A replacement or a large deletion backs up the previous text, and stored text is overwritten only
-//!   together with its backup. If storage is full, all but the newest backup make room.
-//! - **Other tabs.** A tab adopts the text that another tab saves, unless it has an unsaved edit. Only an edit
-//!   overwrites another tab's text, which becomes a backup.
-//! - **Failures.** Unreadable data is never overwritten. Unsaved work stays in memory when another document is opened,
-//!   and the browser asks before it leaves the page.
+//! - **Backups.** A replacement or a large deletion backs up the previous text, and stored text is
+//!   overwritten only together with its backup. If storage is full, all but the newest backup can
+//!   be deleted to make room.
+//! - **Other tabs.** A tab adopts the text that another tab saves, unless it has an unsaved edit.
+//!   Only an edit overwrites another tab's text, which becomes a backup.
+//! - **Failures.** Unreadable data is never overwritten. Unsaved work stays in memory when another
+//!   document is opened, and the browser asks before it leaves the page.
 
 mod deletions;
 mod draft;

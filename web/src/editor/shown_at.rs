@@ -6,8 +6,8 @@ use crate::run::model::{markers::MarkerKind, run::Run};
 
 /// Returns the cursor of the first violation, or else the end of the run.
 ///
-/// The outcome of a commit protocol names the processes on each side of a disagreement. Their cards must show it too,
-/// so the cursor then follows the last decision.
+/// The outcome of a commit protocol names the processes on each side of a disagreement. Their cards
+/// must show it too, so the cursor then follows the last decision.
 pub(crate) fn shown_at(run: &Run) -> u32 {
     let disagrees = |it: &Property| {
         matches!(it.reason, Reason::AtomicCommit(AtomicCommitReason::Diverged { .. }))

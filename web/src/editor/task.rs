@@ -17,7 +17,8 @@ pub(crate) async fn fetch<T: DeserializeOwned>(url: &str, name: &str) -> Result<
         .map_err(|error| format!("Could not read {name}: {error}. Reload the page."))
 }
 
-/// Returns the number of hints that the user has revealed about `topic`, and the callback that reveals another.
+/// Returns the number of hints that the user has revealed about `topic`, and the callback that
+/// reveals another.
 #[hook]
 pub(crate) fn use_hints(topic: Option<(String, Option<String>)>) -> (usize, Callback<MouseEvent>) {
     let revealed = use_state_eq(|| (None, 0));

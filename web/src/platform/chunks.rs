@@ -1,4 +1,5 @@
-//! Loads chunks that only some runs or dialogs need. The entry points in `bin` define them, and register their loaders.
+//! Loads chunks that only some runs or dialogs need. The entry points in `bin` define them, and
+//! register their loaders.
 
 use std::{cell::Cell, future::Future, pin::Pin};
 
@@ -28,8 +29,9 @@ pub(crate) async fn load_designs() -> bool {
     }
 }
 
-/// Calls `open` at once, or after loading the code for designs if the URL has one. After a failed download, `open`
-/// gets an error when it parses the link. A later call cancels one that is still waiting.
+/// Calls `open` at once, or after loading the code for designs if the URL has one. After a failed
+/// download, `open` gets an error when it parses the link. A later call cancels one that is still
+/// waiting.
 pub(crate) fn with_code_for(address: &str, open: impl FnOnce() + 'static) {
     let request = REQUESTS.get().wrapping_add(1);
     REQUESTS.set(request);

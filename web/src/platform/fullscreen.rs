@@ -2,7 +2,8 @@
 
 use web_sys::{Document, Element};
 
-/// Requests full-screen mode, which requires a user gesture. If refused, the page stays in its window.
+/// Requests full-screen mode, which requires a user gesture. If refused, the page stays in its
+/// window.
 pub fn enter() {
     let root = document().and_then(|document| document.document_element());
     let _ = root.as_ref().map(Element::request_fullscreen);

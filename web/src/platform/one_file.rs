@@ -5,11 +5,12 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{CssStyleSheet, Response};
 
-/// The start of the file name of the player's chunk for service designs. The rest is a hash and the extension.
+/// The start of the file name of the player's chunk for service designs. The rest is a hash and the
+/// extension.
 const DESIGNS: &str = "split_designs-";
 
-/// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at `folder`. Returns
-/// `None` if an asset cannot be fetched.
+/// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at
+/// `folder`. Returns `None` if an asset cannot be fetched.
 pub async fn one_file(address: &str, title: &str, folder: &str) -> Option<String> {
     let script = data_url("embed.js", "text/javascript").await?;
     let program = data_url("embed_bg.wasm", "application/wasm").await?;
@@ -44,7 +45,8 @@ await start({{ module_or_path: "{program}" }});
     ))
 }
 
-/// Returns the chunk that the player's script names as a `data:` URL, or an empty string if this build has no chunks.
+/// Returns the chunk that the player's script names as a `data:` URL, or an empty string if this
+/// build has no chunks.
 async fn designs_url() -> Option<String> {
     let script = JsFuture::from(fetch("embed.js").await?.text().ok()?).await.ok()?.as_string()?;
     let Some((_, rest)) = script.split_once(DESIGNS) else { return Some(String::new()) };
@@ -58,8 +60,8 @@ async fn fetch(name: &str) -> Option<Response> {
     answer.dyn_into().ok().filter(Response::ok)
 }
 
-/// Fetches a file as a `data:` URL with the MIME type `kind`. The type is explicit because some hosts serve scripts
-/// with a type that browsers reject.
+/// Fetches a file as a `data:` URL with the MIME type `kind`. The type is explicit because some
+/// hosts serve scripts with a type that browsers reject.
 async fn data_url(name: &str, kind: &str) -> Option<String> {
     let answer = fetch(name).await?;
     let content: web_sys::Blob = JsFuture::from(answer.blob().ok()?).await.ok()?.dyn_into().ok()?;

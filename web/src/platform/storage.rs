@@ -43,7 +43,8 @@ pub(crate) fn keys(prefix: &str) -> Vec<String> {
     keys.filter(|key| key.starts_with(prefix)).collect()
 }
 
-/// Asks the browser not to evict the site's storage. It asks only once, because a browser may prompt the user.
+/// Asks the browser not to evict the site's storage. It asks only once, because a browser may
+/// prompt the user.
 pub(crate) fn request_persistence() {
     if read(PERSISTENCE_KEY).is_some() {
         return;

@@ -1,11 +1,13 @@
-//! Divides work on the main thread into tasks, between which the browser can paint and handle input.
+//! Divides work on the main thread into tasks, between which the browser can paint and handle
+//! input.
 
 use js_sys::Promise;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::MessageChannel;
 
-/// Waits for a later task. It uses a channel, because browsers delay nested timeouts by several milliseconds.
+/// Waits for a later task. It uses a channel, because browsers delay nested timeouts by several
+/// milliseconds.
 pub(crate) async fn next() {
     let Ok(channel) = MessageChannel::new() else { return };
     let received = Promise::new(&mut |resolve, _| channel.port1().set_onmessage(Some(&resolve)));

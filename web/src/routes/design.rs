@@ -1,4 +1,5 @@
-//! URLs of the Lab's design view: `lab.html#/design` and `lab.html#/design/<pattern>`. A shared run has a Lab URL.
+//! URLs of the Lab's design view: `lab.html#/design` and `lab.html#/design/<pattern>`. A shared run
+//! has a Lab URL.
 
 use std::rc::Rc;
 

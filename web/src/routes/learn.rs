@@ -13,7 +13,8 @@ pub(crate) const QUERY: &str = "#q=";
 /// The prefix of a fragment that holds a percent-encoded progress record.
 pub(crate) const PROGRESS: &str = "#progress=";
 
-/// Returns the URL of the page built from `learn/course/<section>/<name>.md`, or from `docs/<name>.md` in the section `manual`.
+/// Returns the URL of the page built from `learn/course/<section>/<name>.md`, or from
+/// `docs/<name>.md` in the section `manual`.
 pub(crate) fn page(section: &str, name: &str) -> String {
     format!("learn/{section}/{name}.html")
 }

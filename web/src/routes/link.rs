@@ -1,7 +1,8 @@
 //! Parses the runs that the playground can play.
 //!
-//! The code for service designs is in a chunk of its own. Until [`enable_designs`] has been called, a release build
-//! rejects their links. [`Link::parse_without_program`] links that code, so Play and the embedded player must not call it.
+//! The code for service designs is in a chunk of its own. Until [`enable_designs`] has been called,
+//! a release build rejects their links. [`Link::parse_without_program`] links that code, so Play
+//! and the embedded player must not call it.
 
 use std::cell::Cell;
 

@@ -1,4 +1,5 @@
-//! URLs of the Lab's saga view: `lab.html#/saga` and `lab.html#/saga/<template>`. A shared run has a Lab URL.
+//! URLs of the Lab's saga view: `lab.html#/saga` and `lab.html#/saga/<template>`. A shared run has
+//! a Lab URL.
 
 use std::rc::Rc;
 
@@ -6,7 +7,8 @@ use coordinator_core::scenario::Link;
 
 use super::{LAB_PAGE, SAGA_ROUTE};
 
-/// The text between a run and its attachment. It is repeated here so that Play can be built without the saga crate.
+/// The text between a run and its attachment. It is repeated here so that Play can be built without
+/// the saga crate.
 const ATTACHMENT: &str = "?review=";
 
 /// The content of a saga URL.
@@ -16,7 +18,8 @@ pub enum Content {
     Saved,
     /// The template with this id, which may not exist.
     Template(String),
-    /// A run, which includes the model but not its source, and the encoded attachment if the URL has one.
+    /// A run, which includes the model but not its source, and the encoded attachment if the URL
+    /// has one.
     Run(Rc<Link>, Option<Rc<str>>),
 }
 
@@ -30,7 +33,8 @@ pub fn of_template(id: &str) -> String {
     format!("{}/{id}", home())
 }
 
-/// Returns the root-relative URL of a run and its encoded attachment, or `None` if the run is too long.
+/// Returns the root-relative URL of a run and its encoded attachment, or `None` if the run is too
+/// long.
 pub(crate) fn of_run(link: &Link, attachment: Option<&str>) -> Option<String> {
     let query = attachment.map(|it| format!("{ATTACHMENT}{it}"));
     Some(super::lab::of(link)? + &query.unwrap_or_default())

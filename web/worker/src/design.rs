@@ -13,8 +13,8 @@ use crate::{
 /// The report, or the line and message of an error.
 pub type Answer = Result<DesignReport, (u32, String)>;
 
-/// Returns the last reply to a [`Request::Design`](crate::messages::Request::Design), and passes the earlier ones to
-/// `post`. `now` returns the time in milliseconds.
+/// Returns the last reply to a [`Request::Design`](crate::messages::Request::Design), and passes
+/// the earlier ones to `post`. `now` returns the time in milliseconds.
 pub fn answer(source: &str, now: impl Fn() -> f64, mut post: impl FnMut(Reply)) -> Reply {
     let mut told = now();
     let mut on_progress = |progress: DesignProgress<'_>| match progress {

@@ -1,7 +1,7 @@
 //! The web worker, which runs searches, simulations and exports off the main thread.
 //!
-//! [`JobQueue`] processes requests in time slices and can be tested without a browser. [`serve`] connects it to the
-//! page's [`messages`] and handles new ones between slices.
+//! [`JobQueue`] processes requests in time slices and can be tested without a browser. [`serve`]
+//! connects it to the page's [`messages`] and handles new ones between slices.
 
 pub mod messages;
 #[cfg(feature = "saga")]

@@ -1,8 +1,9 @@
 //! The protocol between the page and its worker. Each [`Request`] receives one or more replies;
 //! [`Reply::is_last`] identifies the final one.
 //!
-//! A message is an object `{version, body}` whose body encodes the request's ticket and the payload. A browser may
-//! have cached a worker from another build, so the body is decoded only if the versions match.
+//! A message is an object `{version, body}` whose body encodes the request's ticket and the
+//! payload. A browser may have cached a worker from another build, so the body is decoded only if
+//! the versions match.
 
 mod envelope;
 
@@ -28,7 +29,8 @@ use serde::{Deserialize, Serialize};
 use crate::saga;
 use crate::{input::Destination, safeguard::Safeguard};
 
-/// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format changes.
+/// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format
+/// changes.
 pub const VERSION: u32 = 32;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
@@ -61,8 +63,8 @@ pub enum Request {
     },
     /// Searches every schedule.
     Check {
-        /// The run to vary, with its interventions: if it violates a property within the budget, the check fails.
-        /// Named options may follow; see [`with_options`].
+        /// The run to vary, with its interventions: if it violates a property within the budget,
+        /// the check fails. Named options may follow; see [`with_options`].
         link: String,
         /// Fault budget, goal and limits.
         settings: SearchSettings,
@@ -120,7 +122,8 @@ pub enum Request {
         /// The half-open range of seeds.
         seeds: (u32, u32),
     },
-    /// Stops a search, which then replies with its partial result. This request has no reply of its own.
+    /// Stops a search, which then replies with its partial result. This request has no reply of its
+    /// own.
     Stop {
         /// The request that began the search.
         ticket: Ticket,
@@ -149,7 +152,8 @@ pub enum Request {
         /// The source.
         source: String,
     },
-    // Variants are encoded by position, so this one stays last: a page without the feature may use a worker with it.
+    // Variants are encoded by position, so this one stays last: a page without the feature may use
+    // a worker with it.
     /// Imports a saga and searches its failures.
     #[cfg(feature = "saga")]
     Saga {
@@ -160,7 +164,8 @@ pub enum Request {
     },
 }
 
-/// Appends named options to the link code of a [`Request::Check`] or [`Request::SmallerCase`], as a query string.
+/// Appends named options to the link code of a [`Request::Check`] or [`Request::SmallerCase`], as a
+/// query string.
 pub fn with_options(code: &str, options: Options) -> String {
     let query = options.added_to("");
     if query.is_empty() { code.into() } else { format!("{code}?{query}") }
@@ -214,7 +219,8 @@ pub enum Reply {
     },
     /// The request failed. The reason is a sentence fragment.
     Failed(String),
-    /// The smaller cases that [`Request::Check`] has answered so far, the smallest first. More replies follow.
+    /// The smaller cases that [`Request::Check`] has answered so far, the smallest first. More
+    /// replies follow.
     Cases(Vec<CaseReport>),
     /// The results of [`Request::Saga`] so far.
     Saga {
@@ -225,17 +231,20 @@ pub enum Reply {
     },
     /// The result of [`Request::CrashMap`] or [`Request::MovedCrashMap`].
     CrashMap {
-        /// The encoded [map](coordinator_core::story::CrashMap). Only the view that asked for it links in the decoder.
+        /// The encoded [map](coordinator_core::story::CrashMap). Only the view that asked for it
+        /// links in the decoder.
         json: String,
     },
     /// The result of [`Request::Safeguard`], or `None` if the run has no safeguard.
     Safeguard(Option<Safeguard>),
     /// The result of [`Request::Design`].
     Design {
-        /// The encoded [answer](crate::design::Answer). Only the view that asked for it links in the decoder.
+        /// The encoded [answer](crate::design::Answer). Only the view that asked for it links in
+        /// the decoder.
         json: String,
     },
-    /// The design of a [`Request::Design`] passes as written, and may still have caveats. More replies follow.
+    /// The design of a [`Request::Design`] passes as written, and may still have caveats. More
+    /// replies follow.
     PassesAsWritten {
         /// The encoded [report](coordinator_core::design::DesignReport), without its caveats.
         json: String,
@@ -271,7 +280,8 @@ pub struct Figures {
     pub frontier: u32,
     /// The number of bytes allocated.
     pub bytes: u64,
-    /// The number of states divided by the seconds since the job began. This understates the rate after a restart.
+    /// The number of states divided by the seconds since the job began. This understates the rate
+    /// after a restart.
     pub per_second: u32,
     /// Whether every state is known and the backward pass runs, which finds the blocked processes.
     pub backwards: bool,
@@ -284,7 +294,8 @@ impl Figures {
         Self { states: u32::try_from(states).unwrap_or(u32::MAX), ..Self::default() }
     }
 
-    /// Creates statistics for a search that has run for `passed_ms`, adding `before` states from earlier searches.
+    /// Creates statistics for a search that has run for `passed_ms`, adding `before` states from
+    /// earlier searches.
     pub fn new(progress: &Progress, before: u64, passed_ms: f64) -> Self {
         // The total over several searches may exceed `u32::MAX`.
         let saturated = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
@@ -319,8 +330,8 @@ pub struct SmallerCase {
     pub changes: Vec<Change>,
 }
 
-/// A search that has ended. It holds the fields of a [`CheckReport`] separately because postcard cannot encode a
-/// flattened struct.
+/// A search that has ended. It holds the fields of a [`CheckReport`] separately because postcard
+/// cannot encode a flattened struct.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checked {
     /// The result of the search.
@@ -333,7 +344,8 @@ pub struct Checked {
     pub figures: Figures,
     /// A program's unreachable code, if the search was exhaustive.
     pub remarks: Vec<Remark>,
-    /// Remarks on the timing that the result depends on and on allowed anomalies, and a script's caveats and warnings.
+    /// Remarks on the timing that the result depends on and on allowed anomalies, and a script's
+    /// caveats and warnings.
     pub notes: Vec<NoteReport>,
 }
 

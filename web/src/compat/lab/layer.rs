@@ -41,7 +41,8 @@ fn add(lines: &mut Vec<Vec<Piece>>, text: &str, class: Option<Class>, mark: Opti
     }
 }
 
-/// Returns the severity for a piece. A diagnostic with an empty span marks the piece at its position.
+/// Returns the severity for a piece. A diagnostic with an empty span marks the piece at its
+/// position.
 fn mark(problems: &[Diagnostic], start: usize, end: usize) -> Option<Severity> {
     let covers = |it: &&Diagnostic| {
         let (from, to) = (it.span.start as usize, it.span.end as usize);

@@ -75,7 +75,8 @@ pub(super) fn repaired(home: Option<Destination>, text: &str) -> String {
 
 /// Returns whether a definition has neither a fence nor an unusual space as its indentation.
 ///
-/// Anywhere else, such a space may belong to a YAML value without quotes. Only the parser knows, and it is in a worker.
+/// Anywhere else, such a space may belong to a YAML value without quotes. Only the parser knows,
+/// and it is in a worker.
 fn may_be_valid_data(text: &str) -> bool {
     let is_unusual = |first: char| first.is_whitespace() && !first.is_ascii();
     inside_fence(text).is_none() && !text.lines().any(|line| line.starts_with(is_unusual))
@@ -92,7 +93,8 @@ fn syntax(home: Option<Destination>, name: &str, text: &str) -> Kind {
     }
 }
 
-/// Returns whether the editor is known to accept a text. The parsers of the other editors are in workers.
+/// Returns whether the editor is known to accept a text. The parsers of the other editors are in
+/// workers.
 fn is_valid(home: Option<Destination>, text: &str) -> bool {
     home == Some(Destination::Lab) && Program::parse(text).is_ok()
 }

@@ -22,7 +22,8 @@ pub(crate) trait Storage: Debug {
     /// Sets whether this tab has unsaved work, so that the browser asks before it leaves the page.
     fn set_unsaved(&self, has_unsaved: bool);
 
-    /// Writes the entries in order. If one is refused, it restores the earlier ones and returns `false`.
+    /// Writes the entries in order. If one is refused, it restores the earlier ones and returns
+    /// `false`.
     fn write_all(&self, entries: &[Entry]) -> bool {
         let Some(((key, value), rest)) = entries.split_first() else { return true };
         let previous = self.read(key);

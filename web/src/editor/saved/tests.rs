@@ -153,7 +153,8 @@ fn unreadable_data_stays_until_the_user_deletes_it() {
     });
 }
 
-/// Tries every sequence of four steps by two tabs, in which each change overwrites the whole source.
+/// Tries every sequence of four steps by two tabs, in which each change overwrites the whole
+/// source.
 #[test]
 fn work_is_always_in_storage_or_in_a_tab_that_reports_a_failure() {
     const STEPS: u32 = 7;

@@ -4,7 +4,8 @@ use yew::prelude::*;
 
 use crate::{routes::compare::of_runs, run::model::run::Run};
 
-/// The headline of each example, and its runs. The first run is the library run that supplies the faults.
+/// The headline of each example, and its runs. The first run is the library run that supplies the
+/// faults.
 const EXAMPLES: [(&str, &[&str]); 5] = [
     ("The coordinator crashes after the votes", &["2pc-coordinator-crash", "3pc", "paxos-commit"]),
     ("The network splits after the votes", &["3pc-split-brain", "2pc"]),

@@ -52,7 +52,8 @@ fn text(value: &Value, pane: &Pane) -> String {
     labels::with_display_names(&pane.state.run.trace.setup, &value.text())
 }
 
-/// Names the counting convention, the numbers to compare, and each initiator that is not the default one.
+/// Names the counting convention, the numbers to compare, and each initiator that is not the
+/// default one.
 fn counting(state: &State) -> Html {
     let is_paxos = |pane: &Pane| paxos_commit::applies_to(&pane.state.run);
     let initiator = |pane: &Pane| {
@@ -74,7 +75,8 @@ fn counting(state: &State) -> Html {
     }
 }
 
-/// Renders a column header. A run that missed a shared fault is not directly comparable with the others.
+/// Renders a column header. A run that missed a shared fault is not directly comparable with the
+/// others.
 fn head(pane: &Pane) -> Html {
     let faults = pane.under.faults.iter().zip(&*pane.fates);
     let faults: Vec<_> = faults.filter(|(it, _)| it.nature == Nature::Fault).collect();

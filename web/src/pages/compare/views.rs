@@ -54,7 +54,8 @@ impl View {
         }
     }
 
-    /// Renders the switch. This view is not a link, because following it would discard its settings.
+    /// Renders the switch. This view is not a link, because following it would discard its
+    /// settings.
     pub(super) fn switch(self) -> Html {
         html! {
             <nav class="view-switch" aria-label="Comparisons">

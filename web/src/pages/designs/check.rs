@@ -28,9 +28,11 @@ pub(super) enum Check {
 /// The part of a check that is done.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Progress {
-    /// Whether the check has lasted long enough to show its size and Stop, which would flicker for a short one.
+    /// Whether the check has lasted long enough to show its size and Stop, which would flicker for
+    /// a short one.
     pub(super) is_long: bool,
-    /// The number of states that the searches of the current design, or of its weakening, have found.
+    /// The number of states that the searches of the current design, or of its weakening, have
+    /// found.
     pub(super) states: u32,
     /// The report without its caveats, once every rule is known to hold as written.
     pub(super) as_written: Option<Rc<DesignReport>>,

@@ -1,4 +1,5 @@
-//! The order of an exercise's hints: those of its bug, the diagnosis of the current run, and last the fix.
+//! The order of an exercise's hints: those of its bug, the diagnosis of the current run, and last
+//! the fix.
 
 use std::rc::Rc;
 
@@ -23,7 +24,8 @@ pub(super) struct Hints {
 }
 
 impl Hints {
-    /// Returns the hint to offer. A new diagnosis comes first once the text has changed, and otherwise after the idea.
+    /// Returns the hint to offer. A new diagnosis comes first once the text has changed, and
+    /// otherwise after the idea.
     pub(super) fn next(&self, bug: &Bug, diagnosis: Option<&str>, is_changed: bool) -> Hint {
         let is_due = is_changed || self.rung.is_some();
         match diagnosis {
@@ -46,7 +48,8 @@ impl Hints {
         self.shown = Some(hint);
     }
 
-    /// Withdraws a diagnosis that a new verdict does not repeat. Until then it stays, for the learner to work from.
+    /// Withdraws a diagnosis that a new verdict does not repeat. Until then it stays, for the
+    /// learner to work from.
     pub(super) fn follow(&mut self, diagnosis: Option<&str>) {
         if self.diagnosis.as_deref() != diagnosis {
             self.diagnosis = None;

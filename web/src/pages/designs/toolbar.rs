@@ -204,7 +204,8 @@ fn files(state: &Store, send: &Callback<Command>) -> Html {
     })
 }
 
-/// Renders the line below the editor. It repeats the result for narrow screens, which hide the verdict.
+/// Renders the line below the editor. It repeats the result for narrow screens, which hide the
+/// verdict.
 pub(super) fn footer(state: &State) -> Html {
     let (tone, words) = verdict::summary(state);
     html! {

@@ -79,7 +79,8 @@ pub(super) fn view(state: &Store, on_line: &Callback<u32>) -> Html {
     }
 }
 
-/// Repeats the result above the run on narrow screens, where one good run could be taken for a pass.
+/// Repeats the result above the run on narrow screens, where one good run could be taken for a
+/// pass.
 pub(super) fn brief(state: &Store) -> Html {
     let (tone, words) = summary(state);
     html! {
@@ -89,7 +90,8 @@ pub(super) fn brief(state: &Store) -> Html {
     }
 }
 
-/// Renders the progress of a long or stopped check. One button stops and restarts it, so that it keeps the focus.
+/// Renders the progress of a long or stopped check. One button stops and restarts it, so that it
+/// keeps the focus.
 fn unfinished(state: &Store, progress: &Progress) -> Html {
     let is_pending = state.check.is_pending();
     if is_pending && !progress.is_long {

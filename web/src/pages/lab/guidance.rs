@@ -1,4 +1,5 @@
-//! Finds the line to edit and the relevant warnings of a stage, by comparison with its model answer.
+//! Finds the line to edit and the relevant warnings of a stage, by comparison with its model
+//! answer.
 
 use std::rc::Rc;
 
@@ -9,8 +10,8 @@ use coordinator_core::{
 };
 use coordinator_learn::stage::Stage;
 
-/// Returns the one-based line at which to open `source`: its first `TODO`, or else the first line of the starter code
-/// that the answer changes.
+/// Returns the one-based line at which to open `source`: its first `TODO`, or else the first line
+/// of the starter code that the answer changes.
 pub(super) fn line_to_edit(stage: &Stage, source: &str) -> Option<u32> {
     if let Some((number, _)) = (1..).zip(source.lines()).find(|(_, line)| line.contains("// TODO"))
     {
@@ -30,7 +31,8 @@ fn code_lines(source: &str) -> impl Iterator<Item = (u32, &str)> {
     (1..).zip(lines).filter(|(_, code)| !code.is_empty() && !code.starts_with("protocol "))
 }
 
-/// Hides the warnings that the model answer also has, since the stage can be solved without fixing them.
+/// Hides the warnings that the model answer also has, since the stage can be solved without fixing
+/// them.
 pub(super) struct WarningFilter {
     tolerated: Vec<Diagnostic>,
     has_faults: bool,
@@ -50,7 +52,8 @@ impl WarningFilter {
 
     /// Returns all errors and the relevant warnings.
     pub(super) fn apply(&self, problems: &[Diagnostic]) -> Rc<[Diagnostic]> {
-        // Without faults, a whole topic such as logging is irrelevant, however the warning is worded.
+        // Without faults, a whole topic such as logging is irrelevant, however the warning is
+        // worded.
         let is_tolerated = |problem: &Diagnostic| {
             self.tolerated.iter().any(|it| {
                 it.concept == problem.concept && (!self.has_faults || it.message == problem.message)

@@ -1,4 +1,5 @@
-//! The radio buttons of a multiple-choice exercise, and the words of the button that submits an answer.
+//! The radio buttons of a multiple-choice exercise, and the words of the button that submits an
+//! answer.
 
 use yew::prelude::*;
 
@@ -7,7 +8,8 @@ use crate::widgets::rich_text::rich;
 /// The label of the only control that grades an answer.
 pub(super) const CHECK: &str = "Check my answer";
 
-/// Renders the choices of exercise `id`, each a label and its index. The question must have the id `<id>-ask`.
+/// Renders the choices of exercise `id`, each a label and its index. The question must have the id
+/// `<id>-ask`.
 pub(super) fn choices<'a>(
     id: &str,
     labels: impl IntoIterator<Item = (&'a str, usize)>,
@@ -28,7 +30,8 @@ pub(super) fn choices<'a>(
     }
 }
 
-/// Renders the alert for a form that was submitted empty. `request` is an imperative, such as "Choose an answer".
+/// Renders the alert for a form that was submitted empty. `request` is an imperative, such as
+/// "Choose an answer".
 pub(super) fn no_answer(request: &str) -> Html {
     html! { <p role="alert">{ format!("{request} first, even if it is only a guess.") }</p> }
 }

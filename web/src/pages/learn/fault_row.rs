@@ -11,12 +11,14 @@ use crate::{
     widgets::dashboard::{fault_button, offered_buttons},
 };
 
-/// Renders a button for each fault that the rules allow, and for each repair that applies at the cursor.
+/// Renders a button for each fault that the rules allow, and for each repair that applies at the
+/// cursor.
 pub(super) fn fault_row(state: &State, dispatch: &Dispatch) -> Html {
     let State { run, cursor, rules, .. } = state;
     let has_ended = *cursor == run.end();
     let fault = |button: FaultButton| {
-        // Finding the moment of a crash or a partition is the exercise, so the run does not rewind to one.
+        // Finding the moment of a crash or a partition is the exercise, so the run does not rewind
+        // to one.
         let disabled = has_ended && matches!(button, FaultButton::Crash | FaultButton::Partition);
         fault_button(run, button, disabled, dispatch)
     };

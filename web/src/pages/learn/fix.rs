@@ -58,7 +58,8 @@ pub(super) fn FixIt(props: &FixItProps) -> Html {
         progress::submitted(id)?.parse().ok().filter(|index: &usize| *index < fix.choices.len())
     });
     let chosen = use_state_eq(|| *checked);
-    // Each submission restarts the player. A restored answer is not one, so it does not start playing.
+    // Each submission restarts the player. A restored answer is not one, so it does not start
+    // playing.
     let submissions = use_state_eq(|| 0_u32);
     let is_unanswered = use_state_eq(|| false);
     let form = use_node_ref();
@@ -130,7 +131,8 @@ pub(super) fn FixIt(props: &FixItProps) -> Html {
     }
 }
 
-/// Renders a button that restarts the replay and scrolls to it, since a small window cannot show it beside the verdict.
+/// Renders a button that restarts the replay and scrolls to it, since a small window cannot show it
+/// beside the verdict.
 fn watch(id: &str, submissions: &UseStateHandle<u32>) -> Html {
     let player = format!("[data-replay=\"{id}\"]");
     let submissions = submissions.clone();

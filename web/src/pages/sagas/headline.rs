@@ -19,7 +19,8 @@ pub(super) enum Tone {
     Failed,
 }
 
-/// Returns the headline. It is a pass only for a complete search of the current input that leaves nothing open.
+/// Returns the headline. It is a pass only for a complete search of the current input that leaves
+/// nothing open.
 pub(super) fn of(state: &State) -> (Tone, &str) {
     let check = &state.check;
     let machine = match (check.problem.as_ref().filter(|_| !check.is_stale()), check.current()) {

@@ -8,7 +8,8 @@ use crate::editor::saved::{Draft, examples};
 /// The id of the template that the user is offered.
 const SAGA_FILE: &str = "order";
 
-/// Renders the supported languages and the offer of a saga file, unless the text is known to be in one of them.
+/// Renders the supported languages and the offer of a saga file, unless the text is known to be in
+/// one of them.
 pub(super) fn offer(props: &FindingsProps) -> Option<Html> {
     let draft = props.draft.as_ref()?;
     // Java and C# can resemble TypeScript, so only a survey shows that code is supported.
@@ -25,7 +26,8 @@ pub(super) fn offer(props: &FindingsProps) -> Option<Html> {
     })
 }
 
-/// Returns whether the error of a draft only complains that text in another language is no definition.
+/// Returns whether the error of a draft only says that text in another language is not a
+/// definition.
 pub(super) fn is_beside_the_point(draft: &Draft) -> bool {
     // The importers have their own advice for the formats that they recognise, such as BPMN.
     draft.is_foreign() && !coordinator_saga::is_unsupported_format(&draft.source)

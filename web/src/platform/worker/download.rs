@@ -1,7 +1,8 @@
 //! Downloads and compiles the worker's module, once for all the workers of a page.
 //!
-//! A worker's script names the module and its size, and waits for it. The page does the download, so that it goes on when
-//! that worker is ended. The size comes from the build, because a host that compresses does not state it.
+//! A worker's script names the module and its size, and waits for it. The page does the download,
+//! so that it goes on when that worker is ended. The size comes from the build, because a host that
+//! compresses does not state it.
 
 use std::cell::RefCell;
 

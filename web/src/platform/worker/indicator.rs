@@ -1,4 +1,5 @@
-//! Shows the progress of the worker's download. It does not use Yew, so every page has it without rendering anything.
+//! Shows the progress of the worker's download. It does not use Yew, so every page has it without
+//! rendering anything.
 
 use gloo_timers::callback::Timeout;
 use web_sys::Element;

@@ -1,7 +1,8 @@
-//! The settings of Compare's cost view, such as `#/compare?table=cost&n=10&network=region&region=2,0.5&add=2pc-pa`.
+//! The settings of Compare's cost view, such as
+//! `#/compare?table=cost&n=10&network=region&region=2,0.5&add=2pc-pa`.
 //!
-//! `outcome=abort` selects an abort, and `count=rstar` Play's counting convention. A network's own key holds its
-//! milliseconds for a hop and for a disk write. An invalid setting gets its default.
+//! `outcome=abort` selects an abort, and `count=rstar` Play's counting convention. A network's own
+//! key holds its milliseconds for a hop and for a disk write. An invalid setting gets its default.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -63,7 +64,8 @@ pub(crate) struct Latencies {
 }
 
 impl Latencies {
-    /// The longest duration that is simulated in tenths, because an operation takes at most 1,000 ticks.
+    /// The longest duration that is simulated in tenths, because an operation takes at most 1,000
+    /// ticks.
     pub(crate) const LONGEST_EXACT: Time = Time(1_000);
 
     /// Rounds both durations up to whole milliseconds if either exceeds [`Self::LONGEST_EXACT`].
@@ -146,7 +148,8 @@ impl Default for CostSettings {
 }
 
 impl CostSettings {
-    /// Parses a fragment. A number of participants that is out of range becomes the nearest valid one.
+    /// Parses a fragment. A number of participants that is out of range becomes the nearest valid
+    /// one.
     pub(crate) fn parse(fragment: &str) -> Self {
         let value =
             |key: &str| pairs(fragment).find_map(|pair| pair.strip_prefix(key)?.strip_prefix('='));
@@ -223,7 +226,8 @@ impl CostSettings {
         Self { added, ..self }
     }
 
-    /// Switches between the two conventions. Gray and Lamport's removes the presumptions, whose saving it cannot show.
+    /// Switches between the two conventions. Gray and Lamport's removes the presumptions, whose
+    /// saving it cannot show.
     pub(crate) fn with_other_convention(self) -> Self {
         let added = OPTIONAL.map(|id| self.has(id) && !PRESUMPTIONS.contains(&id));
         Self { counts_as_play: self.convention() != Convention::RStar, added, ..self }

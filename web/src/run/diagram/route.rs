@@ -231,7 +231,8 @@ mod tests {
     use super::*;
     use crate::run::diagram::Size;
 
-    /// Returns the setups of the library, and those of its protocols with other numbers of participants.
+    /// Returns the setups of the library, and those of its protocols with other numbers of
+    /// participants.
     fn setups() -> Vec<Setup> {
         let mut setups: Vec<Setup> = Vec::new();
         for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {

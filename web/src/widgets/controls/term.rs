@@ -191,7 +191,8 @@ pub(crate) mod tests {
         let mut terms = 0;
         for file in sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src")) {
             let text = fs::read_to_string(&file).unwrap_or_default();
-            // Skip files that do not use this module, since they may have their own function called `term`.
+            // Skip files that do not use this module, since they may have their own function called
+            // `term`.
             if !text.contains("term::") {
                 continue;
             }

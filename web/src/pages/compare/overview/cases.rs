@@ -13,7 +13,8 @@ pub(super) struct Failure {
     pub(super) name: &'static str,
 }
 
-/// The columns. The first names one crash, because that is the most for which every row was searched at every size.
+/// The columns. The first names one crash, because that is the most for which every row was
+/// searched at every size.
 pub(super) static FAILURES: [Failure; 4] = [
     Failure { class: FaultClass::CrashStop, name: "One process crashes" },
     Failure { class: FaultClass::Omission, name: "Up to two messages are lost" },

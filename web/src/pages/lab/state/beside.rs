@@ -9,7 +9,8 @@ use crate::{
 };
 
 impl State {
-    /// Returns the reference solution: the stage's answer, or else the template that the source is based on.
+    /// Returns the reference solution: the stage's answer, or else the template that the source is
+    /// based on.
     pub fn model(&self) -> Option<Model<'_>> {
         let model = if let Some(stage) = self.open_stage() {
             Model { name: "the model answer", text: &stage.answer }

@@ -7,7 +7,8 @@ use super::{State, first_settings};
 /// One lost message exposes each planted bug, with a simpler counterexample than a crash does.
 const BUDGET: Budget = Budget { losses: 1, all_votes: true, ..Budget::NONE };
 
-/// Returns whether a program is such a template. It is identified by name, so that an edited copy is checked the same way.
+/// Returns whether a program is such a template. It is identified by name, so that an edited copy
+/// is checked the same way.
 fn has_planted_bug(program: &Program) -> bool {
     TEMPLATES.iter().any(|it| it.id.ends_with("-bug") && it.name == program.checked().name())
 }
@@ -18,7 +19,8 @@ pub(super) fn settings_for(program: &Program) -> SearchSettings {
     if has_planted_bug(program) { SearchSettings { budget: BUDGET, ..settings } } else { settings }
 }
 
-/// Applies the preset when such a template opens, and removes it afterwards unless the user has changed it.
+/// Applies the preset when such a template opens, and removes it afterwards unless the user has
+/// changed it.
 pub(super) fn update_settings(before: &State, after: &mut State) {
     let Some(program) = &after.run.run.scenario().program else { return };
     let had_bug = before.run.run.scenario().program.as_ref().is_some_and(has_planted_bug);

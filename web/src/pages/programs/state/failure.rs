@@ -75,7 +75,8 @@ impl State {
         self.failure_of_run().is_some()
     }
 
-    /// Returns whether the run's own conclusion and source marks are hidden, because they would repeat the result.
+    /// Returns whether the run's own conclusion and source marks are hidden, because they would
+    /// repeat the result.
     pub(in super::super) fn hides_cause(&self) -> bool {
         self.failure_of_run().is_some_and(|failure| !failure.shows_cause)
     }
@@ -94,7 +95,8 @@ impl State {
         self.failure.as_ref()?.line
     }
 
-    /// Returns the [failing line](Self::failing_line), unless another run with a cause of its own is on screen.
+    /// Returns the [failing line](Self::failing_line), unless another run with a cause of its own
+    /// is on screen.
     pub(in super::super) fn failing_line_of_run(&self) -> Option<u32> {
         self.failing_line().filter(|_| self.shows_failing_run())
     }

@@ -54,7 +54,8 @@ fn between(one: Point, other: Point) -> Rect {
     Rect { x: one.0.min(other.0), y: one.1.min(other.1), width, height }
 }
 
-/// Asserts that everything is inside the view box, that no node is overlapped, and that unrelated edges share no line.
+/// Asserts that everything is inside the view box, that no node is overlapped, and that unrelated
+/// edges share no line.
 fn assert_legible(workflow: &Workflow, run: Option<&Run>) {
     let layout = Layout::new(workflow, run, None);
     let is_inside = |it: Rect| it.right() < layout.width && it.bottom() < layout.height;

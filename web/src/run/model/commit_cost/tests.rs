@@ -19,7 +19,8 @@ fn table(query: &str) -> Vec<String> {
     Row::all(settings(query)).iter().map(|row| row.cost.map_or_else(|| "-".into(), text)).collect()
 }
 
-/// Checks that each row's link replays to the selected outcome without a timeout, at the cost that the row shows.
+/// Checks that each row's link replays to the selected outcome without a timeout, at the cost that
+/// the row shows.
 fn check_rows(query: &str) {
     let settings = settings(query);
     let Latencies { hop, write } = settings.latencies();
@@ -42,8 +43,8 @@ fn check_rows(query: &str) {
             "{which}"
         );
 
-        // In an abort, the chain of messages and the chain of writes can differ, and a NO vote can wait for a record
-        // that Gray and Lamport do not count.
+        // In an abort, the chain of messages and the chain of writes can differ, and a NO vote can
+        // wait for a record that Gray and Lamport do not count.
         let travel = counts.delays * hop.0;
         let both = travel + counts.write_delays * write.0;
         let range = if settings.aborts { travel..=both + write.0 } else { both..=both };

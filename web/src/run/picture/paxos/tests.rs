@@ -45,7 +45,8 @@ fn pairs(setup: &Setup) -> Vec<(ProcessId, ProcessId)> {
     all.filter(|(a, b)| a != b && (role(a) != role(b) || role(a).leads())).collect()
 }
 
-/// Returns the words of each leader and acceptor, and of the row of chosen values, at the end of a run.
+/// Returns the words of each leader and acceptor, and of the row of chosen values, at the end of a
+/// run.
 fn ending(id: &str) -> Vec<String> {
     let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
     let picture = arrange(&run, room(1_028, 557, true)).expect("it fits");

@@ -1,4 +1,5 @@
-//! Properties of free play, on a seeded sample of faults in every family. `COORDINATOR_CASES` sets its size.
+//! Properties of free play, on a seeded sample of faults in every family. `COORDINATOR_CASES` sets
+//! its size.
 
 use coordinator_core::{
     analysis::verdict::Verdict,
@@ -155,7 +156,8 @@ fn dropping(state: Rc<State>, named: MessageRef, from_end: bool) -> Rc<State> {
 fn two_drops_at_one_stop_give_the_same_run_in_either_order() {
     for (state, mut random) in sample(&Family::ALL) {
         let run = &state.run;
-        // An orchestrator has only one message in flight, and a store shows them only between its stops.
+        // An orchestrator has only one message in flight, and a store shows them only between its
+        // stops.
         let is_busy = |cursor: &u32| in_flight(run, *cursor).len() > 1;
         let stop = random.pick(run.timeline.stops().filter(is_busy));
         let Some(stop) = stop.or_else(|| random.pick((0..run.end()).filter(is_busy))) else {

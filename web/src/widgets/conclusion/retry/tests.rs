@@ -16,7 +16,8 @@ fn library(id: &str) -> Run {
     Run::of(&entry(id).expect("it is in the library").scenario())
 }
 
-/// Runs a script on one database at snapshot. `lines` may continue with other lines of a text scenario.
+/// Runs a script on one database at snapshot. `lines` may continue with other lines of a text
+/// scenario.
 fn snapshot(lines: &str) -> Run {
     let text = format!("protocol: kv-snapshot\nparticipants: 1\nscript: {lines}");
     Run::of(&Scenario::from_text(&text).expect("it is valid"))
