@@ -11,9 +11,9 @@ use crate::{
 /// Removes a single Markdown fence with the prose around it, and the non-breaking and zero-width
 /// spaces outside strings and comments.
 ///
-/// Every line keeps its number. `is_valid` tells whether the reader accepts a text as it is; such a text is returned
-/// unchanged. It is called only if there is something to clean. For source code it may always return `false`, because
-/// only characters that the language rejects are changed.
+/// Every line keeps its number. `is_valid` tells whether the reader accepts a text as it is; such a
+/// text is returned unchanged. It is called only if there is something to clean. For source code it
+/// may always return `false`, because only characters that the language rejects are changed.
 pub fn clean(text: &str, kind: Kind, is_valid: impl FnOnce(&str) -> bool) -> Cow<'_, str> {
     let syntax = match (kind, kind.language()) {
         (_, Some(Language::Python)) => Syntax::Python,
@@ -21,6 +21,7 @@ pub fn clean(text: &str, kind: Kind, is_valid: impl FnOnce(&str) -> bool) -> Cow
         (Kind::Lab | Kind::Design | Kind::Script, None) => Syntax::Lab,
         (_, None) => Syntax::Data,
     };
+
     let cleaned = replace_outside_strings(&without_fence(text), syntax);
     if cleaned == text || is_valid(text) { Cow::Borrowed(text) } else { Cow::Owned(cleaned) }
 }

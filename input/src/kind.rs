@@ -13,7 +13,8 @@ use crate::{
 
 /// The top-level keys of saga files, Step Functions and Seata definitions, and `serverless.yml`.
 const SAGA_KEYS: [&str; 5] = ["steps", "StartAt", "StartState", "States", "stepFunctions"];
-/// The texts that mark a state machine inside a deployment template, or in a file of Seata's designer.
+/// The texts that mark a state machine inside a deployment template, or in a file of Seata's
+/// designer.
 const SAGA_MARKERS: [&str; 4] = ["::StateMachine", "stateMachines", "StartAt", "\"stateType\""];
 /// The extensions of source code that only the command line can run.
 const OTHER_CODE: [&str; 10] = ["go", "rs", "java", "kt", "cs", "c", "cpp", "rb", "php", "sh"];
@@ -55,8 +56,8 @@ pub enum Kind {
 impl Kind {
     /// Detects the kind of a text, which need not be [clean](crate::clean()).
     ///
-    /// `name` is the name of its file, and may be empty. It counts only if the text does not decide, because the text
-    /// may have been pasted over a file of another kind.
+    /// `name` is the name of its file, and may be empty. It counts only if the text does not
+    /// decide, because the text may have been pasted over a file of another kind.
     pub fn of(name: &str, text: &str) -> Self {
         let text = replace_everywhere(first_part(text)).replace('\r', "\n");
         let extension = name.rsplit_once('.').map(|(_, ending)| ending.to_ascii_lowercase());
@@ -126,6 +127,7 @@ fn by_start(text: &str) -> Option<Kind> {
     if keys::after_opening_brace(text).is_some() {
         return None;
     }
+
     let first = statements(text).next()?.to_ascii_lowercase();
     let (word, rest) = first.split_once(char::is_whitespace).unwrap_or((&first, ""));
     // A variable of that name is followed by an operator.

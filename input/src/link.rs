@@ -1,7 +1,7 @@
 //! Repairs links that chat or mail programs have changed.
 //!
-//! A repair removes only additions, and leaves everything else for the strict readers to accept or reject. Each step
-//! passes over the text a bounded number of times.
+//! A repair removes only additions, and leaves everything else for the strict readers to accept or
+//! reject. Each step passes over the text a bounded number of times.
 
 mod address;
 mod closing;
@@ -13,11 +13,12 @@ use alloc::{borrow::Cow, format};
 
 use address::Address;
 
-/// Removes the additions that chat and mail programs make to a link, a bare code or the name of a library run.
+/// Removes the additions that chat and mail programs make to a link, a bare code or the name of a
+/// library run.
 ///
-/// These are closing punctuation, brackets and quotes, Markdown, HTML entities, percent-encoding, line wraps, invisible
-/// characters and tracking parameters. A link without them is returned unchanged. So is an ellipsis, because the text
-/// before it could name another run.
+/// These are closing punctuation, brackets and quotes, Markdown, HTML entities, percent-encoding,
+/// line wraps, invisible characters and tracking parameters. A link without them is returned
+/// unchanged. So is an ellipsis, because the text before it could name another run.
 ///
 /// ```
 /// use coordinator_input::repair_link;
@@ -40,7 +41,8 @@ pub fn repair_link(text: &str) -> Cow<'_, str> {
     if repaired.is_empty() || repaired == text { Cow::Borrowed(text) } else { Cow::Owned(repaired) }
 }
 
-/// Returns whether a text holds one link with a `#/` route, and nothing else that [`repair_link`] would leave.
+/// Returns whether a text holds one link with a `#/` route, and nothing else that [`repair_link`]
+/// would leave.
 pub fn is_link(text: &str) -> bool {
     let link = repair_link(text);
     let Some((page, route)) = link.split_once("#/") else { return false };
@@ -56,8 +58,8 @@ const fn is_invisible(character: char) -> bool {
     matches!(character, '\u{ad}' | '\u{200b}' | '\u{2060}' | '\u{feff}')
 }
 
-/// Returns whether a character is an addition anywhere but in a title: an invisible one, a joiner, a mark of writing
-/// direction, or the escape of Markdown.
+/// Returns whether a character is an addition anywhere but in a title: an invisible one, a joiner,
+/// a mark of writing direction, or the escape of Markdown.
 const fn is_noise(character: char) -> bool {
     is_invisible(character)
         || matches!(

@@ -27,7 +27,7 @@ pub(crate) fn first_other_line(lines: &[&str]) -> Option<usize> {
 }
 
 fn is_prose(line: &str, previous: &str, next: &str) -> bool {
-    // A heading is a comment in the formats that could take it for anything.
+    // A heading is safe to drop: the formats that could accept such a line read it as a comment.
     if line.starts_with('#') || !line.contains(char::is_alphanumeric) && !has_code(line) {
         return true;
     }
@@ -60,7 +60,8 @@ fn has_code(text: &str) -> bool {
     has_call || text.ends_with(';') || CODE_MARKS.iter().any(|mark| text.contains(mark))
 }
 
-/// Returns whether a line ends with a full stop or its like, which may be that of another script or an emoji.
+/// Returns whether a line ends with sentence punctuation, including that of other scripts, or with
+/// an emoji.
 fn ends_sentence(text: &str) -> bool {
     let is_end = |last: char| ".!?".contains(last) || !last.is_ascii() && !last.is_alphanumeric();
     text.trim_end_matches(['*', '_', ')']).ends_with(is_end)

@@ -2,7 +2,7 @@
 
 /// Returns whether a text has a transaction, and otherwise only declarations and an order.
 pub(crate) fn is_script(text: &str) -> bool {
-    // The reader refuses comments, but says so.
+    // The reader rejects comments with an error of its own, so they are ignored here.
     let is_part = |part: &&str| !part.is_empty() && !part.starts_with(['#', '/', '-']);
     let mut parts = text.split([';', '\n']).map(str::trim).filter(is_part);
     parts.clone().any(is_transaction)

@@ -31,7 +31,8 @@ pub(crate) const CLAIM: char = '\u{1}';
 pub(crate) const ACCEPTED: char = '\u{2}';
 /// The error of an execution that has polled until its history is full.
 pub(crate) const HISTORY_FULL: &str = "History quota reached";
-/// The error that ends an execution which succeeds although the saga has given up. No rule matches it.
+/// The error that ends an execution which succeeds although the saga has given up. No rule matches
+/// it.
 pub(crate) const GAVE_UP: &str = "Saga failed";
 /// The error of [`StatusError::Unmatched`].
 pub(crate) const NO_STATUS: &str = "NoMatchedStatus";
@@ -104,7 +105,8 @@ impl SeataEnding {
     }
 }
 
-/// Returns whether an importer has added a state to raise an error. A state of the source has a line.
+/// Returns whether an importer has added a state to raise an error. A state of the source has a
+/// line.
 fn is_added_failure(state: &State, name: &str) -> bool {
     state.line == 0 && matches!(&state.kind, Kind::Fail { error } if error == name)
 }
@@ -166,6 +168,7 @@ fn decode(workflow: &Workflow, id: StateId) -> (&str, Origin) {
     let mut name = &*state.name;
     let mut origin = Origin::default();
     let mut items = 1..=2;
+
     if workflow.reactions().is_some() {
         items = 0..=u32::MAX;
         name = numbered(name, " (", ')').map_or(name, |it| it.0);
@@ -177,6 +180,7 @@ fn decode(workflow: &Workflow, id: StateId) -> (&str, Origin) {
         origin.items.insert(0, item);
         name = shorter;
     }
+
     // A name in the source can also end in a number, but a copy shares a line with its original.
     let mut others = workflow.definition().states.iter().filter(|it| it.line == state.line);
     if let Some((shorter, _)) = numbered(name, " (", ')')
@@ -184,6 +188,7 @@ fn decode(workflow: &Workflow, id: StateId) -> (&str, Origin) {
     {
         name = shorter;
     }
+
     origin.name = name.into();
     (name, origin)
 }
@@ -215,7 +220,8 @@ pub(crate) fn without_items(mut word: &str) -> &str {
     word
 }
 
-/// Returns the start of the note on a compensation that reads the result of a task after its step. The path follows.
+/// Returns the start of the note on a compensation that reads the result of a task after its step.
+/// The path follows.
 pub(crate) fn late_read_note(compensation: &str, task: &str) -> String {
     format!(
         "`{}` can only run after `{}` has stored ",

@@ -1,4 +1,5 @@
-//! Recognises a workflow that writes at most once in any run, and so has nothing to keep consistent.
+//! Recognises a workflow that writes at most once in any run, and so has nothing to keep
+//! consistent.
 
 use coordinator_workflow::{Kind, Role, StateId, Workflow};
 

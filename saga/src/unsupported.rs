@@ -4,8 +4,8 @@ use crate::{Error, yaml::Node};
 
 const FORMATS: &str = "a saga file, an AWS Step Functions definition or a Seata state machine";
 
-/// Returns whether a text looks like BPMN, other XML, Terraform or CDK source code. The error for such a file has
-/// advice for its format.
+/// Returns whether a text looks like BPMN, other XML, Terraform or CDK source code. The error for
+/// such a file has advice for its format.
 pub fn is_unsupported_format(source: &str) -> bool {
     by_text(source).is_some()
 }
@@ -22,11 +22,13 @@ pub(crate) fn by_text(source: &str) -> Option<Error> {
             None => not_supported(1, "XML"),
         });
     }
+
     if let Some(line) = line_of("resource \"aws_sfn_state_machine\"") {
         let advice = "check the JSON file of its `definition`, \
             or the definition that AWS shows for the deployed state machine";
         return Some(Error::new(line, 0, format!("Terraform is not supported: {advice}")));
     }
+
     let modules = ["aws-stepfunctions", "aws_stepfunctions", "awscdk.services.stepfunctions"];
     let advice = "run `cdk synth` and check the template in `cdk.out`";
     let line = modules.into_iter().find_map(line_of)?;

@@ -27,8 +27,8 @@ pub(super) struct Address {
 }
 
 impl Address {
-    /// Divides a link, and decodes its path. The query has escapes of its own, so it is decoded only as often as its
-    /// `?` was encoded.
+    /// Divides a link, and decodes its path. The query has escapes of its own, so it is decoded
+    /// only as often as its `?` was encoded.
     pub(super) fn of(link: &str) -> Self {
         let mut address = Self::split(link);
         for _ in 0..MAX_ENCODINGS {
@@ -37,7 +37,8 @@ impl Address {
                 break;
             }
 
-            // The escapes after a plain `=` belong to a value. Those before an encoded `#` belong to the page.
+            // The escapes after a plain `=` belong to a value. Those before an encoded `#` belong
+            // to the page.
             let start = encoded_mark(path).filter(|_| page.is_empty()).unwrap_or(0);
             let end = path[start..].find('=').map_or(path.len(), |at| start + at);
             let (names, value) = path.split_at(end);
@@ -81,7 +82,8 @@ pub(super) fn repaired_path(path: &str, is_last: bool) -> String {
 
     let mut repaired = String::new();
     for (index, word) in kept.split_inclusive(SEPARATORS).enumerate() {
-        // A wrap may have become a space. Only a checksum shows that two words are one: `m1 2` is not `m12`.
+        // A wrap may have become a space. Only a checksum shows that two words are one: `m1 2` is
+        // not `m12`.
         let joined = without_wraps(word);
         let is_route = index == 1 && kept.starts_with('/');
         let is_whole = match joined.strip_suffix(SEPARATORS) {
@@ -109,7 +111,8 @@ pub(super) fn without_wraps(word: &str) -> String {
     word.chars().filter(|character| !character.is_whitespace() && *character != '>').collect()
 }
 
-/// Returns the number of underscores at the start of `end` with which `word` is a code, or `None` if it is none.
+/// Returns the number of underscores at the start of `end` with which `word` is a code, or `None`
+/// if it is none.
 fn with_underscores(word: &str, end: &str) -> Option<usize> {
     let most = end.len() - end.trim_start_matches('_').len();
     let mut counts = (most.saturating_sub(MAX_UNDERSCORES)..=most).rev();
@@ -122,7 +125,8 @@ pub(super) fn ends_with_code(text: &str) -> bool {
     is_code(&word.trim_start_matches('_').replace('\\', ""))
 }
 
-/// Returns whether a word is the code of a run or a task: the version `1`, and then a CRC-32 and its data in base64url.
+/// Returns whether a word is the code of a run or a task: the version `1`, and then a CRC-32 and
+/// its data in base64url.
 fn is_code(word: &str) -> bool {
     let bytes = word.strip_prefix('1').and_then(|data| URL_SAFE_NO_PAD.decode(data).ok());
     let parts = bytes.as_deref().and_then(<[u8]>::split_first_chunk);

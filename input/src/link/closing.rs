@@ -7,7 +7,8 @@ pub(super) const fn is_punctuation(character: char) -> bool {
     matches!(character, '.' | ',' | ';' | ':' | '!' | '?' | '。' | '，')
 }
 
-/// `-` and `_` are left out because a code may end in them, and `~` because it precedes the answer to a task.
+/// Returns whether a character can follow a link in a sentence. `-` and `_` are excluded because a
+/// code may end in them, and `~` because it precedes the answer to a task.
 fn is_closing(character: char) -> bool {
     is_punctuation(character)
         || is_noise(character)
@@ -15,8 +16,8 @@ fn is_closing(character: char) -> bool {
         || ")]>\"'”“’»`*/".contains(character)
 }
 
-/// Removes the closing characters at the end of a text, which may be encoded, and also those that `is_extra` selects.
-/// Stops at an ellipsis.
+/// Removes the closing characters at the end of a text, which may be encoded, and also those that
+/// `is_extra` selects. Stops at an ellipsis.
 pub(super) fn trimmed(mut text: &str, is_extra: fn(char) -> bool) -> &str {
     while let Some((before, last)) = split_last(text) {
         if !is_closing(last) && !is_extra(last) || text.ends_with("...") {
@@ -27,7 +28,7 @@ pub(super) fn trimmed(mut text: &str, is_extra: fn(char) -> bool) -> &str {
     text
 }
 
-/// Like [`trimmed`], but keeps the parentheses that close one of the expression's own.
+/// Like [`trimmed`], but keeps the closing parentheses that match an opening one in the expression.
 pub(super) fn trimmed_expression(text: &str) -> &str {
     let kept = trimmed(text, |_| false);
     let count = |sign, escape| kept.matches(sign).count() + kept.matches(escape).count();

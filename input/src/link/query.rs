@@ -1,7 +1,7 @@
 //! Repairs the settings of a link.
 //!
-//! The readers of settings ignore a value that they cannot parse, so a link with a final full stop would open without
-//! its last setting.
+//! The readers of settings ignore a value that they cannot parse, so a link with a final full stop
+//! would open without its last setting.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -12,7 +12,8 @@ use super::{
     percent::{decoded, fully_decoded},
 };
 
-/// The parameters that analytics and advertising services append, besides those that start with `utm_`.
+/// The parameters that analytics and advertising services append, besides those that start with
+/// `utm_`.
 const TRACKING: [&str; 12] = [
     "fbclid", "gclid", "dclid", "gbraid", "wbraid", "msclkid", "yclid", "igshid", "mc_cid",
     "mc_eid", "_hsenc", "_hsmi",
@@ -42,7 +43,8 @@ impl Syntax {
     }
 }
 
-/// Returns whether a fragment is a setting without a route, as Learn's searches and progress links are.
+/// Returns whether a fragment is a setting without a route, as Learn's searches and progress links
+/// are.
 pub(super) fn is_setting(fragment: &str) -> bool {
     fragment.starts_with("q=") || fragment.starts_with("progress=")
 }

@@ -22,11 +22,13 @@ const PAIRS: [(char, char); 13] = [
 ];
 /// The maximum number of pairs around a link.
 const MAX_PAIRS: usize = 12;
-/// The entities that HTML writes for the characters in and around a link. `&amp;` belongs to the query.
+/// The entities that HTML writes for the characters in and around a link. `&amp;` belongs to the
+/// query.
 const ENTITIES: [(&str, &str); 4] =
     [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&#39;", "'")];
 
-/// Joins the lines of a text, without its fence, its marks of quoted mail, its entities and its invisible characters.
+/// Joins the lines of a text, without its fence, its marks of quoted mail, its entities and its
+/// invisible characters.
 pub(super) fn joined(text: &str) -> String {
     let visible: String = text.chars().filter(|character| !is_invisible(*character)).collect();
     let unfenced = unfenced(visible.trim()).replace("\r\n", "\n");
@@ -41,7 +43,8 @@ pub(super) fn joined(text: &str) -> String {
     ENTITIES.iter().fold(joined, |text, (entity, character)| text.replace(entity, character))
 }
 
-/// Returns the lines inside a Markdown fence. Prose around it is kept, because it may hold another link.
+/// Returns the lines inside a Markdown fence. Prose around it is kept, because it may hold another
+/// link.
 fn unfenced(text: &str) -> &str {
     let block = text.strip_prefix("```").and_then(|rest| rest.strip_suffix("```"));
     let parts = block.and_then(|block| block.split_once(['\n', '\r']));
@@ -60,7 +63,8 @@ fn unquoted(line: &str, depth: usize) -> &str {
         return rest;
     }
 
-    // The first line may have been copied without its marks. Only a space then tells a mark from the `>` of a goal.
+    // The first line may have been copied without its marks. Only a space then tells a mark from
+    // the `>` of a goal.
     let margin = line.len() - line.trim_start_matches(['>', ' ']).len();
     line[..margin].rfind(' ').map_or(line, |space| &line[space..])
 }

@@ -31,7 +31,8 @@ impl Assumptions {
         self.answers.retain(|_, it| !it.is_empty());
     }
 
-    /// Like [`Self::to_yaml`], but adds questions as comments. Each is a state machine, a claim and a text.
+    /// Like [`Self::to_yaml`], but adds questions as comments. Each is a state machine, a claim and
+    /// a text.
     pub(crate) fn to_yaml_asking(&self, questions: &[[&str; 3]]) -> String {
         let mut open = self.clone();
         for &[machine, ..] in questions {

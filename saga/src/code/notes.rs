@@ -1,4 +1,4 @@
-//! States what a recording has and has not tried.
+//! Describes the cases that a recording covers, and those that it does not.
 
 use super::recording::Recording;
 use crate::{
@@ -41,6 +41,7 @@ fn unreached(lines: &[u32]) -> Option<String> {
     let mut lines = lines.to_vec();
     lines.sort_unstable();
     lines.dedup();
+
     let range = |run: &[u32]| match run {
         [first, .., last] => format!("{first}–{last}"),
         _ => run.iter().map(u32::to_string).collect(),

@@ -1,4 +1,5 @@
-//! Carries the changes to a tree over to its text, and leaves every other byte as it is, except trailing commas in JSON.
+//! Applies the changes of a tree to its source text. Every other byte is preserved, except trailing
+//! commas in JSON.
 
 use std::{collections::BTreeSet, ops::Range};
 
@@ -10,10 +11,11 @@ use super::{
     style::{Context, Style, children, quote},
 };
 
-/// Returns the source with the node `old` changed into `new`. `roots` are the documents of the source, and `old` is a
-/// mapping in them or the contents of a block scalar in them.
+/// Returns the source with the node `old` changed into `new`. `roots` are the documents of the
+/// source, and `old` is a mapping in them or the contents of a block scalar in them.
 ///
-/// Returns `None` if a change would reach an anchor or an alias, or if the result does not parse as `new`.
+/// Returns `None` if a change would reach an anchor or an alias, or if the result does not parse as
+/// `new`.
 pub(crate) fn rewrite(source: &str, roots: &[Node], old: &Node, new: &Node) -> Option<String> {
     if source.contains('\r') && !source.contains('\n') {
         return Some(rewrite(&source.replace('\r', "\n"), roots, old, new)?.replace('\n', "\r"));
@@ -26,6 +28,7 @@ pub(crate) fn rewrite(source: &str, roots: &[Node], old: &Node, new: &Node) -> O
         roots.iter().zip(&layouts).enumerate().find_map(|(index, (root, layout))| {
             Some((index, find(root, layout, old, &mut path)?))
         })?;
+
     let edited = if layout.form == Form::BlockScalar {
         // The layout of a block scalar starts before its header, which ends the line.
         let header = layout.start + text[layout.start..].find(['|', '>'])?;
@@ -36,6 +39,7 @@ pub(crate) fn rewrite(source: &str, roots: &[Node], old: &Node, new: &Node) -> O
     } else {
         edit(text, layout, old, new)?
     };
+
     let reopened = super::parse(&edited).ok()?;
     let child = |node, index: &usize| children(node).nth(*index).map(|(_, it)| it);
     let result = path.iter().rev().try_fold(reopened.get(document)?, child)?;
@@ -46,7 +50,8 @@ pub(crate) fn rewrite(source: &str, roots: &[Node], old: &Node, new: &Node) -> O
     result.is_same(new).then(|| [&source[..source.len() - text.len()], &edited].concat())
 }
 
-/// Returns the layout of a node or of the block scalar that holds it, and adds the path there in reverse order.
+/// Returns the layout of a node or of the block scalar that holds it, and adds the path there in
+/// reverse order.
 fn find<'a>(
     node: &Node,
     layout: &'a Layout,
@@ -72,6 +77,7 @@ fn edit(text: &str, layout: &Layout, old: &Node, new: &Node) -> Option<String> {
     editor.collection(layout, old, new)?;
     // The sort is stable, so insertions at one offset stay in order.
     editor.splices.sort_by_key(|(range, _)| (range.start, range.end));
+
     let (mut edited, mut copied) = (String::new(), 0);
     for (range, replacement) in editor.splices {
         edited.push_str(text.get(copied..range.start.max(copied))?);
@@ -88,7 +94,8 @@ fn edit(text: &str, layout: &Layout, old: &Node, new: &Node) -> Option<String> {
     }
 }
 
-/// Removes each comma before a closing bracket from the JSON documents of a text. Only YAML allows those.
+/// Removes each comma before a closing bracket from the JSON documents of a text. Only YAML allows
+/// those.
 fn without_trailing_commas(text: &str) -> Option<String> {
     // This enforces the limits on which `layout` relies.
     super::parse(text).ok()?;
@@ -119,7 +126,8 @@ enum Slot<'a> {
     New(Option<&'a str>, &'a Node),
 }
 
-/// Returns the slots of a changed collection, and the indices in the layout of the entries that it has lost.
+/// Returns the slots of a changed collection, and the indices in the layout of the entries that it
+/// has lost.
 fn slots<'a>(layout: &Layout, old: &'a Node, new: &'a Node) -> Option<(Vec<Slot<'a>>, Vec<usize>)> {
     let (mut slots, mut removed) = (Vec::new(), Vec::new());
     let mut items = old.as_sequence().unwrap_or_default().iter().enumerate();
@@ -130,6 +138,7 @@ fn slots<'a>(layout: &Layout, old: &'a Node, new: &'a Node) -> Option<(Vec<Slot<
         });
     }
     removed.extend(items.map(|(index, _)| index));
+
     let mut comments = 0;
     for entry in new.as_mapping().unwrap_or_default() {
         let earlier = if entry.key == comments::KEY { comments } else { 0 };
@@ -145,6 +154,7 @@ fn slots<'a>(layout: &Layout, old: &'a Node, new: &'a Node) -> Option<(Vec<Slot<
             (_, None) => old.get(&entry.key)?.is_same(&entry.value).then_some(())?,
         }
     }
+
     for entry in old.as_mapping().unwrap_or_default() {
         if new.entry(&entry.key).is_none_or(|it| it.line == 0) {
             removed.push(layout.position(&entry.key)?);
@@ -167,6 +177,7 @@ impl Editor<'_> {
         } else if !layout.items.is_empty() {
             return self.collection(layout, old, new);
         }
+
         let is_expanded =
             context == Context::Flow && self.style.is_expanded(new, item.key.is_none());
         let indent = is_expanded.then(|| indentation(self.text, item.start));
@@ -196,6 +207,7 @@ impl Editor<'_> {
         } else {
             String::new()
         };
+
         let ends_with_comma = self.comma(last).is_some();
         let mut previous = layout.position("<<").filter(|it| *it == 0).map(|_| first);
         for (place, slot) in slots.iter().enumerate() {
@@ -221,6 +233,7 @@ impl Editor<'_> {
                 }
             }
         }
+
         for index in removed {
             self.remove(layout.items.get(index)?, index == 0);
         }
@@ -240,6 +253,7 @@ impl Editor<'_> {
             Context::Inline => self.style.gap.into(),
             Context::Block | Context::Flow => format!("{newline}{indent}"),
         };
+
         match previous {
             Some(previous) => {
                 let end = self.comma(previous).map_or(previous.value.end, |it| it + 1);
@@ -265,6 +279,7 @@ impl Editor<'_> {
             Some(comma) => self.splices.push((comma..comma + 1, String::new())),
             None => {}
         }
+
         let rest = text[end..].trim_start_matches(blanks);
         let next_line = rest.strip_prefix("\r\n").or_else(|| rest.strip_prefix('\n'));
         let range = match next_line.or_else(|| rest.is_empty().then_some(rest)) {

@@ -4,13 +4,15 @@ use super::{Collector, Witness};
 use crate::{FindingKind, HalfDone, TaskSet, Workflow, execution::Cause, system::System};
 
 impl Collector {
-    /// Adds a defect for each step that exceeds its limit in a final state. It names the request that is one too many.
+    /// Adds a defect for each step that exceeds its limit in a final state. The defect names the
+    /// first surplus request.
     pub(super) fn add_excesses(&mut self, workflow: &Workflow, system: &System, witness: Witness) {
         let execution = &system.execution;
         // A saga that simply fails must leave no request applied, which is a finding of its own.
         if execution.completion(workflow).is_none() && !system.ledger.is_handed_over(workflow) {
             return;
         }
+
         for applied in system.excesses(workflow) {
             let failed = (applied & execution.failed()).iter().next();
             let next = failed.and_then(|failed| applied.iter().find(|it| *it > failed));
@@ -21,6 +23,7 @@ impl Collector {
             };
             let causes = &execution.history.causes;
             let cause = causes.iter().rfind(is_related).or_else(|| causes.first()).copied();
+
             let key = (FindingKind::AppliedTwice, state);
             self.variants.add(key, witness, cause, HalfDone { applied, missing: TaskSet::EMPTY });
             if !self.findings.contains_key(&key) {
