@@ -20,7 +20,8 @@ const fn is_unusual_space(character: char) -> bool {
     matches!(character, '\u{a0}' | '\u{2000}'..='\u{200a}' | '\u{202f}' | '\u{205f}' | '\u{3000}')
 }
 
-/// The joiners U+200C and U+200D are left out, because they are part of words in several scripts.
+/// Returns whether a character is a zero-width space. The joiners U+200C and U+200D are excluded,
+/// because they are part of words in several scripts.
 const fn is_zero_width(character: char) -> bool {
     matches!(character, '\u{200b}' | '\u{2060}' | '\u{feff}')
 }
@@ -29,13 +30,15 @@ pub(crate) const fn is_blank(character: char) -> bool {
     character.is_whitespace() || is_zero_width(character)
 }
 
-/// Returns the text with ordinary spaces throughout, including its strings. It serves only to detect the kind.
+/// Returns the text with ordinary spaces throughout, including its strings. It serves only to
+/// detect the kind.
 pub(crate) fn replace_everywhere(text: &str) -> String {
     let visible = text.chars().filter(|character| !is_zero_width(*character));
     visible.map(|character| if is_unusual_space(character) { ' ' } else { character }).collect()
 }
 
-/// Returns the text with ordinary spaces and no zero-width ones, except in its strings and comments.
+/// Returns the text with ordinary spaces and no zero-width ones, except in its strings and
+/// comments.
 pub(crate) fn replace_outside_strings(text: &str, syntax: Syntax) -> String {
     let mut rest = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
     let mut cleaned = String::from(&text[..text.len() - rest.len()]);
@@ -60,7 +63,8 @@ pub(crate) fn replace_outside_strings(text: &str, syntax: Syntax) -> String {
     cleaned
 }
 
-/// Returns whether an unusual space between two texts has a meaning of its own, or is already valid.
+/// Returns whether an unusual space between two texts has a meaning of its own, or is already
+/// valid.
 fn keeps_space(syntax: Syntax, before: &str, after: &str) -> bool {
     match syntax {
         // Between two words, it is part of a string without quotes.
@@ -100,7 +104,8 @@ pub(crate) enum Lines {
     Several,
 }
 
-/// Returns the length of the string that `text` opens with `quote`, including its closing quote if it has one.
+/// Returns the length of the string that `text` opens with `quote`, including its closing quote if
+/// it has one.
 pub(crate) fn quoted_length(text: &str, quote: &str, lines: Lines) -> usize {
     let mut characters = text.char_indices().skip(quote.len());
     while let Some((place, character)) = characters.next() {

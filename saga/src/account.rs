@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Account {
-    /// Why the harm follows, without a final full stop. Names are in backticks. It may be empty.
+    /// The reason why the harm follows, without a final full stop. Names are in backticks. It may
+    /// be empty.
     pub reason: String,
     /// The line of the last call that fails, and how it fails.
     pub mark: Option<(u32, String)>,

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A requirement on a line of code that the check cannot verify. It never contains a value of the program.
+/// A requirement on a line of code that the check cannot verify. It never contains a value of the
+/// program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Caution {

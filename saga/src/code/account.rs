@@ -129,7 +129,8 @@ fn reason(workflow: &Workflow, finding: &Finding, attempts: &[Attempt], undone: 
     sentences.join(". ")
 }
 
-/// Returns the failure and the harm of a half-done ending as one sentence, or `None` for any other finding.
+/// Returns the failure and the harm of a half-done ending as one sentence, or `None` for any other
+/// finding.
 pub(super) fn headline(workflow: &Workflow, finding: &Finding) -> Option<String> {
     use FindingKind as Kind;
     let clauses = clauses(workflow, finding);
@@ -167,7 +168,8 @@ pub(super) fn headline(workflow: &Workflow, finding: &Finding) -> Option<String>
     })
 }
 
-/// Describes the events that set a run apart from the usual one, each with its failing task if it has one.
+/// Describes the events that set a run apart from the usual one, each with its failing task if it
+/// has one.
 fn clauses(workflow: &Workflow, finding: &Finding) -> Vec<(Option<TaskId>, String)> {
     let mut clauses: Vec<(Option<TaskId>, String)> = Vec::new();
     for &next in &finding.run.moves {

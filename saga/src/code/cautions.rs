@@ -1,4 +1,5 @@
-//! Finds the runs that the search lets pass, although only the author can tell whether they do harm.
+//! Finds the runs that the search lets pass, although only the author can tell whether they do
+//! harm.
 
 use std::collections::BTreeSet;
 
@@ -116,7 +117,8 @@ impl<'a> Runs<'a> {
         Some((*line, &self.tree.tasks.get(task).declared?.name))
     }
 
-    /// Returns the calls that reuse a step, and that an ending keeps together with another request of that step.
+    /// Returns the calls that reuse a step, and that an ending keeps together with another request
+    /// of that step.
     fn reuses(&self) -> BTreeSet<(u32, &'a str)> {
         let mut calls = BTreeSet::new();
         for (index, (node, past)) in self.tree.nodes.iter().zip(&self.pasts).enumerate() {
@@ -128,7 +130,8 @@ impl<'a> Runs<'a> {
         calls
     }
 
-    /// Returns the requests that are left after each node, or `None` if no ending follows it without a fault.
+    /// Returns the requests that are left after each node, or `None` if no ending follows it
+    /// without a fault.
     fn left(&self) -> Vec<Option<Left>> {
         let mut left = vec![None; self.pasts.len()];
         for (index, node) in self.tree.nodes.iter().enumerate().rev() {
@@ -142,7 +145,8 @@ impl<'a> Runs<'a> {
         left
     }
 
-    /// Returns the calls of handovers, each with a compensation that follows its success but not its failure.
+    /// Returns the calls of handovers, each with a compensation that follows its success but not
+    /// its failure.
     fn skipped_by_alerts(&self) -> BTreeSet<((u32, &'a str), &'a str)> {
         let tasks = &self.tree.tasks;
         let left = self.left();
@@ -161,7 +165,8 @@ impl<'a> Runs<'a> {
         found
     }
 
-    /// Returns the requests that are left only if a call fails at a node, or if a timer cancels it there.
+    /// Returns the requests that are left only if a call fails at a node, or if a timer cancels it
+    /// there.
     fn left_by_failure(&self, left: &[Option<Left>], node: &Node<'_>, call: TaskId) -> TaskSet {
         let is_success =
             |edge: &&Edge<'_>| matches!(edge.event, Event::Result(task, _) if task == call);
@@ -183,7 +188,8 @@ impl<'a> Runs<'a> {
 }
 
 impl Left {
-    /// Returns the requests that are left if a run takes one of these edges, given those for each node.
+    /// Returns the requests that are left if a run takes one of these edges, given those for each
+    /// node.
     fn after<'a>(
         left: &[Option<Self>],
         edges: impl IntoIterator<Item = &'a Edge<'a>>,

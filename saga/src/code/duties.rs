@@ -1,8 +1,9 @@
 //! Derives the effects that each run of a recording must have, and those that it must not exceed.
 //!
-//! A fault cannot add to the effects that a saga wants. If a run makes more requests of a step than it could have made
-//! without the fault, the further ones replace earlier ones. That tells a retry with a new key from the next item.
-//! The exception is a handler that uses a step for a purpose of its own, after another call has failed.
+//! A fault cannot add to the effects that a saga wants. If a run makes more requests of a step than
+//! it could have made without the fault, the further ones replace earlier ones. That tells a retry
+//! with a new key from the next item. The exception is a handler that uses a step for a purpose of
+//! its own, after another call has failed.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -24,21 +25,27 @@ pub(super) struct Tally {
     ordinary: TaskSet,
     /// The steps that the run has called, or that a fault has kept it from calling.
     owed: TaskSet,
-    /// For each step, the requests that the run could have made without the first fault that followed one of them.
+    /// For each step, the requests that the run could have made without the first fault that
+    /// followed one of them.
     planned: TaskSet,
-    /// The planned requests of a failed step that only another result leads to, until the run gets such a result.
+    /// The planned requests of a failed step that only another result leads to, until the run gets
+    /// such a result.
     unclaimed: TaskSet,
-    /// The requests that were not planned, and that come from the line of an earlier request of their step.
+    /// The requests that were not planned, and that come from the line of an earlier request of
+    /// their step.
     redone: TaskSet,
-    /// For each step, the requests that would have been enough, had a result or a test after one of them been different.
+    /// For each step, the requests that would have been enough, had a result or a test after one of
+    /// them been different.
     enough: TaskSet,
     /// Whether a loop over a stand-in has several items, each of which a test may skip.
     has_items: bool,
     /// The calls that have failed or were abandoned.
     failed: TaskSet,
-    /// The requests that were not planned, and that followed the failure of another call while their step was in effect.
+    /// The requests that were not planned, and that followed the failure of another call while
+    /// their step was in effect.
     reused: TaskSet,
-    /// Whether a call that had failed was made again after such a request, as in a retry of several calls.
+    /// Whether a call that had failed was made again after such a request, as in a retry of several
+    /// calls.
     has_restarted: bool,
     pub(super) has_handover: bool,
 }
@@ -48,12 +55,14 @@ pub(super) struct Duties {
     pub(super) required: TaskSet,
     /// The steps that a fallback has replaced.
     pub(super) replaced: TaskSet,
-    /// A request of each step that was made anew, and the number of that step's requests that may be in effect.
+    /// A request of each step that was made anew, and the number of that step's requests that may
+    /// be in effect.
     pub(super) limits: Vec<(TaskId, u8)>,
 }
 
 impl Node<'_> {
-    /// Returns whether the run can succeed from here, and has called every step that it could still reach.
+    /// Returns whether the run can succeed from here, and has called every step that it could still
+    /// reach.
     pub(super) fn has_called_every_step(&self) -> bool {
         self.ahead.is_some() && ((self.tally.reachable | self.tally.owed) - self.called).is_empty()
     }
@@ -158,7 +167,8 @@ impl Tree<'_> {
                 }
 
                 if is_fault {
-                    // A fault that skips a choice skips its steps too, unless it leads to one side of it.
+                    // A fault that skips a choice skips its steps too, unless it leads to one side
+                    // of it.
                     let takes_a_side =
                         child.ahead.is_some_and(|later| intersects(later, conditional));
                     let lost = if takes_a_side { TaskSet::EMPTY } else { conditional - possible };
@@ -193,7 +203,8 @@ impl Tree<'_> {
         tasks.iter().map(|task| self.tasks.get(task).number).collect::<BTreeSet<_>>().len()
     }
 
-    /// Returns the steps whose loop a test can end in success after a request, as that of a retry does.
+    /// Returns the steps whose loop a test can end in success after a request, as that of a retry
+    /// does.
     ///
     /// A test that only skips an item differs in that it also comes before the first request.
     pub(super) fn retried_by_test(&self) -> TaskSet {
@@ -225,7 +236,8 @@ impl Tree<'_> {
         self.groups.iter().filter(is_retried).fold(TaskSet::EMPTY, |all, group| all | *group)
     }
 
-    /// Returns a request that stays in effect at an ending, and may either repeat another or have a purpose of its own.
+    /// Returns a request that stays in effect at an ending, and may either repeat another or have a
+    /// purpose of its own.
     pub(super) fn surplus(&self, node: &Node<'_>, retried: TaskSet) -> Option<TaskId> {
         let Tally { planned, enough, has_items, has_handover, .. } = node.tally;
         let may_keep = matches!(node.end?, End::Succeeded {}) || has_handover;
@@ -243,7 +255,8 @@ impl Tree<'_> {
         ((group & node.held) - wanted).iter().next()
     }
 
-    /// Returns the requests that reuse a step, and that an ending keeps together with another request of that step.
+    /// Returns the requests that reuse a step, and that an ending keeps together with another
+    /// request of that step.
     pub(super) fn reused(&self, node: &Node<'_>, kept: TaskSet) -> TaskSet {
         let groups = self.groups.iter().copied();
         groups
@@ -251,7 +264,8 @@ impl Tree<'_> {
             .fold(TaskSet::EMPTY, |all, group| all | (group & kept & node.tally.reused))
     }
 
-    /// Returns the tally of a node with its own reuse of steps, given the steps that were called before it.
+    /// Returns the tally of a node with its own reuse of steps, given the steps that were called
+    /// before it.
     fn with_reuse(&self, node: &Node<'_>) -> Tally {
         let mut tally = node.tally;
         let name = |task: TaskId| self.tasks.get(task).declared.map(|declared| &declared.name);
@@ -276,7 +290,8 @@ impl Tree<'_> {
         tally
     }
 
-    /// Returns the calls that a node adds to [`Tally::redone`], given the steps that were called before it.
+    /// Returns the calls that a node adds to [`Tally::redone`], given the steps that were called
+    /// before it.
     fn redone(&self, node: &Node<'_>) -> TaskSet {
         let is_redone = |(task, line): &&(TaskId, u32)| {
             let group = self.groups.iter().find(|group| group.contains(*task));
@@ -290,8 +305,8 @@ impl Tree<'_> {
 
     /// Returns the tasks whose request has succeeded as another task, because it had other options.
     ///
-    /// The model cannot see that one repeats the other. The step must therefore be idempotent anyway, and no
-    /// compensation may have used up its key.
+    /// The model cannot see that one repeats the other. The step must therefore be idempotent
+    /// anyway, and no compensation may have used up its key.
     fn superseded(&self, node: &Node<'_>) -> TaskSet {
         let is_repeated = |task: &TaskId| {
             let group =
@@ -323,7 +338,8 @@ impl Tree<'_> {
         for &group in &self.groups {
             let made = group & node.called;
             let planned = count(group & (node.tally.planned - node.tally.unclaimed));
-            // A handler may also use a step for a purpose of its own, as when it saves another status.
+            // A handler may also use a step for a purpose of its own, as when it saves another
+            // status.
             let is_retry =
                 intersects(made, ((made & node.tally.planned) - node.held) | node.tally.redone);
             if planned == 0 || count(made) <= planned || !is_retry || is_reused(node, group) {
@@ -347,7 +363,8 @@ impl Tree<'_> {
     }
 }
 
-/// Returns whether every further request of a step has a purpose of its own, in the run that ends at a node.
+/// Returns whether every further request of a step has a purpose of its own, in the run that ends
+/// at a node.
 fn is_reused(node: &Node<'_>, group: TaskSet) -> bool {
     let Tally { planned, reused, has_restarted, .. } = node.tally;
     intersects(group, reused)

@@ -50,7 +50,8 @@ impl Endings {
         Self(tree.nodes.iter().map(fork).collect())
     }
 
-    /// Returns the line of the ending, if it is a failure and the outcomes of the calls alone lead to it.
+    /// Returns the line of the ending, if it is a failure and the outcomes of the calls alone lead
+    /// to it.
     pub(crate) fn line(&self, workflow: &Workflow, run: &Run) -> Option<u32> {
         let mut fork = self.0.first()?;
         for &next in &run.moves {

@@ -134,8 +134,8 @@ impl<'a> Comparison<'a, '_> {
         or_all(self.holders(&found, &self.given.amounts), &found)
     }
 
-    /// Returns the requests that have each of the parts as directly as any other has it. An order that every request
-    /// has contains every request's item, but less directly.
+    /// Returns the requests that have each of the parts as directly as any other has it. An order
+    /// that every request has contains every request's item, but less directly.
     fn holders(&self, among: &[usize], parts: &[Part<'_>]) -> Vec<usize> {
         let sources = |request: &Request<'_>| -> Vec<&Content<'_>> {
             request.sources(self.values).map(|source| self.values.content(Some(source))).collect()

@@ -12,21 +12,25 @@ use crate::{
     error::quoted,
 };
 
-/// The names of the arguments and fields in which some run passes a step's result to its compensation.
+/// The names of the arguments and fields in which some run passes a step's result to its
+/// compensation.
 pub(super) type Filled<'a> = BTreeSet<&'a str>;
 
 /// The least length of a text that is taken for a generated key, in bytes.
 const MIN_KEY: usize = 16;
-/// The names of the values that identify a request rather than an account, without case and punctuation.
+/// The names of the values that identify a request rather than an account, without case and
+/// punctuation.
 const KEYS: &[&str] = &["key", "idempotencykey", "orderid", "requestid", "sagaid", "transactionid"];
 
 pub(super) fn is_key_name(name: &str) -> bool {
     KEYS.contains(&&*name.replace(['_', '-'], "").to_lowercase())
 }
 
-/// Returns the message of a gap if a call repeats the request at `place`, which may have timed out and was undone.
+/// Returns the message of a gap if a call repeats the request at `place`, which may have timed out
+/// and was undone.
 ///
-/// The service would have to reject the first attempt if that arrives late, and yet accept this equal one.
+/// The service would have to reject the first attempt if that arrives late, and yet accept this
+/// equal one.
 pub(super) fn reused_key(
     step: &Declared,
     call: &Call,
@@ -53,7 +57,8 @@ pub(super) fn reused_key(
     })
 }
 
-/// Returns whether a text that contains `part` is a key, rather than a URL, a sentence or a field of a stand-in.
+/// Returns whether a text that contains `part` is a key, rather than a URL, a sentence or a field
+/// of a stand-in.
 fn is_longer_key(text: &str, part: &str) -> bool {
     let is_plain = |c: char| c.is_alphanumeric() || "-_:/#|".contains(c);
     text.split_once(part).is_some_and(|(before, after)| {
@@ -113,14 +118,16 @@ impl<'a> Comparison<'a, '_> {
             return ids.iter().all(|id| values.is_missing(*id));
         }
 
-        // A value that the saga has anyway, such as the id of the order, may be enough to find the request.
+        // A value that the saga has anyway, such as the id of the order, may be enough to find the
+        // request.
         let known = self.ledger.requests.iter().filter_map(|earlier| earlier.arguments);
         needs_result
             || !(is_queried
                 || values.overlap(ids, &values.ids(known.chain(self.recording.inputs.0))))
     }
 
-    /// Returns the message of a gap, if the call may do something other than undo or find a request.
+    /// Returns the message of a gap, if the call may do something other than undo or find a
+    /// request.
     pub(super) fn doubt(&self, request: &Request<'_>, is_blind: bool) -> Option<String> {
         let name = quoted(&self.declared.name);
         let step = quoted(request.step);
@@ -209,7 +216,8 @@ impl<'a> Comparison<'a, '_> {
         }
     }
 
-    /// Returns whether the call has an id such as `try-2` where the request has `try-1`, under any name.
+    /// Returns whether the call has an id such as `try-2` where the request has `try-1`, under any
+    /// name.
     fn has_other_serial(&self, request: &Request<'_>) -> bool {
         let values = self.values;
         let sent = values.content(request.arguments);
@@ -231,14 +239,16 @@ impl<'a> Comparison<'a, '_> {
             .collect()
     }
 
-    /// Returns whether nothing relates the call to a request, and it has another id in the place of the request's.
+    /// Returns whether nothing relates the call to a request, and it has another id in the place of
+    /// the request's.
     fn has_other_id(&self, request: &Request<'_>) -> bool {
         let values = self.values;
         let own = request.ids(values);
         let inputs = values.ids(self.recording.inputs.0);
         let known = &own | &values.ids(self.ledger.queried.iter().copied());
 
-        // A stand-in names the values that it is derived from, so the lack of a relation is certain.
+        // A stand-in names the values that it is derived from, so the lack of a relation is
+        // certain.
         if self.recording.pasted && !own.is_empty() && !self.given.ids.is_empty() {
             return !values.overlap(&self.given.ids, &known);
         }
@@ -266,7 +276,8 @@ impl<'a> Comparison<'a, '_> {
         self.given.parts.iter().filter_map(slot).any(|given| sent.contains(&given))
     }
 
-    /// Returns what an id has in common with one that takes its place: its name, or else its length.
+    /// Returns the property that an id shares with one that takes its place: its name, or else its
+    /// length.
     fn id_slot(&self, part: &Part<'a>, inputs: &Set) -> Option<(&'a str, usize)> {
         let values = self.values;
         let text = values.text(part.value)?;
@@ -286,7 +297,8 @@ impl<'a> Comparison<'a, '_> {
         }
     }
 
-    /// Returns another step if the compensation has a value of that step in place of one of its own.
+    /// Returns another step if the compensation has a value of that step in place of one of its
+    /// own.
     fn confused_with(&self, request: &Request<'_>) -> Option<&'a str> {
         let values = self.values;
         if self.has_result(request) {
@@ -298,7 +310,8 @@ impl<'a> Comparison<'a, '_> {
         let fields = values.fields(self.arguments);
         let sent_fields = values.fields(request.arguments);
 
-        // An input such as the whole order identifies the step, although it also has the values of other steps.
+        // An input such as the whole order identifies the step, although it also has the values of
+        // other steps.
         let is_object = |value: usize| self.is_input(value) && values.text(value).is_none();
         let has_order = fields
             .iter()
@@ -355,7 +368,8 @@ impl<'a> Comparison<'a, '_> {
             && sent.iter().any(|amount| lacks(given, amount))
     }
 
-    /// Returns whether the compensation of a refused request only says where to put an amount.
+    /// Returns whether the compensation of a refused request gets only an amount and its
+    /// destination, and so cannot identify the request.
     fn reverses_refusal(&self, request: &Request<'_>) -> bool {
         let values = self.values;
         // A service can only ignore a repeated request if it can identify requests.

@@ -19,7 +19,7 @@ pub(super) struct Request<'a> {
     pub(super) is_undone: bool,
 }
 
-/// The most that the function has learnt about a request.
+/// The furthest state of a request that the function has observed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Progress {
     /// The run would have made it by its end, had there been no fault.

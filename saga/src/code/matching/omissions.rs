@@ -1,4 +1,5 @@
-//! Finds the arguments of a compensation that are empty in every run, where it may need the result of its step.
+//! Finds the arguments of a compensation that are empty in every run, where it may need the result
+//! of its step.
 
 use super::{
     comparison::Comparison,
@@ -16,7 +17,8 @@ pub(super) struct Omission<'a> {
 }
 
 impl<'a> Comparison<'a, '_> {
-    /// Returns the arguments that are empty in every run, if the function has an id that it does not pass.
+    /// Returns the arguments that are empty in every run, if the function has an id that it does
+    /// not pass.
     pub(super) fn omissions(&self, request: &Request<'_>) -> Vec<Omission<'a>> {
         let values = self.values;
         let is_empty = |arguments, name: &str, depth: usize| {
@@ -37,6 +39,7 @@ impl<'a> Comparison<'a, '_> {
         let options = self.empty_options().into_iter().map(|name| (name, 2));
         let omitted: Vec<_> =
             direct.map(|part| (part.name, 1)).chain(options).filter(is_omitted).collect();
+
         if omitted.is_empty() || self.issued(request).is_empty() || self.has_result(request) {
             return Vec::new();
         }
@@ -51,7 +54,8 @@ impl<'a> Comparison<'a, '_> {
         omitted.into_iter().map(omission).collect()
     }
 
-    /// Returns the empty fields of the objects that JavaScript code makes in place of keyword arguments.
+    /// Returns the empty fields of the objects that JavaScript code makes in place of keyword
+    /// arguments.
     fn empty_options(&self) -> Vec<&'a str> {
         let values = self.values;
         if self.recording.kit != Kit::JavaScript || self.given.missing.is_empty() {
