@@ -1,9 +1,10 @@
 //! A resumable, breadth-first, explicit-state model checker.
 //!
-//! [`Search`] visits every reachable state of a [`Model`], in breadth-first order, and checks every [`Invariant`] in
-//! each state. The first violation found therefore gives a shortest counterexample. If no violation is found, the
-//! search has either visited every reachable state, or it reports the [`Limit`] that ended it and the depth up to which
-//! it is complete ([`Progress::complete_depth`]).
+//! [`Search`] visits every reachable state of a [`Model`], in breadth-first order, and checks every
+//! [`Invariant`] in each state. The first violation found therefore gives a shortest
+//! counterexample. If no violation is found, the search has either visited every reachable state,
+//! or it reports the [`Limit`] that ended it and the depth up to which it is complete
+//! ([`Progress::complete_depth`]).
 //!
 //! - **Exact.** States are fixed-width values ([`State`]) stored once and compared in full; hash collisions cannot
 //!   affect the result.
@@ -15,14 +16,14 @@
 //! - **Inspectable.** [`Search::follow`] exposes the state graph, so callers can check properties other than
 //!   invariants.
 //!
-//! To enable symmetry reduction, implement [`Model::canonical`]. The crate is `no_std` with `alloc` and has no
-//! dependencies.
+//! To enable symmetry reduction, implement [`Model::canonical`]. The crate is `no_std` with `alloc`
+//! and has no dependencies.
 //!
 //! # Example
 //!
-//! This example solves the water jug puzzle from *Die Hard 3* (Lamport, *The TLA+ Video Course*, lecture 4): with jugs
-//! of three and five gallons and a tap, can exactly four gallons be measured? The invariant says that this is
-//! impossible, so its shortest counterexample is the solution.
+//! This example solves the water jug puzzle from *Die Hard 3* (Lamport, *The TLA+ Video Course*,
+//! lecture 4): with jugs of three and five gallons and a tap, can exactly four gallons be measured?
+//! The invariant says that this is impossible, so its shortest counterexample is the solution.
 //!
 //! ```
 //! use coordinator_checker::{Invariant, Limits, Model, Search, SearchOutcome};

@@ -1,6 +1,7 @@
 //! Resource limits for a search.
 
-/// Resource limits. A search ends with [`SearchOutcome::Stopped`](crate::SearchOutcome::Stopped) before exceeding one.
+/// Resource limits. A search ends with [`SearchOutcome::Stopped`](crate::SearchOutcome::Stopped)
+/// before exceeding one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// The maximum number of distinct states to store.

@@ -5,19 +5,21 @@ use core::fmt::Display;
 
 /// A transition system with finitely many reachable states.
 ///
-/// Implementations must be deterministic: a state must always have the same successors, in the same order. Methods take
-/// `&mut self` only so that they can update caches, such as an interning table.
+/// Implementations must be deterministic: a state must always have the same successors, in the same
+/// order. Methods take `&mut self` only so that they can update caches, such as an interning table.
 pub trait Model: Sized {
-    /// The packed representation of a state. The search uses `==` to recognise states that it has already visited.
+    /// The packed representation of a state. The search uses `==` to recognise states that it has
+    /// already visited.
     type State: State;
-    /// The label of a transition. A [`DescribedPath`](crate::DescribedPath) formats it with `Display`.
+    /// The label of a transition. A [`DescribedPath`](crate::DescribedPath) formats it with
+    /// `Display`.
     type Action: Display;
 
     /// Calls `found` with each initial state.
     fn initial(&mut self, found: impl FnMut(Self::State));
 
-    /// Calls `found` with the action and resulting state of each transition from `state`. Self-loops may be omitted,
-    /// because they affect only the [`Progress::transitions`] count.
+    /// Calls `found` with the action and resulting state of each transition from `state`.
+    /// Self-loops may be omitted, because they affect only the [`Progress::transitions`] count.
     ///
     /// [`Progress::transitions`]: crate::Progress::transitions
     fn successors(&mut self, state: Self::State, found: impl FnMut(Self::Action, Self::State));
@@ -28,11 +30,12 @@ pub trait Model: Sized {
     /// Formats a state as text.
     fn describe(&self, state: Self::State) -> String;
 
-    /// Returns the representative of all states that differ from `state` only in the names of equivalent components
-    /// (symmetry reduction). The search stores only representatives.
+    /// Returns the representative of all states that differ from `state` only in the names of
+    /// equivalent components (symmetry reduction). The search stores only representatives.
     ///
-    /// Renaming must be a symmetry of the whole system, including its invariants. Two states must have the same
-    /// representative if and only if one can be renamed into the other. The default performs no reduction.
+    /// Renaming must be a symmetry of the whole system, including its invariants. Two states must
+    /// have the same representative if and only if one can be renamed into the other. The default
+    /// performs no reduction.
     fn canonical(&mut self, state: Self::State) -> Self::State {
         state
     }
@@ -46,7 +49,8 @@ pub trait Model: Sized {
 
 /// A condition that must hold in every state, like stateright's `Property::always`.
 pub struct Invariant<M: Model> {
-    /// The name reported by [`SearchOutcome::Violated`](crate::SearchOutcome::Violated), such as `TCConsistent`.
+    /// The name reported by [`SearchOutcome::Violated`](crate::SearchOutcome::Violated), such as
+    /// `TCConsistent`.
     pub name: &'static str,
     /// Tests the invariant in a state. With symmetry reduction, it is called on representatives.
     pub holds: fn(&M, M::State) -> bool,
@@ -54,11 +58,13 @@ pub struct Invariant<M: Model> {
 
 /// A fixed-width state, compact enough for a search to store millions of them.
 ///
-/// Implemented for `u64`, `u128`, `[u32; W]` and `[u64; W]`. If the width is known only at run time, make the model
-/// generic over `W`, choose the smallest of a few widths that fits, and pad with zeros.
+/// Implemented for `u64`, `u128`, `[u32; W]` and `[u64; W]`. If the width is known only at run
+/// time, make the model generic over `W`, choose the smallest of a few widths that fits, and pad
+/// with zeros.
 pub trait State: Copy + Eq {
-    /// Returns a platform-independent hash whose high and low bits both depend on every bit of the state. A poor hash
-    /// slows the search but cannot change its result, because states are compared in full.
+    /// Returns a platform-independent hash whose high and low bits both depend on every bit of the
+    /// state. A poor hash slows the search but cannot change its result, because states are
+    /// compared in full.
     fn hash64(&self) -> u64;
 
     #[doc(hidden)]
@@ -97,9 +103,9 @@ const fn low_half(wide: u128) -> u64 {
     wide as u64
 }
 
-/// One round of a multiplicative hash. The multiplier is 2⁶⁴ over the golden ratio; it is odd, so a round
-/// loses no information. Multiplication carries upwards only, so the rotation moves the high bits, which
-/// depend on most bits, down to where the next multiplication spreads them again.
+/// One round of a multiplicative hash. The multiplier is 2⁶⁴ over the golden ratio; it is odd, so a
+/// round loses no information. Multiplication carries upwards only, so the rotation moves the high
+/// bits, which depend on most bits, down to where the next multiplication spreads them again.
 const fn absorb(mixed: u64, word: u64) -> u64 {
     (mixed.rotate_left(23) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

@@ -11,6 +11,6 @@ pub struct Path<S, A> {
     pub steps: Vec<(A, S)>,
 }
 
-/// A [`Path`] whose states are formatted with [`Model::describe`](crate::Model::describe) and whose actions are
-/// formatted with `Display`.
+/// A [`Path`] whose states are formatted with [`Model::describe`](crate::Model::describe) and whose
+/// actions are formatted with `Display`.
 pub type DescribedPath = Path<String, String>;

@@ -4,8 +4,8 @@ use alloc::{string::ToString, vec::Vec};
 
 use crate::{DescribedPath, Invariant, Limit, Limits, Model, Path, State, state_store::StateStore};
 
-/// The number of states that are expanded together. The memory that their successors need is requested
-/// in one pass, so that cache misses overlap.
+/// The number of states that are expanded together. The memory that their successors need is
+/// requested in one pass, so that cache misses overlap.
 const BATCH: u32 = 32;
 /// The number of states that can be rehashed in the time that it takes to expand one.
 const PLACED: u32 = 16;
@@ -17,10 +17,11 @@ pub enum SearchOutcome {
     Unfinished,
     /// Every reachable state was visited, and every invariant holds in each.
     Holds,
-    /// The named invariant is violated in the last state found, number [`Search::found`]` - 1`. No state at a smaller
-    /// depth violates an invariant.
+    /// The named invariant is violated in the last state found, number [`Search::found`]` - 1`. No
+    /// state at a smaller depth violates an invariant.
     Violated(&'static str),
-    /// The search reached a limit. States deeper than [`Progress::complete_depth`] may not have been checked.
+    /// The search reached a limit. States deeper than [`Progress::complete_depth`] may not have
+    /// been checked.
     Stopped(Limit),
 }
 
@@ -33,9 +34,11 @@ pub struct Progress {
     pub states: u64,
     /// The number of transitions taken, including self-loops.
     pub transitions: u64,
-    /// The maximum depth of any state found, measured as the number of states on a shortest path to it.
+    /// The maximum depth of any state found, measured as the number of states on a shortest path to
+    /// it.
     pub depth: u32,
-    /// The depth up to which every reachable state has been checked. This is 0 until all initial states are checked.
+    /// The depth up to which every reachable state has been checked. This is 0 until all initial
+    /// states are checked.
     pub complete_depth: u32,
     /// The number of states found and not expanded yet.
     pub frontier: u64,
@@ -47,12 +50,13 @@ pub struct Progress {
 ///
 /// # The state graph
 ///
-/// States are numbered from 0 in discovery order, which is by depth. Callers can therefore analyse the visited graph
-/// with plain arrays, even before the search ends: [`found`](Self::found) returns the number of nodes,
-/// [`state`](Self::state) and [`model`](Self::model) describe a node, [`follow`](Self::follow) lists its edges, and
-/// [`path_to`](Self::path_to) returns a shortest path to it. Use this for properties that are not invariants. To check
-/// that a decision is reachable from every state, for example, mark the nodes with a decision, then repeatedly mark
-/// their predecessors (see `tests/state_graph.rs`).
+/// States are numbered from 0 in discovery order, which is by depth. Callers can therefore analyse
+/// the visited graph with plain arrays, even before the search ends: [`found`](Self::found) returns
+/// the number of nodes, [`state`](Self::state) and [`model`](Self::model) describe a node,
+/// [`follow`](Self::follow) lists its edges, and [`path_to`](Self::path_to) returns a shortest path
+/// to it. Use this for properties that are not invariants. To check that a decision is reachable
+/// from every state, for example, mark the nodes with a decision, then repeatedly mark their
+/// predecessors (see `tests/state_graph.rs`).
 pub struct Search<M: Model> {
     model: M,
     invariants: Vec<Invariant<M>>,
@@ -85,7 +89,8 @@ impl<S> Candidate<S> {
 }
 
 impl<M: Model> Search<M> {
-    /// Creates a search and checks the initial states. This alone may finish the search; see [`Search::progress`].
+    /// Creates a search and checks the initial states. This alone may finish the search; see
+    /// [`Search::progress`].
     pub fn new(model: M, limits: Limits) -> Self {
         let mut search = Self {
             invariants: model.invariants(),
@@ -124,8 +129,8 @@ impl<M: Model> Search<M> {
         self.descend();
     }
 
-    /// Expands up to `states` states and returns the progress. Fewer are expanded if the search ends or has to rehash.
-    /// Does nothing once the search has a result.
+    /// Expands up to `states` states and returns the progress. Fewer are expanded if the search
+    /// ends or has to rehash. Does nothing once the search has a result.
     pub fn advance(&mut self, states: u32) -> Progress {
         let mut left = states;
         while left > 0 && self.outcome == SearchOutcome::Unfinished {
@@ -165,8 +170,9 @@ impl<M: Model> Search<M> {
         }
     }
 
-    /// Returns a shortest path to the violation, or `None` unless the outcome is [`SearchOutcome::Violated`]. Even with
-    /// symmetry reduction, the path consists of actual model states rather than representatives.
+    /// Returns a shortest path to the violation, or `None` unless the outcome is
+    /// [`SearchOutcome::Violated`]. Even with symmetry reduction, the path consists of actual model
+    /// states rather than representatives.
     pub fn counterexample(&mut self) -> Option<Path<M::State, M::Action>> {
         let SearchOutcome::Violated(_) = self.outcome else {
             return None;
@@ -174,10 +180,11 @@ impl<M: Model> Search<M> {
         self.path_to(self.store.len() - 1)
     }
 
-    /// Returns a shortest path to state `number` or, with symmetry reduction, to a state that it represents.
+    /// Returns a shortest path to state `number` or, with symmetry reduction, to a state that it
+    /// represents.
     ///
-    /// Returns `None` if the model breaks its contract: its transitions have changed since the search saw them, or
-    /// [`Model::canonical`] is not a symmetry.
+    /// Returns `None` if the model breaks its contract: its transitions have changed since the
+    /// search saw them, or [`Model::canonical`] is not a symmetry.
     ///
     /// # Panics
     ///
@@ -220,9 +227,9 @@ impl<M: Model> Search<M> {
         self.store.state(number)
     }
 
-    /// Calls `found` with the action and target state number of each transition from state `number`. The target is
-    /// `None` if the search has not reached it, which never happens once the outcome is
-    /// [`Holds`](SearchOutcome::Holds).
+    /// Calls `found` with the action and target state number of each transition from state
+    /// `number`. The target is `None` if the search has not reached it, which never happens once
+    /// the outcome is [`Holds`](SearchOutcome::Holds).
     ///
     /// # Panics
     ///
@@ -262,8 +269,9 @@ impl<M: Model> Search<M> {
 
     /// Stores the new candidates and checks their invariants.
     ///
-    /// Memory latency dominates a search, so this makes three passes: the first loads every candidate's slot, the
-    /// second loads the states in those slots, and the third looks up the remaining candidates individually.
+    /// Memory latency dominates a search, so this makes three passes: the first loads every
+    /// candidate's slot, the second loads the states in those slots, and the third looks up the
+    /// remaining candidates individually.
     fn store_candidates(&mut self) {
         let others = self.other_bytes();
         if self.store.bytes() + others > self.limits.bytes {
@@ -303,7 +311,8 @@ impl<M: Model> Search<M> {
         }
     }
 
-    /// Moves to the next level once the current one is expanded, or ends the search if none remains.
+    /// Moves to the next level once the current one is expanded, or ends the search if none
+    /// remains.
     fn descend(&mut self) {
         if self.outcome != SearchOutcome::Unfinished || self.next < self.level_end {
             return;
@@ -332,7 +341,8 @@ impl<M: Model> Search<M> {
     }
 }
 
-/// A type-erased [`Search`], for models that are chosen at run time. States and actions are returned as strings.
+/// A type-erased [`Search`], for models that are chosen at run time. States and actions are
+/// returned as strings.
 pub trait DynSearch {
     /// See [`Search::advance`].
     fn advance(&mut self, states: u32) -> Progress;

@@ -5,9 +5,9 @@
 //! segments  number ─► state, and the number of the state that it was first reached from
 //! ```
 //!
-//! Because states are numbered as they are found, the unexpanded ones are a range of numbers: the store
-//! is also the queue of the search. Segments never move, and a larger table of slots is filled from them,
-//! so that the old table and the new one are never held at the same time.
+//! Because states are numbered as they are found, the unexpanded ones are a range of numbers: the
+//! store is also the queue of the search. Segments never move, and a larger table of slots is
+//! filled from them, so that the old table and the new one are never held at the same time.
 
 use alloc::vec::Vec;
 
@@ -27,7 +27,8 @@ pub(crate) struct StateStore<S> {
     segments: Vec<Segment<S>>,
     len: u32,
     slots: Vec<u64>,
-    /// The number of leading states that have a slot. It is less than the total only during rehashing.
+    /// The number of leading states that have a slot. It is less than the total only during
+    /// rehashing.
     placed: u32,
     /// The shift that converts a hash to a slot index.
     shift: u32,
@@ -72,14 +73,15 @@ impl<S: State> StateStore<S> {
         self.segments[number as usize / SEGMENT].states[number as usize % SEGMENT]
     }
 
-    /// Returns the state from which state `number` was first reached, or `None` for an initial state.
+    /// Returns the state from which state `number` was first reached, or `None` for an initial
+    /// state.
     pub(crate) fn parent(&self, number: u32) -> Option<u32> {
         let parent = self.segments[number as usize / SEGMENT].parents[number as usize % SEGMENT];
         (parent != NONE).then_some(parent)
     }
 
-    /// Returns the contents of the first slot for `hash`, for [`StateStore::is_known_at_home`]. The read also brings
-    /// the slot into the cache.
+    /// Returns the contents of the first slot for `hash`, for [`StateStore::is_known_at_home`]. The
+    /// read also brings the slot into the cache.
     #[inline]
     pub(crate) fn home(&self, hash: u64) -> u64 {
         self.slots.get(self.home_of(hash)).copied().unwrap_or(FREE)
@@ -123,9 +125,9 @@ impl<S: State> StateStore<S> {
         Ok(true)
     }
 
-    /// Doubles the table when it is three-quarters full, beyond which probing is slow, and rehashes at most `states`
-    /// states, since millions at once would take seconds. Returns `false` while rehashing is incomplete; no lookup or
-    /// insertion is possible until it finishes.
+    /// Doubles the table when it is three-quarters full, beyond which probing is slow, and rehashes
+    /// at most `states` states, since millions at once would take seconds. Returns `false` while
+    /// rehashing is incomplete; no lookup or insertion is possible until it finishes.
     pub(crate) fn make_room(&mut self, states: u32) -> Result<bool, Limit> {
         if self.placed == self.len && self.len as usize >= self.slots.len() / 4 * 3 {
             self.double_slots()?;
@@ -217,7 +219,8 @@ impl<S: State> StateStore<S> {
     }
 }
 
-/// Packs a state number with the low half of its hash, a tag that avoids most comparisons of unequal states.
+/// Packs a state number with the low half of its hash, a tag that avoids most comparisons of
+/// unequal states.
 const fn slot_of(number: u32, hash: u64) -> u64 {
     hash << 32 | (number as u64 + 1)
 }

@@ -1,7 +1,9 @@
-//! Runs a scenario with many seeds, and collects statistics on outcomes, blocking, violations and costs.
+//! Runs a scenario with many seeds, and collects statistics on outcomes, blocking, violations and
+//! costs.
 //!
-//! The seed determines every random choice, so each run is an ordinary, reproducible scenario with a link. [`Tally`]s
-//! can be merged, and the result does not depend on how seeds are divided among threads.
+//! The seed determines every random choice, so each run is an ordinary, reproducible scenario with
+//! a link. [`Tally`]s can be merged, and the result does not depend on how seeds are divided among
+//! threads.
 //!
 //! ```
 //! use coordinator_core::{
@@ -50,8 +52,8 @@ const OF_MESSAGES: u32 = 0x5bd1_e995;
 pub struct FaultRates {
     /// The number of messages lost per thousand sent between machines.
     pub lost: u16,
-    /// The probability that a process crashes, in thousandths. A process crashes at most once. The time is chosen at
-    /// random within the duration that the run would have without random faults.
+    /// The probability that a process crashes, in thousandths. A process crashes at most once. The
+    /// time is chosen at random within the duration that the run would have without random faults.
     pub crashed: u16,
     /// The ticks until a process recovers from a random crash, or `None` if it stays down.
     pub recover_after: Option<u32>,
@@ -112,8 +114,8 @@ impl Batch {
         Ok(Self { scenario: scenario.clone(), rates, convention, length })
     }
 
-    /// Simulates the run for a seed. Its scenario includes only the random faults that take effect, and that
-    /// a design's assumptions allow.
+    /// Simulates the run for a seed. Its scenario includes only the random faults that take effect,
+    /// and that a design's assumptions allow.
     pub fn run(&self, seed: u32) -> Trace {
         let given = self.scenario.interventions.len();
         let mut draft = Draft { seed, ..self.scenario.draft() };
@@ -126,8 +128,8 @@ impl Batch {
         };
         let mut trace = simulate_with_losses(&valid(draft), &is_lost);
 
-        // Remove the random faults that had no effect. The run may then end earlier and make others ineffective, so
-        // repeat until none is left.
+        // Remove the random faults that had no effect. The run may then end earlier and make others
+        // ineffective, so repeat until none is left.
         loop {
             let ruled_out = ruled_out(&trace);
             let without_effect = |place: usize| {
@@ -161,7 +163,8 @@ impl Batch {
     fn crash(&self, draft: &mut Draft) {
         let mut random = Random::new(!draft.seed);
         for process in 0..self.scenario.setup().processes.len() {
-            // Both numbers are always drawn, so that changing the rate does not change the crash times.
+            // Both numbers are always drawn, so that changing the rate does not change the crash
+            // times.
             let (share, tick) = (random.below(THOUSAND), random.below(self.length + 1));
             if share >= self.rates.crashed.into() {
                 continue;
@@ -190,7 +193,8 @@ fn ruled_out(trace: &Trace) -> Option<usize> {
         .rfind(|it| !matches!(trace.scenario.interventions[*it].fault, Fault::Recover(_)))
 }
 
-/// Builds a draft that differs from a valid scenario only in its seed, crashes, recoveries and losses.
+/// Builds a draft that differs from a valid scenario only in its seed, crashes, recoveries and
+/// losses.
 fn valid(draft: Draft) -> Scenario {
     draft.build().expect("its ticks, processes and messages are those of a run")
 }

@@ -1,9 +1,10 @@
-//! Exhaustive search of all schedules and faults within a budget, using the same [`World`](crate::world::World) as the
-//! simulator.
+//! Exhaustive search of all schedules and faults within a budget, using the same
+//! [`World`](crate::world::World) as the simulator.
 //!
-//! Use [`Job`](crate::job::Job) to run a check; this module holds its inputs and its machinery. A [`Query`] is a
-//! scenario, a fault budget, a timing assumption and a [`Goal`]. If the goal is reachable, the result is a
-//! [`Witness`] that replays a shortest run to it. The searches are built on [`coordinator_checker`].
+//! Use [`Job`](crate::job::Job) to run a check; this module holds its inputs and its machinery. A
+//! [`Query`] is a scenario, a fault budget, a timing assumption and a [`Goal`]. If the goal is
+//! reachable, the result is a [`Witness`] that replays a shortest run to it. The searches are built
+//! on [`coordinator_checker`].
 
 mod allowed_anomalies;
 mod check;

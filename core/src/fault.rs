@@ -1,13 +1,13 @@
 //! Defines each kind of fault, including its name, target and search budget.
 //!
-//! A [`Fault`] is the action of an intervention. Worlds ([`crate::world::Action::Fault`]), traces and searches use the
-//! same type, and differ only in how they refer to messages. Budgets, the CLI and the JavaScript module read the list
-//! of kinds from [`FAULTS`]. Searches and the web menu use that table to find the disk faults ([`Target::Log`],
-//! [`Target::Write`]). The behaviour, wording and drawing of each kind are implemented in code; core/RECIPES.md lists
-//! the places to change.
+//! A [`Fault`] is the action of an intervention. Worlds ([`crate::world::Action::Fault`]), traces
+//! and searches use the same type, and differ only in how they refer to messages. Budgets, the CLI
+//! and the JavaScript module read the list of kinds from [`FAULTS`]. Searches and the web menu use
+//! that table to find the disk faults ([`Target::Log`], [`Target::Write`]). The behaviour, wording
+//! and drawing of each kind are implemented in code; core/RECIPES.md lists the places to change.
 //!
-//! Some kinds are not failures: a [`Nature::Repair`] ends a failure, and a [`Nature::Order`] changes the timing of an
-//! event that would have happened anyway.
+//! Some kinds are not failures: a [`Nature::Repair`] ends a failure, and a [`Nature::Order`]
+//! changes the timing of an event that would have happened anyway.
 //!
 //! The docs of [`Fault`] are the descriptions in `docs/scenario.schema.json`.
 

@@ -1,8 +1,10 @@
-//! An expression language for conditions on a run: `blocked(p1) and up(C)`, `messages <= 4N`, `ever state(p2) = READY`.
+//! An expression language for conditions on a run: `blocked(p1) and up(C)`, `messages <= 4N`,
+//! `ever state(p2) = READY`.
 //!
-//! An [`Expression`] is parsed against the processes, states and properties of one run, so a misspelt name is reported
-//! with its position and a suggestion. An expression can be evaluated, formatted as source text or described in
-//! English. All three use the same syntax tree, so the description always matches what is checked.
+//! An [`Expression`] is parsed against the processes, states and properties of one run, so a
+//! misspelt name is reported with its position and a suggestion. An expression can be evaluated,
+//! formatted as source text or described in English. All three use the same syntax tree, so the
+//! description always matches what is checked.
 //!
 //! ```text
 //! expression   = and { "or" and }
@@ -19,11 +21,12 @@
 //! factor       = DIGITS | "N" | counter [ "(" process ")" ] | "(" number ")"
 //! ```
 //!
-//! A predicate without arguments is true if any process satisfies it: `blocked` means "some process is blocked". With
-//! arguments, every listed process must satisfy it. `N` is the number of participants. Spaces in state names are
-//! written as `_`. `ever` examines every step up to the cursor, and accepts only conditions on a single state, not
-//! counters or properties. A [search](crate::explore) accepts those conditions and `violated`, but not `ever` or `at
-//! end`, because it already examines every state.
+//! A predicate without arguments is true if any process satisfies it: `blocked` means "some process
+//! is blocked". With arguments, every listed process must satisfy it. `N` is the number of
+//! participants. Spaces in state names are written as `_`. `ever` examines every step up to the
+//! cursor, and accepts only conditions on a single state, not counters or properties. A
+//! [search](crate::explore) accepts those conditions and `violated`, but not `ever` or `at end`,
+//! because it already examines every state.
 //!
 //! ```
 //! use coordinator_core::{goal::{Expression, TraceCursor}, scenario, simulate::simulate};
@@ -77,13 +80,14 @@ pub enum Atom {
     AtEnd,
     /// The predicate holds for all listed processes, or for some process if the list is empty.
     Is(Predicate, Vec<ProcessId>),
-    /// The given process, or any process if `None`, has made this decision, even if it is now down. A process that
-    /// reversed its decision has made both.
+    /// The given process, or any process if `None`, has made this decision, even if it is now down.
+    /// A process that reversed its decision has made both.
     Decided(Decision, Option<ProcessId>),
     /// The process is up and in a state of this name, one of
     /// [`ProtocolInfo::states`](crate::protocol::ProtocolInfo::states).
     State(ProcessId, Cow<'static, str>),
-    /// The property with this id holds at the cursor. Pending and inapplicable properties do not count as holding.
+    /// The property with this id holds at the cursor. Pending and inapplicable properties do not
+    /// count as holding.
     Holds(&'static str),
     /// The property with this id, or some property if none is named, is violated.
     Violated(Option<&'static str>),
@@ -169,7 +173,8 @@ pub enum Counter {
     Steps,
     /// Ticks up to the cursor. Not available per process.
     Ticks,
-    /// Faults that took effect up to the cursor, excluding repairs and reorderings. Not available per process.
+    /// Faults that took effect up to the cursor, excluding repairs and reorderings. Not available
+    /// per process.
     Faults,
 }
 

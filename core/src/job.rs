@@ -1,7 +1,9 @@
-//! Runs a model check. The CLI, the JavaScript module, the web worker and the course all use this module.
+//! Runs a model check. The CLI, the JavaScript module, the web worker and the course all use this
+//! module.
 //!
-//! [`Job::check`] returns a builder, and [`JobBuilder::start`] a [`Job`]. Call [`Job::advance`] until it returns `true`,
-//! or [`Job::finish`] to block until the end. A [`Grader`] runs a list of jobs against requirements.
+//! [`Job::check`] returns a builder, and [`JobBuilder::start`] a [`Job`]. Call [`Job::advance`]
+//! until it returns `true`, or [`Job::finish`] to block until the end. A [`Grader`] runs a list of
+//! jobs against requirements.
 //!
 //! ```
 //! use coordinator_core::{job::Job, protocols::ProtocolId, report::SearchResult, scenario::Draft};
@@ -18,7 +20,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! Every type in this module is opaque or non-exhaustive, so later releases can add settings and results.
+//! Every type in this module is opaque or non-exhaustive, so later releases can add settings and
+//! results.
 
 mod caveats;
 mod client_copy;

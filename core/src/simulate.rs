@@ -1,7 +1,8 @@
 //! The discrete-event simulator, which turns a scenario into a trace.
 //!
-//! Each step applies the first intervention whose trigger has fired. If there is none, it executes the next scheduled
-//! event, in `(tick, sequence)` order. A scenario produces the same trace on every platform.
+//! Each step applies the first intervention whose trigger has fired. If there is none, it executes
+//! the next scheduled event, in `(tick, sequence)` order. A scenario produces the same trace on
+//! every platform.
 
 mod anchor;
 mod blocked;
@@ -53,9 +54,9 @@ use crate::{
     world::{Action, World},
 };
 
-/// The maximum number of log records, or pieces of pending work, that a process of a program may have before its
-/// run is cut off. Snapshots copy both, so their memory would grow quadratically. For a program in another language, the
-/// limit also applies to the messages in flight.
+/// The maximum number of log records, or pieces of pending work, that a process of a program may
+/// have before its run is cut off. Snapshots copy both, so their memory would grow quadratically.
+/// For a program in another language, the limit also applies to the messages in flight.
 const MAX_BACKLOG: usize = 4_096;
 
 /// Runs a scenario to its end and returns the trace.
@@ -72,8 +73,9 @@ pub fn simulate(scenario: &Scenario) -> Trace {
     Simulation::new(scenario).run(Scope::Whole).0
 }
 
-/// Like [`simulate`], but determines the blocked processes only at the end of the run. Also returns an estimate of the
-/// work, of which an optimised build does ten to twenty million units in a second.
+/// Like [`simulate`], but determines the blocked processes only at the end of the run. Also returns
+/// an estimate of the work, of which an optimised build does ten to twenty million units in a
+/// second.
 pub(crate) fn simulate_to_end(scenario: &Scenario) -> (Trace, u64) {
     let (trace, looked_ahead) = Simulation::new(scenario).run(Scope::End);
 
@@ -90,8 +92,9 @@ pub(crate) fn simulate_to_end(scenario: &Scenario) -> (Trace, u64) {
     (trace, work)
 }
 
-/// Runs a scenario with additional random losses between machines. The trace's scenario records each loss as an
-/// intervention, up to [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS) in total.
+/// Runs a scenario with additional random losses between machines. The trace's scenario records
+/// each loss as an intervention, up to [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS) in
+/// total.
 pub(crate) fn simulate_with_losses(
     scenario: &Scenario,
     is_lost: &dyn Fn(MessageId) -> bool,
@@ -161,7 +164,8 @@ impl<'a> Simulation<'a> {
 
     fn analyse(mut self, scope: Scope) -> (Trace, u64) {
         let mut spent = 0;
-        // Looking ahead needs replies that the run lacks, or would not end in a run that its recording has cut off.
+        // Looking ahead needs replies that the run lacks, or would not end in a run that its
+        // recording has cut off.
         let is_cut_off = self.lacks_reply()
             || (self.max_steps < MAX_STEPS && self.trace.len() >= self.max_steps);
         self.trace.outlook = match self.trace.end {
@@ -241,7 +245,8 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Returns the tick at which an unchanging run ends. It continues until then to show the retries.
+    /// Returns the tick at which an unchanging run ends. It continues until then to show the
+    /// retries.
     fn deadline(&self) -> Tick {
         let last = self.interventions.last_tick().max(self.changed_at);
         let patient = Tick(last.0.saturating_add(self.scenario.environment.patience_ticks));
@@ -273,9 +278,9 @@ impl<'a> Simulation<'a> {
         outlook::outlook(&self.setup, &self.world, &self.scheduler.work, &mut 0)
     }
 
-    /// Returns whether to extend the run to tick `at`, past its deadline. A program may behave differently on a
-    /// later retry. If that could change a process, the run continues until further retries would all behave
-    /// identically.
+    /// Returns whether to extend the run to tick `at`, past its deadline. A program may behave
+    /// differently on a later retry. If that could change a process, the run continues until
+    /// further retries would all behave identically.
     fn is_prolonged(&mut self, at: Tick) -> bool {
         if let Some((since, until)) = self.prolonged
             && since == self.changed_at
@@ -320,8 +325,8 @@ impl<'a> Simulation<'a> {
         debug_assert!(done.is_ok(), "the agenda holds only what can happen: {due:?}, {done:?}");
     }
 
-    /// Returns the action for an agenda entry and the process that must be idle for it, or `None` if the entry is
-    /// obsolete.
+    /// Returns the action for an agenda entry and the process that must be idle for it, or `None`
+    /// if the entry is obsolete.
     fn action(&self, due: Due) -> Option<(Option<ProcessId>, Action)> {
         Some(match due {
             Due::Begin => (None, Action::Begin),
@@ -378,7 +383,8 @@ impl<'a> Simulation<'a> {
         Ok(())
     }
 
-    /// Ignores the outcome that a READ voter assumes after restarting without a record, because it is not a decision.
+    /// Ignores the outcome that a READ voter assumes after restarting without a record, because it
+    /// is not a decision.
     fn ignore_read_voters_outcomes(&mut self, first: usize) {
         for event in &mut self.trace.events[first..] {
             match event {
@@ -407,7 +413,8 @@ impl<'a> Simulation<'a> {
             self.interventions.observe(&self.trace, event);
         }
 
-        // Each process that took part either goes on with its next effect, or is free for another input.
+        // Each process that took part either goes on with its next effect, or is free for another
+        // input.
         let mut touched: Option<ProcessId> = None;
         for event in &self.trace.events[first..] {
             let Some(process) = event.process() else {

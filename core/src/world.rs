@@ -1,8 +1,8 @@
 //! The state of all processes and the network, and the only code that changes it.
 //!
-//! A world has no clock or randomness. Its driver chooses the next [`Action`], and [`World::apply`] either executes it
-//! or returns an error without changing anything. Effects are executed one at a time, so a crash can occur between any
-//! two of them.
+//! A world has no clock or randomness. Its driver chooses the next [`Action`], and [`World::apply`]
+//! either executes it or returns an error without changing anything. Effects are executed one at a
+//! time, so a crash can occur between any two of them.
 
 mod action;
 mod faults;
@@ -330,7 +330,8 @@ impl<P: Machine> World<P> {
 }
 
 impl World<Erased> {
-    /// Runs code in a process that is up, in place of an input, and carries out its effects at once.
+    /// Runs code in a process that is up, in place of an input, and carries out its effects at
+    /// once.
     pub(crate) fn prompt<M: Machine, T>(
         &mut self,
         setup: &Setup,

@@ -70,7 +70,8 @@ fn every_state_is_found_once() {
     let progress = end(COUNTERS, Limits::default(), 1_000).progress();
     assert_eq!((progress.outcome, progress.states), (SearchOutcome::Holds, 7_u64.pow(5)));
     assert_eq!((progress.depth, progress.complete_depth, progress.frontier), (31, 31, 0));
-    // Each of the five counters can increase from six of its seven values, whatever the other four hold.
+    // Each of the five counters can increase from six of its seven values, whatever the other four
+    // hold.
     assert_eq!(progress.transitions, 5 * 6 * 7_u64.pow(4));
 }
 

@@ -16,7 +16,8 @@ use crate::{
 pub struct Tally {
     /// The number of runs.
     pub runs: u32,
-    /// The runs, grouped by outcome. A design has only [`Ending::Open`], for runs that leave a rule undecided.
+    /// The runs, grouped by outcome. A design has only [`Ending::Open`], for runs that leave a rule
+    /// undecided.
     pub endings: BTreeMap<Ending, Group>,
     /// Runs in which a process is blocked at the end.
     pub blocked: Option<Group>,
@@ -72,7 +73,8 @@ pub struct Distribution {
     buckets: BTreeMap<u32, Group>,
 }
 
-/// The number of significant digits kept. Values up to 9,999 are exact, and larger ones are accurate to 0.1%.
+/// The number of significant digits kept. Values up to 9,999 are exact, and larger ones are
+/// accurate to 0.1%.
 const EXACT_DIGITS: u32 = 4;
 
 impl Tally {
@@ -132,7 +134,8 @@ impl Ending {
     /// All endings, in display order.
     pub const ALL: [Self; 4] = [Self::Committed, Self::Aborted, Self::Partly, Self::Open];
 
-    /// Returns the display name of the outcome, which depends on whether the run is a transaction or a saga.
+    /// Returns the display name of the outcome, which depends on whether the run is a transaction
+    /// or a saga.
     pub const fn name(self, ended: Ended) -> &'static str {
         match self {
             Self::Committed => ended.commit,
@@ -176,8 +179,8 @@ impl Distribution {
         merge(&mut self.buckets, other.buckets, Group::merge);
     }
 
-    /// Returns a quantile, given in thousandths: 500 is the median. Values up to 9,999 are exact, and larger ones are
-    /// rounded down by less than 0.1%.
+    /// Returns a quantile, given in thousandths: 500 is the median. Values up to 9,999 are exact,
+    /// and larger ones are rounded down by less than 0.1%.
     pub fn quantile(&self, of_thousand: u32) -> u32 {
         let wanted = (u64::from(self.runs) * u64::from(of_thousand)).div_ceil(1000).max(1);
         let mut runs = 0;
@@ -188,7 +191,8 @@ impl Distribution {
         reached.next().map_or(self.greatest.0, |(value, _)| *value)
     }
 
-    /// Returns the runs grouped by value, in ascending order. Values above 9,999 are rounded down by less than 0.1%.
+    /// Returns the runs grouped by value, in ascending order. Values above 9,999 are rounded down
+    /// by less than 0.1%.
     pub fn buckets(&self) -> impl Iterator<Item = (u32, Group)> {
         self.buckets.iter().map(|(value, group)| (*value, *group))
     }

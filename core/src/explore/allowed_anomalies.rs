@@ -1,7 +1,8 @@
-//! Looks for the anomalies that a level allows, after a check has shown that the level keeps its promises.
+//! Looks for the anomalies that a level allows, after a check has shown that the level keeps its
+//! promises.
 //!
-//! Only runs without faults are searched, each anomaly for a fixed amount of work. Finding nothing therefore proves
-//! nothing, and is not reported.
+//! Only runs without faults are searched, each anomaly for a fixed amount of work. Finding nothing
+//! therefore proves nothing, and is not reported.
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -19,12 +20,14 @@ const STATES: u64 = 50_000;
 pub(crate) struct AllowedAnomalies {
     /// The searches that have not finished, last first.
     searches: Vec<(Anomaly, Box<Strategy>)>,
-    /// A run for each anomaly that has been found, and whether it is the run of the query's own scenario.
+    /// A run for each anomaly that has been found, and whether it is the run of the query's own
+    /// scenario.
     pub(crate) found: Vec<(Anomaly, Witness, bool)>,
 }
 
 impl AllowedAnomalies {
-    /// Starts the searches for a finished check. There are none unless it has found no violation of any property.
+    /// Starts the searches for a finished check. There are none unless it has found no violation of
+    /// any property.
     pub(crate) fn after(Check { query, target, result, .. }: &Check) -> Self {
         let mut all = Self::default();
         if *result != QueryResult::None || !matches!(target, Target::Violated | Target::Safety) {

@@ -16,19 +16,21 @@ use crate::{
     trace::Trace,
 };
 
-/// The limit on the work, in states, of the extra searches: the fault-free search, and those that follow the first violation.
+/// The limit on the work, in states, of the extra searches: the fault-free search, and those that
+/// follow the first violation.
 const EXTRA_STATES: u64 = 300_000;
 /// The work, in states, after which the main search waits for the smaller cases.
 const LARGE: u64 = 40_000;
 
 /// The searches behind a [`Job`](crate::job::Job), which produce a result for each property.
 ///
-/// Fault-free runs are searched first, because they give the simplest counterexamples. Once a violation is found, the
-/// remaining properties are searched for a limited number of states. The scenario is also simulated as given. If that
-/// run violates a property within the fault budget, the property is never reported to hold.
+/// Fault-free runs are searched first, because they give the simplest counterexamples. Once a
+/// violation is found, the remaining properties are searched for a limited number of states. The
+/// scenario is also simulated as given. If that run violates a property within the fault budget,
+/// the property is never reported to hold.
 ///
-/// A large search first answers the same query for fewer participants and retries. If it then reaches a limit, a
-/// monotonic proof is still attempted for the safety properties.
+/// A large search first answers the same query for fewer participants and retries. If it then
+/// reaches a limit, a monotonic proof is still attempted for the safety properties.
 pub struct Check {
     pub(crate) query: Query,
     pub(crate) target: Target,
@@ -36,7 +38,8 @@ pub struct Check {
     pub(crate) properties: Vec<PropertyRow>,
     /// The properties that the scenario's own run violates.
     pub(crate) violated_by_run: Vec<&'static str>,
-    /// The kinds of fault or repair of which the scenario's own run has more than the budget allows, with its counts.
+    /// The kinds of fault or repair of which the scenario's own run has more than the budget
+    /// allows, with its counts.
     pub(crate) beyond_budget: Vec<(&'static BudgetInfo, u8)>,
     pub(super) plan: Plan,
     /// The result of the main search.
@@ -45,7 +48,8 @@ pub struct Check {
     /// The searches that have not finished, last first.
     searches: Vec<(Phase, Strategy)>,
     smaller: SmallerSearches,
-    /// The claim that a monotonic search has proved, and the ids of the properties that hold because of it.
+    /// The claim that a monotonic search has proved, and the ids of the properties that hold
+    /// because of it.
     pub(crate) proof: Option<(Claim, Vec<&'static str>)>,
     /// The work of the finished searches in [`Phase::Others`].
     spent: u64,
@@ -81,7 +85,8 @@ enum Phase {
 }
 
 impl Check {
-    /// Starts a check. New code should use [`Job`](crate::job::Job), which also has the later settings.
+    /// Starts a check. New code should use [`Job`](crate::job::Job), which also has the later
+    /// settings.
     ///
     /// # Errors
     /// Fails in the same cases as [`explore`](super::explore).
@@ -195,7 +200,8 @@ impl Check {
         &self.smaller.answered
     }
 
-    /// Records the result of a search for the open properties. Returns that result, or a limit if the scenario's own run contradicts it.
+    /// Records the result of a search for the open properties. Returns that result, or a limit if
+    /// the scenario's own run contradicts it.
     fn record(&mut self, result: QueryResult, unproved: PropertySet) -> QueryResult {
         for (bit, PropertyRow { info, finding, .. }) in self.properties.iter_mut().enumerate() {
             *finding = match &result {
@@ -246,7 +252,8 @@ impl Check {
         unproved.map(|it| it.info.id).collect()
     }
 
-    /// Returns the proof to attempt after the main search was too large. A safety search has attempted it already.
+    /// Returns the proof to attempt after the main search was too large. A safety search has
+    /// attempted it already.
     fn salvage(&self) -> Option<Strategy> {
         let (ids, is_tried) =
             (self.unproved_safety(), Claim::of(&self.query, &self.target).is_some());
@@ -306,7 +313,8 @@ impl Exploration for Check {
             return smaller.filter(|_| !self.is_finished()).unwrap_or(self.progress);
         };
 
-        // Small slices ensure that the smaller cases start, and the extra searches stop, close to their thresholds.
+        // Small slices ensure that the smaller cases start, and the extra searches stop, close to
+        // their thresholds.
         let states = states.min(10_000);
         if phase == Phase::Query
             && search.work() > LARGE
@@ -343,14 +351,15 @@ impl Exploration for Check {
     }
 }
 
-/// Returns the kinds of fault or repair that took effect in a run more often than a budget allows, with their counts.
+/// Returns the kinds of fault or repair that took effect in a run more often than a budget allows,
+/// with their counts.
 fn excess(trace: &Trace, budget: Budget) -> Vec<(&'static BudgetInfo, u8)> {
     let mut counts = [0_u32; FaultKind::COUNT];
     for place in trace.steps.iter().filter_map(|step| step.intervention) {
         let fault = trace.scenario.interventions[usize::from(place)].fault;
         let count = match fault {
-            // Permanently failing work counts as one fault. Counts saturate at the largest budget, 255, so a borderline
-            // run is treated as within the budget.
+            // Permanently failing work counts as one fault. Counts saturate at the largest budget,
+            // 255, so a borderline run is treated as within the budget.
             Fault::Fail { times, .. } => u8::try_from(times.max(1)).unwrap_or(u8::MAX),
             _ => 1,
         };

@@ -1,7 +1,8 @@
-//! Looks for a deadlock of a store's script without faults, and for a change to the script that prevents it.
+//! Looks for a deadlock of a store's script without faults, and for a change to the script that
+//! prevents it.
 //!
-//! The search covers only the locks of the statements, so it is much cheaper than a model check. A cycle that
-//! it finds counts only once the simulator has reproduced it.
+//! The search covers only the locks of the statements, so it is much cheaper than a model check. A
+//! cycle that it finds counts only once the simulator has reproduced it.
 
 mod locks;
 #[cfg(test)]
@@ -43,7 +44,8 @@ pub(crate) struct Deadlock {
 pub(crate) struct Remedy {
     /// The keys that every transaction must lock in this order. It is empty if the order can stay.
     pub(crate) lock_order: Vec<u8>,
-    /// The keys to read `for update`, each with the transactions that would otherwise upgrade a shared lock on it.
+    /// The keys to read `for update`, each with the transactions that would otherwise upgrade a
+    /// shared lock on it.
     pub(crate) for_update: Vec<(u8, Vec<u8>)>,
 }
 
@@ -77,7 +79,8 @@ impl Deadlock {
     }
 }
 
-/// Returns whether a store lets only older transactions wait for younger ones, so that no cycle can form.
+/// Returns whether a store lets only older transactions wait for younger ones, so that no cycle can
+/// form.
 fn uses_wait_die(scenario: &Scenario) -> bool {
     let info = scenario.info();
     info.option("deadlock").is_some_and(|option| match info.options[option].kind {
@@ -88,7 +91,8 @@ fn uses_wait_die(scenario: &Scenario) -> bool {
     })
 }
 
-/// Returns the run of a script in an order, without the faults, refusals and durations of the given run.
+/// Returns the run of a script in an order, without the faults, refusals and durations of the given
+/// run.
 fn ordered(scenario: &Scenario, workload: &Workload, order: &[u8]) -> Option<Scenario> {
     let draft = Draft {
         votes: vec![WorkOutcome::Done; scenario.votes.len()],

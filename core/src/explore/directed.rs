@@ -5,7 +5,8 @@ use alloc::{boxed::Box, vec::Vec};
 use super::{Query, QueryError, QueryLimit, QueryResult, Target, Witness, votes::voted_queries};
 use crate::simulate::simulate;
 
-/// The scenario of a query with its own interventions, once for each combination of votes that the query covers.
+/// The scenario of a query with its own interventions, once for each combination of votes that the
+/// query covers.
 pub(crate) struct Directed {
     target: Target,
     /// The runs that have not been played, last first.

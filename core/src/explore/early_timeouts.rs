@@ -1,7 +1,8 @@
-//! Looks for a safety violation under asynchronous timing, after a check has passed under synchronous timing.
+//! Looks for a safety violation under asynchronous timing, after a check has passed under
+//! synchronous timing.
 //!
-//! Asynchronous timing multiplies the states, so only a few small cases are searched, each for a fixed amount of work.
-//! Finding nothing therefore proves nothing, and is not reported.
+//! Asynchronous timing multiplies the states, so only a few small cases are searched, each for a
+//! fixed amount of work. Finding nothing therefore proves nothing, and is not reported.
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
@@ -44,7 +45,8 @@ pub(crate) struct EarlyTimeouts {
 }
 
 impl EarlyTimeouts {
-    /// Starts the search for a finished check. Returns `None` unless the check has shown safety only for synchronous timing.
+    /// Starts the search for a finished check. Returns `None` unless the check has shown safety
+    /// only for synchronous timing.
     pub(crate) fn after(check: &Check) -> Option<Self> {
         let Check { query, target, result, proof, .. } = check;
         let holds_for_any_timing = query.timing == Timing::Asynchronous
@@ -134,8 +136,8 @@ impl Case {
     }
 }
 
-/// Returns whether a timer fires while other events are pending. A run without such a timeout fails for another reason,
-/// such as a program that expects more participants.
+/// Returns whether a timer fires while other events are pending. A run without such a timeout fails
+/// for another reason, such as a program that expects more participants.
 fn has_early_timeout(run: &Witness) -> bool {
     let trace = simulate(&run.scenario);
     (0..).zip(&trace.steps).any(|(number, step)| {

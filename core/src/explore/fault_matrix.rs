@@ -1,5 +1,5 @@
-//! The fault matrix: safety and blocking by protocol and fault class. Each cell is searched within stated budgets and
-//! compared with the published result.
+//! The fault matrix: safety and blocking by protocol and fault class. Each cell is searched within
+//! stated budgets and compared with the published result.
 
 mod cell;
 mod search_bounds;
@@ -95,7 +95,8 @@ impl FaultClass {
     }
 
     /// Returns the queries that test whether a protocol can reach `goal`, the smallest first.
-    /// [`Goal::Violated`] is replaced by [`Goal::Safety`], because the matrix reports blocking separately.
+    /// [`Goal::Violated`] is replaced by [`Goal::Safety`], because the matrix reports blocking
+    /// separately.
     ///
     /// # Panics
     /// If `row` does not describe a valid protocol variant. All built-in rows are valid.
@@ -155,8 +156,8 @@ impl Row {
         self.published[class as usize]
     }
 
-    /// Returns the unbounded query that proves the safety of every cell at once, if the protocol is known to be safe under
-    /// every class.
+    /// Returns the unbounded query that proves the safety of every cell at once, if the protocol is
+    /// known to be safe under every class.
     ///
     /// # Panics
     /// If the row does not describe a valid protocol variant.
@@ -185,7 +186,8 @@ impl Row {
 pub struct Published {
     /// Whether the protocol is safe.
     pub safe: bool,
-    /// Whether the protocol can block, or `None` if that is unpublished or depends on the numbers involved.
+    /// Whether the protocol can block, or `None` if that is unpublished or depends on the numbers
+    /// involved.
     pub blocking: Option<bool>,
 }
 
@@ -212,7 +214,8 @@ const fn ballots(variant: &'static str, published: [Published; 7]) -> Row {
     Row { extent: SearchBounds::Ballots, ..row(variant, published) }
 }
 
-/// The rows of the fault matrix. The published results come from the sources cited by each protocol.
+/// The rows of the fault matrix. The published results come from the sources cited by each
+/// protocol.
 pub const ROWS: &[Row] = &[
     row("2pc", [SN, SB, SB, SN, SB, SN, SB]),
     row("2pc-pa", [SN, SB, SB, SN, SB, SN, SB]),
@@ -227,7 +230,8 @@ pub const ROWS: &[Row] = &[
     row("3pc-no-view", [SN, U, U, U, U, U, U]),
     quorums("3pc-quorum", [SN, SB, SB, SN, SB, SN, SB]),
     quorums("e3pc", [SN, SB, SB, S, SB, SN, SB]),
-    // Progress needs a leader connected to F + 1 running acceptors. F crashes allow that; a partition may not.
+    // Progress needs a leader connected to F + 1 running acceptors. F crashes allow that; a
+    // partition may not.
     ballots("paxos-commit", [SN, SN, S, SN, SB, S, S]),
     row("saga-orchestrated", [SN; 7]),
     row("saga-choreographed", [SN; 7]),

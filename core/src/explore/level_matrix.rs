@@ -58,8 +58,9 @@ impl LevelCell {
 
     /// Returns the run that best shows the anomaly, given the one that the search found.
     ///
-    /// That is the [example](Self::example) if it has the anomaly, because the other cells of the column play the same
-    /// order. Otherwise it is the witness, with an order of statements instead of its reorderings if that keeps the anomaly.
+    /// That is the [example](Self::example) if it has the anomaly, because the other cells of the
+    /// column play the same order. Otherwise it is the witness, with an order of statements instead
+    /// of its reorderings if that keeps the anomaly.
     pub fn shown(self, witness: Scenario) -> Scenario {
         let has_anomaly = |run: &Scenario| {
             let trace = simulate(run);

@@ -1,9 +1,10 @@
 //! Proofs that need no fault budget, by a search over a monotonic network.
 //!
-//! In a monotonic network, a message that has been sent can be delivered any number of times, or never. Timers fire at
-//! any time, and any other kind of fault that the query allows can strike each process as often as it likes. Every real
-//! run with those kinds of fault is also a run of this model, whatever its losses, duplicates, partitions and timing. A
-//! safety property that holds in the model therefore holds for any number of those faults. The converse is false, so a
+//! In a monotonic network, a message that has been sent can be delivered any number of times, or
+//! never. Timers fire at any time, and any other kind of fault that the query allows can strike
+//! each process as often as it likes. Every real run with those kinds of fault is also a run of
+//! this model, whatever its losses, duplicates, partitions and timing. A safety property that holds
+//! in the model therefore holds for any number of those faults. The converse is false, so a
 //! violation counts only after the simulator has reproduced it.
 //!
 //! | Module | Content |
@@ -17,8 +18,9 @@
 //! | [`counterexample`] | Turns a path into a scenario |
 //! | [`way_out`] | Proves that no process is ever blocked |
 //!
-//! Non-triviality is the one safety rule that the model cannot judge, because it applies only while nothing has failed.
-//! Those runs are few, and the schedule model searches them first, with any number of duplicates.
+//! Non-triviality is the one safety rule that the model cannot judge, because it applies only while
+//! nothing has failed. Those runs are few, and the schedule model searches them first, with any
+//! number of duplicates.
 
 mod counterexample;
 mod cover;
@@ -74,13 +76,15 @@ const PROBE_STATES: u32 = 30_000;
 
 /// An incremental attempt to prove a [`Claim`]. The result is [`QueryResult::None`] if it succeeds.
 pub(super) struct Proof {
-    /// Brief searches with few faults, last first. They prove nothing, but their counterexamples are the shortest.
+    /// Brief searches with few faults, last first. They prove nothing, but their counterexamples
+    /// are the shortest.
     probes: Vec<EveryVote>,
     /// The search of the runs in which nothing fails, until it has finished.
     calm: Option<EveryVote>,
     /// The monotonic search, or the limit that prevents it.
     search: Result<Box<MonotonicSearch>, QueryLimit>,
-    /// Whether the tables leave out [longer logs](super::schedules::Processes::has_capped_log), and so prove nothing.
+    /// Whether the tables leave out [longer logs](super::schedules::Processes::has_capped_log), and
+    /// so prove nothing.
     is_capped: bool,
     calm_progress: Progress,
     answer: QueryResult,
@@ -88,7 +92,8 @@ pub(super) struct Proof {
 }
 
 impl Proof {
-    /// Starts a proof. Without `tables`, it can only find a counterexample. If `confirms` is false, the first suspected violation makes the result inconclusive.
+    /// Starts a proof. Without `tables`, it can only find a counterexample. If `confirms` is false,
+    /// the first suspected violation makes the result inconclusive.
     pub(super) fn new(
         query: &Query,
         target: &Target,
@@ -184,7 +189,8 @@ impl Exploration for Proof {
         self.answer.clone()
     }
 
-    /// Returns every part of the program that appears in the tables, although no run may reach some of them.
+    /// Returns every part of the program that appears in the tables, although no run may reach some
+    /// of them.
     fn reached(&self) -> &Reached {
         &self.reached
     }

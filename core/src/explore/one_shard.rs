@@ -19,8 +19,8 @@ pub(crate) struct OneShardSearch {
 }
 
 impl OneShardSearch {
-    /// Starts the search for a finished check, if that has found an anomaly of a built-in store with several shards.
-    /// There is none if a replay already shows that one shard is enough.
+    /// Starts the search for a finished check, if that has found an anomaly of a built-in store
+    /// with several shards. There is none if a replay already shows that one shard is enough.
     pub(crate) fn after(check: &Check) -> Option<Self> {
         let QueryResult::Found(run) = &check.result else { return None };
         let is_anomaly = run.property.is_some_and(|id| id == "SER" || Anomaly::named(id).is_some());

@@ -1,5 +1,5 @@
-//! Search options that are set by name. The CLI, the JavaScript module and the Check page offer every row of
-//! [`Options::ALL`], so a new option needs no edit to them or to a released type.
+//! Search options that are set by name. The CLI, the JavaScript module and the Check page offer
+//! every row of [`Options::ALL`], so a new option needs no edit to them or to a released type.
 
 use alloc::{borrow::ToOwned, format, string::String, vec::Vec};
 
@@ -67,7 +67,8 @@ impl Options {
         Ok(())
     }
 
-    /// Reads the options in a URL's query string, and ignores everything else so that the link still opens.
+    /// Reads the options in a URL's query string, and ignores everything else so that the link
+    /// still opens.
     pub fn of_query(text: &str) -> Self {
         let mut options = Self::default();
         for (id, value) in text.split('&').filter_map(|word| word.split_once('=')) {
@@ -83,8 +84,8 @@ impl Options {
         others.into_iter().chain(Self::ALL.iter().filter_map(word)).collect::<Vec<_>>().join("&")
     }
 
-    /// Returns the query with the options that belong to its scenario, so that a witness replays with them. A
-    /// [`Job`](crate::job::Job) does this itself.
+    /// Returns the query with the options that belong to its scenario, so that a witness replays
+    /// with them. A [`Job`](crate::job::Job) does this itself.
     ///
     /// # Errors
     /// If an option does not apply to the protocol.

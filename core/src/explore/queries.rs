@@ -8,8 +8,9 @@ use super::{
 };
 use crate::{checker::Progress, protocol::Reached};
 
-/// A search that tries several queries in order and stops at the first witness. If there is no witness, it reports the
-/// first limit reached, if any. Statistics are summed over the queries, except that memory use is the peak.
+/// A search that tries several queries in order and stops at the first witness. If there is no
+/// witness, it reports the first limit reached, if any. Statistics are summed over the queries,
+/// except that memory use is the peak.
 pub struct Queries {
     /// The unfinished queries, with the current one last.
     waiting: Vec<(Query, Box<dyn Exploration>)>,

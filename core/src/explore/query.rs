@@ -28,10 +28,12 @@ pub struct Query {
     pub grain: Grain,
     /// The condition to search for.
     pub goal: Goal,
-    /// Whether to merge states that differ only in the names of interchangeable participants (symmetry reduction).
+    /// Whether to merge states that differ only in the names of interchangeable participants
+    /// (symmetry reduction).
     pub symmetry: bool,
-    /// The number of witnesses to skip, in order to find a different one. Two witnesses differ if their last faults
-    /// differ or hit a process in different states. A fault-free witness is never skipped.
+    /// The number of witnesses to skip, in order to find a different one. Two witnesses differ if
+    /// their last faults differ or hit a process in different states. A fault-free witness is never
+    /// skipped.
     pub skip: u8,
     /// Limits on states and memory.
     pub limits: Limits,
@@ -42,19 +44,21 @@ pub struct Query {
 pub enum Timing {
     /// A timer fires only when the system is idle or the awaited message is missing.
     ///
-    /// A message is missing if its sender has nothing in flight and is down, is unreachable, or has lost a message to
-    /// or from the waiting process. In a Lab program, once the system has been idle, the timers that were armed at that
-    /// point may fire at any time.
+    /// A message is missing if its sender has nothing in flight and is down, is unreachable, or has
+    /// lost a message to or from the waiting process. In a Lab program, once the system has been
+    /// idle, the timers that were armed at that point may fire at any time.
     #[default]
     Synchronous,
-    /// An armed timer may fire at any time, so a slow process is indistinguishable from a crashed one.
+    /// An armed timer may fire at any time, so a slow process is indistinguishable from a crashed
+    /// one.
     Asynchronous,
 }
 
 /// The points at which a crash may occur.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Grain {
-    /// A process may crash between any two effects, such as two messages of a broadcast, or before or after a write.
+    /// A process may crash between any two effects, such as two messages of a broadcast, or before
+    /// or after a write.
     #[default]
     Effect,
     /// A process may crash only between inputs, never while handling one.
@@ -102,7 +106,8 @@ pub enum QueryError {
         "symmetry reduction needs interchangeable participants, which this protocol does not have with these options"
     )]
     NotInterchangeable,
-    /// Symmetry reduction was requested, but a crash during a broadcast would affect participants differently.
+    /// Symmetry reduction was requested, but a crash during a broadcast would affect participants
+    /// differently.
     #[error(
         "symmetry reduction cannot be used if a process may crash partway through sending a message to all participants: allow crashes only between events"
     )]
@@ -244,8 +249,8 @@ impl Query {
         Ok(Target::Expression(expression))
     }
 
-    /// Narrows a [`Goal::Violated`] query so that it checks only termination. Returns `None` if the query has another
-    /// goal or the narrowed query would be invalid.
+    /// Narrows a [`Goal::Violated`] query so that it checks only termination. Returns `None` if the
+    /// query has another goal or the narrowed query would be invalid.
     pub fn of_termination(&self) -> Option<Self> {
         let goal = match self.scenario.info().family {
             ProtocolFamily::AtomicCommit => Goal::Undecided,
@@ -255,8 +260,8 @@ impl Query {
         (self.goal == Goal::Violated && query.check().is_ok()).then_some(query)
     }
 
-    /// Returns a copy of this query that allows no faults. Returns `None` if the query already allows none, or if it
-    /// looks for a violation or for blocking.
+    /// Returns a copy of this query that allows no faults. Returns `None` if the query already
+    /// allows none, or if it looks for a violation or for blocking.
     pub fn without_faults(&self) -> Option<Self> {
         let budget = self.budget.without_faults();
         let asks = match &self.goal {
@@ -284,8 +289,8 @@ impl Query {
         }
     }
 
-    /// Returns whether the effects of one input form a single step, given the remaining budget. They do if nothing can
-    /// interrupt them and the goal ignores intermediate states.
+    /// Returns whether the effects of one input form a single step, given the remaining budget.
+    /// They do if nothing can interrupt them and the goal ignores intermediate states.
     pub(super) fn is_fused(&self, left: &Budget) -> bool {
         let passes = matches!(self.goal, Goal::Reached(_) | Goal::Expression(_))
             && self.goal.anomaly().is_none();

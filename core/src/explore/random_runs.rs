@@ -1,7 +1,8 @@
-//! Samples the schedules of a query that is too large to search, by seeded random walks through its model.
+//! Samples the schedules of a query that is too large to search, by seeded random walks through its
+//! model.
 //!
-//! Most walks continue an earlier one from a point where it found something new. A walk that reaches the goal is
-//! shortened, and reported only if the simulator reproduces it.
+//! Most walks continue an earlier one from a point where it found something new. A walk that
+//! reaches the goal is shortened, and reported only if the simulator reproduces it.
 
 mod archive;
 mod walker;
@@ -24,7 +25,8 @@ const MAX_BYTES: u64 = 96 << 20;
 /// A fixed number of random runs. A result of [`QueryResult::None`] is not a proof.
 pub(crate) struct RandomRuns {
     target: Target,
-    /// The queries for the remaining combinations of votes, last first, each with its remaining number of runs.
+    /// The queries for the remaining combinations of votes, last first, each with its remaining
+    /// number of runs.
     waiting: Vec<(Query, u32)>,
     model: Option<(Packed<32>, Archive)>,
     seed: u32,
@@ -33,7 +35,8 @@ pub(crate) struct RandomRuns {
 }
 
 impl RandomRuns {
-    /// Prepares the runs. Half of them have only YES votes, because most of a protocol runs only then.
+    /// Prepares the runs. Half of them have only YES votes, because most of a protocol runs only
+    /// then.
     pub(crate) fn new(query: &Query, runs: u32) -> Result<Self, QueryError> {
         let target = query.target()?;
         if query.budget.unbounded || query.symmetry || query.skip > 0 {

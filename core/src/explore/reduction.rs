@@ -25,12 +25,14 @@ use crate::{
     protocol::{ProcessId, Reached},
 };
 
-/// The minimised transition tables of all processes, for every vote and every fault that a budget allows.
+/// The minimised transition tables of all processes, for every vote and every fault that a budget
+/// allows.
 pub(super) struct Tables {
     pub(super) processes: SharedProcesses,
     /// The events with which the transaction begins.
     pub(super) beginning: Vec<Event>,
-    /// The parts of a Lab program that run at the beginning, or were known to run before the tables were computed.
+    /// The parts of a Lab program that run at the beginning, or were known to run before the tables
+    /// were computed.
     covered: Reached,
     /// Every label. Label 0 is [`Label::default`].
     pub(super) labels: Interner<Label>,
@@ -48,13 +50,15 @@ pub(super) enum Future {
 
 /// The table of one process.
 struct Table {
-    /// Numbers the states of the process, which are ids of [`Tables::processes`]. State 0 is the initial one.
+    /// Numbers the states of the process, which are ids of [`Tables::processes`]. State 0 is the
+    /// initial one.
     states: Interner<u32>,
     /// The minimised table for each [`Future`].
     automata: [Automaton; 2],
 }
 
-/// A transition table in which each state is a class of equivalent states. Class 0 is the initial one.
+/// A transition table in which each state is a class of equivalent states. Class 0 is the initial
+/// one.
 #[derive(Clone)]
 pub(super) struct Automaton {
     /// The class of each state of the [`Table`].
@@ -83,7 +87,8 @@ pub(super) struct Transition {
 #[derive(Default, PartialEq, Eq, Hash)]
 pub(super) struct Label {
     pub(super) sent: Box<[u32]>,
-    /// The [essence](crate::analysis::verdict::Monitor::essence) of the events that a monitor depends on.
+    /// The [essence](crate::analysis::verdict::Monitor::essence) of the events that a monitor
+    /// depends on.
     pub(super) events: Vec<Event>,
     /// The parts of a Lab program that ran, and were not known to run before.
     pub(super) reached: Reached,

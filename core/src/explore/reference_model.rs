@@ -1,18 +1,21 @@
-//! A slow, independent model of every schedule within a fault budget. States are plain values, and a [`World`] built
-//! from them executes each step. The search is tested against this model, and stateright explores it.
+//! A slow, independent model of every schedule within a fault budget. States are plain values, and
+//! a [`World`] built from them executes each step. The search is tested against this model, and
+//! stateright explores it.
 //!
-//! The model does not use the search's code for enabled steps, successors, budgets or state equality: losses, cuts,
-//! duplicates and crashes follow the rules of the world. These parts are shared, and have their own tests:
+//! The model does not use the search's code for enabled steps, successors, budgets or state
+//! equality: losses, cuts, duplicates and crashes follow the rules of the world. These parts are
+//! shared, and have their own tests:
 //!
 //! - the types [`Query`], [`ScheduleStep`] and [`Envelope`], and the table of faults;
 //! - [`Target`] and [`Monitor`](crate::analysis::verdict::Monitor), which evaluate a state (tested against the verdicts on whole runs);
 //! - the conversion of steps to a [`Scenario`], which is simulated to confirm a witness.
 //!
-//! The model checks only safety, for one combination of votes, and supports only two-sided partitions. It omits the
-//! features that the search adds for Lab programs: overdue timers, pauses within a handler, and counted copies of a
-//! message.
+//! The model checks only safety, for one combination of votes, and supports only two-sided
+//! partitions. It omits the features that the search adds for Lab programs: overdue timers, pauses
+//! within a handler, and counted copies of a message.
 //!
-//! Requires the `reference-model` feature, which neither the web app nor the CLI enables by default.
+//! Requires the `reference-model` feature, which neither the web app nor the CLI enables by
+//! default.
 
 mod state;
 
@@ -135,8 +138,9 @@ impl<P: Protocol> ReferenceModel<P> {
 
     /// Returns the steps to try from a state. Some of them may turn out not to be enabled.
     ///
-    /// Two sound reductions apply. If several processes have pending effects, only the first may execute them. If that
-    /// process is alone on its machine, it must continue or crash before anything else happens.
+    /// Two sound reductions apply. If several processes have pending effects, only the first may
+    /// execute them. If that process is alone on its machine, it must continue or crash before
+    /// anything else happens.
     pub fn steps(&self, state: &State<P>) -> Vec<Step<P>> {
         let busy = state.busy(&self.setup);
         let alone = busy.filter(|id| self.setup.on_host_of(*id).len() == 1);
@@ -178,8 +182,8 @@ impl<P: Protocol> ReferenceModel<P> {
         work.chain(timers.map(|kind| ScheduleStep::Fire(id, kind))).collect()
     }
 
-    /// Returns whether a timer may fire. Under synchronous timing, either every awaited message must be missing or the
-    /// system must be idle.
+    /// Returns whether a timer may fire. Under synchronous timing, either every awaited message
+    /// must be missing or the system must be idle.
     fn may_fire(&self, state: &State<P>, id: ProcessId, kind: u8) -> bool {
         if self.query.timing == Timing::Asynchronous {
             return true;
@@ -206,7 +210,8 @@ impl<P: Protocol> ReferenceModel<P> {
             || !(self.setup.ids().any(acts) || crossing().any(|it| is_up(it.to)))
     }
 
-    /// Returns the faults of a kind at these processes. A machine is represented by its first process.
+    /// Returns the faults of a kind at these processes. A machine is represented by its first
+    /// process.
     fn faults(&self, state: &State<P>, kind: FaultKind, at: ProcessSet) -> Vec<Step<P>> {
         let is_first = |id: &ProcessId| self.setup.on_host_of(*id).into_iter().next() == Some(*id);
         let machines = at.into_iter().filter(is_first);
@@ -260,7 +265,8 @@ impl<P: Protocol> ReferenceModel<P> {
         Fault::Cut { from: side, to: others, both_ways: true }
     }
 
-    /// Returns one side of each two-sided partition. With more than eight machines, only single machines are isolated.
+    /// Returns one side of each two-sided partition. With more than eight machines, only single
+    /// machines are isolated.
     fn partitions(&self) -> Vec<ProcessSet> {
         let mut machines: Vec<ProcessSet> =
             self.setup.ids().map(|id| self.setup.on_host_of(id)).collect();
@@ -279,8 +285,8 @@ impl<P: Protocol> ReferenceModel<P> {
         sides.split_off(1)
     }
 
-    /// Returns the state after a step, or `None` if the world rejects it, it exceeds the budget, or it causes a total
-    /// failure that the query excludes.
+    /// Returns the state after a step, or `None` if the world rejects it, it exceeds the budget, or
+    /// it causes a total failure that the query excludes.
     fn after(&self, state: &State<P>, step: &Step<P>) -> Option<State<P>> {
         let mut world = World::of(state.nodes.clone());
         for it in &state.flights {
@@ -326,7 +332,8 @@ impl<P: Protocol> ReferenceModel<P> {
         for flight in world.network().flights() {
             let (from, to, message) = (flight.from, flight.to, flight.message.clone());
             let envelope = Envelope { from, to, message };
-            // Resending a message that is still in flight adds no copy, because duplicates have their own budget.
+            // Resending a message that is still in flight adds no copy, because duplicates have
+            // their own budget.
             let is_new = flight.id.index() >= state.flights.len();
             if is_copy || !is_new || !after.flights.contains(&envelope) {
                 after.flights.push(envelope);
@@ -367,7 +374,8 @@ impl<P: Protocol> ReferenceModel<P> {
         })
     }
 
-    /// Applies an event to the state outside the processes. Returns `None` if the event is not allowed.
+    /// Applies an event to the state outside the processes. Returns `None` if the event is not
+    /// allowed.
     fn observe(&self, after: &mut State<P>, before: &State<P>, event: &Event) -> Option<()> {
         let between = |message: &MessageId| {
             let it = &before.flights[message.index()];
@@ -396,7 +404,8 @@ impl<P: Protocol> ReferenceModel<P> {
         Some(())
     }
 
-    /// Executes pending effects at once if nothing can interrupt them and the goal ignores intermediate states.
+    /// Executes pending effects at once if nothing can interrupt them and the goal ignores
+    /// intermediate states.
     fn settled(&self, mut state: State<P>) -> State<P> {
         while self.query.is_fused(&state.left) {
             let Some(id) = state.busy(&self.setup) else {

@@ -1,12 +1,13 @@
 //! Searches one combination of votes, refining the model until the result is conclusive.
 //!
-//! A built-in protocol needs one pass. Under synchronous timing, a Lab program needs at least two: one that relies on
-//! its `awaits` declarations and one that ignores them.
+//! A built-in protocol needs one pass. Under synchronous timing, a Lab program needs at least two:
+//! one that relies on its `awaits` declarations and one that ignores them.
 //!
-//! Retries can put any number of identical messages in flight, so the search caps the number of copies. If a Lab
-//! program exceeds the cap and no witness is found, another pass lets those messages arrive any number of times. That
-//! pass covers every real run, so finding nothing is conclusive. If it does find something, the search is repeated with
-//! a higher cap, up to [`MAX_COPIES`].
+//! Retries can put any number of identical messages in flight, so the search caps the number of
+//! copies. If a Lab program exceeds the cap and no witness is found, another pass lets those
+//! messages arrive any number of times. That pass covers every real run, so finding nothing is
+//! conclusive. If it does find something, the search is repeated with a higher cap, up to
+//! [`MAX_COPIES`].
 //!
 //! A violation is reported only after the simulator has reproduced it.
 
@@ -27,10 +28,11 @@ use crate::{
     simulate::steer,
 };
 
-/// The factor by which the pass with unlimited copies may outgrow the previous pass before it is abandoned. Unlimited
-/// copies can make the state space infinite.
+/// The factor by which the pass with unlimited copies may outgrow the previous pass before it is
+/// abandoned. Unlimited copies can make the state space infinite.
 const MAX_GROWTH: u64 = 200;
-/// A capped pass with more states than this is postponed once, because it is not needed if the unlimited pass finds nothing.
+/// A capped pass with more states than this is postponed once, because it is not needed if the
+/// unlimited pass finds nothing.
 const POSTPONE_AFTER: u32 = 20_000;
 /// The maximum number of liveness counterexamples to replay in the simulator.
 const MAX_REPLAYS: usize = 4;
@@ -192,8 +194,8 @@ impl<const W: usize> Refinement<W> {
         }
     }
 
-    /// Continues after a pass has explored every state: starts the deferred query if there is one, or else checks
-    /// liveness and concludes.
+    /// Continues after a pass has explored every state: starts the deferred query if there is one,
+    /// or else checks liveness and concludes.
     fn finish_pass(&mut self, states: u32) -> QueryResult {
         if let Some(query) = self.later.take() {
             let model = Packed(Schedules::new(&query, self.target.clone(), &self.recipe));
@@ -241,8 +243,9 @@ impl<const W: usize> Refinement<W> {
         if self.unproved == 0 { QueryResult::None } else { QueryResult::Limit(QueryLimit::Bound) }
     }
 
-    /// Returns the run of a Lab program without any intervention, if it violates a property. The simulator's timeouts
-    /// are finite, so a long chain of messages can outlast one where synchronous timing assumes that it does not.
+    /// Returns the run of a Lab program without any intervention, if it violates a property. The
+    /// simulator's timeouts are finite, so a long chain of messages can outlast one where
+    /// synchronous timing assumes that it does not.
     fn plain_violation(&self) -> Option<Witness> {
         let scenario = &self.query.scenario;
         if scenario.is_built_in() || !self.target.is_about_properties() {
@@ -281,7 +284,8 @@ impl<const W: usize> Refinement<W> {
         QueryResult::Limit(QueryLimit::Replay)
     }
 
-    /// Searches again without the last fault on the way to this state. Returns `false` if there is no such fault.
+    /// Searches again without the last fault on the way to this state. Returns `false` if there is
+    /// no such fault.
     fn pass_over(&mut self, number: u32) -> bool {
         let path = self.search.path_to(number).expect("a world follows its rules again");
         let states =

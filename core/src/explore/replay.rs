@@ -20,8 +20,8 @@ pub(super) struct Plan<L = u32> {
     pub(super) steps: Vec<Planned<L>>,
     /// Whether the model lets processes [pause](pauses).
     pub(super) may_pause: bool,
-    /// Whether every step is known to be possible. Otherwise the plan lists every effect as a step, ignores the fault
-    /// budget, and impossible steps are skipped.
+    /// Whether every step is known to be possible. Otherwise the plan lists every effect as a step,
+    /// ignores the fault budget, and impossible steps are skipped.
     pub(super) is_exact: bool,
 }
 
@@ -42,7 +42,9 @@ impl<L> Plan<L> {
     }
 }
 
-/// Returns a scenario that follows a plan and then continues normally. `may_differ` says that the processes of the search may differ from the real ones, in which case impossible steps are skipped.
+/// Returns a scenario that follows a plan and then continues normally. `may_differ` says that the
+/// processes of the search may differ from the real ones, in which case impossible steps are
+/// skipped.
 pub(super) fn scenario<P: Protocol>(
     query: &Query,
     plan: &Plan<Envelope<P::Message>>,
@@ -129,8 +131,8 @@ impl<P: Protocol> Replay<'_, P> {
         self.actions.push(action);
     }
 
-    /// Lets the oldest work of a process fail. The simulator settles the outcome when work begins, so the fault is inserted
-    /// before that.
+    /// Lets the oldest work of a process fail. The simulator settles the outcome when work begins,
+    /// so the fault is inserted before that.
     fn fail(&mut self, process: ProcessId) {
         let Some(&(_, work, start)) = self.begun.iter().find(|it| it.0 == process) else { return };
         self.actions.insert(start, Action::Fault(Fault::Fail { process, times: 1 }));

@@ -1,8 +1,8 @@
-//! The model that the search explores. It follows the simulator's rules, but has no clock: an adversary chooses the
-//! order of events and injects faults from a budget.
+//! The model that the search explores. It follows the simulator's rules, but has no clock: an
+//! adversary chooses the order of events and injects faults from a budget.
 //!
-//! A state is a row of ids: one per process, one for the network and one for the environment. The values are interned
-//! (Holzmann's collapse compression), and their transitions are memoised.
+//! A state is a row of ids: one per process, one for the network and one for the environment. The
+//! values are interned (Holzmann's collapse compression), and their transitions are memoised.
 //!
 //! Two reductions shrink the state space:
 //!
@@ -73,13 +73,16 @@ const NETWORK: usize = 0;
 const REST: usize = 1;
 const FIRST: usize = 2;
 
-/// The last slot of a row is not stored. It is set if the step to this state depends on a guess about the copies of a message.
+/// The last slot of a row is not stored. It is set if the step to this state depends on a guess
+/// about the copies of a message.
 const INEXACT: usize = 32;
 
-/// The longest log that a search extends. Each reaction copies the log, so an endless one would take hours to fill memory.
+/// The longest log that a search extends. Each reaction copies the log, so an endless one would
+/// take hours to fill memory.
 pub(super) const MAX_RECORDS: usize = 128;
 
-/// An unpacked state, wide enough for the largest supported run. The search stores states in [packed](Packed) form.
+/// An unpacked state, wide enough for the largest supported run. The search stores states in
+/// [packed](Packed) form.
 type Row = [u32; INEXACT + 1];
 
 /// The choices from which a model is built, apart from the query.
@@ -87,7 +90,8 @@ type Row = [u32; INEXACT + 1];
 pub(super) struct Recipe {
     pub(super) make_processes: MakeProcesses,
     pub(super) reduction: Reduction,
-    /// Whether the model has only the runs in which nothing fails, with any number of duplicates. See [`calm`].
+    /// Whether the model has only the runs in which nothing fails, with any number of duplicates.
+    /// See [`calm`].
     pub(super) is_calm: bool,
 }
 
@@ -146,8 +150,9 @@ pub enum ScheduleStep<L = u32> {
     Finish(ProcessId, Work),
     /// A timer fires.
     Fire(ProcessId, u8),
-    /// A fault or repair occurs. A machine is identified by one of its processes, and a partition by the side that is
-    /// cut off. [`Fault::Fail`] applies to the oldest local work of the process.
+    /// A fault or repair occurs. A machine is identified by one of its processes, and a partition
+    /// by the side that is cut off. [`Fault::Fail`] applies to the oldest local work of the
+    /// process.
     Fault(Fault<ProcessId, ProcessSet, L>),
     /// The lazy writes of a machine reach stable storage, and then the machine crashes.
     FlushAndCrash(ProcessId),

@@ -1,5 +1,5 @@
-//! Parses and formats search settings as a query string. The Check page uses this format in URLs, and lessons use it to
-//! specify their searches.
+//! Parses and formats search settings as a query string. The Check page uses this format in URLs,
+//! and lessons use it to specify their searches.
 
 use alloc::{
     borrow::ToOwned,
@@ -36,7 +36,8 @@ pub struct SearchSettings {
     pub grain: Grain,
     /// The condition to search for.
     pub goal: Goal,
-    /// Whether to merge states that differ only in the names of interchangeable participants (symmetry reduction).
+    /// Whether to merge states that differ only in the names of interchangeable participants
+    /// (symmetry reduction).
     pub symmetry: bool,
     /// The number of witnesses to skip, as in [`Query::skip`].
     pub skip: u8,
@@ -105,8 +106,8 @@ impl SearchSettings {
         }
     }
 
-    /// Adapts the settings to a protocol, replacing an inapplicable named goal with the default. Use [`Query::target`]
-    /// to validate an expression.
+    /// Adapts the settings to a protocol, replacing an inapplicable named goal with the default.
+    /// Use [`Query::target`] to validate an expression.
     #[must_use]
     pub fn fitting(self, info: &ProtocolInfo) -> Self {
         let goal = if fits(&self.goal, info) { self.goal } else { Self::default().goal };
@@ -124,7 +125,8 @@ impl SearchSettings {
         (!fits(&goal, info)).then(|| not_applicable(&goal, info))
     }
 
-    /// Formats the non-default settings as a query string, which may be empty. The inverse of [`Self::parse`].
+    /// Formats the non-default settings as a query string, which may be empty. The inverse of
+    /// [`Self::parse`].
     pub fn query(&self) -> String {
         let usual = Self::default();
         let mut words: Vec<String> = Vec::new();
@@ -165,8 +167,8 @@ impl SearchSettings {
         words.join("&")
     }
 
-    /// Parses a URL's query string leniently. Unknown settings are ignored and numbers are clamped, so that the link
-    /// still opens.
+    /// Parses a URL's query string leniently. Unknown settings are ignored and numbers are clamped,
+    /// so that the link still opens.
     pub fn of_query(text: &str) -> Self {
         let mut settings = Self::default();
         for word in text.split('&') {

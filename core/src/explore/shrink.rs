@@ -48,13 +48,14 @@ impl Symptom {
     }
 }
 
-/// Up to this many interventions, all subsets are tried in order of size, so that the result is minimal.
+/// Up to this many interventions, all subsets are tried in order of size, so that the result is
+/// minimal.
 const FEW: usize = 10;
 /// The maximum number of runs to simulate.
 const MAX_RUNS: u32 = 4_000;
 
-/// Returns the scenario with the fewest of its interventions that give the same outcome. Step triggers are replaced by
-/// event triggers if that preserves the outcome.
+/// Returns the scenario with the fewest of its interventions that give the same outcome. Step
+/// triggers are replaced by event triggers if that preserves the outcome.
 pub fn shrink(scenario: &Scenario) -> Scenario {
     let trace = simulate(scenario);
     let mut shrinking =
@@ -78,7 +79,8 @@ fn broken_rules(trace: &Trace) -> Vec<usize> {
 }
 
 impl Shrinking {
-    /// Returns the scenario with these interventions, if all take effect and the outcome is unchanged.
+    /// Returns the scenario with these interventions, if all take effect and the outcome is
+    /// unchanged.
     fn try_with(&mut self, scenario: &Scenario, these: &[Intervention]) -> Option<Scenario> {
         if self.runs >= MAX_RUNS {
             return None;
@@ -97,7 +99,8 @@ impl Shrinking {
         (trace.refused.is_empty() && is_alike && is_recorded(&scenario)).then_some(scenario)
     }
 
-    /// Removes interventions by delta debugging (Zeller, Hildebrandt, 2002): first halves, then quarters, and finally single ones.
+    /// Removes interventions by delta debugging (Zeller, Hildebrandt, 2002): first halves, then
+    /// quarters, and finally single ones.
     fn without_halves(&mut self, mut best: Scenario) -> Scenario {
         let mut size = best.interventions.len().div_ceil(2);
         while size > 0 {

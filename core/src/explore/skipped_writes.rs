@@ -1,8 +1,9 @@
-//! Repeats a search that found nothing, without each write that has a condition, and then without several at once.
+//! Repeats a search that found nothing, without each write that has a condition, and then without
+//! several at once.
 //!
-//! The search has no values, so it cannot tell when a condition is false. A run that it finds counts only if the
-//! simulator shows that exactly the writes with a false condition are missing from it. A write whose condition is
-//! true in every run needs no search.
+//! The search has no values, so it cannot tell when a condition is false. A run that it finds
+//! counts only if the simulator shows that exactly the writes with a false condition are missing
+//! from it. A write whose condition is true in every run needs no search.
 
 mod orders;
 
@@ -22,7 +23,8 @@ use crate::{
     simulate::simulate,
 };
 
-/// The largest number of conditional writes whose combinations are searched, which takes 11 more searches.
+/// The largest number of conditional writes whose combinations are searched, which takes 11 more
+/// searches.
 const MAX_COMBINED: usize = 4;
 /// The number of states that take about as long as one simulation.
 const STATES_PER_ORDER: u32 = 256;
@@ -89,14 +91,16 @@ impl SkippedWrites {
         self.waiting.is_empty()
     }
 
-    /// Returns whether each write is harmless alone, but there are too many to search their combinations.
+    /// Returns whether each write is harmless alone, but there are too many to search their
+    /// combinations.
     pub(crate) fn has_too_many_writes(&self) -> bool {
         self.is_finished()
             && self.candidates > MAX_COMBINED
             && self.results.iter().all(|(_, result)| matches!(result, Skipped::Harmless))
     }
 
-    /// Searches about `states` more states, and returns the progress of the current search, if there is one.
+    /// Searches about `states` more states, and returns the progress of the current search, if
+    /// there is one.
     pub(crate) fn advance(&mut self, states: u32) -> Option<Progress> {
         let writes = self.waiting.first()?.clone();
         let mut progress = None;
@@ -152,7 +156,8 @@ impl SkippedWrites {
         None
     }
 
-    /// Simulates other orders of the statements without faults, because the condition may be false in one of them.
+    /// Simulates other orders of the statements without faults, because the condition may be false
+    /// in one of them.
     fn try_orders(
         &mut self,
         writes: &[ConditionalWrite],
@@ -169,7 +174,8 @@ impl SkippedWrites {
         None
     }
 
-    /// Simulates one order of the whole script without `writes`, and without each other write that proves false.
+    /// Simulates one order of the whole script without `writes`, and without each other write that
+    /// proves false.
     fn try_order(&self, writes: &[ConditionalWrite], order: &[u8]) -> Option<Skipped> {
         let mut skipped = writes.to_vec();
         loop {
@@ -186,7 +192,8 @@ impl SkippedWrites {
         }
     }
 
-    /// Returns the run without the `skipped` writes. `order` has a turn for each statement of the whole script.
+    /// Returns the run without the `skipped` writes. `order` has a turn for each statement of the
+    /// whole script.
     fn scenario(&self, skipped: &[ConditionalWrite], order: &[u8]) -> Option<Scenario> {
         let mut places = [0; Workload::MAX_TRANSACTIONS];
         let mut turns = Vec::new();
@@ -209,7 +216,8 @@ impl SkippedWrites {
         draft.with_workload(workload).ok()?.build().ok()
     }
 
-    /// Returns the number of statements that remain of those before a write, and of `more` statements from it on.
+    /// Returns the number of statements that remain of those before a write, and of `more`
+    /// statements from it on.
     fn position(
         &self,
         write: ConditionalWrite,
@@ -219,8 +227,9 @@ impl SkippedWrites {
         self.workload.remaining(write.transaction, write.place + more, skipped).len()
     }
 
-    /// Returns the writes that a run still makes although their conditions are false, by their positions in the whole
-    /// script. Returns `None` unless the run reaches each `skipped` write with a false condition.
+    /// Returns the writes that a run still makes although their conditions are false, by their
+    /// positions in the whole script. Returns `None` unless the run reaches each `skipped` write
+    /// with a false condition.
     fn surplus_writes(
         &self,
         skipped: &[ConditionalWrite],
@@ -260,8 +269,9 @@ fn sets(writes: &[ConditionalWrite]) -> Vec<Vec<ConditionalWrite>> {
     sets
 }
 
-/// Returns whether a shard may run a statement again on a value that came from its first result, which the bounds on a
-/// script's values do not cover. A correct shard must first forget a write that another transaction has seen.
+/// Returns whether a shard may run a statement again on a value that came from its first result,
+/// which the bounds on a script's values do not cover. A correct shard must first forget a write
+/// that another transaction has seen.
 fn may_apply_twice(Query { scenario, budget, .. }: &Query) -> bool {
     let mistake = scenario.info().option("mistake");
     let has_mistake = mistake.is_some_and(|option| scenario.options.get(option) > 0);

@@ -14,8 +14,8 @@ use crate::{
     scenario::{Draft, Scenario},
 };
 
-/// A reduced version of a query, with the same protocol, goal and fault budget but fewer states. Its result does not
-/// necessarily hold for the original query.
+/// A reduced version of a query, with the same protocol, goal and fault budget but fewer states.
+/// Its result does not necessarily hold for the original query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SmallerCase {
     /// The run to search, without interventions.
@@ -71,8 +71,9 @@ pub(super) const FEWEST: usize = 2;
 
 impl Query {
     /// Returns a case with fewer states: two participants, few retries
-    /// ([`small_search`](crate::protocol::ProtocolInfo::small_search)), and crashes only between inputs. A query that
-    /// is already this small is reduced to one participant; after that, the result is `None`.
+    /// ([`small_search`](crate::protocol::ProtocolInfo::small_search)), and crashes only between
+    /// inputs. A query that is already this small is reduced to one participant; after that, the
+    /// result is `None`.
     pub fn smaller_case(&self) -> Option<SmallerCase> {
         let mut draft = self.scenario.draft();
         draft.interventions.clear();
@@ -102,7 +103,8 @@ impl Query {
         (!case.changes.is_empty()).then_some(case)
     }
 
-    /// Returns the index and smallest value of each option that bounds the retries and can still be lowered.
+    /// Returns the index and smallest value of each option that bounds the retries and can still be
+    /// lowered.
     pub(super) fn reducible_options(&self) -> Vec<(usize, u8)> {
         let info = self.scenario.info();
         let options =
@@ -110,8 +112,8 @@ impl Query {
         options.filter(|(place, least)| self.scenario.options.get(*place) > *least).collect()
     }
 
-    /// Returns the size, at least `few`, without the trailing participants that vote YES. Any other vote is part of
-    /// the query.
+    /// Returns the size, at least `few`, without the trailing participants that vote YES. Any other
+    /// vote is part of the query.
     pub(super) fn fewest_participants(&self, few: usize) -> usize {
         let Self { scenario, budget, .. } = self;
         let is_usual = |vote: &&WorkOutcome| budget.all_votes || **vote == WorkOutcome::Done;

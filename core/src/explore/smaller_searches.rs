@@ -1,4 +1,5 @@
-//! Answers smaller versions of a large query first, so that a check that is stopped or reaches a limit still has a result.
+//! Answers smaller versions of a large query first, so that a check that is stopped or reaches a
+//! limit still has a result.
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
@@ -7,7 +8,8 @@ use super::{
 };
 use crate::{checker::Progress, num::bounded, scenario::Draft};
 
-/// The searches of ever larger cases of a query. They end at the first case that has a witness or is inconclusive.
+/// The searches of ever larger cases of a query. They end at the first case that has a witness or
+/// is inconclusive.
 pub(super) struct SmallerSearches {
     /// The cases that have not been started, the largest first.
     waiting: Vec<Query>,
@@ -61,8 +63,8 @@ impl SmallerSearches {
     }
 }
 
-/// Returns the smaller cases in order of size: first with the fewest retries and ever more participants, and then with ever
-/// more retries.
+/// Returns the smaller cases in order of size: first with the fewest retries and ever more
+/// participants, and then with ever more retries.
 fn smaller_cases(query: &Query) -> Vec<Query> {
     let (full, retries) = (&query.scenario, query.reducible_options());
     let mut draft = Draft { interventions: vec![], ..full.draft() };

@@ -1,13 +1,15 @@
 //! Chooses how to search, so that users only have to ask a question.
 //!
-//! A small query is searched exactly, which needs no preparation and gives a shortest run. A larger one is searched again
-//! without undeliverable messages, while the transition tables are computed. Once they are complete, it is searched with
-//! every reduction, and a monotonic proof is attempted if one could answer it. No method is best for every query, so two
-//! always take turns, and the first conclusive result ends both. The turns are counted in states, which makes the result
+//! A small query is searched exactly, which needs no preparation and gives a shortest run. A larger
+//! one is searched again without undeliverable messages, while the transition tables are computed.
+//! Once they are complete, it is searched with every reduction, and a monotonic proof is attempted
+//! if one could answer it. No method is best for every query, so two always take turns, and the
+//! first conclusive result ends both. The turns are counted in states, which makes the result
 //! independent of the machine and of the caller's slices.
 //!
-//! A process of a custom protocol is stopped where a search cannot follow it, which hides the rest of its runs. If the goal
-//! does not include `RUNS`, finding nothing is therefore conclusive only after a second search has shown that `RUNS` holds.
+//! A process of a custom protocol is stopped where a search cannot follow it, which hides the rest
+//! of its runs. If the goal does not include `RUNS`, finding nothing is therefore conclusive only
+//! after a second search has shown that `RUNS` holds.
 
 use alloc::{boxed::Box, rc::Rc};
 
@@ -30,27 +32,32 @@ use crate::{
 
 /// The number of states after which the exact search gives way to a reduced one.
 const EXACT_STATES: u64 = 5_000;
-/// The same threshold for a program in another language. Its tables need thousands of replies, which take about as long as this many states, so a smaller search cannot gain from them.
+/// The same threshold for a program in another language. Its tables need thousands of replies,
+/// which take about as long as this many states, so a smaller search cannot gain from them.
 const EXTERNAL_EXACT_STATES: u64 = 150_000;
 /// The length of a turn, in states.
 const TURN: u32 = 256;
-/// The length of a tabulation's turn beside the search of a program in another language. Each of its transitions needs a
-/// reply from the program, whereas the search reuses a few replies for many states.
+/// The length of a tabulation's turn beside the search of a program in another language. Each of
+/// its transitions needs a reply from the program, whereas the search reuses a few replies for many
+/// states.
 const EXTERNAL_TURN: u32 = TURN / 32;
 
-/// A way to search. Whenever two methods are conclusive, they agree on whether the goal can be reached.
+/// A way to search. Whenever two methods are conclusive, they agree on whether the goal can be
+/// reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Method {
-    /// Combines the other methods. A query that asks for symmetry reduction or skips witnesses is searched exactly.
+    /// Combines the other methods. A query that asks for symmetry reduction or skips witnesses is
+    /// searched exactly.
     #[default]
     Automatic,
     /// Searches every state within the fault budget.
     Exact,
     /// Searches the fault budget after discarding useless messages and merging equivalent states.
     Reduced,
-    /// Attempts a proof over a monotonic network, which covers more runs than the fault budget allows. A witness may
-    /// therefore exceed the budget. An [unbounded](super::Budget::unbounded) query always uses this method.
+    /// Attempts a proof over a monotonic network, which covers more runs than the fault budget
+    /// allows. A witness may therefore exceed the budget. An [unbounded](super::Budget::unbounded)
+    /// query always uses this method.
     Monotonic,
 }
 
@@ -85,7 +92,8 @@ pub(super) struct Strategy {
     /// The search of the fault budget, while it runs.
     search: Option<EveryVote>,
     helper: Helper,
-    /// The search for a violation of `RUNS` that must confirm a result of [`QueryResult::None`], until it has finished.
+    /// The search for a violation of `RUNS` that must confirm a result of [`QueryResult::None`],
+    /// until it has finished.
     runs: Option<Box<Self>>,
     /// The reason why the latest search was inconclusive.
     limit: Option<QueryLimit>,
@@ -158,7 +166,8 @@ impl Strategy {
         Ok(strategy)
     }
 
-    /// Returns the work done so far, in states. Unlike the progress, it includes the searches that were abandoned.
+    /// Returns the work done so far, in states. Unlike the progress, it includes the searches that
+    /// were abandoned.
     pub(super) const fn work(&self) -> u64 {
         self.turns * TURN as u64
     }
@@ -172,7 +181,8 @@ impl Strategy {
     fn restart(&mut self, reduction: Reduction) {
         if self.needs_smaller_model() {
             let recipe = Recipe { reduction, ..Recipe::exact(&self.query.scenario) };
-            // A program's exact search has run for long, so the votes that it has finished are not searched again.
+            // A program's exact search has run for long, so the votes that it has finished are not
+            // searched again.
             if let Some(search) = self.search.as_mut().filter(|_| is_external(&self.query)) {
                 return search.continue_with(recipe);
             }
@@ -317,7 +327,8 @@ fn is_external(query: &Query) -> bool {
     query.scenario.program.as_ref().is_some_and(Program::is_external)
 }
 
-/// Runs work that gives a program inputs that no run delivers. Returns `None` if the program withheld a reply.
+/// Runs work that gives a program inputs that no run delivers. Returns `None` if the program
+/// withheld a reply.
 fn speculate<T>(query: &Query, mut work: impl FnMut() -> T) -> Option<T> {
     let Some(external) = query.scenario.program.as_ref().and_then(Program::external) else {
         return Some(work());
@@ -346,7 +357,8 @@ impl Exploration for Strategy {
             self.give_up(*limit);
         }
         if self.query.has_missing_reply() {
-            // A process that got no reply has halted, so nothing that was found applies to the program.
+            // A process that got no reply has halted, so nothing that was found applies to the
+            // program.
             self.give_up(QueryLimit::Engine);
         }
 

@@ -1,8 +1,9 @@
 //! Checks liveness by working backwards through the state graph of a finished search.
 //!
-//! An obligation is something that must eventually happen. Each state starts with its unfulfilled obligations. An
-//! obligation is removed if a successor, reached without a fault or repair, no longer has it. This repeats until
-//! nothing changes, leaving exactly the obligations that can never be fulfilled.
+//! An obligation is something that must eventually happen. Each state starts with its unfulfilled
+//! obligations. An obligation is removed if a successor, reached without a fault or repair, no
+//! longer has it. This repeats until nothing changes, leaving exactly the obligations that can
+//! never be fulfilled.
 
 use alloc::vec::Vec;
 

@@ -1,6 +1,7 @@
 //! Finds the timeouts in a counterexample that a real deployment might rule out.
 //!
-//! Only timeouts that the scenario forces are considered. The others happen with the simulator's realistic durations.
+//! Only timeouts that the scenario forces are considered. The others happen with the simulator's
+//! realistic durations.
 
 use alloc::collections::BTreeMap;
 
@@ -37,7 +38,8 @@ pub(crate) fn overtaking(trace: &Trace) -> Option<Overtaking> {
     let info = trace.scenario.info();
     let length = |kind: u8| u32::from(info.timers[usize::from(kind)].timeouts);
 
-    // Time is counted in timeouts and passes only when a timer fires, because a forced timeout takes no ticks.
+    // Time is counted in timeouts and passes only when a timer fires, because a forced timeout
+    // takes no ticks.
     let (mut now, mut deadlines) = (0, BTreeMap::<ProcessTimer, u32>::new());
     for (step, about) in (0..).zip(&trace.steps) {
         for event in trace.events_of(step) {
@@ -67,7 +69,8 @@ pub(crate) fn overtaking(trace: &Trace) -> Option<Overtaking> {
     None
 }
 
-/// Returns the first forced timeout that suspects a live process, other than the one in the step `except`.
+/// Returns the first forced timeout that suspects a live process, other than the one in the step
+/// `except`.
 pub(crate) fn suspicion(trace: &Trace, except: Option<u32>) -> Option<Suspicion> {
     // A trace does not record which processes a timer awaits, so the processes are replayed.
     let (setup, mut world) = (&trace.setup, World::<Erased>::new(&trace.setup));
@@ -115,7 +118,8 @@ fn action(events: &[Event]) -> Option<Action> {
 }
 
 impl Suspicion {
-    /// Returns `None` if a crash, a partition or a lost message explains why `process` has heard nothing.
+    /// Returns `None` if a crash, a partition or a lost message explains why `process` has heard
+    /// nothing.
     fn of(trace: &Trace, step: u32, process: ProcessId, awaited: ProcessSet) -> Option<Self> {
         let now = trace.snapshot(step);
         let is_reachable = |other| now.connected(other, process) && now.connected(process, other);

@@ -19,11 +19,12 @@ use crate::{
 /// The maximum number of vote combinations in a search.
 const MAX_COMBINATIONS: usize = 4_096;
 
-/// Returns one copy of the scenario for each combination of votes, starting with all YES. If a Lab program has
-/// interchangeable participants, combinations that differ only in order are omitted. If there are more than 64
-/// combinations, only the original scenario is returned.
+/// Returns one copy of the scenario for each combination of votes, starting with all YES. If a Lab
+/// program has interchangeable participants, combinations that differ only in order are omitted. If
+/// there are more than 64 combinations, only the original scenario is returned.
 ///
-/// To search every combination without these two exceptions, set [`Budget::all_votes`](super::Budget::all_votes).
+/// To search every combination without these two exceptions, set
+/// [`Budget::all_votes`](super::Budget::all_votes).
 pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {
     let alike =
         scenario.program.as_ref().is_some_and(|it| it.is_lab() && it.checked().interchangeable());
@@ -52,7 +53,8 @@ fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Sce
     Some(combinations.into_iter().map(voted).collect())
 }
 
-/// Returns a query for each combination of votes that `query` covers. If `alike` is set, combinations that differ only in order are omitted.
+/// Returns a query for each combination of votes that `query` covers. If `alike` is set,
+/// combinations that differ only in order are omitted.
 pub(super) fn voted_queries(
     query: &Query,
     target: &Target,
@@ -79,7 +81,8 @@ pub(super) struct EveryVote {
     waiting: Vec<Query>,
     current: Option<Box<dyn OneSearch>>,
     program: Option<Program>,
-    /// Whether the current search has restarted a process from a log that may lack records that the process counts.
+    /// Whether the current search has restarted a process from a log that may lack records that the
+    /// process counts.
     is_approximate: bool,
     answer: QueryResult,
     /// The properties that an inconclusive search could not prove.
@@ -106,7 +109,8 @@ impl EveryVote {
         }
         Schedules::check_size(&setup, &query.budget)?;
 
-        // A crash in the middle of a broadcast distinguishes participants, and so does a goal that names one.
+        // A crash in the middle of a broadcast distinguishes participants, and so does a goal that
+        // names one.
         let alike = interchangeable
             && (query.grain == Grain::Step || !query.budget.halts())
             && !matches!(&target, Target::Expression(it) if !it.processes().is_empty());
@@ -131,8 +135,8 @@ impl EveryVote {
         Some(self.program.as_ref()?.external()?.counted_restarts())
     }
 
-    /// Returns the result of the current search, and the properties that it did not prove. An approximate search is
-    /// conclusive only if the simulator has confirmed its witness.
+    /// Returns the result of the current search, and the properties that it did not prove. An
+    /// approximate search is conclusive only if the simulator has confirmed its witness.
     fn result(&self, search: &mut dyn OneSearch) -> (QueryResult, PropertySet) {
         let answer = search.answer();
         let is_open = match &answer {

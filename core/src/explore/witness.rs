@@ -24,7 +24,8 @@ pub struct Witness {
     pub who: ProcessSet,
     /// The number of search steps to the goal.
     pub steps: u32,
-    /// The first cursor at which the goal holds. Set only if the goal may no longer hold at the end of the run.
+    /// The first cursor at which the goal holds. Set only if the goal may no longer hold at the end
+    /// of the run.
     pub cursor: Option<u32>,
     /// The digest of the run.
     pub digest: u32,
@@ -40,8 +41,8 @@ impl Witness {
         Link { cursor: self.cursor, check, ..Link::new(self.scenario.clone()) }
     }
 
-    /// Describes a run that was found for this [target](super::Query::target). A running program is replaced by
-    /// a [recording](recorded).
+    /// Describes a run that was found for this [target](super::Query::target). A running program is
+    /// replaced by a [recording](recorded).
     pub fn of(target: &Target, scenario: Scenario, steps: u32) -> Self {
         let scenario = recorded(scenario);
         let trace = simulate(&scenario);
@@ -94,8 +95,8 @@ fn deciders(verdict: &Verdict, decision: Decision) -> ProcessSet {
     decided.filter(|(_, made)| **made == Some(decision)).map(|(id, _)| id).collect()
 }
 
-/// Returns the violated properties that a target covers. Safety violations come first, and termination
-/// before non-triviality, which follows from it.
+/// Returns the violated properties that a target covers. Safety violations come first, and
+/// termination before non-triviality, which follows from it.
 pub(super) fn violations<'a>(
     target: &Target,
     trace: &Trace,

@@ -1,6 +1,7 @@
-//! Finds the log writes that a program needs, by removing each in turn and searching again. A write can be omitted if
-//! no property depends on it, as in presumed abort, which forces no abort record (Mohan, Lindsay, Obermarck,
-//! "Transaction Management in the R* Distributed Database Management System", ACM TODS 11(4), 1986).
+//! Finds the log writes that a program needs, by removing each in turn and searching again. A write
+//! can be omitted if no property depends on it, as in presumed abort, which forces no abort record
+//! (Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database Management
+//! System", ACM TODS 11(4), 1986).
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -22,7 +23,8 @@ pub enum Need {
     Unneeded,
     /// The write is needed but need not be forced: `append` is enough.
     Lazy,
-    /// The write is necessary. The witness shows what goes wrong if it is removed or changed from `force` to `append`.
+    /// The write is necessary. The witness shows what goes wrong if it is removed or changed from
+    /// `force` to `append`.
     Needed(Box<Witness>),
     /// The write has not been checked yet, or a search reached a limit.
     Unknown,
@@ -75,8 +77,8 @@ enum Trial {
 }
 
 impl WriteSearch {
-    /// Starts the analysis for scenarios of one program, which may differ in their votes. The queries' goals are
-    /// ignored.
+    /// Starts the analysis for scenarios of one program, which may differ in their votes. The
+    /// queries' goals are ignored.
     ///
     /// # Errors
     /// If there is no program, or a query is invalid.
@@ -117,7 +119,8 @@ impl WriteSearch {
                 QueryResult::Limit(QueryLimit::States | QueryLimit::Memory),
             )
             | (Trial::Safety, QueryResult::Limit(_)) => return Err(Unjudged::Limit),
-            // A program that is safe but may not finish is judged by the properties that it does have.
+            // A program that is safe but may not finish is judged by the properties that it does
+            // have.
             (Trial::Everything, _) => {
                 self.queries = with_goal(&self.queries, &Goal::Safety);
                 (self.trial, self.batch) = (Trial::Safety, Queries::new(&self.queries)?);

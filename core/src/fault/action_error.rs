@@ -10,8 +10,8 @@ use thiserror::Error;
 use super::{Label, MessageRef};
 use crate::protocol::{ProcessId, Setup};
 
-/// The reason why an action is impossible. If the error has an [`ActionError::subject`], its text is meant to follow
-/// that process's name. Otherwise the text is a complete sentence.
+/// The reason why an action is impossible. If the error has an [`ActionError::subject`], its text
+/// is meant to follow that process's name. Otherwise the text is a complete sentence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Error)]
 pub enum ActionError {
     /// The transaction has already begun.

@@ -9,7 +9,8 @@ use crate::{
 };
 
 impl Fault {
-    /// Checks that the fault is possible in some run of the protocol. The error is a sentence without a full stop.
+    /// Checks that the fault is possible in some run of the protocol. The error is a sentence
+    /// without a full stop.
     pub(crate) fn check(&self, setup: &Setup, info: &ProtocolInfo) -> Result<(), String> {
         if let Some(message) = self.message() {
             message.check(setup)?;
@@ -71,7 +72,8 @@ impl Fault {
 }
 
 impl MessageRef {
-    /// Checks that the message could exist in some run. The error is a sentence without a full stop.
+    /// Checks that the message could exist in some run. The error is a sentence without a full
+    /// stop.
     pub(crate) fn check(self, setup: &Setup) -> Result<(), String> {
         known(setup, self.from)?;
         known(setup, self.to)?;

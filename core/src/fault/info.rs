@@ -51,7 +51,8 @@ pub enum Target {
     Log {
         /// Creates the fault for a process and a record count.
         make: fn(ProcessId, u16) -> DiskFault,
-        /// Whether the fault takes a record count, which can be any number less than the length of the log.
+        /// Whether the fault takes a record count, which can be any number less than the length of
+        /// the log.
         numbered: bool,
     },
     /// The forced write that a process is about to carry out.
@@ -90,11 +91,13 @@ pub(super) const fn row(
 }
 
 impl FaultInfo {
-    /// Returns the possible faults of this kind for a log of length `records`. Empty unless the kind targets a disk.
+    /// Returns the possible faults of this kind for a log of length `records`. Empty unless the
+    /// kind targets a disk.
     pub fn at_disk(&self, process: ProcessId, records: usize) -> Vec<DiskFault> {
         match self.target {
             Target::Log { make, numbered: true } => {
-                // A fault stores its record count as a `u16`, so it keeps at most 65,534 records of a longer log.
+                // A fault stores its record count as a `u16`, so it keeps at most 65,534 records of
+                // a longer log.
                 let records = u16::try_from(records).unwrap_or(u16::MAX);
                 (0..records).map(|number| make(process, number)).collect()
             }

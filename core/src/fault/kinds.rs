@@ -230,7 +230,8 @@ pub struct Budget {
     pub uncertain_writes: u8,
     /// The maximum number of timeouts, or no limit if unset.
     pub timeouts: Option<u8>,
-    /// Whether all processes may crash during a run. Most protocols assume that at least one process never crashes.
+    /// Whether all processes may crash during a run. Most protocols assume that at least one
+    /// process never crashes.
     pub total_failure: bool,
     /// The maximum number of failed attempts at local work ([`FaultKind::Fail`]).
     #[serde(default)]
@@ -238,12 +239,13 @@ pub struct Budget {
     /// Whether the search tries every combination of votes instead of the scenario's own.
     #[serde(default)]
     pub all_votes: bool,
-    /// Whether a cut may be one-way, separate any two groups of machines, and overlap with another cut. Otherwise a cut
-    /// splits the whole network in two.
+    /// Whether a cut may be one-way, separate any two groups of machines, and overlap with another
+    /// cut. Otherwise a cut splits the whole network in two.
     #[serde(default)]
     pub partial_cuts: bool,
-    /// Whether any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts may occur, under
-    /// asynchronous timing. Any other kind of fault is unlimited if its count is not 0. Only safety can be checked.
+    /// Whether any number of crashes, recoveries, lost and duplicated messages, partitions and
+    /// timeouts may occur, under asynchronous timing. Any other kind of fault is unlimited if its
+    /// count is not 0. Only safety can be checked.
     #[serde(default)]
     pub unbounded: bool,
 }
@@ -319,7 +321,8 @@ impl Budget {
         self.unbounded || BUDGET_KINDS.iter().any(|info| self.count(info.kind) > 0)
     }
 
-    /// Returns whether the budget can cause a failure. Ignores repairs, and log faults because they require a crash.
+    /// Returns whether the budget can cause a failure. Ignores repairs, and log faults because they
+    /// require a crash.
     pub fn can_fail(&self) -> bool {
         Self { recoveries: 0, heals: 0, log_losses: 0, log_restores: 0, ..*self }.has_faults()
     }
@@ -330,7 +333,8 @@ impl Budget {
         Self { timeouts, total_failure, all_votes, partial_cuts, ..Self::NONE }
     }
 
-    /// Returns the budget with the largest count for every kind that is [unbounded](Self::unbounded).
+    /// Returns the budget with the largest count for every kind that is
+    /// [unbounded](Self::unbounded).
     #[must_use]
     pub fn with_counts(mut self) -> Self {
         if self.unbounded {

@@ -16,7 +16,8 @@ use crate::{
     trace::Trace,
 };
 
-/// A single state without its history, so that the same code can evaluate trace cursors and search states.
+/// A single state without its history, so that the same code can evaluate trace cursors and search
+/// states.
 pub(crate) trait StateView {
     /// Returns the processes.
     fn setup(&self) -> &Setup;
@@ -94,7 +95,8 @@ impl StateView for TraceState<'_> {
     }
 }
 
-/// A point in a run at which expressions are evaluated. Values that they share are computed lazily and cached.
+/// A point in a run at which expressions are evaluated. Values that they share are computed lazily
+/// and cached.
 #[derive(Debug)]
 pub struct TraceCursor<'a> {
     trace: &'a Trace,
@@ -106,7 +108,8 @@ pub struct TraceCursor<'a> {
 }
 
 impl<'a> TraceCursor<'a> {
-    /// Creates a view after `cursor` steps, with costs counted by `convention`. The cursor is clamped to the run's end.
+    /// Creates a view after `cursor` steps, with costs counted by `convention`. The cursor is
+    /// clamped to the run's end.
     pub fn new(trace: &'a Trace, cursor: u32, convention: Convention) -> Self {
         Self {
             trace,
@@ -170,8 +173,8 @@ impl Expression {
         }
     }
 
-    /// Returns each operand of a top-level `and` and whether it holds, for display as a checklist. Any other expression
-    /// is returned as a single item.
+    /// Returns each operand of a top-level `and` and whether it holds, for display as a checklist.
+    /// Any other expression is returned as a single item.
     pub fn parts(&self, at: &TraceCursor<'_>) -> Vec<(&Self, bool)> {
         let parts = match self {
             Self::And(parts) => parts.as_slice(),
@@ -180,8 +183,9 @@ impl Expression {
         parts.iter().map(|part| (part, part.holds(at))).collect()
     }
 
-    /// Returns the first false conjunct and the cursor at which it fails, or `None` if the expression holds. The cursor
-    /// is that of `at`, except for `not ever …`, which fails when its condition first holds.
+    /// Returns the first false conjunct and the cursor at which it fails, or `None` if the
+    /// expression holds. The cursor is that of `at`, except for `not ever …`, which fails when its
+    /// condition first holds.
     pub fn failure(&self, at: &TraceCursor<'_>) -> Option<(&Self, u32)> {
         let (part, _) = self.parts(at).into_iter().find(|(_, holds)| !holds)?;
         let happened = match part {
@@ -194,17 +198,20 @@ impl Expression {
         Some((part, happened.unwrap_or(at.cursor)))
     }
 
-    /// Returns the first cursor up to `at` at which the expression holds. It must be a single-state expression.
+    /// Returns the first cursor up to `at` at which the expression holds. It must be a single-state
+    /// expression.
     fn first_step(&self, at: &TraceCursor<'_>) -> Option<u32> {
         TraceState::first(at.trace, at.cursor, self)
     }
 
-    /// Returns the first cursor at which the expression holds, if any. It must be [searchable](Self::searchable).
+    /// Returns the first cursor at which the expression holds, if any. It must be
+    /// [searchable](Self::searchable).
     pub(crate) fn first_cursor(&self, trace: &Trace) -> Option<u32> {
         TraceState::first(trace, trace.len(), self)
     }
 
-    /// Returns whether the expression holds in the final state of a run. It must be [searchable](Self::searchable).
+    /// Returns whether the expression holds in the final state of a run. It must be
+    /// [searchable](Self::searchable).
     pub(crate) fn holds_in_the_end(&self, trace: &Trace) -> bool {
         self.holds_in(&TraceState::at(trace, trace.len()))
     }

@@ -21,7 +21,8 @@ pub const MAX_DEPTH: usize = 16;
 pub const MAX_ATOMS: usize = 64;
 
 impl Expression {
-    /// Parses an expression, resolving the names of processes, states and properties against `scenario`.
+    /// Parses an expression, resolving the names of processes, states and properties against
+    /// `scenario`.
     ///
     /// # Errors
     /// If the text is longer than [`MAX_LENGTH`], nests deeper than [`MAX_DEPTH`], has more than [`MAX_ATOMS`] atoms,
@@ -35,7 +36,8 @@ impl Expression {
         }
     }
 
-    /// Returns the kind (`state` or `process`) and the name, if parsing fails on a name that the scenario does not have.
+    /// Returns the kind (`state` or `process`) and the name, if parsing fails on a name that the
+    /// scenario does not have.
     pub(crate) fn undeclared<'a>(text: &'a str, scenario: &'a Scenario) -> Option<Name<'a>> {
         let mut parser = Parser::bounded(text, scenario).ok()?;
         parser.or(0).err().and(parser.undeclared)
@@ -43,7 +45,8 @@ impl Expression {
 }
 
 impl Number {
-    /// Parses a numeric expression such as `messages` or `4N - delays(p1)`, with the limits of [`Expression::parse`].
+    /// Parses a numeric expression such as `messages` or `4N - delays(p1)`, with the limits of
+    /// [`Expression::parse`].
     ///
     /// # Errors
     /// If the text is not a `number` in the grammar of [the module](super), or is too long or too deeply nested.
@@ -330,7 +333,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Rejects a history-dependent condition inside `ever`, where evaluating it would take quadratic time.
+    /// Rejects a history-dependent condition inside `ever`, where evaluating it would take
+    /// quadratic time.
     fn refuse_within_ever(&self, begin: usize, what: &str) -> Result<(), ParseError> {
         if self.ever.is_none() {
             return Ok(());

@@ -1,4 +1,5 @@
-//! Describes conditions on the shop's sagas by the order and its steps, rather than by the names of states.
+//! Describes conditions on the shop's sagas by the order and its steps, rather than by the names of
+//! states.
 
 use alloc::{format, string::String};
 
@@ -19,7 +20,8 @@ const STEP_STATES: [(&str, &str); 6] = [
 const ENDINGS: [(&str, Decision); 2] =
     [("COMPLETED", Decision::Commit), ("ABORTED", Decision::Abort)];
 
-/// Describes `atom`, or its opposite if `holds` is false. Returns `None` if the general wording applies.
+/// Describes `atom`, or its opposite if `holds` is false. Returns `None` if the general wording
+/// applies.
 pub(super) fn sentence(atom: &Atom, holds: bool, setup: &Setup) -> Option<String> {
     if !setup.is_shop() || !setup.is_built_in() || setup.with_role(Role::Service).is_empty() {
         return None;
@@ -43,7 +45,8 @@ pub(super) fn sentence(atom: &Atom, holds: bool, setup: &Setup) -> Option<String
     }
 }
 
-/// Says how a process believes that the order ended. With a mistake, the services may contradict it.
+/// Says how a process believes that the order ended. With a mistake, the services may contradict
+/// it.
 fn ending(id: ProcessId, decision: Decision, holds: bool, setup: &Setup) -> Option<String> {
     let (name, ending) = (setup.display_name(id), ending_word(decision));
     let reports = if holds { "reports" } else { "does not report" };

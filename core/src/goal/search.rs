@@ -47,7 +47,8 @@ impl Expression {
         }
     }
 
-    /// Returns whether the expression involves blocking, which depends on the successors of a state.
+    /// Returns whether the expression involves blocking, which depends on the successors of a
+    /// state.
     pub fn is_about_blocking(&self) -> bool {
         self.any_atom(&mut |atom| matches!(atom, Atom::Is(Predicate::Blocked, _)))
     }

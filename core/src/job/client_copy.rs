@@ -10,8 +10,8 @@ use crate::{
 };
 
 impl Job {
-    /// Returns the note for a script that tests a value which it has read without a lock, if the check has failed on an
-    /// anomaly, or has found a lost update that the level allows.
+    /// Returns the note for a script that tests a value which it has read without a lock, if the
+    /// check has failed on an anomaly, or has found a lost update that the level allows.
     pub(super) fn client_copy_note(&self) -> Option<NoteReport> {
         let is_anomaly = |id| matches!(id, "SER" | "DIRTY") || Anomaly::named(id).is_some();
         let property = self.witness().and_then(|run| run.property);

@@ -12,7 +12,8 @@ use crate::{
     scenario::Scenario,
 };
 
-/// A condition that a protocol must meet in one or more cases, usually one for each number of participants.
+/// A condition that a protocol must meet in one or more cases, usually one for each number of
+/// participants.
 #[derive(Clone, Debug, Default)]
 #[must_use]
 pub struct Requirement(Vec<Case>);
@@ -27,20 +28,22 @@ enum Case {
 }
 
 impl Requirement {
-    /// Requires that some run reaches the goal of `job` if `must_find` is set, and otherwise that none does.
+    /// Requires that some run reaches the goal of `job` if `must_find` is set, and otherwise that
+    /// none does.
     pub fn search(mut self, job: impl Into<JobBuilder>, must_find: bool) -> Self {
         self.0.push(Case::Search { job: job.into().goal_only(), must_find });
         self
     }
 
-    /// Like [`Self::search`], but tries only this number of seeded random schedules. A pass is therefore not a proof.
+    /// Like [`Self::search`], but tries only this number of seeded random schedules. A pass is
+    /// therefore not a proof.
     pub fn random_runs(mut self, job: impl Into<JobBuilder>, runs: u32, must_find: bool) -> Self {
         self.0.push(Case::Random { job: job.into(), runs, must_find });
         self
     }
 
-    /// Like [`Self::search`], but plays only the query's scenario, with its interventions and the query's votes.
-    /// If they never all take effect, the grade of a pass [says so](Grade::why).
+    /// Like [`Self::search`], but plays only the query's scenario, with its interventions and the
+    /// query's votes. If they never all take effect, the grade of a pass [says so](Grade::why).
     pub fn directed(mut self, query: Query, must_find: bool) -> Self {
         self.0.push(Case::Directed { query, must_find });
         self
@@ -57,14 +60,16 @@ impl Requirement {
         self
     }
 
-    /// Requires that a Lab program needs each of its forced writes for at least one of these queries.
+    /// Requires that a Lab program needs each of its forced writes for at least one of these
+    /// queries.
     pub fn necessary_writes(mut self, queries: Vec<Query>) -> Self {
         self.0.push(Case::Writes(queries));
         self
     }
 }
 
-/// A list of requirements that is being tested. The course grades both Lab stages and programming tasks with it.
+/// A list of requirements that is being tested. The course grades both Lab stages and programming
+/// tasks with it.
 pub struct Grader {
     /// The unfinished cases, each with the index of its requirement.
     pending: VecDeque<(usize, Work)>,
@@ -192,7 +197,8 @@ impl Grader {
         self.pending.is_empty()
     }
 
-    /// Returns the index of the requirement that is being tested, or `None` once grading has finished.
+    /// Returns the index of the requirement that is being tested, or `None` once grading has
+    /// finished.
     pub fn current(&self) -> Option<usize> {
         self.pending.front().map(|(index, _)| *index)
     }
@@ -202,7 +208,8 @@ impl Grader {
         &self.grades
     }
 
-    /// Returns the requirement that ended grading because it failed or was inconclusive, with its index.
+    /// Returns the requirement that ended grading because it failed or was inconclusive, with its
+    /// index.
     pub fn unmet(&self) -> Option<(usize, &Grade)> {
         let mut grades = self.grades.iter().enumerate();
         grades.find(|(_, grade)| matches!(grade.mark, Mark::Failed | Mark::Inconclusive))

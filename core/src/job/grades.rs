@@ -43,7 +43,8 @@ pub enum Mark {
 pub struct Grade {
     /// Whether the requirement is met.
     pub mark: Mark,
-    /// The cause of a failure: the violated property if there is one, or else the goal, the unnecessary write, or `cost`.
+    /// The cause of a failure: the violated property if there is one, or else the goal, the
+    /// unnecessary write, or `cost`.
     pub because: String,
     /// An explanation of the failure, or of the run that was found or measured.
     pub why: Option<String>,
@@ -55,8 +56,8 @@ pub struct Grade {
     pub(super) before_advice: Option<String>,
 }
 
-/// Returns whether a hint applies to a failure. The hint names one of its `causes` in `when`, and may require the
-/// `role` that [crashed first](Grade::first_crash).
+/// Returns whether a hint applies to a failure. The hint names one of its `causes` in `when`, and
+/// may require the `role` that [crashed first](Grade::first_crash).
 pub fn hint_applies(
     when: &str,
     role: Option<&str>,
@@ -76,7 +77,8 @@ impl Grade {
         })
     }
 
-    /// Replaces the advice to change the settings of an inconclusive search, for a user who cannot change them.
+    /// Replaces the advice to change the settings of an inconclusive search, for a user who cannot
+    /// change them.
     #[must_use]
     pub fn with_advice(mut self, advice: &str) -> Self {
         if let Some(reason) = &self.before_advice {
@@ -124,7 +126,8 @@ impl Grade {
         }
     }
 
-    /// Grades the result of a directed scenario, whose faults are its interventions and not its budget.
+    /// Grades the result of a directed scenario, whose faults are its interventions and not its
+    /// budget.
     pub(super) fn of_directed(query: &Query, result: &QueryResult, must_find: bool) -> Self {
         match result {
             QueryResult::None if must_find => Self::of_missed_goal(query, "of this scenario"),
@@ -132,8 +135,8 @@ impl Grade {
         }
     }
 
-    /// Explains why no run within some `bounds` reaches a required goal. A runtime error is the likeliest cause, so it
-    /// is reported first.
+    /// Explains why no run within some `bounds` reaches a required goal. A runtime error is the
+    /// likeliest cause, so it is reported first.
     fn of_missed_goal(query: &Query, bounds: &str) -> Self {
         let (goal, scenario) = (&query.goal, recorded(query.scenario.clone()));
         let trace = simulate(&scenario);
@@ -160,10 +163,12 @@ impl Grade {
         Self { run: Some(Link::new(scenario)), ..grade }
     }
 
-    /// Fails a goal that names a state or process which the program does not declare. Returns `None` for any other goal.
+    /// Fails a goal that names a state or process which the program does not declare. Returns
+    /// `None` for any other goal.
     pub(super) fn of_undeclared_name(Query { goal, scenario, .. }: &Query) -> Option<Self> {
         let Goal::Expression(text) = goal else { return None };
-        // The parser's own message suggests a change to the goal, which the author of the program cannot make.
+        // The parser's own message suggests a change to the goal, which the author of the program
+        // cannot make.
         let (kind, name) = Expression::undeclared(text, scenario)?;
         let why =
             format!("The check needs the {kind} `{name}`, which the program does not declare.");
@@ -196,7 +201,8 @@ impl Grade {
         Self { run: Some(Link::new(scenario)), ..grade }
     }
 
-    /// Fails if a forced write could be removed or made lazy, and is inconclusive if that is unknown for one.
+    /// Fails if a forced write could be removed or made lazy, and is inconclusive if that is
+    /// unknown for one.
     pub(super) fn of_writes(search: &WriteSearch) -> Self {
         let mut grade = Self { mark: Mark::Passed, ..Self::default() };
         for (write, need) in search.writes().iter().filter(|(write, _)| write.forced) {
@@ -237,8 +243,8 @@ fn bounds(Query { budget, .. }: &Query) -> String {
     }
 }
 
-/// Describes the run that is shown for a missed goal. The simulator ignores the bounds of the query, so this run may
-/// reach the goal.
+/// Describes the run that is shown for a missed goal. The simulator ignores the bounds of the
+/// query, so this run may reach the goal.
 fn shown_run(trace: &Trace, is_reached: bool) -> String {
     let timeout = (0..trace.len()).find_map(|step| {
         trace.events_of(step).iter().find_map(|event| match event {

@@ -17,9 +17,11 @@ use crate::{
 };
 
 impl JobReport {
-    /// Returns whether a search without a conditional write has neither shown a caveat nor ruled it out.
+    /// Returns whether a search without a conditional write has neither shown a caveat nor ruled it
+    /// out.
     pub fn has_open_caveats(&self) -> bool {
-        // A report that an earlier release has saved has only the warning for an unsettled condition.
+        // A report that an earlier release has saved has only the warning for an unsettled
+        // condition.
         self.caveats.iter().any(|caveat| caveat.undecided)
             || self
                 .warnings
@@ -27,8 +29,8 @@ impl JobReport {
                 .any(|warning| warning.kind == ScriptWarningKind::UnsettledCondition)
     }
 
-    /// Returns a script's caveats and warnings as notes, for a view with one list. The warnings of a run that was found
-    /// are left to its explanation.
+    /// Returns a script's caveats and warnings as notes, for a view with one list. The warnings of
+    /// a run that was found are left to its explanation.
     pub fn script_notes(&self) -> Vec<NoteReport> {
         let caveats =
             self.caveats.iter().filter(|caveat| caveat.kind == SearchCaveatKind::SkippedWrite);
@@ -91,7 +93,8 @@ impl ScriptSearches {
         }
     }
 
-    /// Adds the warnings and the results so far to the report of a check, and changes its headline if they qualify it.
+    /// Adds the warnings and the results so far to the report of a check, and changes its headline
+    /// if they qualify it.
     pub(super) fn add_to(&self, report: &mut JobReport, check: &Check) {
         let scenario = &check.query.scenario;
         report.warnings = ScriptWarning::of_script(scenario);

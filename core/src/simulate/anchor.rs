@@ -1,5 +1,5 @@
-//! Replaces step-number triggers with event triggers ("anchoring"), so that interventions keep their meaning when the
-//! participants, votes, timing or protocol change.
+//! Replaces step-number triggers with event triggers ("anchoring"), so that interventions keep
+//! their meaning when the participants, votes, timing or protocol change.
 
 use alloc::{vec, vec::Vec};
 use core::mem::{Discriminant, discriminant};
@@ -19,8 +19,8 @@ use crate::{
     trace::{Fate, MessageView, Step, Trace, after, counts},
 };
 
-/// The maximum number of steps replayed to find anchors, which takes a second or two in a browser. Any remaining
-/// interventions keep their step triggers.
+/// The maximum number of steps replayed to find anchors, which takes a second or two in a browser.
+/// Any remaining interventions keep their step triggers.
 const MAX_REPLAYED_STEPS: u64 = 2_000_000;
 
 /// An edited scenario, and the interventions that no longer apply.
@@ -32,9 +32,9 @@ pub struct Edited {
     pub left_out: Vec<LeftOut>,
 }
 
-/// Returns the scenario with each step trigger anchored to the preceding event, and messages identified by label. A
-/// step trigger is kept if no event is equivalent. Anchoring preserves the effect and time of each fault and the end of
-/// the run; only the order within a tick may change.
+/// Returns the scenario with each step trigger anchored to the preceding event, and messages
+/// identified by label. A step trigger is kept if no event is equivalent. Anchoring preserves the
+/// effect and time of each fault and the end of the run; only the order within a tick may change.
 pub fn anchored(scenario: &Scenario) -> Scenario {
     let places: Vec<usize> = (0..scenario.interventions.len()).collect();
     Anchoring::new(scenario).anchor(&places)
@@ -45,12 +45,12 @@ pub fn anchored_at(scenario: &Scenario, place: usize) -> Scenario {
     Anchoring::new(scenario).anchor(&[place])
 }
 
-/// Edits a scenario while preserving the meaning of its interventions. They are anchored to events, processes are
-/// matched by name or role, and renamed messages are matched by phase. `change` should edit the settings, but not the
-/// interventions.
+/// Edits a scenario while preserving the meaning of its interventions. They are anchored to events,
+/// processes are matched by name or role, and renamed messages are matched by phase. `change`
+/// should edit the settings, but not the interventions.
 ///
-/// Between a commit protocol and an orchestrated saga, the crash, restart or isolation of the coordinator becomes that of
-/// the orchestrator, and the reverse.
+/// Between a commit protocol and an orchestrated saga, the crash, restart or isolation of the
+/// coordinator becomes that of the orchestrator, and the reverse.
 #[must_use]
 pub fn edited(scenario: &Scenario, change: impl FnOnce(&mut Draft)) -> Edited {
     edited_with(scenario, Matching::AcrossFamilies, change)
@@ -82,14 +82,15 @@ pub(crate) fn edited_with(
     carried(&anchored, draft, matching)
 }
 
-/// Copies the applicable interventions to `draft`. This is separate from the generic [`edited`], so that it is compiled
-/// once instead of once per caller.
+/// Copies the applicable interventions to `draft`. This is separate from the generic [`edited`], so
+/// that it is compiled once instead of once per caller.
 fn carried(scenario: &Scenario, mut draft: Draft, matching: Matching) -> Edited {
     let participants = draft.votes.len();
     let slow = &mut draft.environment.slow;
     *slow = slow.filter(|slow| usize::from(slow.participant) <= participants);
 
-    // Notes that the edit itself supplied already refer to the new scenario, so only unchanged notes are converted.
+    // Notes that the edit itself supplied already refer to the new scenario, so only unchanged
+    // notes are converted.
     let notes = (draft.notes == scenario.notes).then(|| core::mem::take(&mut draft.notes));
     let Ok(calm) = (Draft { interventions: vec![], ..draft.clone() }).build() else {
         // The draft is invalid. The caller gets the error when it builds the draft.
@@ -119,7 +120,8 @@ fn carried(scenario: &Scenario, mut draft: Draft, matching: Matching) -> Edited 
             }
         }
 
-        // Simulate again, because this fault changes later messages: a lost vote turns the decision into ABORT.
+        // Simulate again, because this fault changes later messages: a lost vote turns the decision
+        // into ABORT.
         let interventions = carried.iter().flatten().cloned().collect();
         let so_far = Draft { interventions, ..calm.draft() }.build();
         if let (Ok(so_far), Some(fewer)) = (so_far, left.checked_sub(cost(&after))) {
@@ -169,8 +171,8 @@ fn moved(
     Ok(Intervention { trigger: trigger.unwrap_or(there.trigger), fault: there.fault })
 }
 
-/// Converts a note's trigger to an edited scenario: the same event, or the same step if the event's process no longer
-/// exists.
+/// Converts a note's trigger to an edited scenario: the same event, or the same step if the event's
+/// process no longer exists.
 fn carried_trigger(trigger: &Trigger, calm: &Draft, (before, after): (&Trace, &Trace)) -> Trigger {
     let name = |original: &_, carried, named| {
         counterpart(before, after, *original, carried, named).unwrap_or(carried)
@@ -269,7 +271,8 @@ fn labelled(trace: &Trace, fault: &Fault) -> Fault {
     fault
 }
 
-/// Returns the event that a fault is about: the sending of the message that is dropped, the write that fails.
+/// Returns the event that a fault is about: the sending of the message that is dropped, the write
+/// that fails.
 pub(super) fn own_event(trace: &Trace, step: u32, fault: &Fault) -> Option<Trigger> {
     match fault {
         // A trigger cannot refer to a duplicate of a message.
@@ -298,15 +301,15 @@ pub(super) fn own_event(trace: &Trace, step: u32, fault: &Fault) -> Option<Trigg
     }
 }
 
-/// Returns candidate triggers at the tick of a step, simplest first: the fault's own event, the latest event at or
-/// message to its process, and the latest event overall.
+/// Returns candidate triggers at the tick of a step, simplest first: the fault's own event, the
+/// latest event at or message to its process, and the latest event overall.
 fn candidates(trace: &Trace, step: u32, fault: &Fault) -> impl Iterator<Item = Trigger> {
     let at = trace.at(step + 1);
     let earlier = trace.steps[..step as usize].iter().rev().take_while(|other| other.at == at);
     let at_this_tick: u32 = bounded(earlier.clone().count());
 
-    // A fault whose event precedes other interventions at the same tick is applied after them, so the latest event may
-    // be in the step before those interventions.
+    // A fault whose event precedes other interventions at the same tick is applied after them, so
+    // the latest event may be in the step before those interventions.
     let injected = earlier.take_while(|other| other.intervention.is_some()).count();
     let latest = at_this_tick.min(bounded::<u32>(injected).saturating_add(1));
 
@@ -330,9 +333,9 @@ fn concerns(event: &Event, process: ProcessId) -> bool {
     event.process() == Some(process) || is_sent_there
 }
 
-/// Finds the message with the same phase, number, sender and receiver in another run. A trigger only marks a time, so
-/// it may fall back on the sender's first receiver in that phase. Returns `None` if there is no match, or if the
-/// message exists under its original name.
+/// Finds the message with the same phase, number, sender and receiver in another run. A trigger
+/// only marks a time, so it may fall back on the sender's first receiver in that phase. Returns
+/// `None` if there is no match, or if the message exists under its original name.
 fn counterpart(
     before: &Trace,
     after: &Trace,

@@ -1,11 +1,12 @@
-//! Determines when processes are blocked: running, in doubt, and unable to decide without another fault or a repair.
+//! Determines when processes are blocked: running, in doubt, and unable to decide without another
+//! fault or a repair.
 //!
-//! To test a point in the run, the simulation is continued from there twice, without interventions. One continuation
-//! delivers messages before firing timers, and the other fires timers first. A process that decides in either is not
-//! blocked.
+//! To test a point in the run, the simulation is continued from there twice, without interventions.
+//! One continuation delivers messages before firing timers, and the other fires timers first. A
+//! process that decides in either is not blocked.
 //!
-//! Between two interventions, the set of blocked processes can only grow. It is therefore computed at the end of each
-//! interval, and a binary search finds the steps at which it changed.
+//! Between two interventions, the set of blocked processes can only grow. It is therefore computed
+//! at the end of each interval, and a binary search finds the steps at which it changed.
 
 use alloc::vec::Vec;
 use core::cell::Cell;
@@ -32,8 +33,8 @@ pub(super) enum Scope {
     End,
 }
 
-/// Returns the blocked processes from each cursor on, and the cursor up to which the analysis is complete. Adds the
-/// number of actions that it tried to `total`.
+/// Returns the blocked processes from each cursor on, and the cursor up to which the analysis is
+/// complete. Adds the number of actions that it tried to `total`.
 pub(super) fn over_time(
     scenario: &Scenario,
     setup: &Setup,
@@ -60,8 +61,8 @@ pub(super) fn over_time(
     found
 }
 
-/// Tracks which participants in a Lab program are in doubt. A participant is in doubt from its YES vote until it
-/// decides, regardless of what its state declares.
+/// Tracks which participants in a Lab program are in doubt. A participant is in doubt from its YES
+/// vote until it decides, regardless of what its state declares.
 #[derive(Clone, Copy)]
 struct Votes {
     undecided: ProcessSet,
@@ -142,7 +143,8 @@ struct Search<'a> {
     setup: &'a Setup,
     actions: &'a [(u32, Action)],
     stretches: Vec<Stretch>,
-    /// The number of times that every timer may fire without a change before the world counts as settled.
+    /// The number of times that every timer may fire without a change before the world counts as
+    /// settled.
     idle_rounds: u32,
     /// The number of actions taken so far.
     spent: Cell<u64>,

@@ -1,6 +1,7 @@
 //! Continues a run whose patience ended before a retry that makes progress.
 //!
-//! The run is replayed, and then extended round by round. In each round, every armed timer fires at least once.
+//! The run is replayed, and then extended round by round. In each round, every armed timer fires at
+//! least once.
 
 use alloc::{vec, vec::Vec};
 
@@ -13,22 +14,26 @@ use crate::{
     world::Node,
 };
 
-/// The number of rounds without a visible change after which none is expected. It exceeds every built-in limit on retries.
+/// The number of rounds without a visible change after which none is expected. It exceeds every
+/// built-in limit on retries.
 const MAX_IDLE_ROUNDS: u32 = 10;
-/// The maximum number of rounds. Processes that are still changing by then are taken to do so forever.
+/// The maximum number of rounds. Processes that are still changing by then are taken to do so
+/// forever.
 const MAX_ROUNDS: usize = 64;
 /// The number of steps to look ahead, in addition to three times those of the run.
 const EXTRA_STEPS: u32 = 10_000;
 /// A lengthened patience is a multiple of this many ticks.
 const PATIENCE_UNIT: u32 = 100;
 
-/// Returns the scenario of a run that stopped early, with enough patience to reach its end. The steps of `trace` are a
-/// prefix of the new run.
+/// Returns the scenario of a run that stopped early, with enough patience to reach its end. The
+/// steps of `trace` are a prefix of the new run.
 ///
-/// A run stopped early if it ended with [`End::Patience`], and a bounded replay shows that a later retry changes the
-/// state of a process. If a process is blocked, or the changes never cease, one of them must be a decision.
+/// A run stopped early if it ended with [`End::Patience`], and a bounded replay shows that a later
+/// retry changes the state of a process. If a process is blocked, or the changes never cease, one
+/// of them must be a decision.
 ///
-/// Returns `None` for all other runs, for designs, and for programs in other languages, whose recordings end with the run.
+/// Returns `None` for all other runs, for designs, and for programs in other languages, whose
+/// recordings end with the run.
 ///
 /// ```
 /// use coordinator_core::{scenario, simulate::{continued, simulate}};
@@ -89,7 +94,8 @@ fn is_decision(event: &Event) -> bool {
         || matches!(event, Event::Noted { note: Note::Ended { .. } | Note::Parked { .. }, .. })
 }
 
-/// Returns the most ticks that pass without a change in these steps, given the time of the last change before them.
+/// Returns the most ticks that pass without a change in these steps, given the time of the last
+/// change before them.
 fn longest_pause(trace: &Trace, steps: impl Iterator<Item = u32>, mut changed_at: Tick) -> u32 {
     let mut longest = 0;
     for step in steps {
@@ -103,8 +109,8 @@ fn longest_pause(trace: &Trace, steps: impl Iterator<Item = u32>, mut changed_at
 }
 
 impl Simulation<'_> {
-    /// Plays on after the patience has ended. Returns the cursor from which the processes keep their states, or `None`
-    /// if they do not settle.
+    /// Plays on after the patience has ended. Returns the cursor from which the processes keep
+    /// their states, or `None` if they do not settle.
     fn look_ahead(&mut self) -> Option<u32> {
         self.max_steps = self.max_steps.min(4 * self.trace.len() + EXTRA_STEPS);
 
@@ -128,7 +134,8 @@ impl Simulation<'_> {
                 settled = self.trace.len();
             }
 
-            // Work that fails a given number of times may succeed later, although no process has changed.
+            // Work that fails a given number of times may succeed later, although no process has
+            // changed.
             let is_work = |event: &Event| matches!(event, Event::WorkEnded { .. });
             let repeats = seen.contains(&states) && !self.trace.events[first..].iter().any(is_work);
             if repeats || idle_rounds == MAX_IDLE_ROUNDS {

@@ -1,7 +1,9 @@
-//! Drives the run of a service design, as the scheduler of its handlers and the broker of its events.
+//! Drives the run of a service design, as the scheduler of its handlers and the broker of its
+//! events.
 //!
-//! The world holds the values, logs, messages and cuts, and interventions apply to it as in any run. One step is one
-//! arrival, one timeout, or one effect of a handler, so no fault separates a job's guard from its first step.
+//! The world holds the values, logs, messages and cuts, and interventions apply to it as in any
+//! run. One step is one arrival, one timeout, or one effect of a handler, so no fault separates a
+//! job's guard from its first step.
 //!
 //! A finite run breaks an `eventually` rule only if a search from its last state finds it stuck.
 
@@ -56,7 +58,8 @@ struct Parcel {
     content: Content,
     from: ProcessId,
     to: ProcessId,
-    /// The messages that carry it, which arrive together. There are several after a merge, and none after a loss.
+    /// The messages that carry it, which arrive together. There are several after a merge, and none
+    /// after a loss.
     flights: Vec<MessageId>,
     /// The duplicates of an event, which arrive separately.
     copies: Vec<MessageId>,
@@ -116,6 +119,7 @@ pub(super) fn play<'a>(simulation: &mut Simulation<'a>, program: &'a Scheduled) 
         driver.record.halt = Some(halt);
         End::StepLimit
     });
+
     driver.record.work = driver.budget.spent() as u64;
     driver.record.narrate(driver.design);
     driver.simulation.trace.set_design_run(driver.record);
@@ -168,6 +172,7 @@ impl<'s, 'a> Driver<'s, 'a> {
             false_at: vec![None; design.rules().len()],
             record: DesignRun { rule, rules: rules.collect(), ..DesignRun::default() },
         };
+
         driver.observe(true);
         driver.simulation.step(None, &Action::Begin).expect("the simulation is new");
         driver.observe(true);
@@ -183,6 +188,7 @@ impl<'s, 'a> Driver<'s, 'a> {
             {
                 return Ok(End::StepLimit);
             }
+
             self.budget.check()?;
             let next = rounds.next(self)?;
             let at = match &next {
@@ -190,12 +196,14 @@ impl<'s, 'a> Driver<'s, 'a> {
                 Next::Wait(until) => Some(*until),
                 Next::Settled(_) | Next::Stop(_) => None,
             };
+
             let Simulation { interventions, world, .. } = &mut *self.simulation;
             if let Some(place) = interventions.due(steps, at, world) {
                 self.intervene(place);
                 rounds.forget();
                 continue;
             }
+
             match next {
                 Next::Move(next, turn) => {
                     let branches = turn.map_or(&[][..], |turn| rounds.take(turn, self));

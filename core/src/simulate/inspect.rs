@@ -1,5 +1,5 @@
-//! Replays the run of a program to read what its trace omits: the lines of handlers and of pending effects, and the
-//! empty variables.
+//! Replays the run of a program to read what its trace omits: the lines of handlers and of pending
+//! effects, and the empty variables.
 
 use alloc::{
     collections::{BTreeMap, BTreeSet},
@@ -30,7 +30,8 @@ fn actions(trace: &Trace) -> Vec<(u32, Action)> {
     simulation.actions
 }
 
-/// Plays at most this number of steps, and does not determine the blocked processes, so the trace has no valid verdict.
+/// Plays at most this number of steps, and does not determine the blocked processes, so the trace
+/// has no valid verdict.
 #[doc(hidden)]
 pub fn simulate_prefix(scenario: &Scenario, max_steps: u32) -> Trace {
     let mut simulation =
@@ -49,8 +50,8 @@ pub fn simulate_first_run() -> Trace {
 }
 
 impl Simulation<'_> {
-    /// Returns the source line for the input in the events from `first` on: the line of a runtime error, or else of the
-    /// first effect.
+    /// Returns the source line for the input in the events from `first` on: the line of a runtime
+    /// error, or else of the first effect.
     pub(super) fn first_line(&self, first: usize) -> Option<u32> {
         let events = &self.trace.events[first..];
         let broken = events.iter().find_map(|event| match event {
@@ -60,12 +61,14 @@ impl Simulation<'_> {
         if broken.is_some() {
             return broken.filter(|line| *line > 0);
         }
+
         let process = events.iter().find_map(Event::process)?;
         let running = self.world.node(process).running.as_ref()?;
         running.queue.iter().find_map(Effect::line)
     }
 
-    /// Returns the line of the handler that took an input or started work in the events from `first` on.
+    /// Returns the line of the handler that took an input or started work in the events from
+    /// `first` on.
     pub(super) fn handler_line(&self, first: usize) -> Option<u32> {
         let process = self.trace.events[first..].iter().find_map(|event| match event {
             Event::Received { process, .. }
@@ -82,7 +85,8 @@ impl Simulation<'_> {
     }
 }
 
-/// Returns the requests and replies of a run, each with the cursor after its step. The first boots have cursor 0.
+/// Returns the requests and replies of a run, each with the cursor after its step. The first boots
+/// have cursor 0.
 ///
 /// The result is empty unless the run belongs to a running program in another language.
 #[doc(hidden)]
@@ -92,10 +96,13 @@ pub fn exchanges(trace: &Trace) -> Vec<(u32, Exchange)> {
     let Some(replies) = external.filter(|it| !it.is_recording).map(|it| &it.replies) else {
         return Vec::new();
     };
+
     let boots = replies.record(&mut || drop(World::<Erased>::new(setup)));
     let mut all: Vec<_> = boots.into_iter().map(|it| (0, it)).collect();
+
     let mut simulation = Simulation { max_steps: trace.len(), ..Simulation::new(&trace.scenario) };
     simulation.play();
+
     let mut world = World::<Erased>::new(setup);
     for (step, action) in simulation.actions {
         let made = replies.record(&mut || _ = world.apply(setup, &action, &mut ()));
@@ -106,8 +113,8 @@ pub fn exchanges(trace: &Trace) -> Vec<(u32, Exchange)> {
 
 /// All variables of a program's processes during a run.
 ///
-/// Unlike [`Status::facts`](crate::protocol::Status::facts), they include those that are empty, false or null. A
-/// built-in protocol has none.
+/// Unlike [`Status::facts`](crate::protocol::Status::facts), they include those that are empty,
+/// false or null. A built-in protocol has none.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variables {
     /// For each process, its variables from each cursor on.
@@ -125,22 +132,25 @@ impl Variables {
             let acted = trace.events_of(step).iter().filter_map(Event::process);
             for id in acted.collect::<ProcessSet>() {
                 let now = match &world.node(id).running {
-                    // Like the status, variables appear once the records that they depend on are written.
+                    // Like the status, variables appear once the records that they depend on are
+                    // written.
                     Some(running) if running.has_unwritten() => continue,
                     Some(running) => Erased::variables(Context::new(setup, id), &running.state),
                     None => Vec::new(),
                 };
+
                 let known: &mut Vec<(u32, Vec<Fact>)> = &mut changes[id.index()];
                 if known.last().is_none_or(|(_, before)| *before != now) {
                     known.push((step + 1, now));
                 }
             }
         }
+
         Self { changes }
     }
 
-    /// Returns the variables of a process after `cursor` steps. There are none before the first step, or while the
-    /// process is down.
+    /// Returns the variables of a process after `cursor` steps. There are none before the first
+    /// step, or while the process is down.
     pub fn at(&self, cursor: u32, process: ProcessId) -> &[Fact] {
         let known = self.changes.get(process.index()).map_or(&[][..], Vec::as_slice);
         let count = known.partition_point(|(since, _)| *since <= cursor);
@@ -148,8 +158,8 @@ impl Variables {
     }
 }
 
-/// The source lines of a run that are not in [`Step::line`](crate::trace::Step::line), and the processes that its timers
-/// awaited, by step and process.
+/// The source lines of a run that are not in [`Step::line`](crate::trace::Step::line), and the
+/// processes that its timers awaited, by step and process.
 #[derive(Default)]
 pub(crate) struct SourceLines {
     /// The first line of the handler that took an input.
@@ -188,17 +198,20 @@ impl SourceLines {
                     _ => {}
                 }
             }
+
             let handler = |id: &ProcessId| {
                 let reached = reached(setup, &world, *id, &action)?;
                 reached.iter().map(|at| at.line).find(|line| handlers.contains(line))
             };
             let before: Vec<_> = inputs.iter().map(handler).collect();
+
             let _ = world.apply(setup, &action, &mut ());
             for (id, line) in inputs.into_iter().zip(before) {
                 let reported = || setup.code.line(&world.node(id).running.as_ref()?.state);
                 lines.handlers.extend(line.or_else(reported).map(|line| ((step, id), line)));
             }
         }
+
         lines
     }
 }
@@ -221,6 +234,7 @@ fn reached(
     if matches!(action, Action::Fault(Fault::Recover(_))) {
         return Some(Erased::reached_by_boot(cx, node.log.records()));
     }
+
     let running = node.running.as_ref()?;
     let input = match *action {
         Action::Begin => Input::Start,

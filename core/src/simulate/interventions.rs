@@ -40,7 +40,8 @@ impl Interventions {
         &self.list[usize::from(self.pending[pending].place)].trigger
     }
 
-    /// Removes the first intervention whose trigger has fired. `next` is the time of the earliest agenda entry, if any.
+    /// Removes the first intervention whose trigger has fired. `next` is the time of the earliest
+    /// agenda entry, if any.
     pub(super) fn due(
         &mut self,
         step: u32,
@@ -121,7 +122,8 @@ impl Interventions {
         }
     }
 
-    /// Adds the loss of a message that has just been sent, if there is room for another intervention.
+    /// Adds the loss of a message that has just been sent, if there is room for another
+    /// intervention.
     fn lose(&mut self, message: MessageRef) {
         if self.list.len() < MAX_INTERVENTIONS {
             self.pending.push(Pending { place: bounded(self.list.len()), seen: message.nth });

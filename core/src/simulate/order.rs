@@ -1,7 +1,9 @@
-//! Holds each client of a store until its turn in the workload's order, like the isolation tester of `PostgreSQL`.
+//! Holds each client of a store until its turn in the workload's order, like the isolation tester
+//! of `PostgreSQL`.
 //!
-//! A client is held just before it sends the first message of a statement. The turn goes to the first client in the
-//! order that is held, so a client that waits keeps its turns, and one that has aborted never takes them.
+//! A client is held just before it sends the first message of a statement. The turn goes to the
+//! first client in the order that is held, so a client that waits keeps its turns, and one that has
+//! aborted never takes them.
 
 use alloc::vec::Vec;
 use core::iter;
@@ -12,7 +14,8 @@ use crate::{
     trace::Trace,
 };
 
-/// The statements of a run that have not begun. A transaction's commit counts as its last statement.
+/// The statements of a run that have not begun. A transaction's commit counts as its last
+/// statement.
 #[derive(Clone, Debug)]
 pub(super) struct Order {
     /// The transaction of each statement, in the order of their turns.
@@ -34,7 +37,8 @@ impl Order {
             .then(|| Self { retries, ..Self::new(&setup.script, workload.order()) })
     }
 
-    /// Completes an order with the statements that it omits: first those of T1, then those of T2, and so on.
+    /// Completes an order with the statements that it omits: first those of T1, then those of T2,
+    /// and so on.
     pub(super) fn new(script: &Script, order: &[u8]) -> Self {
         let mut turns = order.to_vec();
         for (transaction, operations) in (0..).zip(&script.transactions) {
@@ -56,8 +60,8 @@ impl Order {
         self.turns.iter().map(|turn| ProcessId(*turn)).find(|client| self.can_run(*client))
     }
 
-    /// Returns whether a client can take a turn. A retry waits until all earlier transactions have ended, or it would
-    /// begin during the deadlock that makes it necessary.
+    /// Returns whether a client can take a turn. A retry waits until all earlier transactions have
+    /// ended, or it would begin during the deadlock that makes it necessary.
     pub(super) fn can_run(&self, client: ProcessId) -> bool {
         let has_ended = |earlier| self.ended.contains(ProcessId(earlier));
         self.ready.contains(client)

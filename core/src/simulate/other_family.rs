@@ -1,4 +1,5 @@
-//! Turns the faults of a commit protocol's coordinator into those of a saga's orchestrator, and back.
+//! Turns the faults of a commit protocol's coordinator into those of a saga's orchestrator, and
+//! back.
 //!
 //! The two families share no events, so a fault keeps only its [`Stage`], and a repair its delay.
 
@@ -13,8 +14,9 @@ use crate::{
     trace::{MessageView, Trace},
 };
 
-/// Converts the leader's crash, restart or isolation at index `place`, or the heal that ends its isolation. `after` is the
-/// new run with the earlier interventions. Returns `None` for other interventions, and between other families.
+/// Converts the leader's crash, restart or isolation at index `place`, or the heal that ends its
+/// isolation. `after` is the new run with the earlier interventions. Returns `None` for other
+/// interventions, and between other families.
 pub(super) fn leaders_fault(before: &Trace, after: &Trace, place: usize) -> Option<Intervention> {
     let from = Leader::of(before)?;
     let to = Leader::of(after).filter(|to| to.role != from.role)?;

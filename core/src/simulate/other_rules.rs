@@ -11,12 +11,13 @@ use crate::{
     trace::{Trace, after as trigger_after},
 };
 
-/// Returns a replacement for a trigger whose event never occurs or has changed meaning, or `None` if none is needed.
-/// For example, the coordinator's first log write is its decision in one protocol, but precedes the votes in another.
+/// Returns a replacement for a trigger whose event never occurs or has changed meaning, or `None`
+/// if none is needed. For example, the coordinator's first log write is its decision in one
+/// protocol, but precedes the votes in another.
 ///
-/// The replacement is the log write with the same purpose or, if the intervention directly followed a vote, the same
-/// number of received votes. Across protocols, votes take precedence. The fallback is the same tick. `left` is the
-/// remaining replay budget, in steps.
+/// The replacement is the log write with the same purpose or, if the intervention directly followed
+/// a vote, the same number of received votes. Across protocols, votes take precedence. The fallback
+/// is the same tick. `left` is the remaining replay budget, in steps.
 pub(super) fn trigger_instead(
     before: &Trace,
     after: &Trace,
@@ -31,9 +32,11 @@ pub(super) fn trigger_instead(
     if is_same || matches!(there.trigger, Trigger::Tick(_)) {
         return None;
     }
+
     let original = &from.interventions[place];
     let step = step_of(before, place)?;
     let is_its_own = own_event(before, step, &original.fault).is_some();
+
     let mut same_write = || same_write(before, after, place, &there.trigger, left);
     let votes = || {
         let waits_at = |it: &Intervention| {
@@ -42,6 +45,7 @@ pub(super) fn trigger_instead(
         let votes = votes_just_received(before, step, waits_at(original)?)?;
         after_votes(before, after, votes, waits_at(there)?)
     };
+
     let found = match write(&there.trigger) {
         None if is_its_own || after.cursor_of(&there.trigger).is_some() => return None,
         // The fault makes a write fail, so its trigger must remain a write.
@@ -90,14 +94,17 @@ fn same_write(
 ) -> Option<Trigger> {
     let (here, nth) = write(&before.scenario.interventions[place].trigger)?;
     let (process, _) = write(there)?;
+
     // The intervention may prevent the write, so the run is simulated without it.
     *left = left.checked_sub(cost(before))?;
     let mut without = before.scenario.draft();
     without.interventions.remove(place);
     let writes = purposes(&played(&without.build().ok()?), here);
+
     let nth = usize::from(nth.checked_sub(1)?);
     let purpose = writes.get(nth)?;
     let earlier = writes[..nth].iter().filter(|it| *it == purpose).count();
+
     let places = purposes(after, process).into_iter().zip(1..);
     let (_, nth) = places.filter(|(it, _)| it == purpose).nth(earlier)?;
     Some(match there {
@@ -115,7 +122,8 @@ fn purposes(trace: &Trace, writer: ProcessId) -> Vec<Purpose> {
     trace.events.iter().filter_map(purpose).collect()
 }
 
-/// Returns the number of votes that a process received before a step, if its latest event in that tick was a vote.
+/// Returns the number of votes that a process received before a step, if its latest event in that
+/// tick was a vote.
 fn votes_just_received(trace: &Trace, step: u32, process: ProcessId) -> Option<u16> {
     let at = trace.steps[step as usize].at;
     let first = trace.steps.partition_point(|it| it.at < at);
@@ -127,11 +135,12 @@ fn votes_just_received(trace: &Trace, step: u32, process: ProcessId) -> Option<u
     }
 }
 
-/// Returns a trigger for a process receiving `votes` votes, or all votes if that was the original total. If it never
-/// does, another process is used, such as an acceptor in Paxos Commit.
+/// Returns a trigger for a process receiving `votes` votes, or all votes if that was the original
+/// total. If it never does, another process is used, such as an acceptor in Paxos Commit.
 fn after_votes(before: &Trace, trace: &Trace, votes: u16, process: ProcessId) -> Option<Trigger> {
     let is_all = usize::from(votes) == before.scenario.votes.len();
     let votes = if is_all { bounded(trace.scenario.votes.len()) } else { votes };
+
     let trigger = |process| Trigger::AfterVote { process, nth: votes };
     let others = trace.setup.ids().map(trigger);
     let at = |trigger: &Trigger| trace.cursor_of(trigger);

@@ -1,8 +1,9 @@
 //! Computes what could still happen after a run is cut off, if no fault or repair follows.
 //!
-//! Each process is explored separately, with a growing set of possible inputs: any message that was ever sent may
-//! arrive any number of times, and any armed timer may fire. This covers every real schedule without enumerating their
-//! interleavings, so an event that is not found here is impossible.
+//! Each process is explored separately, with a growing set of possible inputs: any message that was
+//! ever sent may arrive any number of times, and any armed timer may fire. This covers every real
+//! schedule without enumerating their interleavings, so an event that is not found here is
+//! impossible.
 
 use alloc::{vec, vec::Vec};
 
@@ -18,8 +19,8 @@ use crate::{
 /// The maximum number of (state, input) pairs to try.
 const MAX_REACTIONS: u32 = 5_000;
 
-/// Returns every change of state, note, vote and end of work that is still possible; `None` if there are too many states.
-/// Adds the number of reactions that it tried to `spent`.
+/// Returns every change of state, note, vote and end of work that is still possible, or `None` if
+/// there are too many states. Adds the number of reactions that it tried to `spent`.
 pub(super) fn outlook(
     setup: &Setup,
     world: &World<Erased>,
@@ -111,7 +112,8 @@ impl Closure<'_> {
         true
     }
 
-    /// Carries out the effects of a process, and records its new state and the inputs that it has made possible.
+    /// Carries out the effects of a process, and records its new state and the inputs that it has
+    /// made possible.
     fn complete(&mut self, id: ProcessId, mut events: Vec<Event>) {
         while self.scratch.apply(self.setup, &Action::Advance(id), &mut events).is_ok() {}
         while let Some(flight) = self.scratch.take_flight() {

@@ -1,12 +1,13 @@
-//! A pseudo-random number generator whose output is stable across versions, so that shared runs replay exactly.
+//! A pseudo-random number generator whose output is stable across versions, so that shared runs
+//! replay exactly.
 
 use crate::{
     num::{bounded, low_half},
     scenario::Latency,
 };
 
-/// An xorshift32 generator (Marsaglia, "Xorshift RNGs", 2003). The seed is hashed first, so that similar seeds give
-/// unrelated runs. A test pins the first outputs.
+/// An xorshift32 generator (Marsaglia, "Xorshift RNGs", 2003). The seed is hashed first, so that
+/// similar seeds give unrelated runs. A test pins the first outputs.
 #[derive(Clone, Debug)]
 pub(crate) struct Random(u32);
 
@@ -46,12 +47,14 @@ impl Random {
         }
     }
 
-    /// Returns −ln(u) for a uniform u in (0, 1], in units of 2⁻¹⁶, without floats. The integer part of the binary
-    /// logarithm comes from the leading zeros, and sixteen fractional bits from repeated squaring.
+    /// Returns −ln(u) for a uniform u in (0, 1], in units of 2⁻¹⁶, without floats. The integer part
+    /// of the binary logarithm comes from the leading zeros, and sixteen fractional bits from
+    /// repeated squaring.
     fn exponential(&mut self) -> u32 {
         let drawn = self.next();
         let zeros = drawn.leading_zeros();
         let mut mantissa = u64::from(drawn) << (zeros + 1) & 0xffff_ffff;
+
         let mut fraction = 0;
         for _ in 0..16 {
             let one_point = u128::from((1 << 32) + mantissa);
@@ -60,6 +63,7 @@ impl Random {
             mantissa = bounded::<u64>((square >> overflow) & 0xffff_ffff);
             fraction = fraction << 1 | overflow;
         }
+
         let binary = ((zeros + 1) << 16) - fraction;
         // ln 2 = 45426 / 2^16
         bounded((u64::from(binary) * 45_426) >> 16)

@@ -1,4 +1,5 @@
-//! Finds the order in which the statements of a store's run ran, and replays them at another level or in another order.
+//! Finds the order in which the statements of a store's run ran, and replays them at another level
+//! or in another order.
 
 use alloc::vec::Vec;
 
@@ -44,7 +45,8 @@ fn statements(trace: &Trace) -> Vec<Statement> {
 }
 
 impl Statement {
-    /// Returns the step in which the statement took effect or began to wait, or else the step that began it.
+    /// Returns the step in which the statement took effect or began to wait, or else the step that
+    /// began it.
     fn ran_in(&self, trace: &Trace) -> u32 {
         let first = &trace.messages[self.message.index()];
         let is_arrival = |event: &Event| match event {
@@ -64,21 +66,23 @@ impl Statement {
     }
 }
 
-/// Returns the transaction of each statement of a store's run, counted from 0, in the order in which they ran.
+/// Returns the transaction of each statement of a store's run, counted from 0, in the order in
+/// which they ran.
 ///
-/// A read or a write runs when its first request arrives, even if it then waits. A commit runs when the transaction
-/// first ends at a shard. Statements that never began are omitted.
+/// A read or a write runs when its first request arrives, even if it then waits. A commit runs when
+/// the transaction first ends at a shard. Statements that never began are omitted.
 fn statement_order(trace: &Trace) -> Vec<u8> {
     let mut all = statements(trace);
     all.sort_by_cached_key(|statement| statement.ran_in(trace));
     all.iter().map(|statement| statement.client.0).collect()
 }
 
-/// Returns a scenario in which the statements of a run keep their order at any level, or `None` unless the run is one
-/// of a built-in store.
+/// Returns a scenario in which the statements of a run keep their order at any level, or `None`
+/// unless the run is one of a built-in store.
 ///
-/// That is the run's own scenario if it requests an order and no intervention overrides the scheduler. Otherwise the
-/// order in which they ran replaces the interventions that only reorder events.
+/// That is the run's own scenario if it requests an order and no intervention overrides the
+/// scheduler. Otherwise the order in which they ran replaces the interventions that only reorder
+/// events.
 pub fn in_order(trace: &Trace) -> Option<Scenario> {
     Level::of(&trace.setup)?;
 
@@ -107,7 +111,8 @@ pub(crate) fn without_order(scenario: &Scenario) -> Scenario {
     unordered.unwrap_or_else(|| scenario.clone())
 }
 
-/// Returns whether an intervention delays a request or its reply, but not for so long that its client times out.
+/// Returns whether an intervention delays a request or its reply, but not for so long that its
+/// client times out.
 fn only_delays_a_statement(trace: &Trace, intervention: &Intervention) -> bool {
     let Fault::Delay { message, .. } = intervention.fault else { return false };
     let Some(message) = trace.message(message).map(|id| &trace.messages[id.index()]) else {
@@ -127,7 +132,8 @@ fn with_order(draft: Draft, order: &[u8]) -> Option<Scenario> {
     draft.with_workload(workload).ok()?.build().ok()
 }
 
-/// Postpones each repair whose tick now precedes its fault, so that the fault lasts as long as in the `original` run.
+/// Postpones each repair whose tick now precedes its fault, so that the fault lasts as long as in
+/// the `original` run.
 fn with_timely_repairs(mut draft: Draft, original: &Trace) -> Draft {
     for place in 0..draft.interventions.len() {
         let Intervention { trigger: Trigger::Tick(tick), fault } = draft.interventions[place]
@@ -159,10 +165,12 @@ fn fault_ticks(trace: &Trace, repair: Fault) -> Vec<u32> {
     steps.map(|step| trace.at(step + 1).0).collect()
 }
 
-/// Converts a run to another isolation level. Returns `None` unless the run is one of a built-in store.
+/// Converts a run to another isolation level. Returns `None` unless the run is one of a built-in
+/// store.
 ///
-/// The script, the votes, the [order](in_order) and the faults that apply at that level are kept. The author's title and
-/// notes are dropped, because they describe the original run. At the run's own level nothing changes.
+/// The script, the votes, the [order](in_order) and the faults that apply at that level are kept.
+/// The author's title and notes are dropped, because they describe the original run. At the run's
+/// own level nothing changes.
 pub fn at_level(trace: &Trace, level: Level) -> Option<Edited> {
     if Level::of(&trace.setup)? == level {
         return Some(Edited { draft: trace.scenario.draft(), left_out: Vec::new() });
@@ -179,8 +187,8 @@ pub fn at_level(trace: &Trace, level: Level) -> Option<Edited> {
     Some(Edited { draft: with_timely_repairs(draft, &played(&ordered)), left_out })
 }
 
-/// Converts a run of a built-in store to one shard, with the same [order](in_order) of statements. Returns `None` if it
-/// already has one shard, or if one of its faults needs another.
+/// Converts a run of a built-in store to one shard, with the same [order](in_order) of statements.
+/// Returns `None` if it already has one shard, or if one of its faults needs another.
 pub(crate) fn on_one_shard(trace: &Trace) -> Option<Scenario> {
     let ordered = (trace.setup.participants > 1).then(|| in_order(trace))??;
     let Edited { draft, left_out } = edited(&ordered, |draft| {
@@ -234,8 +242,8 @@ impl Turns {
         )
     }
 
-    /// Returns the run in which `client` runs that statement, or `None` if it is not among [`Self::clients_at`]. The other
-    /// statements keep their order.
+    /// Returns the run in which `client` runs that statement, or `None` if it is not among
+    /// [`Self::clients_at`]. The other statements keep their order.
     pub fn given_to(&self, client: ProcessId, cursor: u32) -> Option<Turn> {
         let place = self.place(cursor);
         let usual =

@@ -22,8 +22,8 @@ pub struct Repair {
     pub frees: ProcessSet,
 }
 
-/// Returns the repairs that free at least one process that is blocked after `cursor` steps. There may be none, because
-/// some processes need two repairs and some cannot be freed at all.
+/// Returns the repairs that free at least one process that is blocked after `cursor` steps. There
+/// may be none, because some processes need two repairs and some cannot be freed at all.
 ///
 /// ```
 /// use coordinator_core::{fault::Fault, protocol::ProcessId, scenario, simulate::{repairs, simulate}};
@@ -64,7 +64,8 @@ fn try_repair(trace: &Trace, cursor: u32, fault: Fault, blocked: ProcessSet) -> 
     (!frees.is_empty()).then_some(Repair { fault, frees })
 }
 
-/// Simulates the run up to the cursor, applies the repair, and continues without further interventions.
+/// Simulates the run up to the cursor, applies the repair, and continues without further
+/// interventions.
 fn with_repair(trace: &Trace, cursor: u32, fault: Fault) -> Option<Trace> {
     let mut draft = Draft { notes: Notes::default(), ..trace.scenario.draft() };
 

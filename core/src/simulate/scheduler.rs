@@ -1,7 +1,8 @@
 //! The queue of future events, ordered by `(tick, sequence)`.
 //!
-//! A run with an [order of statements](super::order) is *quiet* when only timers and delayed messages remain. The next
-//! statement then begins, and restarts all timers. A timer fires only if the run is quiet and no statement can begin.
+//! A run with an [order of statements](super::order) is *quiet* when only timers and delayed
+//! messages remain. The next statement then begins, and restarts all timers. A timer fires only if
+//! the run is quiet and no statement can begin.
 
 use alloc::{collections::BinaryHeap, vec, vec::Vec};
 use core::{cmp::Reverse, mem};
@@ -30,8 +31,8 @@ pub(super) enum Due {
     Fire(ProcessId, Timer),
 }
 
-/// An agenda entry. It is valid only while its `version` matches that of its subject: a crash, a new timer or a delay
-/// makes older entries stale.
+/// An agenda entry. It is valid only while its `version` matches that of its subject: a crash, a
+/// new timer or a delay makes older entries stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Entry {
     pub(super) at: Tick,
@@ -74,7 +75,8 @@ impl Agenda {
     }
 }
 
-/// The scheduling state of a run: the agenda, the random number generator and the current entry versions.
+/// The scheduling state of a run: the agenda, the random number generator and the current entry
+/// versions.
 #[derive(Clone, Debug)]
 pub(super) struct Scheduler {
     /// The time now.
@@ -193,7 +195,8 @@ impl Scheduler {
         Some(entry.due)
     }
 
-    /// Restarts every timer, so that the time for which clients are held does not count towards a timeout.
+    /// Restarts every timer, so that the time for which clients are held does not count towards a
+    /// timeout.
     fn restart_timers(&mut self) {
         for Reverse(mut entry) in mem::take(&mut self.agenda.heap) {
             if let Due::Fire(_, timer) = entry.due {
@@ -366,5 +369,6 @@ impl Scheduler {
 
 /// The maximum number of times that a timeout doubles.
 const MAX_DOUBLINGS: u8 = 3;
-/// The sequence number of a client's turn, which is not stored in the agenda because any step can give it to another.
+/// The sequence number of a client's turn, which is not stored in the agenda because any step can
+/// give it to another.
 const TURN: u32 = u32::MAX;

@@ -80,7 +80,8 @@ fn erased_and_typed_worlds_do_the_same() {
         let mut simulation = Simulation::new(&scenario);
         simulation.play();
         let typed = scenario.protocol.with(Typed(&simulation.setup, &simulation.actions));
-        // Only a trace can tell whether a message was really sent before, so `again` is not compared.
+        // Only a trace can tell whether a message was really sent before, so `again` is not
+        // compared.
         let settled = |event: &Event| match event.clone() {
             Event::Sent { message, from, to, name, phase, vote, local, .. } => {
                 Event::Sent { message, from, to, name, phase, vote, again: false, local }

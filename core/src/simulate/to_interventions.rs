@@ -1,5 +1,5 @@
-//! Converts a list of actions to a scenario. Only actions that the scheduler would not take by itself become
-//! interventions.
+//! Converts a list of actions to a scenario. Only actions that the scheduler would not take by
+//! itself become interventions.
 
 use alloc::vec::Vec;
 
@@ -12,8 +12,8 @@ use crate::{
     world::Action,
 };
 
-/// Returns a scenario that replays `actions`, starting with [`Action::Begin`], and then continues normally. The
-/// interventions of `scenario` and any impossible actions are dropped.
+/// Returns a scenario that replays `actions`, starting with [`Action::Begin`], and then continues
+/// normally. The interventions of `scenario` and any impossible actions are dropped.
 ///
 /// # Errors
 /// If the actions need more interventions than a scenario allows, or it runs a design.
@@ -47,7 +47,8 @@ impl Simulation<'_> {
         found
     }
 
-    /// Takes an action, and adds an intervention to `found` unless it was next anyway. Returns whether it was possible.
+    /// Takes an action, and adds an intervention to `found` unless it was next anyway. Returns
+    /// whether it was possible.
     pub(super) fn force(&mut self, action: &Action, found: &mut Vec<Intervention>) -> bool {
         let before = self.trace.len();
         if self.next_action().as_ref() == Some(action) {
@@ -56,6 +57,7 @@ impl Simulation<'_> {
             }
             return true;
         }
+
         let fault = self.intervention(action);
         let done = self.step(Some(0), action).is_ok();
         if let (true, Some(fault)) = (done, fault) {

@@ -1,6 +1,8 @@
-//! Converts a run of a workflow, in which a call is one move, to a scenario that plays it message by message.
+//! Converts a run of a workflow, in which a call is one move, to a scenario that plays it message
+//! by message.
 //!
-//! The simulator keeps its own order wherever that agrees with the run, so parallel calls overlap as they would.
+//! The simulator keeps its own order wherever that agrees with the run, so parallel calls overlap
+//! as they would.
 
 use alloc::{collections::VecDeque, vec, vec::Vec};
 
@@ -22,10 +24,12 @@ use crate::{
 };
 
 const ORCHESTRATOR: ProcessId = ProcessId(0);
-/// An upper bound on the ticks that a successful and a failed attempt take in the default environment.
+/// An upper bound on the ticks that a successful and a failed attempt take in the default
+/// environment.
 const TICKS: [u32; 2] = [34, 70];
 
-/// The number of reactions that always fit in a link, and the compressed size above which more are left out.
+/// The number of reactions that always fit in a link, and the compressed size above which more are
+/// left out.
 const FEW_REACTIONS: usize = 200;
 const MAX_PACKED: usize = 20_000;
 
@@ -49,7 +53,8 @@ impl Attempt {
     }
 }
 
-/// Returns a scenario that plays a run of a workflow. It contains the model, but not the source that it came from.
+/// Returns a scenario that plays a run of a workflow. It contains the model, but not the source
+/// that it came from.
 ///
 /// # Errors
 /// If the run needs more interventions than a scenario may have.
@@ -91,7 +96,8 @@ pub fn workflow_scenario(workflow: &Workflow, run: &Run) -> Result<Scenario, Inv
     Draft { interventions: director.interventions, ..calm.draft() }.build()
 }
 
-/// Returns the program of a run. Recorded code that is too large for a link keeps only the reactions of this run.
+/// Returns the program of a run. Recorded code that is too large for a link keeps only the
+/// reactions of this run.
 fn program(workflow: &Workflow, run: &Run, decisions: Decisions) -> Program {
     let nodes = workflow.reactions().map_or(0, |it| it.nodes.len());
     // No compression could make a reaction smaller than a few bytes.
@@ -144,7 +150,8 @@ fn attempts(workflow: &Workflow, run: &Run) -> Vec<Attempt> {
         }
     }
 
-    // If a late request is still awaited in the end, its reply must be lost, or the saga would continue.
+    // If a late request is still awaited in the end, its reply must be lost, or the saga would
+    // continue.
     for task in execution.calls(workflow).iter() {
         let last = attempts.iter_mut().rfind(|it| it.task == task);
         if let Some(attempt) =
@@ -156,7 +163,8 @@ fn attempts(workflow: &Workflow, run: &Run) -> Vec<Attempt> {
     attempts
 }
 
-/// Lets a late request arrive just before a lookup, if the last move is a result that depends on it.
+/// Lets a late request arrive just before a lookup, if the last move is a result that depends on
+/// it.
 fn hasten(workflow: &Workflow, moves: &[Move], execution: &Execution, attempts: &mut [Attempt]) {
     let [before, after] = [&moves[..moves.len() - 1], moves]
         .map(|it| Run { moves: it.into(), loses_late_requests: true }.outcome(workflow).applied);
@@ -203,7 +211,8 @@ impl Director<'_> {
                 }
 
                 let is_urgent = is_last && matches!(next, Move::Interrupt(_));
-                // The simulator's own next action needs no intervention, so it goes first if it cannot change the run.
+                // The simulator's own next action needs no intervention, so it goes first if it
+                // cannot change the run.
                 match self.simulation.next_action() {
                     Some(natural) if natural != action && !is_urgent && self.is_free(&natural) => {
                         self.perform(&natural);
@@ -293,7 +302,8 @@ impl Director<'_> {
         Some((Action::Fire(ORCHESTRATOR, timer), true))
     }
 
-    /// Takes an action, as an intervention unless it is next anyway. Returns whether it was possible.
+    /// Takes an action, as an intervention unless it is next anyway. Returns whether it was
+    /// possible.
     fn perform(&mut self, action: &Action) -> bool {
         let known = self.simulation.trace.messages.len();
         if !self.simulation.force(action, &mut self.interventions) {
@@ -320,8 +330,9 @@ impl Director<'_> {
         true
     }
 
-    /// Returns whether the run ends without the effect of a late request, although no newer call opposes it. That
-    /// happens if code abandons a compensation before its step. The service would accept it, so it has to be lost.
+    /// Returns whether the run ends without the effect of a late request, although no newer call
+    /// opposes it. That happens if code abandons a compensation before its step. The service would
+    /// accept it, so it has to be lost.
     fn is_overruled(&self, index: usize) -> bool {
         let (workflow, task) = (&self.plan.workflow, self.attempts[index].task);
         let opposites = workflow.opposites(task);

@@ -10,7 +10,8 @@ use crate::{
 /// A transition of a world.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// The transaction begins: every process that is up gets [`Input::Start`](crate::protocol::Input::Start).
+    /// The transaction begins: every process that is up gets
+    /// [`Input::Start`](crate::protocol::Input::Start).
     Begin,
     /// A process carries out its next effect.
     Advance(ProcessId),
@@ -20,15 +21,17 @@ pub enum Action {
     Finish(ProcessId, Work, WorkOutcome),
     /// An armed timer fires.
     Fire(ProcessId, u8),
-    /// A fault or repair. The world only reports [`Fault::Fail`](crate::fault::Fault::Fail), because its driver
-    /// determines how work ends. Reorderings ([`Nature::Order`](crate::fault::Nature::Order)) are rejected; use the
-    /// other variants instead.
+    /// A fault or repair. The world only reports [`Fault::Fail`](crate::fault::Fault::Fail),
+    /// because its driver determines how work ends. Reorderings
+    /// ([`Nature::Order`](crate::fault::Nature::Order)) are rejected; use the other variants
+    /// instead.
     Fault(WorldFault),
 }
 
 /// A receiver of a world's events.
 pub trait Observer {
-    /// Returns whether the observer needs [`Event::Planned`] and every [`Event::Changed`], which are costly to create.
+    /// Returns whether the observer needs [`Event::Planned`] and every [`Event::Changed`], which
+    /// are costly to create.
     fn watches(&self) -> bool;
     /// Receives an event.
     fn see(&mut self, event: Event);

@@ -92,7 +92,8 @@ impl<P: Machine> World<P> {
                 let node = &mut self.nodes[process.index()];
                 node.log.force(record);
 
-                // The record is durable, so the notes that follow it take effect even though the writer sees an error.
+                // The record is durable, so the notes that follow it take effect even though the
+                // writer sees an error.
                 let after = node.running.iter().flat_map(|running| running.queue.iter().skip(1));
                 for effect in after {
                     let Effect::Note(fact) = effect else { break };

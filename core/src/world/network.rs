@@ -7,7 +7,8 @@ use crate::{
     protocol::{ProcessId, ProcessSet},
 };
 
-/// The simulated network. Messages are reordered, lost, duplicated or delayed only by explicit actions.
+/// The simulated network. Messages are reordered, lost, duplicated or delayed only by explicit
+/// actions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Network<M> {
     flights: VecDeque<Flight<M>>,

@@ -18,7 +18,8 @@ pub struct Node<P: Machine> {
     pub running: Option<Running<P>>,
     /// The log, whose stable records survive a crash.
     pub log: StableLog<P::Record>,
-    /// The observable state. A new state becomes visible once the records that it depends on are written.
+    /// The observable state. A new state becomes visible once the records that it depends on are
+    /// written.
     pub status: Status,
     /// Another transaction that wants the same rows.
     pub rival: Rival,
@@ -63,7 +64,8 @@ impl<P: Machine> Running<P> {
         P::awaits(Context::new(setup, me), &self.state, timer.kind)
     }
 
-    /// Caps the attempt of each timer at its horizon, so that endless retries have finitely many states.
+    /// Caps the attempt of each timer at its horizon, so that endless retries have finitely many
+    /// states.
     pub(crate) fn cap_attempts(&mut self, horizons: &AttemptHorizons) {
         let queued = self.queue.iter_mut().filter_map(|effect| match effect {
             Effect::Arm(timer) => Some(timer),

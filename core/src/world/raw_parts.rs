@@ -1,5 +1,5 @@
-//! Direct access to a world, for computing single-process transitions. The search needs this because it stores
-//! processes and messages separately.
+//! Direct access to a world, for computing single-process transitions. The search needs this
+//! because it stores processes and messages separately.
 
 use super::{Flight, Network, Node, World};
 use crate::{

@@ -35,7 +35,8 @@ impl<R> StableLog<R> {
         self.set_back(self.stable)
     }
 
-    /// Truncates the log to its first `kept` records, which are stable, and returns the number lost.
+    /// Truncates the log to its first `kept` records, which are stable, and returns the number
+    /// lost.
     pub fn set_back(&mut self, kept: usize) -> usize {
         let before = self.records.len();
         self.records.truncate(kept);
@@ -55,13 +56,14 @@ impl<R> StableLog<R> {
         self.stable
     }
 
-    /// Removes duplicate records, and returns one of them. Looking up the latest record of a kind gives the same result as
-    /// before, even after a crash.
+    /// Removes duplicate records, and returns one of them. Looking up the latest record of a kind
+    /// gives the same result as before, even after a crash.
     pub(crate) fn remove_repeats(&mut self) -> Option<R>
     where
         R: PartialEq,
     {
-        // A crash may keep any prefix of the lazy records, so only adjacent copies among them are merged.
+        // A crash may keep any prefix of the lazy records, so only adjacent copies among them are
+        // merged.
         let mut lazy = self.records.split_off(self.stable);
         let repeat = lazy.windows(2).position(|pair| pair[0] == pair[1]);
         let mut removed = repeat.map(|place| lazy.remove(place));
@@ -78,8 +80,8 @@ impl<R> StableLog<R> {
         removed
     }
 
-    /// Limits the copies of each record to `most`, separately among the stable records and the others. The oldest
-    /// [`OLDEST_COPIES`] and the newest copies are kept.
+    /// Limits the copies of each record to `most`, separately among the stable records and the
+    /// others. The oldest [`OLDEST_COPIES`] and the newest copies are kept.
     pub(crate) fn cap_repeats(&mut self, most: usize)
     where
         R: PartialEq,

@@ -1,8 +1,9 @@
 //! The locks that a script requests, and the cycles of waits that they allow.
 //!
-//! A transaction keeps its locks until it ends. If some transactions can deadlock at all, they can therefore do so by
-//! running one after the other up to the statements at which they wait, while no other transaction runs. The search
-//! tries each choice of those statements, of which the limits of a script allow fewer than 9⁴.
+//! A transaction keeps its locks until it ends. If some transactions can deadlock at all, they can
+//! therefore do so by running one after the other up to the statements at which they wait, while no
+//! other transaction runs. The search tries each choice of those statements, of which the limits of
+//! a script allow fewer than 9⁴.
 
 use alloc::vec::Vec;
 use core::iter;
@@ -47,8 +48,9 @@ impl Waiter<'_> {
         self.held.iter().any(|held| held.conflicts(request))
     }
 
-    /// Returns whether this transaction waits for a holder, or as a reader behind a writer in the queue. A writer also
-    /// waits behind others, but then for their holders too, which makes a shorter cycle.
+    /// Returns whether this transaction waits for a holder, or as a reader behind a writer in the
+    /// queue. A writer also waits behind others, but then for their holders too, which makes a
+    /// shorter cycle.
     fn waits_for(self, other: Self) -> bool {
         let is_behind = !self.wanted.is_exclusive && other.wanted.conflicts(self.wanted);
         is_behind || other.blocks(self.wanted)
@@ -56,7 +58,8 @@ impl Waiter<'_> {
 }
 
 impl Locks {
-    /// Returns the requests at a level. A retry has none, because it stands for an attempt after the first has ended.
+    /// Returns the requests at a level. A retry has none, because it stands for an attempt after
+    /// the first has ended.
     pub(super) fn of(workload: &Workload, level: Level) -> Self {
         let takes_lock = |operation: &Operation| match level {
             Level::NoIsolation => false,
@@ -91,7 +94,8 @@ impl Locks {
         Some(order)
     }
 
-    /// Returns a change after which there is no cycle. Reading `for update` is preferred, because it moves no statement.
+    /// Returns a change after which there is no cycle. Reading `for update` is preferred, because
+    /// it moves no statement.
     pub(super) fn remedy(&self) -> Option<Remedy> {
         let mut keys = self.contended_keys();
         keys.retain(|key| !self.upgraders(*key).is_empty());
@@ -146,8 +150,8 @@ impl Locks {
         keys
     }
 
-    /// Returns each contended key that a transaction locks together with another. Ordering only the keys of one cycle
-    /// could leave a second cycle, or create one.
+    /// Returns each contended key that a transaction locks together with another. Ordering only the
+    /// keys of one cycle could leave a second cycle, or create one.
     fn keys_to_order(&self) -> Vec<u8> {
         let contended = self.contended_keys();
         let is_combined = |key: &u8| {
@@ -166,7 +170,8 @@ impl Locks {
         self.transactions().filter(|(_, own)| upgrades(own)).map(|(number, _)| number).collect()
     }
 
-    /// Returns a copy in which a transaction that would upgrade its lock on one of `keys` reads that key `for update`.
+    /// Returns a copy in which a transaction that would upgrade its lock on one of `keys` reads
+    /// that key `for update`.
     fn without_upgrades(&self, keys: &[u8]) -> Self {
         let strengthened = |requests: &Vec<Request>| {
             without_repeats(requests.iter().map(|request| {
@@ -201,7 +206,8 @@ fn without_repeats(requests: impl Iterator<Item = Request>) -> Vec<Request> {
     kept
 }
 
-/// Extends a path of waits to a cycle of `length` transactions that starts at its lowest, and returns whether it did.
+/// Extends a path of waits to a cycle of `length` transactions that starts at its lowest, and
+/// returns whether it did.
 fn close<'a>(path: &mut Vec<Waiter<'a>>, waiters: &[Waiter<'a>], length: usize) -> bool {
     if path.len() == length {
         return path[length - 1].waits_for(path[0]);

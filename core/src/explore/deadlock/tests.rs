@@ -108,7 +108,8 @@ fn opposite_orders_are_harmless_if_the_locks_cannot_be_held_together() {
     }
 }
 
-/// A statement of a random script: its key, and 0 for a read, 1 for a read `for update` or 2 for a write.
+/// A statement of a random script: its key, and 0 for a read, 1 for a read `for update` or 2 for a
+/// write.
 type Statement = (u8, u32);
 
 fn text(transactions: &[Vec<Statement>]) -> String {
@@ -122,7 +123,8 @@ fn text(transactions: &[Vec<Statement>]) -> String {
     format!("k0 = 0; k1 = 0; k2 = 0; {}", lines.join("; "))
 }
 
-/// Returns whether the simulator deadlocks in an order that begins with `order`, and has the remaining `turns`.
+/// Returns whether the simulator deadlocks in an order that begins with `order`, and has the
+/// remaining `turns`.
 fn deadlocks_in_some_order(scenario: &Scenario, turns: &mut [usize], order: &mut Vec<u8>) -> bool {
     if turns.iter().all(|left| *left == 0) {
         let workload = Workload::of(&scenario.setup()).expect("it has a script");

@@ -66,8 +66,8 @@ impl CellSearch {
         Self::with_proof(row, class, limits, None)
     }
 
-    /// Starts the search for another cell of the same row. The result is the same as with [`Self::new`], but a proof that
-    /// covers the whole row is not repeated.
+    /// Starts the search for another cell of the same row. The result is the same as with
+    /// [`Self::new`], but a proof that covers the whole row is not repeated.
     ///
     /// # Errors
     /// If the variant has too many processes for a search.
@@ -116,8 +116,8 @@ impl CellSearch {
                 self.proof = Some(progress.states);
             }
             QueryResult::None => {}
-            // A failed proof's counterexample may need faults of another class, so the remaining queries must find the
-            // run.
+            // A failed proof's counterexample may need faults of another class, so the remaining
+            // queries must find the run.
             QueryResult::Found(_) if query.budget.unbounded => self.cell.limited = true,
             QueryResult::Limit(_) => self.cell.limited = true,
             QueryResult::Found(run) => {

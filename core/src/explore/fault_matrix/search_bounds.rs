@@ -10,7 +10,8 @@ pub(super) const REALISTIC: u8 = 3;
 /// A number of participants, a fault budget and a timing assumption.
 pub(super) type Case = (u8, Budget, Timing);
 
-/// The kind of protocol in a row, which determines where its searches differ from those of the other rows.
+/// The kind of protocol in a row, which determines where its searches differ from those of the
+/// other rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchBounds {
     /// A protocol that needs no special options.
@@ -22,7 +23,8 @@ pub enum SearchBounds {
 }
 
 impl SearchBounds {
-    /// Describes a restriction that applies to every cell of the row. See also [`FaultClass::exception`].
+    /// Describes a restriction that applies to every cell of the row. See also
+    /// [`FaultClass::exception`].
     pub const fn restriction(self) -> Option<&'static str> {
         match self {
             Self::Whole | Self::Quorums => None,
@@ -125,8 +127,8 @@ pub(super) fn goal(row: &Row, class: FaultClass, goal: &Goal) -> Goal {
     }
 }
 
-/// Returns the cases of a cell, the smallest first: every budget of the class with the row's participants, and then the
-/// smallest budget with [`REALISTIC`] participants.
+/// Returns the cases of a cell, the smallest first: every budget of the class with the row's
+/// participants, and then the smallest budget with [`REALISTIC`] participants.
 pub(super) fn cases(row: &Row, class: FaultClass, goal: &Goal) -> Vec<Case> {
     let (is_blocking, published) = (*goal == Goal::Blocked, row.published(class));
     if let Some(cases) =
@@ -136,8 +138,9 @@ pub(super) fn cases(row: &Row, class: FaultClass, goal: &Goal) -> Vec<Case> {
     }
 
     let (budgets, timing) = class.budgets();
-    // A search for blocking cannot stop early, and no monotonic proof applies to the other classes. It is largest where
-    // a protocol is unsafe, so those cells grow only to confirm a published result.
+    // A search for blocking cannot stop early, and no monotonic proof applies to the other classes.
+    // It is largest where a protocol is unsafe, so those cells grow only to confirm a published
+    // result.
     let is_cheap =
         matches!(class, FaultClass::None | FaultClass::CrashStop | FaultClass::Asynchrony);
     let grows = !is_blocking || (is_cheap && (published.safe || published.blocking.is_some()));

@@ -14,10 +14,11 @@ pub enum Condition {
     EverybodyKnows,
     /// At least one running process is in doubt, and no running process knows the outcome.
     NobodyKnows,
-    /// Exactly one running process knows the outcome. All other running processes (at least one) are in doubt.
+    /// Exactly one running process knows the outcome. All other running processes (at least one)
+    /// are in doubt.
     OneKnows,
-    /// One process has committed and another has aborted, whether or not the protocol guarantees agreement. Unlike the
-    /// property, this ignores processes that have since crashed.
+    /// One process has committed and another has aborted, whether or not the protocol guarantees
+    /// agreement. Unlike the property, this ignores processes that have since crashed.
     Split,
     /// A running process holds locks while every leader is down.
     LockedOut,
@@ -26,12 +27,14 @@ pub enum Condition {
 }
 
 impl Condition {
-    /// Parses a state goal for a protocol. Unlike [`Goal::named`], this recognises the states of a Lab program.
+    /// Parses a state goal for a protocol. Unlike [`Goal::named`], this recognises the states of a
+    /// Lab program.
     pub(in crate::explore) fn of_state(text: &str, info: &ProtocolInfo) -> Option<Self> {
         info.state_meant_by(state_name(text)?).cloned().map(Self::State)
     }
 
-    /// Returns whether the condition holds. `status` returns the state of a process, or `None` if it is down.
+    /// Returns whether the condition holds. `status` returns the state of a process, or `None` if
+    /// it is down.
     pub fn holds<'a>(
         &self,
         setup: &Setup,

@@ -1,7 +1,8 @@
-//! Turns a path of the monotonic search into a scenario, and tests whether it really violates a property.
+//! Turns a path of the monotonic search into a scenario, and tests whether it really violates a
+//! property.
 //!
-//! The replay can fail. The model crashes the processes of one machine separately, duplicates messages within a machine,
-//! and may suspect a violation where there is none.
+//! The replay can fail. The model crashes the processes of one machine separately, duplicates
+//! messages within a machine, and may suspect a violation where there is none.
 
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 
@@ -95,7 +96,8 @@ fn without_unused_replies(space: &Space, mut moves: Vec<Abstract>) -> Vec<Abstra
     moves
 }
 
-/// Follows the moves in the original graph. Returns their transitions, and the votes that they assume.
+/// Follows the moves in the original graph. Returns their transitions, and the votes that they
+/// assume.
 fn lifted(space: &mut Space, moves: &[Abstract]) -> Option<(Vec<Concrete>, Vec<WorkOutcome>)> {
     let Space { model, classes, .. } = space;
     let builder = &mut model.builder;
@@ -126,7 +128,8 @@ fn lifted(space: &mut Space, moves: &[Abstract]) -> Option<(Vec<Concrete>, Vec<W
     Some((transitions, workers.map(|id| vote(id).unwrap_or(WorkOutcome::Done)).collect()))
 }
 
-/// Converts transitions to steps, and duplicates each message that is delivered more often than it is sent.
+/// Converts transitions to steps, and duplicates each message that is delivered more often than it
+/// is sent.
 fn steps(tables: &Tables, outcomes: &WorkOutcomes, transitions: &[Concrete]) -> Vec<Planned<u32>> {
     let sent = |transition: &Transition| &tables.labels.value(transition.label).sent;
     let mut in_flight = vec![0_u32; tables.messages()];
@@ -141,7 +144,8 @@ fn steps(tables: &Tables, outcomes: &WorkOutcomes, transitions: &[Concrete]) -> 
                 let next =
                     later.find(|other| is_received(other) || sent(other).contains(&envelope));
 
-                // The last copy must be duplicated if the message is received again before it is sent again.
+                // The last copy must be duplicated if the message is received again before it is
+                // sent again.
                 let copies = &mut in_flight[envelope as usize];
                 if *copies == 1 && next.is_some_and(is_received) {
                     steps.push(fault(Fault::Duplicate(envelope)));

@@ -1,8 +1,9 @@
 //! The stored states of a monotonic search.
 //!
-//! A state *covers* another if both have the same local states and monitor, and it has every message of the other. It
-//! can then make every move of the other, with a result that covers the other's. Only uncovered states are expanded.
-//! This would be wrong for a network in which a message in flight can hold back a timer.
+//! A state *covers* another if both have the same local states and monitor, and it has every
+//! message of the other. It can then make every move of the other, with a result that covers the
+//! other's. Only uncovered states are expanded. This would be wrong for a network in which a
+//! message in flight can hold back a timer.
 
 use alloc::{vec, vec::Vec};
 
@@ -49,7 +50,8 @@ impl Cover {
         fields.fold(monitor.into(), |key, (local, width)| key << width | u128::from(*local))
     }
 
-    /// Returns the number of a combination of local states that has no monitor, if it has been stored.
+    /// Returns the number of a combination of local states that has no monitor, if it has been
+    /// stored.
     pub(super) fn key_of(&self, locals: &[u32]) -> Option<u32> {
         self.keys.find(&self.packed(locals, 0))
     }
@@ -68,8 +70,8 @@ impl Cover {
         &self.networks[entry as usize * self.words..][..self.words]
     }
 
-    /// Stores a state, unless it is covered, and returns its number. `networks` holds the networks of one or more
-    /// symmetric states, of which the first is stored.
+    /// Stores a state, unless it is covered, and returns its number. `networks` holds the networks
+    /// of one or more symmetric states, of which the first is stored.
     pub(super) fn insert(
         &mut self,
         (locals, monitor): (&[u32], u32),
@@ -88,7 +90,8 @@ impl Cover {
                 return None;
             }
 
-            // No stored state covers another, so after this the new state cannot turn out to be covered.
+            // No stored state covers another, so after this the new state cannot turn out to be
+            // covered.
             if networks.chunks_exact(self.words).any(|new| bits::is_subset(known, new)) {
                 self.entries[entry as usize].next = entry;
                 match before {

@@ -1,11 +1,13 @@
 //! Builds the moves of each process from its transition table.
 //!
-//! A move is one stimulus with all of its effects. A crash after any of those effects is another outcome of the same
-//! stimulus. A move ends early where the schedule model [pauses](crate::explore::schedules::pauses) a handler.
+//! A move is one stimulus with all of its effects. A crash after any of those effects is another
+//! outcome of the same stimulus. A move ends early where the schedule model
+//! [pauses](crate::explore::schedules::pauses) a handler.
 //!
-//! In atomic commitment, the state of a process includes its own monitor, and properties are judged from the
-//! [summaries](Summary) of these monitors. Other families depend on the order of events at different processes, so each
-//! move carries its events to one monitor that is part of the global state.
+//! In atomic commitment, the state of a process includes its own monitor, and properties are judged
+//! from the [summaries](Summary) of these monitors. Other families depend on the order of events at
+//! different processes, so each move carries its events to one monitor that is part of the global
+//! state.
 
 use alloc::{rc::Rc, vec, vec::Vec};
 
@@ -22,8 +24,9 @@ use crate::{
     protocol::{ProcessId, Setup, Work, WorkOutcome},
 };
 
-/// The limit on the moves of all processes together, and on those from one state. A handler with many lazy writes has
-/// exponentially many, because each write may or may not reach the disk before the next.
+/// The limit on the moves of all processes together, and on those from one state. A handler with
+/// many lazy writes has exponentially many, because each write may or may not reach the disk before
+/// the next.
 const MAX_MOVES: usize = 4_000_000;
 const MAX_MOVES_PER_STATE: usize = 10_000;
 
@@ -98,7 +101,8 @@ pub(super) struct Local {
     class: u32,
     /// The process's own monitor, in atomic commitment.
     monitor: Option<u32>,
-    /// The result of its local work. If every vote is searched, it is chosen when the first work ends.
+    /// The result of its local work. If every vote is searched, it is chosen when the first work
+    /// ends.
     pub(super) vote: Option<WorkOutcome>,
 }
 
@@ -192,7 +196,8 @@ impl Builder {
         Some(Graph { processes, messages: self.tables.messages(), sets: self.sets.clone() })
     }
 
-    /// Returns the moves from a state, each with the transitions that it consists of, or `None` if there are too many.
+    /// Returns the moves from a state, each with the transitions that it consists of, or `None` if
+    /// there are too many.
     pub(super) fn moves(
         &mut self,
         id: ProcessId,
@@ -234,7 +239,8 @@ impl Builder {
         Some(moves)
     }
 
-    /// Returns the ways in which a stimulus can occur: the vote afterwards, and whether it [is a chance](Move::is_chance).
+    /// Returns the ways in which a stimulus can occur: the vote afterwards, and whether it
+    /// [is a chance](Move::is_chance).
     fn causes(
         &self,
         id: ProcessId,

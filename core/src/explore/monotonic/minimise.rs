@@ -1,4 +1,5 @@
-//! Shrinks a [`Graph`] without changing the combinations of summaries that a monotonic search can reach.
+//! Shrinks a [`Graph`] without changing the combinations of summaries that a monotonic search can
+//! reach.
 //!
 //! Three steps are repeated, because each enables more of the others:
 //!
@@ -8,8 +9,8 @@
 //! - States with the same summary and the same moves are merged.
 //! - Messages that have the same effect in every state of their receiver are merged, and those with none are removed.
 //!
-//! Every remaining move is a real move of each state in its class, with each message in its class. A path in the result
-//! can therefore be followed in the original graph.
+//! Every remaining move is a real move of each state in its class, with each message in its class.
+//! A path in the result can therefore be followed in the original graph.
 
 use alloc::{vec, vec::Vec};
 
@@ -103,7 +104,8 @@ fn moves_between(vertices: &[Vertex], state: usize, blocks: &[u32]) -> Vec<Move>
 }
 
 impl Move {
-    /// Returns whether the move from this state is always possible, and nothing outside the process can notice it.
+    /// Returns whether the move from this state is always possible, and nothing outside the process
+    /// can notice it.
     fn is_silent(self, from: usize, vertices: &[Vertex]) -> bool {
         (self.input, self.sends, self.events) == (None, 0, 0)
             && vertices[self.to as usize].summary == vertices[from].summary
@@ -154,7 +156,8 @@ fn merge_messages(graph: &mut Graph) -> Vec<Option<u32>> {
     for (state, vertex) in (0..).zip(graph.processes.iter().flatten()) {
         for edge in &vertex.moves {
             if let Some(input) = edge.input {
-                // The state replaces the input, so that different messages can have equal descriptions.
+                // The state replaces the input, so that different messages can have equal
+                // descriptions.
                 Move { input: Some(state), ..*edge }.describe(&mut effects[input as usize]);
             }
         }

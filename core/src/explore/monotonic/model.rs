@@ -1,6 +1,7 @@
 //! The successors of a state of the monotonic model.
 //!
-//! Three rules keep the states few. All rely on the fact that an additional message never disables a move.
+//! Three rules keep the states few. All rely on the fact that an additional message never disables
+//! a move.
 //!
 //! - [Dead messages](crate::explore::reduction::dead_messages) are removed.
 //! - A reply that leaves its sender unchanged is sent as soon as it is possible, so that it needs no state of its own.
@@ -108,7 +109,8 @@ impl Model {
         taken.sends != 0 && self.sent_by(taken).iter().zip(&self.wanted).any(|(a, b)| a & b != 0)
     }
 
-    /// Removes the dead messages from the network, and sets `wanted` to the live ones that have not been sent.
+    /// Removes the dead messages from the network, and sets `wanted` to the live ones that have not
+    /// been sent.
     fn find_wanted(&mut self, locals: &[u32], network: &mut [u64]) {
         self.wanted.fill(0);
         for (live, state) in self.live.iter().zip(locals) {
@@ -120,7 +122,8 @@ impl Model {
         }
     }
 
-    /// Returns the number of live messages that had not been sent in the state that was computed last.
+    /// Returns the number of live messages that had not been sent in the state that was computed
+    /// last.
     pub(super) fn missing(&self) -> u32 {
         self.wanted.iter().map(|word| word.count_ones()).sum()
     }
@@ -169,7 +172,8 @@ impl Model {
         self.postponed = postponed;
     }
 
-    /// Returns the moves of a step from the last call of [`Self::steps`], with the postponed ones first.
+    /// Returns the moves of a step from the last call of [`Self::steps`], with the postponed ones
+    /// first.
     pub(super) fn moves_of(&self, step: Step) -> Vec<Move> {
         let steps = core::iter::successors(Some(step), |it| Some(self.postponed[it.after?]));
         let mut moves: Vec<Move> = steps.map(|it| it.taken).collect();
@@ -194,7 +198,8 @@ impl Model {
         self.saturate(state, replied);
     }
 
-    /// Sends every reply that adds a live message, until there is none left, and calls `replied` with each.
+    /// Sends every reply that adds a live message, until there is none left, and calls `replied`
+    /// with each.
     fn saturate(&mut self, state: &mut State, replied: &mut impl FnMut(usize, Move)) {
         self.find_wanted(&state.locals, &mut state.network);
 

@@ -20,7 +20,8 @@ use crate::{
 
 /// The number of suspected violations to replay before the result is inconclusive.
 const MAX_REPLAYS: u32 = 64;
-/// The number of successors that can be computed in the time that the schedule model needs for one state.
+/// The number of successors that can be computed in the time that the schedule model needs for one
+/// state.
 const SUCCESSORS_PER_STATE: u64 = 16;
 
 /// An incremental search that starts by building its model.
@@ -31,7 +32,8 @@ pub(super) struct MonotonicSearch {
     builder: Option<Builder>,
     space: Option<Space>,
     way_out: WayOut,
-    /// Whether a suspected violation could not be confirmed, so that nothing can be proved any more.
+    /// Whether a suspected violation could not be confirmed, so that nothing can be proved any
+    /// more.
     is_doubtful: bool,
     outcome: SearchOutcome,
 }
@@ -42,7 +44,8 @@ pub(super) struct Space {
     pub(super) classes: Classes,
     pub(super) symmetry: Symmetry,
     pub(super) cover: Cover,
-    /// The states to expand. Those that lack the fewest messages come first, because they cover the most.
+    /// The states to expand. Those that lack the fewest messages come first, because they cover the
+    /// most.
     frontier: BinaryHeap<Reverse<(u32, u32)>>,
     /// The states that may violate the target. They are not expanded.
     suspects: Vec<u32>,
@@ -165,7 +168,8 @@ impl Space {
         Some(space)
     }
 
-    /// Expands states until about this number of successors has been computed, or a violation is suspected.
+    /// Expands states until about this number of successors has been computed, or a violation is
+    /// suspected.
     fn expand(&mut self, successors: u64) {
         let (mut state, mut next, mut steps) =
             (State::default(), State::default(), Vec::<Step>::new());

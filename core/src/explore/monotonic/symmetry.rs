@@ -1,12 +1,14 @@
 //! Finds the permutations of processes under which the minimised graph is unchanged.
 //!
-//! A protocol does not declare its symmetry. Every exchange of two processes with the same role is tried, and is used
-//! only if it is verified: after renaming the messages, each process must have exactly the summaries and moves of the
-//! one whose place it takes. Renamed runs are then runs too, with the same union of summaries.
+//! A protocol does not declare its symmetry. Every exchange of two processes with the same role is
+//! tried, and is used only if it is verified: after renaming the messages, each process must have
+//! exactly the summaries and moves of the one whose place it takes. Renamed runs are then runs too,
+//! with the same union of summaries.
 //!
-//! In Paxos Commit this finds that the participants are alike, except an initiator. The acceptors are not: a leader
-//! resolves conflicting reports about one ballot in the order of the acceptors. A protocol whose
-//! [`rename_message`](crate::protocol::Protocol::rename_message) is missing or wrong only loses the reduction.
+//! In Paxos Commit this finds that the participants are alike, except an initiator. The acceptors
+//! are not: a leader resolves conflicting reports about one ballot in the order of the acceptors. A
+//! protocol whose [`rename_message`](crate::protocol::Protocol::rename_message) is missing or wrong
+//! only loses the reduction.
 //!
 //! A global monitor names processes in ways that the graph does not show, so it rules out symmetry.
 
@@ -76,8 +78,8 @@ impl Symmetry {
         Self { group, least: vec![] }
     }
 
-    /// Replaces the local states with the smallest renaming of them. Fills `networks` with the network under each
-    /// renaming that gives this result, the smallest first.
+    /// Replaces the local states with the smallest renaming of them. Fills `networks` with the
+    /// network under each renaming that gives this result, the smallest first.
     pub(super) fn canonical(
         &mut self,
         state: &State,
@@ -148,8 +150,8 @@ fn verified(
     Some(Permutation { states: states.collect::<Option<_>>()?, sources, messages })
 }
 
-/// Returns the state of process `to` that is equivalent to each state of process `from`, once its messages are renamed.
-/// Returns `None` unless the initial states are equivalent.
+/// Returns the state of process `to` that is equivalent to each state of process `from`, once its
+/// messages are renamed. Returns `None` unless the initial states are equivalent.
 fn matching(graph: &mut Graph, from: usize, to: usize, messages: &[u32]) -> Option<Vec<u32>> {
     let Graph { processes, sets, .. } = graph;
     let offset: u32 = bounded(processes[to].len());
@@ -169,8 +171,8 @@ fn matching(graph: &mut Graph, from: usize, to: usize, messages: &[u32]) -> Opti
     let blocks = equivalent_states(&copied.chain(moved).collect::<Vec<_>>())?;
     let (own, moved) = blocks.split_at(offset as usize);
 
-    // The graph is minimal, so its states are the first blocks. Once the initial states match, so does every state that
-    // can be reached from them, and the others never occur.
+    // The graph is minimal, so its states are the first blocks. Once the initial states match, so
+    // does every state that can be reached from them, and the others never occur.
     let is_minimal = own.iter().copied().eq(0..offset);
     let matched = moved.iter().map(|block| if *block < offset { *block } else { 0 });
     (is_minimal && moved[0] == 0).then(|| matched.collect())

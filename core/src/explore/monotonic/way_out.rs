@@ -1,12 +1,14 @@
 //! Proves that no process is ever blocked, under asynchronous timing without crashes or partitions.
 //!
-//! A monotonic search that postpones nothing finds every combination of local states that a real run can reach. From each
-//! combination, with no message in flight, this module looks for one run without faults after which no process is in
-//! doubt or waiting for acknowledgements. In that run, each message is delivered at most once.
+//! A monotonic search that postpones nothing finds every combination of local states that a real
+//! run can reach. From each combination, with no message in flight, this module looks for one run
+//! without faults after which no process is in doubt or waiting for acknowledgements. In that run,
+//! each message is delivered at most once.
 //!
-//! A real state with the same local states can follow the same run. It only has to leave its own messages in flight,
-//! which asynchronous timing allows. Under synchronous timing those messages would hold back the timers, so the argument
-//! does not apply. For the same reason, a run may stop as soon as it reaches a combination that has a way out.
+//! A real state with the same local states can follow the same run. It only has to leave its own
+//! messages in flight, which asynchronous timing allows. Under synchronous timing those messages
+//! would hold back the timers, so the argument does not apply. For the same reason, a run may stop
+//! as soon as it reaches a combination that has a way out.
 //!
 //! The runs are found by seeded random walks. If none is found, nothing is proved.
 
@@ -18,11 +20,13 @@ use crate::{explore::reduction::bits, num::bounded, simulate::Random};
 /// The number of walks from one combination, and the number of moves in each.
 const MAX_WALKS: u32 = 200;
 const MAX_MOVES: u32 = 200;
-/// While a message can be delivered, one move in this many is chosen among all moves, including timeouts.
+/// While a message can be delivered, one move in this many is chosen among all moves, including
+/// timeouts.
 const TIMEOUT_ODDS: u32 = 8;
 
 pub(super) struct WayOut {
-    /// The number of combinations that have a way out. They are the last ones, which are nearest to an outcome.
+    /// The number of combinations that have a way out. They are the last ones, which are nearest to
+    /// an outcome.
     proved: usize,
     random: Random,
 }
@@ -32,7 +36,8 @@ impl WayOut {
         Self { proved: 0, random: Random::new(1) }
     }
 
-    /// Examines up to this number of combinations. Returns whether all have a way out, or `None` if some remain.
+    /// Examines up to this number of combinations. Returns whether all have a way out, or `None` if
+    /// some remain.
     pub(super) fn advance(&mut self, space: &mut Space, combinations: u32) -> Option<bool> {
         for _ in 0..combinations {
             let Some(key) = space.cover.keys().checked_sub(self.proved + 1) else {

@@ -1,7 +1,8 @@
 //! Remembers the points at which walks found something new, so that later walks can start there.
 //!
-//! Independent walks almost never reach a state that needs several rare steps in a row, such as a second ballot after a
-//! restart. Returning to rare states, as a coverage-guided fuzzer does, finds such states one step at a time.
+//! Independent walks almost never reach a state that needs several rare steps in a row, such as a
+//! second ballot after a restart. Returning to rare states, as a coverage-guided fuzzer does, finds
+//! such states one step at a time.
 
 use alloc::vec::Vec;
 use core::iter::successors;

@@ -1,8 +1,8 @@
 //! Walks through the model of a query.
 //!
-//! A walk takes random steps, and then lets the protocol finish without further faults. Each walk draws its own rates of
-//! faults and timeouts and its own slow messages (swarm testing, Groce et al. 2012), because uniform choices rarely
-//! delay one message for long.
+//! A walk takes random steps, and then lets the protocol finish without further faults. Each walk
+//! draws its own rates of faults and timeouts and its own slow messages (swarm testing, Groce et
+//! al. 2012), because uniform choices rarely delay one message for long.
 
 use alloc::{collections::BTreeSet, vec::Vec};
 
@@ -19,7 +19,8 @@ pub(super) type Walk = Path<State, Move>;
 /// The maximum number of random steps in a walk, and of the steps after them.
 const MAX_RANDOM_STEPS: u32 = 160;
 const MAX_CALM_STEPS: usize = 400;
-/// The number of steps without a new state after which the protocol is suspected of retrying forever.
+/// The number of steps without a new state after which the protocol is suspected of retrying
+/// forever.
 const MAX_REPEATS: usize = 24;
 /// The weight of an ordinary step.
 const USUAL: u32 = 128;

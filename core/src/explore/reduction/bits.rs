@@ -1,4 +1,5 @@
-//! Sets of small numbers as slices of words, so that many sets of one width can share an allocation.
+//! Sets of small numbers as slices of words, so that many sets of one width can share an
+//! allocation.
 
 use crate::num::bounded;
 

@@ -1,8 +1,8 @@
 //! Finds the messages that a process ignores in every state that it can still reach.
 //!
-//! Such a message is *dead*: delivering it, at any later time, leaves the process in an equivalent state and has no
-//! effect. It is not enough that the process ignores the message now. A message that arrives too early, or before a
-//! crash, may matter if it stays in flight.
+//! Such a message is *dead*: delivering it, at any later time, leaves the process in an equivalent
+//! state and has no effect. It is not enough that the process ignores the message now. A message
+//! that arrives too early, or before a crash, may matter if it stays in flight.
 //!
 //! The result is sound under two conditions:
 //!
@@ -23,8 +23,8 @@ pub(in crate::explore) struct LiveMessages {
 }
 
 impl LiveMessages {
-    /// Analyses a table with `messages` possible inputs. `transitions` returns the input, if any, and the target of each
-    /// transition from a state, except those that ignore a message.
+    /// Analyses a table with `messages` possible inputs. `transitions` returns the input, if any,
+    /// and the target of each transition from a state, except those that ignore a message.
     pub(in crate::explore) fn new<T: Iterator<Item = (Option<u32>, u32)>>(
         states: usize,
         messages: usize,

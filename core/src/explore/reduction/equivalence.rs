@@ -1,11 +1,13 @@
 //! Merges the states of a process that no search can tell apart (strong bisimulation).
 //!
-//! Two states are equivalent if they look the same and every stimulus has the same [`Label`](super::Label) in both and
-//! leads to equivalent states. Replacing a state with an equivalent one then preserves every run, step by step, so a
-//! path through the merged states is also a path through the real ones.
+//! Two states are equivalent if they look the same and every stimulus has the same
+//! [`Label`](super::Label) in both and leads to equivalent states. Replacing a state with an
+//! equivalent one then preserves every run, step by step, so a path through the merged states is
+//! also a path through the real ones.
 //!
-//! The condition is that "look the same" covers everything that the schedule model and the goals read from a state. To
-//! be safe from omissions, [`appearance`] starts from the whole [`NodeView`] and removes only what is known to be unused.
+//! The condition is that "look the same" covers everything that the schedule model and the goals
+//! read from a state. To be safe from omissions, [`appearance`] starts from the whole [`NodeView`]
+//! and removes only what is known to be unused.
 
 use alloc::{vec, vec::Vec};
 
@@ -20,10 +22,12 @@ use crate::{
 const MAX_ROUNDS: usize = 300;
 const MAX_WORDS: usize = 100_000_000;
 
-/// Splits `blocks` until the states of each block have the same signature, and returns the block of each state. Blocks
-/// are numbered in the order of their first states. `signature` describes a state in terms of the current blocks.
+/// Splits `blocks` until the states of each block have the same signature, and returns the block of
+/// each state. Blocks are numbered in the order of their first states. `signature` describes a
+/// state in terms of the current blocks.
 ///
-/// Returns `None` if that takes too long. Each round may split off only one state, as it does for a counter.
+/// Returns `None` if that takes too long. Each round may split off only one state, as it does for a
+/// counter.
 pub(in crate::explore) fn refine(
     mut blocks: Vec<u32>,
     mut signature: impl FnMut(usize, &[u32], &mut Vec<u32>),
@@ -117,8 +121,8 @@ impl Unmerged<'_> {
         })
     }
 
-    /// Merges the states that behave alike, counting restarts only if `future` allows them. Returns `None` if the
-    /// partition refinement exceeds its limit on work.
+    /// Merges the states that behave alike, counting restarts only if `future` allows them. Returns
+    /// `None` if the partition refinement exceeds its limit on work.
     pub(super) fn merged(&self, future: Future) -> Option<Automaton> {
         let class_of = refine(self.appearances.to_vec(), |state, blocks, words| {
             for it in self.between(state, blocks, future) {

@@ -1,9 +1,10 @@
 //! Computes the complete transition table of each process.
 //!
-//! Each state of a process is given every stimulus that the budget allows, and every message that any transition of any
-//! process sends to it, until nothing new appears. By induction on the length of a run, the tables then contain every
-//! state and message of every run. They also contain combinations that no run reaches, which only makes the reductions
-//! more cautious. Tables that exceed a limit are discarded whole, because nothing follows from an incomplete one.
+//! Each state of a process is given every stimulus that the budget allows, and every message that
+//! any transition of any process sends to it, until nothing new appears. By induction on the length
+//! of a run, the tables then contain every state and message of every run. They also contain
+//! combinations that no run reaches, which only makes the reductions more cautious. Tables that
+//! exceed a limit are discarded whole, because nothing follows from an incomplete one.
 
 use alloc::{vec, vec::Vec};
 
@@ -31,7 +32,8 @@ use crate::{
 const MAX_STATES: u32 = 400_000;
 const MAX_STIMULI: u64 = 40_000_000;
 const MAX_BYTES: u64 = 320 << 20;
-/// The limit on the local work in progress. A handler that starts work for every copy of a message has no such limit.
+/// The limit on the local work in progress. A handler that starts work for every copy of a message
+/// has no such limit.
 const MAX_WORK: usize = 8;
 /// The number of ignored messages that can be tried in the time that a search needs for one state.
 const IGNORED_PER_STATE: u64 = 64;
@@ -72,7 +74,8 @@ pub(in crate::explore) struct Tabulation {
 /// The table of one process while it grows.
 struct Draft {
     states: Interner<u32>,
-    /// For each visited state, the number of messages of `inbox` that it was given; `None` if it takes no input.
+    /// For each visited state, the number of messages of `inbox` that it was given; `None` if it
+    /// takes no input.
     given: Vec<Option<usize>>,
     transitions: Vec<Vec<Transition>>,
     inbox: Vec<u32>,
@@ -170,7 +173,8 @@ impl Tabulation {
         self.stimuli / IGNORED_PER_STATE + self.transitions / REACTIONS_PER_STATE
     }
 
-    /// Gives a state the stimuli that it has not had yet. Returns `false` if its log or its work seems endless.
+    /// Gives a state the stimuli that it has not had yet. Returns `false` if its log or its work
+    /// seems endless.
     fn visit(&mut self, id: ProcessId, state: usize) -> bool {
         let draft = &mut self.drafts[id.index()];
         let node = *draft.states.value(bounded(state));
@@ -253,7 +257,8 @@ impl Tabulation {
         let mut processes = self.processes.borrow_mut();
         let Some(reaction) = processes.react(&self.setup, id, node, stimulus) else { return };
 
-        // Each new message joins the inbox of its receiver, whose states must then be visited again.
+        // Each new message joins the inbox of its receiver, whose states must then be visited
+        // again.
         while let Some((_, to)) = processes.ends(self.inbox_index.len()) {
             let inbox = &mut self.drafts[to.index()].inbox;
             let index = bounded(inbox.len());

@@ -12,7 +12,8 @@ use crate::{
     world::{Node, unobserved},
 };
 
-/// A state of the reference model: the processes, the network and the remaining fault budget. It has no clock.
+/// A state of the reference model: the processes, the network and the remaining fault budget. It
+/// has no clock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State<P: Protocol> {
     /// Every process, in the order of the setup.
@@ -24,7 +25,8 @@ pub struct State<P: Protocol> {
     pub(super) left: Budget,
     /// One side of the partition, if there is one.
     pub(super) cut: Option<ProcessSet>,
-    /// The (sender, receiver) pairs whose last message was lost. Empty if no timer depends on losses.
+    /// The (sender, receiver) pairs whose last message was lost. Empty if no timer depends on
+    /// losses.
     pub(super) lost: BTreeSet<(ProcessId, ProcessId)>,
     /// The processes that have ever crashed.
     pub(super) crashed: ProcessSet,
@@ -36,8 +38,8 @@ impl<P: Protocol> State<P> {
         Self { nodes, flights, monitor, left, cut: None, lost, crashed: ProcessSet::EMPTY }
     }
 
-    /// Clears the status that each process reports, so that states that differ only in status compare equal. Statuses
-    /// do not affect transitions.
+    /// Clears the status that each process reports, so that states that differ only in status
+    /// compare equal. Statuses do not affect transitions.
     #[must_use]
     pub fn unobserved(mut self) -> Self {
         for node in &mut self.nodes {
@@ -95,7 +97,8 @@ impl Hasher for Fnv {
     }
 }
 
-/// Normalises timers by discarding their order and capping attempt counts where later attempts behave identically.
+/// Normalises timers by discarding their order and capping attempt counts where later attempts
+/// behave identically.
 pub(super) fn forget_attempts<P: Protocol>(node: &mut Node<P>, horizons: &AttemptHorizons) {
     if let Some(running) = &mut node.running {
         running.cap_attempts(horizons);

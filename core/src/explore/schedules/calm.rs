@@ -1,8 +1,9 @@
 //! The runs in which nothing fails, which are the only ones that can violate non-triviality.
 //!
-//! A duplicated message is not a failure, so these runs may have any number of duplicates. Instead of counting copies, the
-//! model remembers each message that has arrived, and lets it arrive again at any time. Such a copy does not keep the
-//! system from being idle. This covers every real run, and a few more: a copy may arrive after an idle moment.
+//! A duplicated message is not a failure, so these runs may have any number of duplicates. Instead
+//! of counting copies, the model remembers each message that has arrived, and lets it arrive again
+//! at any time. Such a copy does not keep the system from being idle. This covers every real run,
+//! and a few more: a copy may arrive after an idle moment.
 
 use alloc::vec::Vec;
 
@@ -12,7 +13,8 @@ use super::{
 use crate::{explore::replay::Planned, fault::Fault};
 
 impl Schedules {
-    /// Calls `found` with the successors of a state in which nothing has failed. Any other state has none.
+    /// Calls `found` with the successors of a state in which nothing has failed. Any other state
+    /// has none.
     pub(super) fn calm_steps(&mut self, state: Row, found: Found<'_>) {
         if self.rest(&state).monitor.may_give_up() {
             return;
@@ -37,7 +39,8 @@ impl Schedules {
         }
     }
 
-    /// If a step delivers a message that is not in flight, duplicates the message before its previous delivery.
+    /// If a step delivers a message that is not in flight, duplicates the message before its
+    /// previous delivery.
     pub(super) fn supply_copy(
         &self,
         before: &Row,

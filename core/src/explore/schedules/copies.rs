@@ -11,7 +11,8 @@ pub(crate) const MAX_COPIES: usize = 4;
 pub(in crate::explore) struct Copies {
     /// A message is not added to the network while this many identical ones are in flight.
     pub(in crate::explore) cap: usize,
-    /// Whether a message that has exceeded the cap may stay in flight when a copy of it arrives or is lost.
+    /// Whether a message that has exceeded the cap may stay in flight when a copy of it arrives or
+    /// is lost.
     pub(in crate::explore) is_unlimited: bool,
     /// Whether this pass has added to `exceeded`.
     pub(in crate::explore) grew: bool,
@@ -45,8 +46,8 @@ impl Schedules {
         self.begin();
     }
 
-    /// Updates the network of `state` after a move. `taken` is the id of the delivered message, if any, and `change` is the
-    /// id of the reaction whose messages are sent.
+    /// Updates the network of `state` after a move. `taken` is the id of the delivered message, if
+    /// any, and `change` is the id of the reaction whose messages are sent.
     pub(super) fn exchange(&mut self, state: &mut Row, taken: Option<u32>, change: u32) {
         let took = taken.map_or(0, |envelope| envelope + 1);
         let key = [state[NETWORK], took, change];
@@ -73,7 +74,8 @@ impl Schedules {
         });
 
         state[NETWORK] = result >> 1;
-        // Under asynchronous timing an uncounted copy is simply late; under synchronous timing it holds back timers.
+        // Under asynchronous timing an uncounted copy is simply late; under synchronous timing it
+        // holds back timers.
         if self.tracks_overdue_timers() {
             state[INEXACT] |= result & 1;
         }

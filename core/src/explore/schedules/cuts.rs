@@ -8,9 +8,11 @@ use crate::{
     protocol::{ProcessId, ProcessSet, Setup},
 };
 
-/// The maximum number of machines for which all partitions are tried. Beyond it, only single machines are isolated.
+/// The maximum number of machines for which all partitions are tried. Beyond it, only single
+/// machines are isolated.
 pub(crate) const MAX_SPLIT_MACHINES: usize = 8;
-/// The maximum number of machines in a search with partial cuts. Six machines already allow 903 cuts.
+/// The maximum number of machines in a search with partial cuts. Six machines already allow 903
+/// cuts.
 const MAX_PARTIAL_MACHINES: usize = 6;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -1,4 +1,5 @@
-//! The search state outside processes and messages: the monitor, the remaining fault budget and the cuts.
+//! The search state outside processes and messages: the monitor, the remaining fault budget and the
+//! cuts.
 
 use alloc::{vec, vec::Vec};
 
@@ -49,7 +50,8 @@ pub(super) enum EnvironmentStep {
     Heal,
     /// A timer fires; `is_idle` if nothing else could happen.
     Timeout { is_idle: bool },
-    /// The facts that can no longer affect a run are discarded. Holds the processes that are down forever.
+    /// The facts that can no longer affect a run are discarded. Holds the processes that are down
+    /// forever.
     Forget(ProcessSet),
     /// The message with this id has arrived, and may arrive again.
     Remember(u32),

@@ -81,8 +81,8 @@ impl<T: Eq + Hash> Interner<T> {
     }
 }
 
-/// A memoisation table from tuples of ids to an id. Each result is stored beside its key, because a search spends much
-/// of its time waiting for these lookups to reach memory.
+/// A memoisation table from tuples of ids to an id. Each result is stored beside its key, because a
+/// search spends much of its time waiting for these lookups to reach memory.
 pub(in crate::explore) struct Memo(HashTable<([u32; 3], u32)>);
 
 impl Memo {

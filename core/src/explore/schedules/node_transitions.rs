@@ -1,4 +1,5 @@
-//! Memoised transitions of single processes. A reaction depends only on the process's own state and input.
+//! Memoised transitions of single processes. A reaction depends only on the process's own state and
+//! input.
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -97,8 +98,8 @@ impl NodeTransitions {
         &self.changes[place as usize]
     }
 
-    /// Returns the index of the [`Change`] that a stimulus causes, or `None` for a disk fault that is impossible in
-    /// this state. Any other stimulus must be enabled.
+    /// Returns the index of the [`Change`] that a stimulus causes, or `None` for a disk fault that
+    /// is impossible in this state. Any other stimulus must be enabled.
     pub(super) fn react(
         &mut self,
         setup: &Setup,

@@ -1,4 +1,5 @@
-//! Computes the obligations of a state: the things that must still happen. They are the input of the liveness check.
+//! Computes the obligations of a state: the things that must still happen. They are the input of
+//! the liveness check.
 
 use super::{Move, NETWORK, REST, Row, ScheduleStep, Schedules, processes::Activity};
 use crate::{
@@ -8,8 +9,9 @@ use crate::{
     protocol::{FactValue, ProcessId, ProcessSet},
 };
 
-/// Things that have to happen eventually, as bits. In a search for blocked processes the low 32 bits are the processes in
-/// doubt. In a search for violations they are two [`PropertySet`]s: [`Self::unproved`] and [`Self::violated`].
+/// Things that have to happen eventually, as bits. In a search for blocked processes the low 32
+/// bits are the processes in doubt. In a search for violations they are two [`PropertySet`]s:
+/// [`Self::unproved`] and [`Self::violated`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::explore) struct Obligations(u64);
 
@@ -101,8 +103,8 @@ impl Schedules {
         outcomes.any(|outcome| Monitor::is_lasting_failure(&self.setup, id, outcome))
     }
 
-    /// Returns whether a process has used up a bounded option, such as its ballots, or has a timer that the budget no
-    /// longer lets fire.
+    /// Returns whether a process has used up a bounded option, such as its ballots, or has a timer
+    /// that the budget no longer lets fire.
     fn is_at_bound(&self, state: &Row, id: ProcessId) -> bool {
         let node = self.node(state, id);
         let is_spent = node.status.facts.iter().any(|it| matches!(it.value, FactValue::Spent(_)));
@@ -117,7 +119,8 @@ impl Schedules {
         before: &Row,
         after: &Row,
     ) -> Obligations {
-        // With unlimited copies, an inexact move assumes a number of copies that a real run may not have.
+        // With unlimited copies, an inexact move assumes a number of copies that a real run may not
+        // have.
         if step.fault().is_some() || (self.copies.is_unlimited && !is_exact) {
             return Obligations(u64::MAX);
         }
@@ -136,7 +139,8 @@ impl Schedules {
         }
     }
 
-    /// Returns whether a state shows the goal, given the obligations that can never be fulfilled from it.
+    /// Returns whether a state shows the goal, given the obligations that can never be fulfilled
+    /// from it.
     pub(super) fn is_stuck_at_goal(&self, state: &Row, stuck: Obligations) -> bool {
         match &self.target {
             target if target.is_about_liveness() => stuck.violated() != 0,

@@ -29,8 +29,8 @@ impl fmt::Display for Move {
     }
 }
 
-/// The model for at most [`PROCESSES`](Self::PROCESSES) processes. Only the handling of rows is compiled for each
-/// width, not the transition rules.
+/// The model for at most [`PROCESSES`](Self::PROCESSES) processes. Only the handling of rows is
+/// compiled for each width, not the transition rules.
 pub(in crate::explore) struct Packed<const W: usize>(pub(in crate::explore) Schedules);
 
 impl<const W: usize> Packed<W> {
@@ -59,8 +59,8 @@ impl<const W: usize> Packed<W> {
         Plan { steps, may_pause: !self.0.setup.is_built_in(), is_exact: true }
     }
 
-    /// Calls `found` with hashes of parts of a state: each process with the remaining faults, and its status with the
-    /// names of all states. A state in the middle of a handler has none.
+    /// Calls `found` with hashes of parts of a state: each process with the remaining faults, and
+    /// its status with the names of all states. A state in the middle of a handler has none.
     pub(in crate::explore) fn features(&self, state: &[u32; W], mut found: impl FnMut(u64)) {
         let (model, row) = (&self.0, unpacked(state));
         if model.busy(&row).is_some() {
@@ -117,7 +117,8 @@ fn unpacked<const W: usize>(state: &[u32; W]) -> Row {
 }
 
 impl Schedules {
-    /// Returns the state of the process that a fault affects, whether its timers are overdue or not.
+    /// Returns the state of the process that a fault affects, whether its timers are overdue or
+    /// not.
     fn place(&mut self, fault: &ScheduleStep, row: &Row) -> u32 {
         let process = match fault {
             ScheduleStep::Fault(fault) => fault.process().copied(),

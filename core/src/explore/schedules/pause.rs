@@ -1,8 +1,9 @@
 //! Determines where other processes may interleave with a handler in a Lab program.
 //!
-//! Processes cannot detect such interleaving, but it can affect a property. For example, the orchestrator may complete
-//! a saga between a service's `send DONE` and its `force did`. A handler therefore pauses after a visible effect if the
-//! timing of a remaining effect matters to a property.
+//! Processes cannot detect such interleaving, but it can affect a property. For example, the
+//! orchestrator may complete a saga between a service's `send DONE` and its `force did`. A handler
+//! therefore pauses after a visible effect if the timing of a remaining effect matters to a
+//! property.
 
 use crate::{
     event::Event,
@@ -10,7 +11,8 @@ use crate::{
     world::Node,
 };
 
-/// Returns whether others may act before the next effect of a process that has just caused these events.
+/// Returns whether others may act before the next effect of a process that has just caused these
+/// events.
 pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>) -> bool {
     let Some(running) = &process.running else { return false };
 
@@ -30,8 +32,8 @@ pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>
     };
     let Some(judged) = running.queue.iter().position(is_judged) else { return false };
 
-    // Sending earlier hides nothing, so one pause after the last message of a broadcast is enough. A note takes effect
-    // together with the effect before it.
+    // Sending earlier hides nothing, so one pause after the last message of a broadcast is enough.
+    // A note takes effect together with the effect before it.
     let sends = running.queue.iter().take(judged).filter(|it| matches!(it, Effect::Send { .. }));
     let pauses_later =
         sends.count() > usize::from(matches!(running.queue[judged], Effect::Note(_)));

@@ -1,4 +1,5 @@
-//! The interface through which a search sees the processes of any protocol: as numbered states and messages.
+//! The interface through which a search sees the processes of any protocol: as numbered states and
+//! messages.
 
 use alloc::{rc::Rc, vec::Vec};
 use core::cell::RefCell;
@@ -23,7 +24,8 @@ pub(in crate::explore) type MakeProcesses = fn(&Setup, &Budget, Detail) -> Share
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::explore) enum Detail {
     Full,
-    /// Omits whatever is only displayed, and superseded records unless the budget allows an older log to be restored.
+    /// Omits whatever is only displayed, and superseded records unless the budget allows an older
+    /// log to be restored.
     Relevant,
 }
 
@@ -45,8 +47,8 @@ pub(in crate::explore) enum Stimulus {
     Advance,
     /// The message with this id arrives.
     Receive(u32),
-    /// Local work ends with the result that a vote or a fault prescribes. A refusal becomes a success if the process has
-    /// no [refusals left](crate::protocol::RefusalsLeft).
+    /// Local work ends with the result that a vote or a fault prescribes. A refusal becomes a
+    /// success if the process has no [refusals left](crate::protocol::RefusalsLeft).
     Finish(Work, WorkOutcome),
     /// A timer fires.
     Fire(u8),
@@ -76,7 +78,8 @@ impl Stimulus {
         }
     }
 
-    /// Encodes the stimulus as a unique number. Three bits hold the kind, and all eight values are in use.
+    /// Encodes the stimulus as a unique number. Three bits hold the kind, and all eight values are
+    /// in use.
     pub(in crate::explore) fn code(self) -> u32 {
         let (kind, more) = match self {
             Self::Advance => (0, 0),
@@ -119,7 +122,8 @@ pub(in crate::explore) struct Reaction {
     pub(in crate::explore) events: Vec<Event>,
     /// The parts of a Lab program that ran.
     pub(in crate::explore) reached: Reached,
-    /// Whether a property could tell if other processes act before the next effect. See [`pauses`](super::pauses).
+    /// Whether a property could tell if other processes act before the next effect. See
+    /// [`pauses`](super::pauses).
     pub(in crate::explore) pauses: bool,
 }
 
@@ -138,13 +142,15 @@ pub(in crate::explore) struct NodeView {
     pub(in crate::explore) status: Status,
     /// The local work in progress.
     pub(in crate::explore) work: Vec<Work>,
-    /// The number of entries at the end of `work` that [may or may not be in progress](super::repeated_work).
+    /// The number of entries at the end of `work` that
+    /// [may or may not be in progress](super::repeated_work).
     pub(in crate::explore) uncounted_work: usize,
     /// The kinds of the armed timers.
     pub(in crate::explore) timers: Vec<u8>,
     /// The kinds of the timers that were already armed when the system was last idle.
     pub(in crate::explore) overdue: Vec<u8>,
-    /// The kinds of the timers that have stayed armed from one idle moment to the next, if any timer is shorter.
+    /// The kinds of the timers that have stayed armed from one idle moment to the next, if any
+    /// timer is shorter.
     pub(in crate::explore) survivors: Vec<u8>,
     /// The kinds of the armed timers that are not backing off.
     pub(in crate::explore) steady: Vec<u8>,
@@ -172,12 +178,13 @@ pub(in crate::explore) enum Activity {
     Paused,
 }
 
-/// The type-erased processes of a run. States and messages are numbered from zero in order of discovery.
+/// The type-erased processes of a run. States and messages are numbered from zero in order of
+/// discovery.
 pub(in crate::explore) trait Processes {
     /// Begins the transaction.
     fn begin(&mut self, setup: &Setup) -> Beginning;
-    /// Returns the reaction to a stimulus, or `None` for a disk fault that is impossible in this state. Any other
-    /// stimulus must be enabled.
+    /// Returns the reaction to a stimulus, or `None` for a disk fault that is impossible in this
+    /// state. Any other stimulus must be enabled.
     fn react(
         &mut self,
         setup: &Setup,
@@ -185,7 +192,8 @@ pub(in crate::explore) trait Processes {
         node: u32,
         stimulus: Stimulus,
     ) -> Option<Reaction>;
-    /// Returns `true` only if receiving a message would change nothing. This is much faster than [`Self::react`].
+    /// Returns `true` only if receiving a message would change nothing. This is much faster than
+    /// [`Self::react`].
     fn ignores(&self, setup: &Setup, id: ProcessId, node: u32, envelope: u32) -> bool;
     /// Returns the processes whose replies a timer of this kind awaits in this state.
     fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet;

@@ -1,5 +1,5 @@
-//! Implements [`Processes`] by running a protocol in a [`World`]. This module and [`replay`] are the only parts of the
-//! search that are compiled for each protocol.
+//! Implements [`Processes`] by running a protocol in a [`World`]. This module and [`replay`] are
+//! the only parts of the search that are compiled for each protocol.
 
 use alloc::{rc::Rc, vec::Vec};
 use core::cell::RefCell;
@@ -92,11 +92,13 @@ impl<P: Protocol> Local<P> {
 /// The processes of a run of one protocol.
 pub(in crate::explore) struct ProcessesOf<P: Protocol> {
     nodes: Interner<Local<P>>,
-    /// The size of the logs, pending work and pending effects of all states, which a protocol may let grow without a bound.
+    /// The size of the logs, pending work and pending effects of all states, which a protocol may
+    /// let grow without a bound.
     log_bytes: u64,
     horizons: AttemptHorizons,
     repeat_rule: RepeatRule,
-    /// Whether [repeated work](super::repeated_work) is limited, which is sound only in a proof of safety.
+    /// Whether [repeated work](super::repeated_work) is limited, which is sound only in a proof of
+    /// safety.
     caps_work: bool,
     has_capped_log: bool,
     compacts: bool,
@@ -149,7 +151,8 @@ impl<P: Protocol> ProcessesOf<P> {
         number
     }
 
-    /// Limits the repeated records and work of a process that has reacted, so that a program has finitely many states.
+    /// Limits the repeated records and work of a process that has reacted, so that a program has
+    /// finitely many states.
     fn limit_repeats(&mut self, cx: Context<'_, P>, local: &mut Local<P>) {
         let Local { node, uncounted_work, capped_log, .. } = local;
         self.repeat_rule.apply(cx.setup, &mut node.log);

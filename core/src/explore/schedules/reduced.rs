@@ -1,11 +1,13 @@
 //! Applies the [reductions](crate::explore::reduction) to a state of the model.
 //!
-//! A message that can no longer affect its receiver is *junk*. Removing it at once is the same as delivering it at once,
-//! which is a run of the exact model. It hides no run either, because junk in flight can only hold back a timer or make
-//! a timeout count as premature, and a premature timeout only excuses an abort.
+//! A message that can no longer affect its receiver is *junk*. Removing it at once is the same as
+//! delivering it at once, which is a run of the exact model. It hides no run either, because junk
+//! in flight can only hold back a timer or make a timeout count as premature, and a premature
+//! timeout only excuses an abort.
 //!
-//! The exception is the pass that marks timers as overdue when the system is idle. There, a run that avoids being idle
-//! has fewer ways to finish, so one junk message stays in flight to represent all of them.
+//! The exception is the pass that marks timers as overdue when the system is idle. There, a run
+//! that avoids being idle has fewer ways to finish, so one junk message stays in flight to
+//! represent all of them.
 
 use alloc::{rc::Rc, vec::Vec};
 
@@ -63,7 +65,8 @@ impl Schedules {
         state
     }
 
-    /// Returns the messages that may be in flight in a real run although the reduced state lacks them.
+    /// Returns the messages that may be in flight in a real run although the reduced state lacks
+    /// them.
     pub(super) fn discarded(&self, state: &Row) -> Vec<u32> {
         let (gone, restarting) = (self.gone(state), self.restarting(state));
         let flights = self.networks.value(state[NETWORK]);
@@ -85,7 +88,8 @@ impl Schedules {
         }
 
         let Reduction::Tables(tables) = &self.recipe.reduction else { return false };
-        // Timers that await a process also react to the loss or arrival of a message that its receiver ignores.
+        // Timers that await a process also react to the loss or arrival of a message that its
+        // receiver ignores.
         let affects_timers = self.timer_rule == TimerRule::Awaited
             && (!self.is_up(state, to) || rest.may_record_loss(from, to));
         !affects_timers && tables.is_dead(to, node(state, to), future(restarting, to), envelope)
@@ -129,7 +133,8 @@ mod tests {
         scenario::Draft,
     };
 
-    /// Returns every reachable combination of the states and timers of running processes, and the number of states.
+    /// Returns every reachable combination of the states and timers of running processes, and the
+    /// number of states.
     fn combinations(query: &Query, reduction: Reduction) -> (BTreeSet<Vec<String>>, usize) {
         let recipe = Recipe { reduction, ..Recipe::exact(&query.scenario) };
         let mut model = Schedules::new(query, query.target().unwrap(), &recipe);
@@ -148,7 +153,8 @@ mod tests {
         (all.collect(), seen.len())
     }
 
-    /// A verdict is too coarse to notice a timer that fires a little later, because of a loss that was not recorded.
+    /// A verdict is too coarse to notice a timer that fires a little later, because of a loss that
+    /// was not recorded.
     #[test]
     #[ignore = "long: `cargo xtask test --all` runs it"]
     fn the_reduced_model_reaches_the_same_combinations_of_states() {
@@ -157,7 +163,8 @@ mod tests {
             let (protocol, variant) = ProtocolId::variant(id).unwrap();
             Draft { options: protocol.info().options_of(variant), ..Draft::new(protocol, 2) }
         });
-        // No participant handles this ACK, but losing it lets the coordinator time out while they are still preparing.
+        // No participant handles this ACK, but losing it lets the coordinator time out while they
+        // are still preparing.
         let template = TEMPLATES.iter().find(|it| it.id == "2pc").unwrap().source;
         let source = template.replace("goto WAIT", "goto WAIT; send ACK to first(participants)");
         let program = Draft::of_program(&Program::parse(&source).unwrap(), 2);

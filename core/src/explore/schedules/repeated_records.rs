@@ -1,12 +1,13 @@
 //! Keeps the logs of a search finite, although a program may write the same record on every retry.
 //!
-//! Only the latest copy of a record is stored if no restart can read the others. That holds for a Lab source, which can
-//! read only the last record and the latest of each type; for a program that gets compacted logs; and once no recovery is
-//! left.
+//! Only the latest copy of a record is stored if no restart can read the others. That holds for a
+//! Lab source, which can read only the last record and the latest of each type; for a program that
+//! gets compacted logs; and once no recovery is left.
 //!
-//! A program that gets full logs can count the copies, so up to [`MAX_RECORD_COPIES`] are stored. A restart from a log
-//! with that many is compared with restarts from longer logs. If they differ, the search is inconclusive. If they agree,
-//! a pass states the cap among its bounds, but there is no proof for any number of faults.
+//! A program that gets full logs can count the copies, so up to [`MAX_RECORD_COPIES`] are stored. A
+//! restart from a log with that many is compared with restarts from longer logs. If they differ,
+//! the search is inconclusive. If they agree, a pass states the cap among its bounds, but there is
+//! no proof for any number of faults.
 
 use alloc::vec::Vec;
 use core::iter::repeat_n;
@@ -74,7 +75,8 @@ pub(in crate::explore) struct CappedLog {
 }
 
 impl CappedLog {
-    /// Compares the restart from a log with those from longer logs. Returns `None` if no record has reached the cap.
+    /// Compares the restart from a log with those from longer logs. Returns `None` if no record has
+    /// reached the cap.
     pub(super) fn probe<P: Machine>(cx: Context<'_, P>, log: &[P::Record]) -> Option<Self> {
         let external = cx.setup.program.as_ref()?.external()?;
         let restart = |log: &[P::Record]| {
@@ -122,7 +124,8 @@ impl CappedLog {
 }
 
 impl Schedules {
-    /// Removes the repeated records of some processes if no recovery is left. Tables already merge such states.
+    /// Removes the repeated records of some processes if no recovery is left. Tables already merge
+    /// such states.
     pub(super) fn forget_repeats(&mut self, state: &mut Row, processes: ProcessSet) {
         if self.forgets_repeats && self.rest(state).left.recoveries == 0 {
             for id in processes {

@@ -1,14 +1,17 @@
-//! Keeps the local work of an unbounded search finite, although a program may start work for every copy of a message.
+//! Keeps the local work of an unbounded search finite, although a program may start work for every
+//! copy of a message.
 //!
-//! Once more than [`MAX_COPIES`] copies of some work are in progress, the others are no longer counted. Until the process
-//! crashes, that work may then end any number of times, and the process counts as idle as soon as the counted copies have
-//! ended. This covers every real run and a few more, which is enough for a proof of safety.
+//! Once more than [`MAX_COPIES`] copies of some work are in progress, the others are no longer
+//! counted. Until the process crashes, that work may then end any number of times, and the process
+//! counts as idle as soon as the counted copies have ended. This covers every real run and a few
+//! more, which is enough for a proof of safety.
 
 use alloc::vec::Vec;
 
 use crate::protocol::Work;
 
-/// The number of copies of the same work that are counted. A shard of a store needs one for each transaction.
+/// The number of copies of the same work that are counted. A shard of a store needs one for each
+/// transaction.
 const MAX_COPIES: usize = 4;
 
 /// The work of which a process may have more copies in progress than are counted, sorted.

@@ -17,8 +17,8 @@ use crate::{
     snapshot::Rival,
 };
 
-/// A callback for a step and its resulting state. Dynamic dispatch avoids compiling the transition rules for each of
-/// the three row widths.
+/// A callback for a step and its resulting state. Dynamic dispatch avoids compiling the transition
+/// rules for each of the three row widths.
 pub(super) type Found<'a> = &'a mut dyn FnMut(ScheduleStep, Row);
 
 impl Schedules {
@@ -49,7 +49,8 @@ impl Schedules {
         if let Some(id) = self.busy(&state) {
             self.advance(state, id, found);
 
-            // A process that is alone on its machine finishes its effects, or crashes, before any other acts.
+            // A process that is alone on its machine finishes its effects, or crashes, before any
+            // other acts.
             if self.machine(id).len() == 1 {
                 self.crash(state, id, found);
                 self.flush(state, id, found);
@@ -96,7 +97,8 @@ impl Schedules {
         found(ScheduleStep::Advance(id), self.settled(after));
     }
 
-    /// Returns the ways to take a copy of a message out of the network: a counted one, and perhaps one beyond the cap.
+    /// Returns the ways to take a copy of a message out of the network: a counted one, and perhaps
+    /// one beyond the cap.
     fn removals(
         &self,
         state: Row,
@@ -188,8 +190,8 @@ impl Schedules {
         }
     }
 
-    /// Lets the lazy records of a process reach the disk before it writes more. A crash keeps all lazy records or none, so
-    /// together with this step it keeps any prefix of them.
+    /// Lets the lazy records of a process reach the disk before it writes more. A crash keeps all
+    /// lazy records or none, so together with this step it keeps any prefix of them.
     fn flush(&mut self, state: Row, id: ProcessId, found: Found<'_>) {
         let node = self.node(&state, id);
         let left = &self.rest(&state).left;
@@ -235,7 +237,8 @@ impl Schedules {
         }
     }
 
-    /// Enumerates the disk faults of a process. While it is `busy`, only faults that stop it matter.
+    /// Enumerates the disk faults of a process. While it is `busy`, only faults that stop it
+    /// matter.
     fn disk(&mut self, state: Row, id: ProcessId, busy: bool, found: Found<'_>) {
         if !self.environments.facts(state[REST]).harms_disks {
             return;
@@ -284,7 +287,8 @@ impl Schedules {
         }
     }
 
-    /// Returns whether `machine` may crash. Unless the budget allows total failure, one process must never crash.
+    /// Returns whether `machine` may crash. Unless the budget allows total failure, one process
+    /// must never crash.
     fn is_survived(&self, state: &Row, machine: ProcessSet) -> bool {
         let crashed = self.rest(state).crashed.union(machine);
         let everybody: ProcessSet = self.setup.ids().collect();

@@ -1,4 +1,5 @@
-//! Symmetry reduction, which merges states that differ only in the names of equivalent participants.
+//! Symmetry reduction, which merges states that differ only in the names of equivalent
+//! participants.
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
@@ -57,7 +58,8 @@ impl Symmetry {
 }
 
 impl Schedules {
-    /// Returns the smallest state that differs from `state` only in the names of equivalent participants.
+    /// Returns the smallest state that differs from `state` only in the names of equivalent
+    /// participants.
     pub(super) fn least(&mut self, state: Row) -> Row {
         let mut least = state;
         for place in 1..self.symmetry.renamings.len() {

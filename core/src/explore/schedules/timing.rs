@@ -1,9 +1,10 @@
 //! Decides when a timer may fire.
 //!
-//! Synchronous timing assumes that a timeout is longer than any chain of messages and local work. Each protocol
-//! declares which processes a timer waits for (`awaits`). The search trusts this for built-in protocols. A program or a
-//! custom protocol may get it wrong, so it is searched again with `awaits` ignored. An incorrect declaration can
-//! therefore add schedules, but cannot hide any.
+//! Synchronous timing assumes that a timeout is longer than any chain of messages and local work.
+//! Each protocol declares which processes a timer waits for (`awaits`). The search trusts this for
+//! built-in protocols. A program or a custom protocol may get it wrong, so it is searched again
+//! with `awaits` ignored. An incorrect declaration can therefore add schedules, but cannot hide
+//! any.
 
 use coordinator_workflow::Interruption;
 
@@ -22,7 +23,8 @@ use crate::{
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum TimerRule {
     Always,
-    /// Every process that it awaits is down, cut off or has lost a message; or nothing else can happen.
+    /// Every process that it awaits is down, cut off or has lost a message; or nothing else can
+    /// happen.
     Awaited,
     /// The whole system has been idle at some point since it was armed.
     Overdue,
@@ -82,12 +84,14 @@ impl Schedules {
         self.networks.value(state[NETWORK]).is_empty() && self.is_quiet(state, &[])
     }
 
-    /// Returns whether this pass relies on the `awaits` of a user's protocol, and so proves nothing.
+    /// Returns whether this pass relies on the `awaits` of a user's protocol, and so proves
+    /// nothing.
     pub(in crate::explore) fn trusts_awaits(&self) -> bool {
         !self.setup.is_built_in() && self.timer_rule == TimerRule::Awaited
     }
 
-    /// Switches to [`TimerRule::Overdue`]. Retries cannot pile up under it, so copies are counted as far as possible.
+    /// Switches to [`TimerRule::Overdue`]. Retries cannot pile up under it, so copies are counted
+    /// as far as possible.
     pub(in crate::explore) fn ignore_awaits(&mut self) {
         self.timer_rule = TimerRule::Overdue;
         self.environments = EnvironmentTable::new(self.timer_rule);
@@ -95,8 +99,9 @@ impl Schedules {
         self.set_cap(MAX_COPIES);
     }
 
-    /// Returns whether a shorter timer might restart this one forever, as a heartbeat does. The timer may still fire, but
-    /// termination cannot rely on it until it has outlived a shorter one. Nor can it rely on a user who may cancel.
+    /// Returns whether a shorter timer might restart this one forever, as a heartbeat does. The
+    /// timer may still fire, but termination cannot rely on it until it has outlived a shorter one.
+    /// Nor can it rely on a user who may cancel.
     pub(super) fn may_be_starved(&self, state: &Row, id: ProcessId, kind: u8) -> bool {
         let plan = self.setup.program.as_ref().and_then(Program::plan);
         if plan.is_some_and(|it| it.timer_of(Interruption::Cancellation) == kind) {

@@ -1,20 +1,22 @@
 //! Recognises messages that can never arrive.
 //!
-//! A message is undeliverable if its receiver is down and no recovery is left, or if the link is cut in both directions
-//! and no heal is left. All that can happen to it is to be lost, which has two effects:
+//! A message is undeliverable if its receiver is down and no recovery is left, or if the link is
+//! cut in both directions and no heal is left. All that can happen to it is to be lost, which has
+//! two effects:
 //!
 //! - The monitor counts a failure. It has already counted the crash or the cut.
 //! - The pair of processes is recorded, so that a synchronous timer of either one can fire. A timer already treats a
 //!   process as missing if it is down, or if it cannot reach the waiting process, and a process that is down has no timers.
 //!
-//! The message and the record can therefore be discarded. A one-way cut does not qualify, because the sender can still
-//! hear the receiver, and only the recorded loss lets the sender's timer fire.
+//! The message and the record can therefore be discarded. A one-way cut does not qualify, because
+//! the sender can still hear the receiver, and only the recorded loss lets the sender's timer fire.
 
 use super::environment::EnvironmentState;
 use crate::protocol::{ProcessId, ProcessSet};
 
 impl EnvironmentState {
-    /// Returns whether a message can never arrive. `gone` holds the processes that are down and cannot restart.
+    /// Returns whether a message can never arrive. `gone` holds the processes that are down and
+    /// cannot restart.
     pub(super) fn is_undeliverable(
         &self,
         gone: ProcessSet,
@@ -30,7 +32,8 @@ impl EnvironmentState {
         gone.contains(from) || self.is_undeliverable(gone, from, to)
     }
 
-    /// Returns whether a loss from `from` to `to` is recorded, or could be later, given that `to` is up now.
+    /// Returns whether a loss from `from` to `to` is recorded, or could be later, given that `to`
+    /// is up now.
     pub(super) fn may_record_loss(&self, from: ProcessId, to: ProcessId) -> bool {
         self.left.losses > 0
             || self.left.cuts > 0

@@ -1,4 +1,5 @@
-//! Chooses the orders of a script's statements to simulate, by bounding how often a transaction is interrupted.
+//! Chooses the orders of a script's statements to simulate, by bounding how often a transaction is
+//! interrupted.
 
 use alloc::vec::Vec;
 
@@ -7,10 +8,11 @@ use crate::protocol::Workload;
 /// The most orders to simulate. The largest script has 1,176 orders with at most one interruption.
 const MAX_ORDERS: usize = 1200;
 
-/// Returns every order up to the highest number of interruptions that [`MAX_ORDERS`] allows, the simplest first.
+/// Returns every order up to the highest number of interruptions that [`MAX_ORDERS`] allows, the
+/// simplest first.
 ///
-/// The orders with one number of interruptions are taken together, so the choice does not depend on how the transactions
-/// are numbered.
+/// The orders with one number of interruptions are taken together, so the choice does not depend on
+/// how the transactions are numbered.
 pub(super) fn least_interrupted(workload: &Workload) -> Vec<Vec<u8>> {
     let turns: Vec<_> =
         workload.transactions().iter().map(|statements| statements.len() + 1).collect();
@@ -35,7 +37,8 @@ struct Orders {
 }
 
 impl Orders {
-    /// Adds each order that continues the prefix with at most `interruptions`. Returns `None` once there are too many.
+    /// Adds each order that continues the prefix with at most `interruptions`. Returns `None` once
+    /// there are too many.
     fn extend(&mut self, interruptions: usize) -> Option<()> {
         if self.turns.iter().all(|turns| *turns == 0) {
             self.complete.push(self.prefix.clone());

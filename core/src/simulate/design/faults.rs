@@ -28,6 +28,7 @@ impl Driver<'_, '_> {
             Fault::Deliver(message) => return self.deliver(place, self.simulation.find(message)?),
             _ => {}
         }
+
         let first = self.simulation.trace.events.len();
         self.simulation.act(place, fault)?;
         match self.simulation.trace.events[first] {
@@ -55,6 +56,7 @@ impl Driver<'_, '_> {
             }
             _ => {}
         }
+
         self.observe(false);
         Ok(())
     }
@@ -75,6 +77,7 @@ impl Driver<'_, '_> {
                 ActionError::Down(to)
             });
         }
+
         let Parcel { flights, copies, .. } = &mut self.parcels[at];
         if let Some(copy) = copies.iter_mut().find(|it| **it == message) {
             core::mem::swap(copy, &mut flights[0]);
@@ -110,6 +113,7 @@ impl Driver<'_, '_> {
     fn crash(&mut self, role: ProcessId) {
         let is_own = |at: &usize| self.runs[*at].role == role && self.runs[*at].has_arrived;
         let dead: Vec<_> = (0..self.runs.len()).filter(is_own).collect();
+
         let declared = &self.design.roles()[role.index()];
         if declared.has_memory() || dead.is_empty() {
             let frames = dead.iter().map(|at| (self.runs[*at].id, self.runs[*at].frame.clone()));
@@ -119,8 +123,10 @@ impl Driver<'_, '_> {
                 self.note(at, ActKind::Crash(self.runs[at].frame.clone()));
             }
         }
+
         self.values[role.index()] = declared.restarted(&self.values[role.index()]);
         self.bury(role, &dead);
+
         // Even an immediate restart takes time.
         let ticks = self.simulation.scenario.environment.force_ticks;
         let now = &mut self.simulation.scheduler.now;
@@ -134,6 +140,7 @@ impl Driver<'_, '_> {
         for &at in dead.iter().rev() {
             self.abort(at);
         }
+
         self.discard_lost();
         if callees.iter().any(|id| self.find(*id).is_some()) {
             self.check(role, Assumption::NoLateCalls);

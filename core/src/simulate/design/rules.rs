@@ -12,6 +12,7 @@ impl Driver<'_, '_> {
     /// Records the state after a step, and tests the rules.
     pub(super) fn observe(&mut self, is_bookkeeping: bool) {
         self.discard_lost();
+
         let cursor = self.simulation.trace.len();
         let is_new = self.record.moments.last().is_none_or(|it| it.values != self.values);
         for (index, rule) in self.design.rules().iter().enumerate() {
@@ -34,10 +35,12 @@ impl Driver<'_, '_> {
                 }
             }
         }
+
         // The trace keeps these values, and shows them as text.
         for values in self.runs.iter().map(|it| &it.frame.message().arguments).chain(&self.values) {
             self.budget.spend_on(values);
         }
+
         let running = self.runs.iter().filter(|it| it.has_arrived);
         let running = running.map(|it| it.frame.message().clone()).collect();
         let (acts, values) = (mem::take(&mut self.acts), self.values.clone());
@@ -54,15 +57,18 @@ impl Driver<'_, '_> {
         }
     }
 
-    /// Returns the status of each `eventually` rule by what can follow without faults. It is empty while a failure lasts.
+    /// Returns the status of each `eventually` rule, judged by what can follow without faults. The
+    /// result is empty while a failure lasts.
     ///
-    /// The run repeats from the cursor `since`. It must show what the search predicts, which covers other branches too.
+    /// The run repeats from the cursor `since`. It must show what the search predicts, which covers
+    /// other branches too.
     pub(super) fn prospects(&self, since: u32) -> Vec<RuleStatus> {
         let (rules, setup) = (self.design.rules(), &self.simulation.setup);
         let is_whole = setup.ids().all(|from| setup.ids().all(|to| self.reaches(from, to)));
         if !is_whole || rules.iter().all(|it| it.kind == RuleKind::Always) {
             return Vec::new();
         }
+
         let status = |(outlook, false_at): (Outlook, &Option<u32>)| match outlook {
             Outlook::Stuck if *false_at >= Some(since) => RuleStatus::Broken,
             Outlook::Holds if *false_at < Some(since) => RuleStatus::Holds,
@@ -83,10 +89,12 @@ impl Driver<'_, '_> {
             let stack = iter::successors(Some(root), |it| Some(&self.runs[self.find(it.awaits?)?]));
             (origin, stack.map(|it| it.frame.clone()).collect())
         };
+
         let tasks = self.runs.iter().filter(|it| self.caller_of(it.id).is_none()).map(task);
         let waiting = self.parcels.iter().filter_map(Parcel::event).cloned();
         let spent =
             self.started.iter().filter(|it| self.design.handlers()[it.handler].trigger.is_once());
+
         Situation::new(
             self.values.clone(),
             tasks.collect(),

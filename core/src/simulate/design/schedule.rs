@@ -1,7 +1,8 @@
 //! Chooses the next step of a design's run, and ends the run. Links depend on these choices.
 //!
-//! Replies, timeouts and redeliveries come first, and then the first possible turn of the schedule. Otherwise the
-//! handlers in progress finish, and jobs and events take turns until the state repeats.
+//! Replies, timeouts and redeliveries come first, and then the first possible turn of the schedule.
+//! Otherwise the handlers in progress finish, and jobs and events take turns until the state
+//! repeats.
 
 use alloc::vec::Vec;
 
@@ -18,7 +19,7 @@ use crate::{
 const COPIES: usize = 2;
 /// The number of jobs and events that start after the last fault or turn before a run is cut off.
 const MAX_STARTS: usize = 100;
-/// The same once a rule is broken, if it is not the one that the run is about.
+/// The same limit once a rule is broken, unless that rule is the one that the run is about.
 const GRACE_STARTS: usize = 12;
 /// The number of parcels, or of handlers in progress, above which a run is cut off.
 const MAX_PENDING: usize = 256;
@@ -116,7 +117,8 @@ impl<'a> Rounds<'a> {
             return Ok(Next::Settled(Some(step)));
         }
 
-        // Handlers in progress come first, then messages that have never started, then the least recently started.
+        // Handlers in progress come first, then messages that have never started, then the least
+        // recently started.
         moves.retain(|next| driver.is_owed(next));
         let last_start = |message| driver.started.iter().position(|other| other == message);
         let rank = |next| match driver.subject(next) {
@@ -152,7 +154,8 @@ impl<'a> Rounds<'a> {
         Ok(Next::Move(next.clone(), None))
     }
 
-    /// Finds the first turn that asks for one of `moves`. Returns the index of the move, and that of the turn.
+    /// Finds the first turn that asks for one of `moves`. Returns the index of the move, and that
+    /// of the turn.
     fn first_possible_turn(
         &self,
         driver: &Driver<'_, '_>,
@@ -260,7 +263,8 @@ impl Driver<'_, '_> {
                 .any(|run| run.role == role && !matches!(run.source, Source::Call(_)))
     }
 
-    /// Returns whether a parcel waits out a crash or a cut: it is an event, or its call cannot time out.
+    /// Returns whether a parcel waits out a crash or a cut: it is an event, or its call cannot time
+    /// out.
     fn is_reliable(&self, parcel: &Parcel) -> bool {
         let is_patient = |at: usize| !self.design.may_time_out(&self.runs[at].frame);
         parcel.callee().is_none_or(|id| self.caller_of(id).is_some_and(is_patient))
@@ -319,7 +323,8 @@ impl Driver<'_, '_> {
         }
     }
 
-    /// Returns the message that one of the [`Self::moves`] handles, and the index of its run if that exists.
+    /// Returns the message that one of the [`Self::moves`] handles, and the index of its run if
+    /// that exists.
     pub(super) fn subject<'m>(&'m self, next: &'m Move) -> (&'m Message, Option<usize>) {
         let at = match next {
             Move::Start(job) => return (job, None),

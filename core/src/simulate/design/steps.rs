@@ -45,6 +45,7 @@ impl Driver<'_, '_> {
         let Simulation { trace, scheduler, .. } = &mut *self.simulation;
         let (first, messages) = (trace.events.len(), trace.messages.len());
         trace.open_step(scheduler.now, intervention);
+
         let role = change(self);
         let Simulation { trace, world, setup, last_of, .. } = &mut *self.simulation;
         let is_silent = trace.events.len() == first;
@@ -60,13 +61,16 @@ impl Driver<'_, '_> {
                 trace.events.push(Event::Changed { process, was: status.outcome_status, status });
             }
         }
+
         trace.close_step(last_of, self.acts.last().map(|it| it.line));
         self.simulation.follow(first);
         self.simulation.lose_by_chance(messages);
+
         let sent = MessageId(bounded(messages));
         if let Some(parcel) = self.parcels.iter_mut().find(|it| it.flights == [sent]) {
             parcel.due = self.simulation.scheduler.arrival(sent);
         }
+
         self.observe(is_silent && matches!(self.acts[..], [Act { kind: ActKind::Return(_), .. }]));
     }
 
@@ -81,6 +85,7 @@ impl Driver<'_, '_> {
         let (at, has_arrived) = (self.runs.len(), !matches!(source, Source::Call(_)));
         let (role, line) = (self.role_of(message), self.design.handlers()[message.handler].line);
         let frame = self.design.frame(message.clone());
+
         self.last_id += 1;
         self.runs.push(Run {
             id: self.last_id,
@@ -91,6 +96,7 @@ impl Driver<'_, '_> {
             awaits: None,
             line,
         });
+
         if has_arrived {
             self.started.retain(|it| it != message);
             self.started.push(message.clone());
@@ -99,7 +105,8 @@ impl Driver<'_, '_> {
         at
     }
 
-    /// Runs a handler up to its next effect, along `branches` if they exist, and else along the first ones.
+    /// Runs a handler up to its next effect. It takes the given `branches` if they exist, and
+    /// otherwise the first ones.
     fn advance(&mut self, at: usize, branches: &[usize]) -> ProcessId {
         let Run { id, role, source, .. } = self.runs[at];
         let all = self.budget.advance(
@@ -109,8 +116,10 @@ impl Driver<'_, '_> {
             true,
         );
         let Ok(mut all) = all.map_err(|halt| self.record.halt = Some(halt)) else { return role };
+
         let chosen = all.iter().position(|it| it.choices.iter().map(|it| &it.1).eq(branches));
         let advance = all.swap_remove(chosen.unwrap_or(0));
+
         let caller = if let Source::Call(caller) = source { Some(caller) } else { None };
         let Simulation { trace, world, setup, scheduler, scenario, .. } = &mut *self.simulation;
         let records = world.node(role).log.stable();
@@ -118,15 +127,19 @@ impl Driver<'_, '_> {
             node.is_busy = true;
             node.apply(self.design, &advance, caller, out);
         });
+
+        // A forced write takes time.
         if let Some(step) =
             trace.steps.last_mut().filter(|_| world.node(role).log.stable() > records)
         {
             step.at = Tick(step.at.0.saturating_add(scenario.environment.force_ticks.into()));
             scheduler.now = step.at;
         }
+
         self.acts.extend(advance.acts(role.index(), id, self.last_id + 1));
         self.moved.push(id);
         (self.runs[at].frame, self.runs[at].line) = (advance.frame, advance.line);
+
         match (advance.stop, caller) {
             (Stop::Call(request), _) => {
                 self.start(&request, Source::Call(role));
@@ -195,7 +208,8 @@ impl Driver<'_, '_> {
         self.enqueue(content, from, to, Some(message));
     }
 
-    /// Adds a parcel, or merges it with an identical event. An event without a message returns to the head of its queue.
+    /// Adds a parcel, or merges it with an identical event. An event without a message returns to
+    /// the head of its queue.
     fn enqueue(
         &mut self,
         content: Content,
@@ -211,9 +225,11 @@ impl Driver<'_, '_> {
             (true, None) => queue.next(),
             (false, _) => queue.find(|it| it.content == content),
         };
+
         if let Some(twin) = twin.filter(|it| may_merge && it.content == content) {
             return twin.flights.extend(message);
         }
+
         let (flights, due) = (Vec::from_iter(message), self.simulation.scheduler.now);
         let at = message.map_or(0, |_| self.parcels.len());
         self.parcels.insert(at, Parcel { content, from, to, flights, copies: Vec::new(), due });
@@ -237,12 +253,14 @@ impl Driver<'_, '_> {
             debug_assert!(done.is_ok(), "a parcel's messages are in flight");
         }
         parcel.flights.extend(parcel.copies.pop());
+
         trace.events[first..].iter().find(|it| matches!(it, Event::Received { .. }))?;
         let (content, from, to) = (parcel.content.clone(), parcel.from, parcel.to);
         let is_repeated = !parcel.flights.is_empty();
         if !is_repeated {
             self.parcels.remove(at);
         }
+
         match content {
             Content::Event(event) => {
                 let at = self.start(&event, Source::Event(from));
@@ -271,6 +289,7 @@ impl Driver<'_, '_> {
             Content::Request(_) => Timeout::Late,
             _ => Timeout::ReplyLost,
         };
+
         let caller = self.caller_of(id)?;
         let role = self.runs[caller].role;
         if !self.design.may_time_out(&self.runs[caller].frame) {
@@ -278,6 +297,7 @@ impl Driver<'_, '_> {
         } else if timeout == Timeout::Late {
             self.check(role, Assumption::NoLateCalls);
         }
+
         self.note(caller, ActKind::TimeOut(timeout));
         self.resume(id, Err(()));
         Some(role)

@@ -1,4 +1,5 @@
-//! Converts a finding of the search to a scenario: its order becomes a schedule, and its faults become interventions.
+//! Converts a finding of the search to a scenario: its order becomes a schedule, and its faults
+//! become interventions.
 
 use alloc::{format, string::String, vec::Vec};
 use core::mem;
@@ -15,7 +16,8 @@ use crate::{
     trace::Trace,
 };
 
-/// Returns a run of a design without faults, in which each instance of a `may` job starts once if it can.
+/// Returns a run of a design without faults, in which each instance of a `may` job starts once if
+/// it can.
 #[expect(clippy::missing_panics_doc, reason = "a design has fewer roles than a run can have")]
 pub fn design_scenario(design: &Design) -> Scenario {
     draft(design, None).build().expect("a run without faults is valid")
@@ -45,9 +47,11 @@ fn reproduce(
     let failed = |why: String| {
         Invalid::Program(format!("the simulator cannot reproduce the finding: {why}"))
     };
+
     let draft = transcribe(design, rule, witness, ignores_unread).map_err(failed)?;
     let ignored = if ignores_unread { design.unread() } else { Vec::new() };
     let expected = without(&ignored, &witness.values);
+
     let scenario = draft.build()?;
     let trace = simulate(&scenario);
     let is_reproduced = trace.design_run().is_some_and(|run| {
@@ -55,6 +59,7 @@ fn reproduce(
             && run.contradiction().is_none()
             && trace.refused.is_empty()
     });
+
     is_reproduced.then_some(scenario).ok_or_else(|| {
         failed(obstacle(&trace, trace.design_run().is_some_and(|it| it.halt().is_some())))
     })
@@ -91,6 +96,7 @@ fn transcribe(
         turns: Vec::new(),
         interventions: Vec::new(),
     };
+
     let mut before = 0;
     for moves in [&witness.moves, &witness.cycle] {
         before = scribe.turns.len();
@@ -101,6 +107,7 @@ fn transcribe(
             ));
         }
     }
+
     let Scribe { turns, interventions, .. } = scribe;
     let schedule =
         Schedule { rule: Some(rule), cycle: turns.len() - before, turns, ignores_unread };
@@ -126,12 +133,14 @@ impl Scribe<'_, '_> {
             {
                 return None;
             }
+
             let role = ProcessId(bounded(act.role));
             if !matches!(act.kind, ActKind::TimeOut(_)) {
                 while let Some(next) = self.driver.automatic() {
                     self.driver.perform(&next, &[], None);
                 }
             }
+
             match &act.kind {
                 ActKind::Start(message) => {
                     self.ids.push((act.run, self.driver.last_id + 1));
@@ -197,14 +206,17 @@ impl Scribe<'_, '_> {
         Some(())
     }
 
-    /// Duplicates a message. The scenario does so when it is sent, which stays possible if other faults move.
+    /// Duplicates a message. The scenario does so when it is sent, which stays possible if other
+    /// faults move.
     fn duplicate(&mut self, message: MessageId) -> Option<()> {
         let trace = &self.driver.simulation.trace;
         let named = trace.labelled(message);
         let original = MessageRef { copy: 0, ..named };
         let sent_in = trace.messages[trace.message(original)?.index()].sent_in;
+
         self.driver.inject(0, &Fault::Duplicate(named)).ok()?;
         let (trigger, fault) = (Trigger::Sent(original), Fault::Duplicate(original));
+
         // The duplication is a step, which now precedes the faults since the sending.
         let steps = &self.driver.simulation.trace.steps[sent_in as usize..];
         let mut later = steps.iter().filter(|it| it.intervention.is_some()).count() - 1;
@@ -214,6 +226,7 @@ impl Scribe<'_, '_> {
             }
             later = later.saturating_sub(1);
         }
+
         self.interventions.push(Intervention { trigger, fault });
         Some(())
     }
@@ -225,6 +238,7 @@ impl Scribe<'_, '_> {
         let parcel = parcels.iter().find(|it| it.callee() == Some(callee))?;
         let message = simulation.trace.labelled(*parcel.flights.first()?);
         let ticks = simulation.scenario.environment.timeout_ticks.into();
+
         self.inject(match timeout {
             Timeout::Late => Fault::Delay { message, ticks },
             _ => Fault::Drop(message),
