@@ -1,8 +1,9 @@
 //! Reads saga definitions, and reports each way in which they can end half done.
 //!
-//! [`read`] accepts a saga file, an AWS Step Functions definition or a Seata state machine, and [`check`] searches the
-//! failures of each saga in it. [`review`] does both, and also returns the open questions.
-//! [`Checker::of_code`] checks the recordings of a saga that is written as code. The crate performs no I/O.
+//! [`read`] accepts a saga file, an AWS Step Functions definition or a Seata state machine, and
+//! [`check`] searches the failures of each saga in it. [`review`] does both, and also returns the
+//! open questions. [`Checker::of_code`] checks the recordings of a saga that is written as code.
+//! The crate performs no I/O.
 //!
 //! ```
 //! use coordinator_saga::{Assumptions, Verdict, check, read, workflow::Bounds};

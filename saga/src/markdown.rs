@@ -10,10 +10,12 @@ use crate::{
     error::with_visible_direction, table::ManualCheck,
 };
 
-/// Formats a review as GitHub Flavored Markdown. `file` is the name of the definition, and may be empty.
+/// Formats a review as GitHub Flavored Markdown. `file` is the name of the definition, and may be
+/// empty.
 ///
-/// Each state machine starts with its conclusion. Findings are numbered as `coordinator saga check` numbers them. Names
-/// from the definition are escaped, so they cannot add links, HTML or formatting.
+/// Each state machine starts with its conclusion. Findings are numbered as `coordinator saga check`
+/// numbers them. Names from the definition are escaped, so they cannot add links, HTML or
+/// formatting.
 pub fn markdown(file: &str, review: &Review) -> String {
     let blocks: Vec<String> =
         review.machines.iter().flat_map(|checked| machine(file, checked)).collect();

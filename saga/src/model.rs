@@ -78,7 +78,8 @@ impl Machine {
 }
 
 impl Assumptions {
-    /// Returns every assumption of a document, inferred or not, except those that depend on an open question.
+    /// Returns every assumption of a document, inferred or not, except those that depend on an open
+    /// question.
     pub fn of(document: &Document) -> Self {
         let mut all = Self::default();
         for machine in &document.machines {
@@ -100,6 +101,7 @@ impl Assumptions {
                 }
                 continue;
             };
+
             if matches!(machine.model, Model::Invalid(_)) {
                 continue;
             }

@@ -1,7 +1,9 @@
-//! Declares a pasted function: proposes a role for each of its calls, and writes the program that records it.
+//! Declares a pasted function: proposes a role for each of its calls, and writes the program that
+//! records it.
 //!
-//! A kit first runs the function against stand-ins, and describes it in a [`Survey`]. The user corrects or confirms
-//! its [rows](Survey::rows). The [program](Survey::program) can pass only when every row is confirmed.
+//! A kit first runs the function against stand-ins, and describes it in a [`Survey`]. The user
+//! corrects or confirms its [rows](Survey::rows). The [program](Survey::program) can pass only when
+//! every row is confirmed.
 
 mod doubts;
 mod program;
@@ -53,7 +55,8 @@ struct Call {
     unawaited: bool,
     /// The constant part of the path that an HTTP client requests.
     route: String,
-    /// The whole path, with `*` for each unknown part, if all uses of the call request the same one.
+    /// The whole path, with `*` for each unknown part, if all uses of the call request the same
+    /// one.
     path: Option<String>,
     context: Option<Context>,
 }
@@ -150,7 +153,8 @@ pub struct Row {
     pub is_minor: bool,
     /// The path that the call requests, such as `/orders/*/cancel`.
     pub path: Option<String>,
-    /// Either `a SELECT` or `clean-up`, if the call is taken to leave nothing to undo because it looks like that.
+    /// Either `a SELECT` or `clean-up`, if the call is taken to leave nothing to undo because it
+    /// looks like that.
     pub harmless_as: Option<&'static str>,
     subject: Subject,
     answers: Vec<Answer>,
@@ -229,7 +233,8 @@ impl Answer {
 }
 
 impl Call {
-    /// Returns the object and the method, such as `self.payments` and `charge`. A function has no object.
+    /// Returns the object and the method, such as `self.payments` and `charge`. A function has no
+    /// object.
     fn parts(&self) -> (&str, &str) {
         self.name.rsplit_once('.').unwrap_or(("", &self.name))
     }

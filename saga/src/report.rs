@@ -22,7 +22,8 @@ pub enum Verdict {
     Passed,
     /// The search found a defect.
     Defects,
-    /// No defect is certain, but the search stopped early or the result depends on an open question.
+    /// No defect is certain, but the search stopped early or the result depends on an open
+    /// question.
     Inconclusive,
     /// The workflow does not look like a saga, so it was not searched.
     NotASaga,
@@ -66,7 +67,8 @@ pub struct FindingReport {
     pub fix: String,
     /// The failures, interruptions and choices of the run, in order.
     pub failures: Vec<String>,
-    /// The names of the choices whose conditions were not evaluated. The run is possible only if the data allows it.
+    /// The names of the choices whose conditions were not evaluated. The run is possible only if
+    /// the data allows it.
     pub depends_on: Vec<String>,
     /// A run with the fewest failures.
     pub run: Run,

@@ -24,9 +24,11 @@ use crate::{
 pub struct Settings {
     /// The numbers of failures, and the memory limit of each search.
     pub bounds: Bounds,
-    /// Whether a compensation may fail on every attempt. It has no effect if [`Bounds::compensations`] is 0.
+    /// Whether a compensation may fail on every attempt. It has no effect if
+    /// [`Bounds::compensations`] is 0.
     pub outage: bool,
-    /// Whether an outage that alerts nobody is a defect even if the saga then fails in a distinguishable way.
+    /// Whether an outage that alerts nobody is a defect even if the saga then fails in a
+    /// distinguishable way.
     pub strict: bool,
 }
 
@@ -66,21 +68,24 @@ pub struct Review {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct MachineReview {
-    /// The verdict and the findings. Its defects are those that hold whatever the answers to the questions.
+    /// The verdict and the findings. Its defects are those that hold whatever the answers to the
+    /// questions.
     #[serde(flatten)]
     pub report: MachineReport,
     /// The conclusion as a title, without a final full stop.
     pub headline: String,
     /// The questions whose answers change the defects, with the first to ask first.
     pub questions: Vec<Question>,
-    /// The reasons why some runs of code were not checked, each with its line. Any of them prevents a pass.
+    /// The reasons why some runs of code were not checked, each with its line. Any of them prevents
+    /// a pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gaps: Vec<Error>,
-    /// The facts about code that the verdict relies on, and that only the user can confirm. They fail a strict check.
+    /// The facts about code that the verdict relies on, and that only the user can confirm. They
+    /// fail a strict check.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cautions: Vec<Caution>,
-    /// Whether the saga passes only because the check is not [strict](Settings::strict): some reading has an outage that
-    /// alerts nobody, and that the user has not accepted.
+    /// Whether the saga passes only because the check is not [strict](Settings::strict): some
+    /// reading has an outage that alerts nobody, and that the user has not accepted.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_unwatched_outage: bool,
     /// The requirements, grouped by the service that must meet them.
@@ -98,9 +103,11 @@ pub struct MachineReview {
     /// The points that only the user can check, with the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub manual_checks: Vec<crate::table::ManualCheck>,
-    /// The edits that remove findings. Empty until [`suggest_fixes`](crate::suggest_fixes) is called.
+    /// The edits that remove findings. Empty until [`suggest_fixes`](crate::suggest_fixes) is
+    /// called.
     pub fixes: Vec<Fix>,
-    /// The defects that the user has accepted. They are not among the report's defects, and do not fail the check.
+    /// The defects that the user has accepted. They are not among the report's defects, and do not
+    /// fail the check.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<AcceptedFinding>,
     /// The problems with saved answers and acceptances, each without a final full stop.
@@ -115,7 +122,8 @@ pub struct MachineReview {
     /// Whether an answer contradicts the model.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) contradicted: bool,
-    /// The name of the state that each defect and then each requirement is about, or an empty string.
+    /// The name of the state that each defect and then each requirement is about, or an empty
+    /// string.
     #[serde(skip)]
     pub(crate) subjects: Vec<String>,
     /// The finding behind each of the report's defects.
@@ -132,10 +140,12 @@ impl MachineReview {
             && (self.has_unwatched_outage || !self.cautions.is_empty())
     }
 
-    /// Replaces the findings with the question [whether this is a saga](Question::IS_SAGA), unless some task is
-    /// certainly a compensation. A pass and an error do not depend on the answer, so they stay.
+    /// Replaces the findings with the question [whether this is a saga](Question::IS_SAGA), unless
+    /// some task is certainly a compensation. A pass and an error do not depend on the answer, so
+    /// they stay.
     ///
-    /// This suits a Step Functions workflow that was found in a folder, and that nobody has called a saga.
+    /// This suits a Step Functions workflow that was found in a folder, and that nobody has called
+    /// a saga.
     pub fn ask_whether_saga(&mut self) {
         let report = &self.report;
         let compensates = |row: &AssumptionRow| {
@@ -165,9 +175,11 @@ impl MachineReview {
         conclusion::Conclusion::MaybeASaga.write(self);
     }
 
-    /// Returns the acceptance of the defect with this index in the report, for [`Assumptions::accept`].
+    /// Returns the acceptance of the defect with this index in the report, for
+    /// [`Assumptions::accept`].
     ///
-    /// Returns `None` if the defect cannot be accepted, because it names no task or a task whose name is hidden.
+    /// Returns `None` if the defect cannot be accepted, because it names no task or a task whose
+    /// name is hidden.
     pub fn acceptance(&self, defect: usize, reason: &str) -> Option<Acceptance> {
         let kind = self.report.defects.get(defect)?.kind;
         Some(Acceptance {
@@ -192,7 +204,7 @@ pub struct AcceptedFinding {
     pub(crate) subject: String,
 }
 
-/// Something that a definition does not settle, and that decides whether it has a defect.
+/// A question that a definition does not settle, and whose answer decides whether it has a defect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Question {
@@ -204,12 +216,14 @@ pub struct Question {
     pub reason: String,
     /// The line of the state that the question is about.
     pub line: u32,
-    /// A defect that depends on the answer, such as `If not, ChargeCard stays applied: …`, if one was found.
+    /// A defect that depends on the answer, such as `If not, ChargeCard stays applied: …`, if one
+    /// was found.
     pub consequence: Option<String>,
 }
 
 impl Question {
-    /// The claim of the question that [`MachineReview::ask_whether_saga`] asks. Its answer does not affect a check.
+    /// The claim of the question that [`MachineReview::ask_whether_saga`] asks. Its answer does not
+    /// affect a check.
     pub const IS_SAGA: &str = "this is a saga";
 }
 
@@ -234,7 +248,8 @@ impl From<Review> for Report {
 
 /// Reads a definition in any [`Format`]. The `saved` assumptions replace the inferred ones.
 ///
-/// An error inside one state machine is returned as [`Model::Invalid`], so that it does not hide the others.
+/// An error inside one state machine is returned as [`Model::Invalid`], so that it does not hide
+/// the others.
 ///
 /// # Errors
 /// If the text is not YAML or JSON, exceeds a limit, or has no definition in a supported format.

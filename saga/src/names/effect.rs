@@ -44,12 +44,14 @@ impl Name {
         self.has(FAILURE) && (self.verb_in(RECORD) || self.verb_in(SEND))
     }
 
-    /// Returns whether the name is that of a message that may ask for a compensation, as `SendRefundCommand` is.
+    /// Returns whether the name is that of a message that may ask for a compensation, as
+    /// `SendRefundCommand` is.
     pub(crate) fn requests_undoing(&self) -> bool {
         self.verb_in(SEND) && (self.has(UNDO) || self.has(REMOVE))
     }
 
-    /// Returns whether the name is that of an event, as `PublishOrderCreated` and `OrderCreated` are.
+    /// Returns whether the name is that of an event, as `PublishOrderCreated` and `OrderCreated`
+    /// are.
     pub(crate) fn announces(&self) -> bool {
         let is_event = self.stem.last().is_some_and(|it| it.ends_with("ed") || it == "event");
         let sends = self.stem.first().is_some_and(|it| is_in("publish emit send announce", it));
@@ -61,7 +63,8 @@ impl Name {
         self.is_query() && !self.verb_in("check validate validation verify log")
     }
 
-    /// Returns whether a query's verb may have another sense. `ListOrders` reads, but `ListProperty` advertises.
+    /// Returns whether a query's verb may have another sense. `ListOrders` reads, but
+    /// `ListProperty` advertises.
     pub(crate) fn is_ambiguous(&self) -> bool {
         self.verb_in("list") && !self.is_plural
     }
@@ -78,7 +81,8 @@ impl Name {
 
     /// Returns whether the name is that of a message to staff, or about a failure.
     pub(crate) fn raises_alarm(&self) -> bool {
-        // `OrderFailed` is also published after a rollback that succeeds, but `RefundFailed` is not.
+        // `OrderFailed` is also published after a rollback that succeeds, but `RefundFailed` is
+        // not.
         let is_failure = self.has("fail failed failure error") || self.follows_failure;
         self.has("page team") || (is_failure && (self.has(NOTIFY) || self.has(UNDO)))
     }

@@ -1,4 +1,4 @@
-//! Whether one name reverses another.
+//! Decides whether one name reverses another.
 
 use super::{CHARGE, HOLD, NOTIFY, Name, READ, RECORD, is_in};
 
@@ -40,7 +40,8 @@ impl Name {
         pairs.into_iter().any(|(undo, act)| self.has(undo) && step.verb_in(act))
     }
 
-    /// Returns whether the names differ only in a pair of antonyms, as `DebitTarget` and `CreditTarget` do.
+    /// Returns whether the names differ only in a pair of antonyms, as `DebitTarget` and
+    /// `CreditTarget` do.
     pub(crate) fn mirrors(&self, step: &Self) -> bool {
         let mut differences = self.stem.iter().zip(&step.stem).filter(|(one, other)| one != other);
         self.stem.len() == step.stem.len()
@@ -48,8 +49,9 @@ impl Name {
             && differences.next().is_none()
     }
 
-    /// Returns whether this name undoes the thing that a step's name is about, rather than a part of it or a thing
-    /// beside it. `CancelCarRental` does so for `BookRental`, but `DeleteClusterLogs` does not for `CreateCluster`.
+    /// Returns whether this name undoes the thing that a step's name is about, rather than a part
+    /// of it or a thing beside it. `CancelCarRental` does so for `BookRental`, but
+    /// `DeleteClusterLogs` does not for `CreateCluster`.
     pub(crate) fn has_object_of(&self, step: &Self) -> bool {
         let is_noun = |word: &&String| {
             !is_in("payment order reservation booking all only again retry", word)

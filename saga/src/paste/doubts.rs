@@ -9,7 +9,8 @@ use crate::{
 };
 
 impl Survey {
-    /// Returns the doubtful rows for which another answer could remove a harmful row from the workflow's table.
+    /// Returns the doubtful rows for which another answer could remove a harmful row from the
+    /// workflow's table.
     pub fn doubts<'a>(
         &self,
         rows: &'a [Row],

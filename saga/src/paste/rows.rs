@@ -9,7 +9,8 @@ use super::{
 const MAX_TEXT: usize = 120;
 
 impl Survey {
-    /// Returns the calls in the order of their lines, and then the other decisions. `source` is the pasted text.
+    /// Returns the calls in the order of their lines, and then the other decisions. `source` is the
+    /// pasted text.
     pub fn rows(&self, source: &str, saved: &Roles) -> Vec<Row> {
         let calls: Vec<_> = self.calls.iter().zip(proposal::roles(&self.calls, saved)).collect();
         let steps: Vec<&Call> = calls

@@ -70,8 +70,9 @@ impl Decisions {
         Self { contradiction, ..Self::default() }
     }
 
-    /// Returns the result of a search. A finding shows only one of its runs, so once it is accepted, the runs that affect
-    /// other steps or have other causes become findings of their own.
+    /// Returns the result of a search. A finding shows only one of its runs, so once it is
+    /// accepted, the runs that affect other steps or have other causes become findings of their
+    /// own.
     pub(super) fn result(
         &self,
         format: Format,
@@ -104,7 +105,8 @@ impl Decisions {
 
         let mut variants = search.variants();
         variants.retain(|variant| !open.iter().any(|(shown, _)| stands_for(shown, variant)));
-        // A variant is dropped if earlier ones cover its steps, so defects and larger variants come first.
+        // A variant is dropped if earlier ones cover its steps, so defects and larger variants come
+        // first.
         variants.sort_by_key(|variant| (!variant.kind.is_defect(), Reverse(steps(variant).len())));
         for variant in variants {
             let refined = refine(&variant);
@@ -116,7 +118,8 @@ impl Decisions {
         result
     }
 
-    /// Warns of the acceptances that a complete search has not needed, and that a strict one would not need either.
+    /// Warns of the acceptances that a complete search has not needed, and that a strict one would
+    /// not need either.
     pub(super) fn warn_of_unused(
         &self,
         review: &mut MachineReview,
@@ -173,7 +176,8 @@ impl Decisions {
     }
 }
 
-/// Adds the accepted defects of code that a requirement now excuses, so that their acceptances keep their effect.
+/// Adds the accepted defects of code that a requirement now excuses, so that their acceptances keep
+/// their effect.
 fn restore_accepted<'a>(
     findings: &mut Vec<Finding>,
     search: &Search,
@@ -186,7 +190,8 @@ fn restore_accepted<'a>(
                 continue;
             }
 
-            // The accepted run stood for the others with its cause. Those that it does not cover return as variants.
+            // The accepted run stood for the others with its cause. Those that it does not cover
+            // return as variants.
             let is_replaced = |finding: &Finding| {
                 !are_variants
                     && (finding.kind, finding.state) == (old.kind, old.state)
@@ -202,7 +207,7 @@ fn restore_accepted<'a>(
     }
 }
 
-/// Returns whether a report needs no variant as long as it shows a finding that is not accepted.
+/// Returns whether a finding that is shown and not accepted makes a variant redundant.
 fn stands_for(shown: &Finding, variant: &Finding) -> bool {
     use FindingKind::{FailedCompensation, MustAlert, SilentOutage};
     shown.state == variant.state

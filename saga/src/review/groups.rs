@@ -4,8 +4,8 @@ use super::MachineReview;
 use crate::{Fix, words::listed};
 
 impl MachineReview {
-    /// Returns the indices of the defects that one edit fixes, with that edit, in the order of their first defects. A
-    /// defect without an edit is a group of its own.
+    /// Returns the indices of the defects that one edit fixes, with that edit, in the order of
+    /// their first defects. A defect without an edit is a group of its own.
     pub fn defect_groups(&self) -> Vec<(Vec<usize>, Option<&Fix>)> {
         let mut groups: Vec<(Vec<usize>, Option<&Fix>)> = Vec::new();
         for index in 0..self.report.defects.len() {
@@ -18,13 +18,14 @@ impl MachineReview {
         groups
     }
 
-    /// Names the findings that an edit removes, as in `defects 1 and 2, and requirement 5`. Findings are numbered from
-    /// 1, and the requirements follow the defects.
+    /// Names the findings that an edit removes, as in `defects 1 and 2, and requirement 5`.
+    /// Findings are numbered from 1, and the requirements follow the defects.
     pub fn fixed_by(&self, fix: &Fix) -> String {
         self.name_findings(fix, |numbers| numbers.iter().map(usize::to_string).collect())
     }
 
-    /// Like [`Self::fixed_by`], but shortens three or more consecutive numbers, as in `defects 1 to 40`.
+    /// Like [`Self::fixed_by`], but shortens three or more consecutive numbers, as in
+    /// `defects 1 to 40`.
     pub fn fixed_by_ranges(&self, fix: &Fix) -> String {
         let words = |run: &[usize]| match run {
             [first, _, .., last] => vec![format!("{first} to {last}")],

@@ -1,4 +1,4 @@
-//! Makes a caution of each lost reply that the search excuses, unless the user has accepted it.
+//! Creates a caution for each lost reply that the search excuses, unless the user has accepted it.
 
 use coordinator_workflow::{Finding, FindingKind, Search, Workflow};
 

@@ -1,4 +1,4 @@
-//! The advice for a row that the advice of no finding fits.
+//! The advice for a row to which no finding's advice applies.
 
 use coordinator_workflow::{Move, Role, Run, TaskId, Workflow};
 
