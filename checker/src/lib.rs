@@ -6,15 +6,17 @@
 //! or it reports the [`Limit`] that ended it and the depth up to which it is complete
 //! ([`Progress::complete_depth`]).
 //!
-//! - **Exact.** States are fixed-width values ([`State`]) stored once and compared in full; hash collisions cannot
-//!   affect the result.
-//! - **Resumable.** The caller drives the search by calling [`Search::advance`], and can report progress or stop
-//!   between calls. Short calls are also faster in a browser, which switches to optimised code only between calls.
-//! - **Deterministic.** States are numbered in discovery order. The order does not depend on the platform or on how
-//!   many states each call expands.
-//! - **Bounded.** [`Limits`] caps states and bytes; reaching either ends the search with a result, not a panic.
-//! - **Inspectable.** [`Search::follow`] exposes the state graph, so callers can check properties other than
-//!   invariants.
+//! - **Exact.** States are fixed-width values ([`State`]) stored once and compared in full; hash
+//!   collisions cannot affect the result.
+//! - **Resumable.** The caller drives the search by calling [`Search::advance`], and can report
+//!   progress or stop between calls. Short calls are also faster in a browser, which switches to
+//!   optimised code only between calls.
+//! - **Deterministic.** States are numbered in discovery order. The order does not depend on the
+//!   platform or on how many states each call expands.
+//! - **Bounded.** [`Limits`] caps states and bytes; reaching either ends the search with a result,
+//!   not a panic.
+//! - **Inspectable.** [`Search::follow`] exposes the state graph, so callers can check properties
+//!   other than invariants.
 //!
 //! To enable symmetry reduction, implement [`Model::canonical`]. The crate is `no_std` with `alloc`
 //! and has no dependencies.

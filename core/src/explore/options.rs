@@ -6,7 +6,8 @@ use alloc::{borrow::ToOwned, format, string::String, vec::Vec};
 use super::{Query, QueryError, SettingsError, WrongSetting};
 use crate::{num::bounded, protocol};
 
-/// The description of a search option. Its value is a whole number; a switch has the values 0 and 1.
+/// The description of a search option. Its value is a whole number; a switch has the values
+/// 0 and 1.
 #[derive(Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SearchOption {

@@ -161,7 +161,8 @@ impl Query {
     /// Validates the query, except for the number of processes.
     ///
     /// # Errors
-    /// If the goal does not apply to the protocol, or conflicts with the budget or with symmetry reduction.
+    /// If the goal does not apply to the protocol, or conflicts with the budget or with symmetry
+    /// reduction.
     pub fn check(&self) -> core::result::Result<(), QueryError> {
         let refusal = |why: &str| QueryError::GoalNotApplicable(why.into());
         self.scenario.capabilities().can_search().map_err(refusal)?;
@@ -205,8 +206,8 @@ impl Query {
     /// Resolves the goal against the processes and states of the run.
     ///
     /// # Errors
-    /// If the goal does not apply to the protocol, is not a valid expression for the run, or cannot be evaluated by a
-    /// search.
+    /// If the goal does not apply to the protocol, is not a valid expression for the run, or cannot
+    /// be evaluated by a search.
     pub fn target(&self) -> core::result::Result<Target, QueryError> {
         let refusal = |why: &str| QueryError::GoalNotApplicable(why.into());
         self.scenario.capabilities().can_have_goal().map_err(refusal)?;

@@ -7,7 +7,8 @@
 //! shared, and have their own tests:
 //!
 //! - the types [`Query`], [`ScheduleStep`] and [`Envelope`], and the table of faults;
-//! - [`Target`] and [`Monitor`](crate::analysis::verdict::Monitor), which evaluate a state (tested against the verdicts on whole runs);
+//! - [`Target`] and [`Monitor`](crate::analysis::verdict::Monitor), which evaluate a state (tested
+//!   against the verdicts on whole runs);
 //! - the conversion of steps to a [`Scenario`], which is simulated to confirm a witness.
 //!
 //! The model checks only safety, for one combination of votes, and supports only two-sided

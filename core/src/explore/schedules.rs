@@ -6,8 +6,9 @@
 //!
 //! Two reductions shrink the state space:
 //!
-//! - A process that is alone on its machine finishes its pending effects, or crashes, before any other process acts (a
-//!   persistent set, Godefroid 1996). The exception is where the interleaving could affect a property ([`pauses`]).
+//! - A process that is alone on its machine finishes its pending effects, or crashes, before any
+//!   other process acts (a persistent set, Godefroid 1996). The exception is where the interleaving
+//!   could affect a property ([`pauses`]).
 //! - Identical messages in flight are counted only up to a cap ([`Copies`]).
 //!
 //! A [`Reduction`] can shrink it further.

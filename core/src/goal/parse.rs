@@ -25,8 +25,8 @@ impl Expression {
     /// `scenario`.
     ///
     /// # Errors
-    /// If the text is longer than [`MAX_LENGTH`], nests deeper than [`MAX_DEPTH`], has more than [`MAX_ATOMS`] atoms,
-    /// or is not in the grammar of [the module](super).
+    /// If the text is longer than [`MAX_LENGTH`], nests deeper than [`MAX_DEPTH`], has more than
+    /// [`MAX_ATOMS`] atoms, or is not in the grammar of [the module](super).
     pub fn parse(text: &str, scenario: &Scenario) -> Result<Self, ParseError> {
         let mut parser = Parser::bounded(text, scenario)?;
         let expression = parser.or(0)?;
@@ -49,7 +49,8 @@ impl Number {
     /// [`Expression::parse`].
     ///
     /// # Errors
-    /// If the text is not a `number` in the grammar of [the module](super), or is too long or too deeply nested.
+    /// If the text is not a `number` in the grammar of [the module](super), or is too long or too
+    /// deeply nested.
     pub fn parse(text: &str, scenario: &Scenario) -> Result<Self, ParseError> {
         let mut parser = Parser::bounded(text, scenario)?;
         let number = parser.number(0)?;

@@ -162,8 +162,8 @@ impl Grader {
     /// Starts grading. A requirement without cases is skipped.
     ///
     /// # Errors
-    /// If a search does not apply to the protocol. A goal that names an undeclared state or process is not an error:
-    /// it fails its requirement.
+    /// If a search does not apply to the protocol. A goal that names an undeclared state or process
+    /// is not an error: it fails its requirement.
     pub fn new(requirements: Vec<Requirement>) -> Result<Self, QueryError> {
         let grades = vec![Grade::default(); requirements.len()];
         let mut pending = VecDeque::new();

@@ -3,11 +3,13 @@
 //!
 //! Three steps are repeated, because each enables more of the others:
 //!
-//! - A move is removed if another one needs no more, sends no less and leads to the same state, directly or by a
-//!   [silent](Move::is_silent) move such as a crash. In a monotonic network an additional message never disables a move.
-//!   This also removes the crashes in the middle of a broadcast, which would make its receivers look different.
+//! - A move is removed if another one needs no more, sends no less and leads to the same state,
+//!   directly or by a [silent](Move::is_silent) move such as a crash. In a monotonic network an
+//!   additional message never disables a move. This also removes the crashes in the middle of a
+//!   broadcast, which would make its receivers look different.
 //! - States with the same summary and the same moves are merged.
-//! - Messages that have the same effect in every state of their receiver are merged, and those with none are removed.
+//! - Messages that have the same effect in every state of their receiver are merged, and those with
+//!   none are removed.
 //!
 //! Every remaining move is a real move of each state in its class, with each message in its class.
 //! A path in the result can therefore be followed in the original graph.

@@ -4,11 +4,13 @@
 //! a move.
 //!
 //! - [Dead messages](crate::explore::reduction::dead_messages) are removed.
-//! - A reply that leaves its sender unchanged is sent as soon as it is possible, so that it needs no state of its own.
-//! - In a safety proof, a move is *postponed* if it sends nothing new, has no events and leaves the summary unchanged.
-//!   It stays possible, and no other process or property can tell whether it has happened. It is made only on the way to
-//!   a move of the same process that can be noticed. Every reachable state then differs from a stored one only by
-//!   postponed moves and missing messages, and so has the same summaries.
+//! - A reply that leaves its sender unchanged is sent as soon as it is possible, so that it needs
+//!   no state of its own.
+//! - In a safety proof, a move is *postponed* if it sends nothing new, has no events and leaves the
+//!   summary unchanged. It stays possible, and no other process or property can tell whether it has
+//!   happened. It is made only on the way to a move of the same process that can be noticed. Every
+//!   reachable state then differs from a stored one only by postponed moves and missing messages,
+//!   and so has the same summaries.
 
 use alloc::{vec, vec::Vec};
 

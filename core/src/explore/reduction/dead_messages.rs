@@ -6,10 +6,10 @@
 //!
 //! The result is sound under two conditions:
 //!
-//! - The table is complete. It has the reaction to every message that may be sent to the process, and every crash and
-//!   restart that the budget still allows.
-//! - Nothing but the receiver depends on the message. Synchronous timers do, until no message can be lost any more, so
-//!   the schedule model checks this before it discards a dead message.
+//! - The table is complete. It has the reaction to every message that may be sent to the process,
+//!   and every crash and restart that the budget still allows.
+//! - Nothing but the receiver depends on the message. Synchronous timers do, until no message can
+//!   be lost any more, so the schedule model checks this before it discards a dead message.
 
 use alloc::{vec, vec::Vec};
 

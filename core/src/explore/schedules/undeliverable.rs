@@ -5,8 +5,9 @@
 //! two effects:
 //!
 //! - The monitor counts a failure. It has already counted the crash or the cut.
-//! - The pair of processes is recorded, so that a synchronous timer of either one can fire. A timer already treats a
-//!   process as missing if it is down, or if it cannot reach the waiting process, and a process that is down has no timers.
+//! - The pair of processes is recorded, so that a synchronous timer of either one can fire. A timer
+//!   already treats a process as missing if it is down, or if it cannot reach the waiting process,
+//!   and a process that is down has no timers.
 //!
 //! The message and the record can therefore be discarded. A one-way cut does not qualify, because
 //! the sender can still hear the receiver, and only the recorded loss lets the sender's timer fire.

@@ -26,7 +26,8 @@ pub fn design_scenario(design: &Design) -> Scenario {
 /// Returns a scenario that replays the witness of the rule with this index.
 ///
 /// # Errors
-/// If the run is too long for a scenario, or its replay does not break the rule with the witness's values.
+/// If the run is too long for a scenario, or its replay does not break the rule with the witness's
+/// values.
 pub fn witness_scenario(
     design: &Design,
     rule: usize,
