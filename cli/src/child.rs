@@ -1,7 +1,8 @@
 //! A child process that is stopped when this one ends, unless this one is killed with SIGKILL.
 //!
-//! On Unix, the child leads its own process group, so that the processes it starts (as `go run` does) are stopped too.
-//! The terminal's signals do not reach that group, so a signal that ends this process stops the group first.
+//! On Unix, the child leads its own process group, so that the processes it starts (as `go run`
+//! does) are stopped too. The terminal's signals do not reach that group, so a signal that ends
+//! this process stops the group first.
 
 mod capture;
 
@@ -12,8 +13,8 @@ use std::{
 
 pub(crate) use capture::Capture;
 
-/// The values of `PYTHONHASHSEED` for the two instances of a user's code. Different seeds expose a loop over a set, and
-/// fixed ones make the result repeatable.
+/// The values of `PYTHONHASHSEED` for the two instances of a user's code. Different seeds expose a
+/// loop over a set, and fixed ones make the result repeatable.
 pub(crate) const HASH_SEEDS: [&str; 2] = ["1", "3"];
 
 /// A child process, which is stopped when this is dropped.
@@ -94,12 +95,14 @@ mod group {
     }
 
     fn watch_signals() {
-        // Handling SIGHUP would defeat `nohup`, which redirects standard error away from the terminal.
+        // Handling SIGHUP would defeat `nohup`, which redirects standard error away from the
+        // terminal.
         let hangup = io::stderr().is_terminal().then_some(SIGHUP);
         let Ok(mut signals) = Signals::new([SIGINT, SIGQUIT, SIGTERM].into_iter().chain(hangup))
         else {
             return;
         };
+
         thread::spawn(move || {
             for signal in &mut signals {
                 let groups = running();

@@ -1,4 +1,5 @@
-//! `coordinator explain` and `coordinator crash-map`: describe a run, and how a crash would change it.
+//! `coordinator explain` and `coordinator crash-map`: describe a run, and how a crash would change
+//! it.
 
 use std::fmt::Display;
 
@@ -34,8 +35,8 @@ pub(crate) fn crash_map(args: &args::CrashMap) -> Result<Answer, Problem> {
     Ok(Answer::fine(text(&map.map_err(Problem::new)?, args.run.json)))
 }
 
-/// Returns the outcome and cause of a run that a search found, unless they are beside the point: a goal that holds only
-/// at one step has little to do with how a correct run ends.
+/// Returns the outcome and cause of a run that a search found, unless they are beside the point: a
+/// goal that holds only at one step has little to do with how a correct run ends.
 pub(crate) fn summary(explanation: &Explanation, cursor: Option<u32>) -> Option<String> {
     let is_wrong = matches!(explanation.result, Ending::Violated | Ending::Blocked)
         || explanation.anomaly.is_some();
@@ -48,6 +49,7 @@ fn play(args: &args::Run) -> Result<Played, Problem> {
     if !args.faults.with.is_empty() {
         scenario = input::faults::apply(&scenario, &args.faults.with)?;
     }
+
     let is_sized = args.participants.is_given() || scenario.votes != input.link.scenario.votes;
     if input.origin == Origin::Lab && !is_sized {
         let count = scenario.votes.len();
@@ -55,6 +57,7 @@ fn play(args: &args::Run) -> Result<Played, Problem> {
             "a Lab file does not set the size of a run, so this one has {count} participants: use `--participants` for another number"
         ));
     }
+
     // A link's step and check value are valid only for the unmodified run.
     let link = if scenario == input.link.scenario { input.link } else { Link::new(scenario) };
     Ok(Played::whole(link)?.effective()?)

@@ -22,6 +22,7 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
     let played = Played::whole(link)?;
     let scenario = played.trace.scenario.clone();
     let effective = played.effective();
+
     let (text, note) = match args.format {
         // Write JSON even if the run has an error, so that the user can fix it in the file.
         FileFormat::Run(Format::Json) => {
@@ -34,11 +35,13 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
             None => (tla(&scenario, None).map_err(Problem::new)?.to_string(), None),
         },
     };
+
     // The labels and words of a design may contain any character.
     let text = match scenario.design() {
         Some(_) => text.split("\r\n").map(printable).collect::<Vec<_>>().join("\r\n"),
         None => text,
     };
+
     let Some(path) = &args.output else {
         return Ok(Answer { note, ..Answer::fine(text) });
     };
@@ -54,6 +57,7 @@ fn module(scenario: &Scenario, path: &Path) -> Result<Answer, Problem> {
             path.display()
         )));
     }
+
     let name = path.file_stem().expect("a path with an extension has a name").to_string_lossy();
     let tla = tla(scenario, Some(&name)).map_err(Problem::new)?;
     write(path, &tla.module)?;

@@ -40,6 +40,7 @@ pub(crate) fn list(args: &args::List) -> Answer {
         scenarios: find(&words).into_iter().map(scenario).collect(),
         protocols: ProtocolId::all().filter(|_| whole).flat_map(variants).collect(),
     };
+
     Answer::fine(if args.json {
         json(&list)
     } else if whole {
@@ -75,6 +76,7 @@ fn all(list: &List) -> String {
         }
         lines.extend(scenario.lines(width));
     }
+
     lines.push("\nProtocols, for `coordinator run`, `check` and `cost`:\n".into());
     for protocol in &list.protocols {
         lines.push(format!("  {:width$}  {}", protocol.id, protocol.name));

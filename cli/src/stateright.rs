@@ -1,4 +1,5 @@
-//! An alternative engine that runs stateright's breadth-first checker on the same model, using every core.
+//! An alternative engine that runs stateright's breadth-first checker on the same model, using
+//! every core.
 
 use coordinator_core::{
     checker::{Progress, SearchOutcome},
@@ -13,7 +14,8 @@ use crate::{answer::Problem, args::search::Schedules, worlds::Worlds};
 
 /// Checks the part of a query that the reference model covers: safety, with one set of votes.
 ///
-/// Defaults are narrowed to that part, and the report says so. An explicit request for more is an error.
+/// Defaults are narrowed to that part, and the report says so. An explicit request for more is an
+/// error.
 pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
     if args.participants.all_votes() == Some(true) {
         return Err(Problem::new(
@@ -25,6 +27,7 @@ pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
             "stateright does not search partial cuts: remove --engine or --partial-cuts",
         ));
     }
+
     let mut query = query.clone();
     query.budget.all_votes = false;
     match query.target().map_err(Problem::new)? {
@@ -36,11 +39,14 @@ pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
         }
         _ => {}
     }
+
     let (mut result, progress) = searched(&query)?;
-    // The reference model merges identical messages and omits schedules that a Lab source can observe.
+    // The reference model merges identical messages and omits schedules that a Lab source can
+    // observe.
     if result == QueryResult::None && query.scenario.user_program().is_some() {
         result = QueryResult::Limit(QueryLimit::Engine);
     }
+
     Check::searched(&query, result, progress).map_err(Problem::new)
 }
 
@@ -53,6 +59,7 @@ fn searched(query: &Query) -> Result<(QueryResult, Progress), Problem> {
             search::<P>(self.0)
         }
     }
+
     query.check().map_err(Problem::new)?;
     if query.target().map_err(Problem::new)?.is_about_blocking() {
         return Err(Problem::new(
@@ -67,6 +74,7 @@ fn searched(query: &Query) -> Result<(QueryResult, Progress), Problem> {
     if query.skip > 0 {
         return Err(Problem::new("stateright finds only one run: remove --engine or --skip"));
     }
+
     query.scenario.protocol.with(Search(query))
 }
 
@@ -74,6 +82,7 @@ fn search<P: Protocol>(query: &Query) -> Result<(QueryResult, Progress), Problem
     let worlds = Worlds::<P>::new(query).map_err(Problem::new)?;
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let checker = worlds.clone().checker().threads(threads).spawn_bfs().join();
+
     let path = checker.discovery("goal").map(stateright::Path::into_actions);
     let answer = match path {
         None => QueryResult::None,
@@ -90,6 +99,7 @@ fn search<P: Protocol>(query: &Query) -> Result<(QueryResult, Progress), Problem
             }
         }
     };
+
     let progress = Progress {
         outcome: SearchOutcome::Holds,
         states: checker.unique_state_count() as u64,

@@ -10,7 +10,8 @@ use std::{
     time::Duration,
 };
 
-/// The time to wait for the end of a stream, which a process that left the child's group may keep open.
+/// The time to wait for the end of a stream, which a process that left the child's group may keep
+/// open.
 const CLOSING_TIME: Duration = Duration::from_secs(2);
 /// The number of bytes that are kept of standard error.
 const TAIL: usize = 4096;
@@ -36,6 +37,7 @@ impl Capture {
         let (sender, closed) = channel();
         let bytes = Arc::new(Mutex::new(Vec::new()));
         let shared = Arc::clone(&bytes);
+
         thread::spawn(move || {
             let mut chunk = [0; 8192];
             loop {
@@ -44,12 +46,14 @@ impl Capture {
                     Ok(0) | Err(_) => return sender.send(()),
                     Ok(length) => length,
                 };
+
                 let mut bytes = lock(&shared);
                 bytes.extend(&chunk[..length]);
                 let excess = bytes.len().saturating_sub(kept);
                 bytes.drain(..excess);
             }
         });
+
         Self { bytes, closed }
     }
 

@@ -21,7 +21,8 @@ use crate::{
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Instance {
     First,
-    /// The one for the determinism check. Its standard error repeats the first one's, so it is shown only if it exits.
+    /// The one for the determinism check. Its standard error repeats the first one's, so it is
+    /// shown only if it exits.
     Second,
 }
 
@@ -47,12 +48,14 @@ impl Pipe {
         let Some((program, arguments)) = words.split_first() else {
             return Err(Error("Expected a command after `--`, such as `python3 main.py`.".into()));
         };
+
         let mut command = Command::new(program);
         command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
         match instance {
             Instance::First => command.env("PYTHONHASHSEED", HASH_SEEDS[0]),
             Instance::Second => command.env("PYTHONHASHSEED", HASH_SEEDS[1]).stderr(Stdio::piped()),
         };
+
         let name = program.to_string_lossy();
         let (mut child, input, output) = Child::spawn(command).map_err(|why| match why.kind() {
             ErrorKind::NotFound => Error(format!(
@@ -60,9 +63,12 @@ impl Pipe {
             )),
             _ => Error(format!("Cannot start `{name}`: {why}.")),
         })?;
+
         let ((requests, pending), (sender, replies)) = (channel(), channel());
-        // A blocked read or write has no time limit, so both happen on a thread that can be abandoned.
+        // A blocked read or write has no time limit, so both happen on a thread that can be
+        // abandoned.
         thread::spawn(move || relay(input, output, &pending, &sender));
+
         let errors = child.take_errors().map(Capture::tail);
         Ok(Self {
             child,
@@ -75,7 +81,8 @@ impl Pipe {
         })
     }
 
-    /// Queues all requests at once, so that the relay need not wait for this thread. The program still gets one at a time.
+    /// Queues all requests at once, so that the relay need not wait for this thread. The program
+    /// still gets one at a time.
     pub(super) fn exchange_all(&mut self, lines: &[String]) -> Result<Vec<String>, Error> {
         for line in lines {
             self.send(line);
@@ -101,6 +108,7 @@ impl Pipe {
         } else {
             (self.timeouts.0, "send its greeting", "--greeting-timeout")
         };
+
         match self.replies.recv_timeout(Duration::from_secs(seconds.into())) {
             Ok(reply) => {
                 self.trace('<', &reply);
@@ -145,6 +153,7 @@ fn relay(
     for request in requests {
         // A child that has exited may still have written the reason.
         let _ = input.write_all(request.as_bytes());
+
         let mut line = Vec::new();
         // The session rejects a line that is cut off here, because it is too long.
         (&mut output).take(Session::MAX_LINE as u64 + 3).read_until(b'\n', &mut line)?;

@@ -1,4 +1,5 @@
-//! `coordinator saga check`: searches the failures of each saga in some files and folders, or in code.
+//! `coordinator saga check`: searches the failures of each saga in some files and folders, or in
+//! code.
 
 mod code;
 mod json;
@@ -55,11 +56,13 @@ pub(crate) fn one(file: &str, args: &args::CheckFlags, base: &BaseUrl) -> Result
         Ok(checked) => checked,
         Err(failure) => return invalid(file, failure, args),
     };
+
     let saved = checked.source.saved_in.iter().filter(|_| args.save_assumptions);
     let notes = saved.map(|path| format!("saved the assumptions in `{path}`"));
     let notes: Vec<_> =
         notes.chain(checked.reached_memory_limit.then(|| MEMORY_ADVICE.into())).collect();
     let note = (!notes.is_empty()).then(|| notes.join("; "));
+
     let verdict = checked.verdict;
     let text = if args.json {
         json::one(&checked.review, verdict)
@@ -71,7 +74,8 @@ pub(crate) fn one(file: &str, args: &args::CheckFlags, base: &BaseUrl) -> Result
     Ok(Answer { text, note, status: verdict.status() })
 }
 
-/// Reports why a single file was not checked. SARIF also records an error that has a place in a file.
+/// Reports why a single file was not checked. SARIF also records an error that has a place in a
+/// file.
 fn invalid(file: &str, failure: Failure, args: &args::CheckFlags) -> Result<Answer, Problem> {
     if !args.sarif || matches!(failure, Failure::Unreadable(_)) {
         return Err(failure.into());
@@ -99,7 +103,8 @@ struct Pending<'a> {
     checker: Checker,
     /// The state machines that are skipped, or checked in another file.
     omitted: Vec<String>,
-    /// The state machines that `--only-sagas` has kept, although nobody has said that they are sagas.
+    /// The state machines that `--only-sagas` has kept, although nobody has said that they are
+    /// sagas.
     undeclared: Vec<String>,
 }
 
@@ -131,10 +136,12 @@ impl<'a> Pending<'a> {
         if !args.sarif {
             suggest_fixes(&source.text, &source.saved, Settings::from(&args.bounds), &mut review);
         }
+
         let mut document = checker.document().clone();
         document.machines.retain(|it| !omitted.contains(&it.name));
         review.machines.retain(|it| !omitted.contains(&it.report.name));
         add_links(&mut review, &document, base);
+
         errors(source.file, &document).for_each(|error| tell(&error.to_string()));
         let verdict = verdict(&review, args.bounds.strict);
         Checked { source, review, verdict, reached_memory_limit: checker.reached_memory_limit() }
@@ -189,7 +196,8 @@ fn machine_verdict(machine: &MachineReview, is_strict: bool) -> CheckVerdict {
     }
 }
 
-/// Returns the exit status for a definition, whose review already counts an outage as a defect under `--strict`.
+/// Returns the exit status for a definition, whose review already counts an outage as a defect
+/// under `--strict`.
 pub(super) fn status(review: &Review) -> Status {
     verdict(review, false).status()
 }

@@ -1,4 +1,5 @@
-//! `coordinator saga new`: prints a definition to start from, or writes a saga as code with its kit.
+//! `coordinator saga new`: prints a definition to start from, or writes a saga as code with its
+//! kit.
 
 use std::path::Path;
 
@@ -20,6 +21,7 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
     if let Some(kit) = SagaKit::ALL.iter().find(|it| it.id.eq_ignore_ascii_case(id)) {
         return write_code(kit, args.output.as_deref());
     }
+
     let ids = TEMPLATES.iter().map(|it| it.id).chain(SagaKit::ALL.iter().map(|it| it.id));
     let template = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(id));
     let template = template.ok_or_else(|| unknown("template", id, ids))?;
@@ -39,8 +41,10 @@ fn write_code(kit: &SagaKit, folder: Option<&Path>) -> Result<Answer, Problem> {
             kit.id
         )));
     };
+
     let files: Vec<_> = [kit.template].into_iter().chain(kit.files.iter().copied()).collect();
     output::create_all(folder, &files)?;
+
     let main = folder.join(kit.template.0).display().to_string();
     let mut lines = vec![format!("Wrote {main}, and {} files of its kit.", kit.files.len())];
     lines.extend(kit.installation.map(|it| format!("\nTo install what it needs:\n  {it}")));

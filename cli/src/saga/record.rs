@@ -40,6 +40,7 @@ pub(super) fn twice(args: &args::Check) -> Result<[String; 2], Problem> {
         let first = record(args, first_seed, || line.show_time("Recording"));
         (first, second.join().unwrap_or_else(|panic| resume_unwind(panic)))
     });
+
     let (Failure { message, errors }, note) = match results {
         (Ok(first), Ok(second)) => return Ok([first, second]),
         (Err(failure), Err(_)) => (failure, ""),
@@ -47,6 +48,7 @@ pub(super) fn twice(args: &args::Check) -> Result<[String; 2], Problem> {
             (failure, ". The command runs twice at the same time, and only one of the two failed")
         }
     };
+
     errors.lines().for_each(|line| tell(&(plain(line) + "\n")));
     let above = if errors.trim().is_empty() { "" } else { ". Its last error output is above" };
     Err(problem(format_args!("{message}{note}{above}")))
@@ -58,6 +60,7 @@ fn record(args: &args::Check, seed: &str, on_wait: impl FnMut()) -> Result<Strin
     let Some((program, arguments)) = args.command.split_first() else {
         return Err(failure("--exec needs a command after `--`, such as `python3 main.py`".into()));
     };
+
     let mut command = Command::new(program);
     command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command
@@ -67,6 +70,7 @@ fn record(args: &args::Check, seed: &str, on_wait: impl FnMut()) -> Result<Strin
             "COORDINATOR_COMPENSATION_FAILURES",
             args.flags.bounds.compensation_failures.to_string(),
         );
+
     let (mut child, input, output) =
         Child::spawn(command).map_err(|why| failure(cannot_start(program, &why)))?;
     drop(input);
@@ -90,6 +94,7 @@ fn record(args: &args::Check, seed: &str, on_wait: impl FnMut()) -> Result<Strin
     } else {
         return Ok(output);
     };
+
     Err(Failure {
         message: format!("`{}` {reason}", args.command.join(" ")),
         errors: errors.map(Capture::finish).unwrap_or_default(),
@@ -98,7 +103,8 @@ fn record(args: &args::Check, seed: &str, on_wait: impl FnMut()) -> Result<Strin
 
 /// Waits until the child ends or exceeds a limit, and returns whether it has ended.
 ///
-/// The end of its output would not show that, because a process that it started may keep the pipe open.
+/// The end of its output would not show that, because a process that it started may keep the pipe
+/// open.
 fn wait(child: &mut Child, output: &Capture, seconds: u16, mut on_wait: impl FnMut()) -> bool {
     let deadline = Instant::now() + Duration::from_secs(seconds.into());
     while child.is_running() {

@@ -14,7 +14,8 @@ use crate::{
     },
 };
 
-/// Writes the assumptions and open questions of every state machine to a new file, and returns the source.
+/// Writes the assumptions and open questions of every state machine to a new file, and returns the
+/// source.
 pub(super) fn assumptions<'a>(
     file: &'a str,
     selection: &'a Selection,
@@ -28,6 +29,7 @@ pub(super) fn assumptions<'a>(
             || problem(format_args!("`{file}` needs no assumptions: remove --save-assumptions"));
         return Err(errors(file, document).next().unwrap_or_else(needless).into());
     }
+
     let path = source.assumptions_path().filter(|path| path != "-");
     let path = path.ok_or_else(|| Problem::new("use --assumptions to name the file to write"))?;
     if Path::new(&path).exists() {
@@ -35,6 +37,7 @@ pub(super) fn assumptions<'a>(
             "edit it and remove --save-assumptions, or use --assumptions to write another file";
         return Err(problem(format_args!("`{path}` already exists: {advice}")).into());
     }
+
     let inferred = Assumptions::of(document);
     create(Path::new(&path), &inferred.to_yaml_with_questions(&search(&mut checker)))?;
     source.saved_in = Some(path);

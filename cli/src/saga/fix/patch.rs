@@ -12,6 +12,7 @@ use coordinator_saga::unified_diff;
 pub(super) fn patch(file: &str, before: &str, after: &str) -> String {
     let diff = unified_diff("file", before, after);
     let Some(start) = diff.find("\n@@") else { return String::new() };
+
     let path = relative(file).unwrap_or_else(|| file.into());
     let path = path.to_string_lossy().replace(MAIN_SEPARATOR, "/");
     let path = path.trim_start_matches('/');
@@ -23,7 +24,8 @@ pub(super) fn patch(file: &str, before: &str, after: &str) -> String {
     )
 }
 
-/// Returns the path of a file below the current folder. Neither tool follows a link, or accepts `..` or a root.
+/// Returns the path of a file below the current folder. Neither tool follows a link, or accepts
+/// `..` or a root.
 fn relative(file: &str) -> Option<PathBuf> {
     let (file, here) =
         (fs::canonicalize(file).ok().filter(|_| file != "-")?, fs::canonicalize(".").ok()?);
@@ -36,6 +38,7 @@ fn name(path: &str) -> String {
     if !path.bytes().any(is_special) {
         return if path.contains(' ') { format!("{path}\t") } else { path.into() };
     }
+
     let mut quoted = String::from('"');
     for byte in path.bytes() {
         if is_special(byte) || !byte.is_ascii() {

@@ -14,6 +14,7 @@ impl Text<'_> {
                 format!("  Reason: {}", it.acceptance.reason),
             ]
         });
+
         let file = self.assumptions.unwrap_or(self.file);
         let warnings = review
             .warnings
@@ -21,6 +22,7 @@ impl Text<'_> {
             .map(|it| format!("{file}: warning: {it}{}", if it.ends_with('?') { "" } else { "." }));
         let of_source = review.source_warnings.iter();
         let of_source = of_source.map(|it| format!("{}: warning: {it}.", self.place(it.line)));
+
         [accepted.collect(), of_source.chain(warnings).collect()]
     }
 
@@ -39,6 +41,7 @@ impl Text<'_> {
         if entries.is_empty() {
             return entries;
         }
+
         let file = self.assumptions.unwrap_or("the assumptions file");
         let heading = format!("To accept a defect, put its entry in {file}, and give a reason:");
         let version = self.assumptions.is_none().then(|| "  version: 1".into());
