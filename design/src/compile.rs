@@ -1,8 +1,9 @@
 //! Turns a source into a [`Design`].
 //!
-//! The `lexer` splits the source into tokens, which a `cursor` reads. `declaration`, `statement` and `expression` emit
-//! code as they parse, without a syntax tree. They run twice, because a handler can be named before it is declared: the
-//! first pass only supplies signatures to the second. Finally, `types` checks the code. `advice` words the errors.
+//! The `lexer` splits the source into tokens, which a `cursor` reads. `declaration`, `statement`
+//! and `expression` emit code as they parse, without a syntax tree. They run twice, because a
+//! handler can be named before it is declared: the first pass only supplies signatures to the
+//! second. Finally, `types` checks the code. `advice` words the errors.
 
 mod advice;
 mod cursor;
@@ -45,10 +46,11 @@ impl Design {
 
     /// Parses a source, and checks its names and types. Stops at the first error.
     ///
-    /// The spans of errors refer to `source` as given. A design keeps its source with `\n` line endings and without a
-    /// byte order mark.
+    /// The spans of errors refer to `source` as given. A design keeps its source with `\n` line
+    /// endings and without a byte order mark.
     pub fn parse(source: &str) -> Result<Self, Vec<Diagnostic>> {
         let normal = normalised(source).map_err(|error| vec![error])?;
+        // Compile the source as given first, so that the spans of its errors refer to that text.
         if normal != source {
             compile(source).map_err(|error| vec![error])?;
         }
@@ -56,7 +58,8 @@ impl Design {
     }
 }
 
-/// Returns a piece of a source for quoting: without comments, and with at most one space between tokens.
+/// Returns a piece of a source for quoting: without comments, and with at most one space between
+/// tokens.
 pub(crate) fn on_one_line(code: &str) -> String {
     let mut tokens = lexer::tokens(code);
     tokens.retain(|token| !matches!(token.kind, lexer::Kind::Comment | lexer::Kind::End));
@@ -84,11 +87,14 @@ fn normalised(source: &str) -> Compiled<String> {
 fn compile(source: &str) -> Compiled<Design> {
     let mut tokens = lexer::tokens(source);
     tokens.retain(|token| token.kind != lexer::Kind::Comment && token.text != ";");
+
     let mut first = Compiler { cursor: Cursor::new(&tokens), ..Compiler::default() };
     let roles = first.design(source)?.roles;
+
     let outline = Some(Outline { roles: &roles, signatures: &first.signatures });
     let mut second = Compiler { cursor: Cursor::new(&tokens), outline, ..Compiler::default() };
     let design = second.design(source)?;
+
     types::check(&design)?;
     second.check_words(&design.roles)?;
     Ok(design)

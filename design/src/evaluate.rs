@@ -64,6 +64,7 @@ impl Scope<'_> {
                 binary(expr, *operator, &self.value(left)?, &self.value(right)?)?
             }
         };
+
         let size = members(&value).len();
         self.operations += 1 + size / 4;
         if size > MAX_MEMBERS {
@@ -122,6 +123,7 @@ fn binary(expr: &Expr, operator: Operator, left: &Value, right: &Value) -> Resul
     use Value::{Bool, Number, Set};
     let overflow = Halt::Limit(Limit::Size(expr.span.at.line));
     let is_in_right = |member: &Value| members(right).binary_search(member).is_ok();
+
     Ok(match (operator, left, right) {
         (Operator::Equal, ..) => Bool(left == right),
         (Operator::NotEqual, ..) => Bool(left != right),

@@ -127,6 +127,7 @@ impl Cursor<'_> {
         };
         let is_keyword = KEYWORDS.contains(&lower.as_str())
             || FUNCTIONS.contains(&lower.as_str()) && self.ahead(1).text == "(";
+
         if kind == Kind::Misquoted {
             let message = "Put text between straight double quotes on one line, as in `\"paid\"`.";
             Some(match text.strip_prefix(QUOTES)?.strip_suffix(QUOTES) {
@@ -154,13 +155,15 @@ impl Cursor<'_> {
         format!("{left}{text}{}", gap(span.end == after.span.start))
     }
 
-    /// Finds the brace that should have been closed before the next token, using indentation as evidence.
+    /// Finds the brace that should have been closed before the next token, using indentation as
+    /// evidence.
     fn unclosed_brace(&self) -> Option<Diagnostic> {
         let count = |text| self.tokens.iter().filter(|it| it.text == text).count();
         let is_outer = self.peek().kind == Kind::End || DECLARATIONS.contains(&self.peek().text);
         if !is_outer || count("{") <= count("}") {
             return None;
         }
+
         let (mut open, mut line_start) = (Vec::new(), self.tokens[0].span.at);
         for token in &self.tokens[..self.index] {
             if token.span.at.line != line_start.line {
@@ -173,6 +176,7 @@ impl Cursor<'_> {
                 _ => {}
             }
         }
+
         Some(error(open.last()?.0, "This `{` is not closed. Add a `}` where its contents end."))
     }
 }

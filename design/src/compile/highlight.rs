@@ -18,16 +18,19 @@ pub fn classes(source: &str) -> Vec<(Span, Class)> {
     if normalised(source).is_err() {
         return Vec::new();
     }
+
     let tokens = tokens(source);
     let mut cursor = Cursor::new(&tokens);
     let mut classes = Vec::new();
     // The latest keyword or brace, and the index after the latest assumption.
     let (mut context, mut phrase_end) = ("", 0);
+
     loop {
         let (before, mut phrase) = (cursor.previous().text, cursor);
         if matches!(before, "assume" | ",") && phrase.choose(&Assumption::PHRASES).is_some() {
             phrase_end = phrase.index;
         }
+
         let Token { kind, text, span } = cursor.advance();
         let after = cursor.peek();
         let is_keyword = cursor.index <= phrase_end
@@ -44,6 +47,7 @@ pub fn classes(source: &str) -> Vec<(Span, Class)> {
             Kind::Name if !is_keyword => Class::Name,
             Kind::Name | Kind::Keyword => Class::Keyword,
         };
+
         if class == Class::Keyword || text == "{" {
             context = text;
         }

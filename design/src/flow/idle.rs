@@ -110,6 +110,7 @@ impl Case<'_> {
             Assumption::NoTimeouts | Assumption::NoLateCalls => ("makes", "calls"),
             Assumption::OneWorker => ("has", "jobs or events that could overlap"),
         };
+
         let names = self.names(|role| self.roles.contains(&role));
         match self.assumed.place {
             Place::Design => format!("no role {verb} {object}"),
@@ -159,7 +160,8 @@ impl Case<'_> {
     }
 }
 
-/// A repeating job counts: `one worker` states that its runs do not overlap in the real system either.
+/// A repeating job counts: `one worker` states that its runs do not overlap in the real system
+/// either.
 fn can_run_twice(job: &Handler) -> bool {
     let is_single = |range: &Expr| matches!(&range.kind, ExprKind::Set(items) if items.len() == 1);
     let is_fixed = |range: &Expr| !range.contains(&|kind| matches!(kind, ExprKind::Variable(_)));

@@ -1,4 +1,5 @@
-//! Recognises numeric ranges in rules, such as `n >= 0 and n <= 1`, of which only one bound needs to matter.
+//! Recognises numeric ranges in rules, such as `n >= 0 and n <= 1`, of which only one bound needs
+//! to matter.
 
 use alloc::{string::String, vec::Vec};
 use core::ptr;
@@ -51,7 +52,8 @@ impl<'a> Conjunctions<'a> {
         conjunctions
     }
 
-    /// Returns whether a comparison is a bound that always holds, of a range whose other bound is not among `constants`.
+    /// Returns whether a comparison is a bound that always holds, of a range whose other bound is
+    /// not among `constants`.
     pub(super) fn completes_range(
         &self,
         comparison: &Comparison<'_>,
@@ -104,6 +106,7 @@ impl<'a> Conjunctions<'a> {
             Operator::Greater | Operator::AtLeast => !required,
             _ => return None,
         };
+
         let text = |operand: &Expr| {
             let source = &self.source[operand.span.start as usize..operand.span.end as usize];
             (!is_literal(operand)).then(|| source.split_whitespace().collect())

@@ -116,6 +116,7 @@ impl Wording<'_> {
                 &|kind| matches!(kind, ExprKind::Variable(read) if self.reads[*read] == target),
             )
         };
+
         self.design.handlers.iter().find_map(|handler| {
             let store = handler.code.iter().find(|op| {
                 matches!(&op.kind, OpKind::Store { variable, value }

@@ -93,7 +93,8 @@ impl<'a> Parts<'a> {
         self.check_within(self.limits.work(), self.limits.bytes)
     }
 
-    /// Fails if the reserve is spent too, which pays for the endings and witnesses of the states that were found.
+    /// Fails if the reserve is spent too, which pays for the endings and witnesses of the states
+    /// that were found.
     pub(super) fn check_reserve(&self) -> Result<(), Halt> {
         let bytes = self.limits.bytes;
         self.check_within(self.limits.work().saturating_mul(2), bytes.saturating_add(bytes / 4))
@@ -180,6 +181,7 @@ impl<'a> Parts<'a> {
         if let Some(&known) = self.starts.get(&message) {
             return known;
         }
+
         let origin = if self.trigger(message) == Trigger::On { Origin::Event } else { Origin::Job };
         let frame = self.design.frame(self.messages[message].clone());
         let stack = self.number_stack(&Stack::new(origin, 0, frame));
@@ -192,6 +194,7 @@ impl<'a> Parts<'a> {
         if let Some(known) = self.changes.get(&(stack, values)) {
             return Ok(known.clone());
         }
+
         let found = Move::of(self.design, &self.stacks[stack], &self.values[values], 0)?;
         self.spend(OPERATION * found.operations);
         let role = self.summary(stack).active_role;
@@ -206,6 +209,7 @@ impl<'a> Parts<'a> {
         if let Some(known) = self.restarts.get(&(stack, role)) {
             return known.clone();
         }
+
         let outcome = moves::restart(self.design, &self.stacks[stack], role);
         let change = Rc::new(self.number_outcome(role, outcome));
         self.restarts.insert((stack, role), change.clone());
@@ -223,6 +227,7 @@ impl<'a> Parts<'a> {
         if let Some(known) = self.jobs.get(&key) {
             return Ok(known.clone());
         }
+
         let mut scope = Scope { values: self.values[values].clone(), running, ..Scope::default() };
         let mut found = Vec::new();
         for (index, handler) in self.design.handlers.iter().enumerate() {
@@ -231,8 +236,10 @@ impl<'a> Parts<'a> {
                 found.extend(self.design.instances_in(index, &mut scope)?);
             }
         }
+
         self.spend(OPERATION * scope.operations);
         found.retain(|job| self.starts(job));
+
         self.bytes += 64 + 4 * found.len();
         let jobs: Rc<[_]> = found.iter().map(|job| self.number_message(job)).collect();
         self.jobs.insert(key, jobs.clone());

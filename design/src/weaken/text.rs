@@ -56,6 +56,7 @@ impl<'a> Text<'a> {
             self.introduced.iter().any(|other| other == name)
                 || self.tokens.iter().any(|token| token.text.trim_matches('"') == name)
         };
+
         let mut name = String::from(wish);
         let mut number = 1;
         while is_taken(&name) {
