@@ -28,11 +28,13 @@ pub struct Transition {
 }
 
 impl Program {
-    /// Returns the transitions of the role at index `role`, in source order. Guards may make some impossible.
+    /// Returns the transitions of the role at index `role`, in source order. Guards may make some
+    /// impossible.
     pub fn transitions(&self, role: usize) -> Vec<Transition> {
         let (Some(info), Some(code)) = (self.roles().get(role), self.code.get(role)) else {
             return vec![];
         };
+
         let mut transitions = vec![];
         // The current handler, and the states that its earlier paths end in, as a bit set.
         let (mut handler, mut targets) = (None, 0_u64);
@@ -40,11 +42,13 @@ impl Program {
             if handler.replace(way.handler.span) != Some(way.handler.span) {
                 targets = 0;
             }
+
             let Some(to) = way.entered().last().map(usize::from) else { continue };
             if targets & (1 << to) != 0 {
                 continue;
             }
             targets |= 1 << to;
+
             let inputs: Vec<String> =
                 way.handler.events.iter().map(|event| self.input(*event)).collect();
             let left = (0..info.states.len()).filter(|from| way.handler.states & (1 << from) != 0);
@@ -55,6 +59,7 @@ impl Program {
                 transitions.push(Transition { from, to, inputs, at });
             }
         }
+
         transitions
     }
 

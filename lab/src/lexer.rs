@@ -1,4 +1,5 @@
-//! Splits source into tokens. Lexing never fails: invalid input becomes a token that the parser reports.
+//! Splits source into tokens. Lexing never fails: invalid input becomes a token that the parser
+//! reports.
 
 use alloc::vec::Vec;
 
@@ -45,6 +46,7 @@ pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
         let blank = rest.len() - rest.trim_start().len();
         at = after(at, &rest[..blank]);
         rest = &rest[blank..];
+
         let (kind, length) = first(rest);
         let text = &rest[..length];
         let start = source.len() - rest.len();
@@ -56,6 +58,7 @@ pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
         if kind == TokenKind::End {
             return tokens;
         }
+
         at = after(at, text);
         rest = &rest[length..];
     }
@@ -67,6 +70,7 @@ fn first(rest: &str) -> (TokenKind, usize) {
     let Some(character) = rest.chars().next() else {
         return (TokenKind::End, 0);
     };
+
     if rest.starts_with("//") {
         return (TokenKind::Comment, end_of_line());
     }
@@ -88,7 +92,8 @@ fn first(rest: &str) -> (TokenKind, usize) {
     }
 }
 
-/// Returns the length of the prefix accepted by `belongs`, which receives each character and the text after it.
+/// Returns the length of the prefix accepted by `belongs`, which receives each character and the
+/// text after it.
 fn length_while(text: &str, belongs: impl Fn(char, &str) -> bool) -> usize {
     let mut rest = text.chars();
     while let Some(character) = rest.clone().next() {
@@ -100,7 +105,8 @@ fn length_while(text: &str, belongs: impl Fn(char, &str) -> bool) -> usize {
     text.len() - rest.as_str().len()
 }
 
-/// Returns whether a character continues a name. A hyphen does only before a letter: `VOTE-REQ`, but not `round-1`.
+/// Returns whether a character continues a name. A hyphen does only before a letter: `VOTE-REQ`,
+/// but not `round-1`.
 fn belongs_to_name(character: char, rest: &str) -> bool {
     is_letter(character)
         || character.is_ascii_digit()
@@ -121,7 +127,7 @@ fn after(at: Position, text: &str) -> Position {
 
 /// Converts a byte offset to `u32`.
 fn place(bytes: usize) -> u32 {
-    // Longer texts than MAX_LENGTH are refused before they come here.
+    // Sources longer than `MAX_LENGTH` are rejected earlier, so the offset fits.
     u32::try_from(bytes).unwrap_or(u32::MAX)
 }
 

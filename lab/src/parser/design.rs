@@ -21,6 +21,7 @@ impl<'a> Parser<'a> {
             let message = "`independent` needs at least two steps: write `independent 0, 1` or `independent all`.";
             return self.fail(Diagnostic::error(self.span_from(span), message));
         }
+
         declarations.push(StepDeclaration { span, clause, steps });
         Ok(())
     }
@@ -32,6 +33,7 @@ impl<'a> Parser<'a> {
             if token.kind != TokenKind::Number {
                 return this.missing("a step number");
             }
+
             let step = this.number()?;
             let message = match 1_u64.checked_shl(step) {
                 None => format!("Steps are numbered from 0 to {}.", MAX_STEPS - 1),
@@ -58,6 +60,7 @@ impl<'a> Parser<'a> {
         if self.ends_item() {
             return self.missing("a participant, such as `last(participants)`");
         }
+
         self.operators = 0;
         protocol.last_resource = Some(self.expression()?);
         Ok(())

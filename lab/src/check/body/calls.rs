@@ -15,12 +15,13 @@ pub(in crate::check) fn check_calls(
     role: &RoleDeclaration<'_>,
     code: &[Block],
 ) {
-    // More are an error already.
+    // Functions beyond the limit have already been reported.
     let direct: Vec<u64> = code.iter().take(MAX_DECLARATIONS).map(called).collect();
     let after = |calls: u64| {
         let callees = direct.iter().enumerate().filter(|(place, _)| calls & (1 << place) != 0);
         callees.fold(0, |all, (_, calls)| all | calls)
     };
+
     let mut circles = false;
     for (place, function) in role.functions.iter().enumerate().take(direct.len()) {
         let reached = direct.iter().fold(direct[place], |reached, _| reached | after(reached));
@@ -32,6 +33,7 @@ pub(in crate::check) fn check_calls(
             );
         }
     }
+
     let deepest = |place: usize| (0..MAX_CALLS).fold(direct[place], |calls, _| after(calls));
     let deep = role.functions.iter().enumerate().take(direct.len());
     for (_, function) in deep.filter(|(place, _)| !circles && deepest(*place) != 0) {
