@@ -7,7 +7,8 @@ use std::fmt::{self, Display, Formatter};
 use crate::progress::Record;
 pub use lesson::{Lesson, stage_exercise, without_programs};
 
-/// The folder of Learn in which the tasks of the fast track lead to each other. All tasks are also in `tasks`.
+/// The folder of Learn in which the tasks of the fast track lead to each other. All tasks are also
+/// in `tasks`.
 pub const FAST_TRACK: &str = "fast-track";
 
 /// The number of exercises on a page, by state.
@@ -59,12 +60,13 @@ pub struct Task {
 
 /// Returns the index of the task to continue with, or `None` if all are finished.
 ///
-/// The search starts at `last`, the task most recently worked on. A learner who has skipped ahead along the fast track
-/// stays on it until it is finished.
+/// The search starts at `last`, the task most recently worked on. A learner who has skipped ahead
+/// along the fast track stays on it until it is finished.
 pub fn next_task(tasks: &[Task], last: Option<usize>) -> Option<usize> {
     let started = |task: &Task| task.tally.is_started();
     let last = last.filter(|last| tasks.get(*last).is_some_and(started));
     let from = last.or_else(|| tasks.iter().rposition(started)).unwrap_or(0);
+
     let on_fast_track = tasks[..from].iter().any(|task| !task.is_fast)
         && tasks.iter().all(|task| task.is_fast || !started(task));
     let open = |index: &usize| !tasks[*index].tally.is_finished();
@@ -76,8 +78,8 @@ pub fn next_task(tasks: &[Task], last: Option<usize>) -> Option<usize> {
 
 /// Returns the index of the task that Continue opens, or `None` if every task is solved.
 ///
-/// Unlike [`next_task`], it follows the fast track until the learner starts another task, and finally returns to the
-/// tasks that have wrong answers.
+/// Unlike [`next_task`], it follows the fast track until the learner starts another task, and
+/// finally returns to the tasks that have wrong answers.
 pub fn recommended_task(tasks: &[Task], last: Option<usize>) -> Option<usize> {
     let Some(next) = next_task(tasks, last) else {
         return tasks.iter().position(|task| task.tally.done < task.tally.total);

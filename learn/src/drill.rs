@@ -1,5 +1,5 @@
-//! Schedules interview questions with Leitner boxes. A question stays due until it is answered correctly, and is then
-//! repeated at increasing intervals.
+//! Schedules interview questions with Leitner boxes. A question stays due until it is answered
+//! correctly, and is then repeated at increasing intervals.
 //!
 //! Sebastian Leitner: So lernt man lernen. Herder, 1972.
 
@@ -73,19 +73,20 @@ impl Deck {
                 _ => due.push(place),
             }
         }
+
         let days_to_next = next.filter(|_| due.is_empty()).map(|day| day - today);
         Self { due, missed, days_to_next }
     }
 
-    /// Returns the first due question that was not missed today, so that the basics come first. If there is none, it
-    /// [draws](Self::draw) one at random.
+    /// Returns the first due question that was not missed today, so that the basics come first. If
+    /// there is none, it [draws](Self::draw) one at random.
     pub fn pick(&self, all: usize, before: Option<usize>, dice: u32) -> Option<usize> {
         let first = self.due.iter().copied().find(|place| !self.missed.contains(place));
         first.or_else(|| self.draw(all, before, dice))
     }
 
-    /// Picks a question using the random number `dice`. Prefers due questions, then those missed today, then any of
-    /// `all`. Avoids repeating `before` if there is an alternative.
+    /// Picks a question using the random number `dice`. Prefers due questions, then those missed
+    /// today, then any of `all`. Avoids repeating `before` if there is an alternative.
     pub fn draw(&self, all: usize, before: Option<usize>, dice: u32) -> Option<usize> {
         let asked = [&self.due, &self.missed].into_iter().find(|places| !places.is_empty());
         let mut from = asked.cloned().unwrap_or_else(|| (0..all).collect());

@@ -17,19 +17,22 @@ fn lines(text: &str) -> impl Iterator<Item = (&str, &str)> {
     lines.map(|line| (line.split_once(": ").map_or(line, |(key, _)| key), line))
 }
 
-/// Applies lines such as `protocol: 3pc` or `mistake: none`, each replacing any line with the same key. Changing the
-/// protocol drops the lines that no longer apply.
+/// Applies lines such as `protocol: 3pc` or `mistake: none`, each replacing any line with the same
+/// key. Changing the protocol drops the lines that no longer apply.
 pub fn with_lines(scenario: &Scenario, set: &str) -> Result<Edited, TextError> {
     let old = scenario.to_text();
     let sets = |key: &str| lines(set).any(|(other, _)| other == key);
     let protocol = lines(set).chain(lines(&old)).find(|(key, _)| *key == "protocol");
     let changes_protocol = sets("protocol");
+
     let mut text = String::new();
     for (_, line) in protocol.into_iter().chain(lines(set).filter(|(key, _)| *key != "protocol")) {
         text += line;
         text.push('\n');
     }
-    // Parse the lines of `set` on their own first, so that an invalid one is reported rather than dropped.
+
+    // Parse the lines of `set` on their own first, so that an invalid one is reported rather than
+    // dropped.
     let mut edited = Scenario::from_text_without_program(&text)?;
     let mut left_out = Vec::new();
     for (key, line) in lines(&old).filter(|(key, _)| *key != "protocol" && !sets(key)) {
@@ -43,6 +46,7 @@ pub fn with_lines(scenario: &Scenario, set: &str) -> Result<Edited, TextError> {
             Err(error) => return Err(error),
         }
     }
+
     Ok(Edited { scenario: edited, left_out })
 }
 

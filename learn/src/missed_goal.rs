@@ -85,7 +85,8 @@ fn violation(trace: &Trace) -> String {
     }
 }
 
-/// Groups processes by how they ended. With `by_state`, a decided process is described by its state's name too.
+/// Groups processes by how they ended. With `by_state`, a decided process is described by its
+/// state's name too.
 fn outcomes(
     trace: &Trace,
     ids: impl IntoIterator<Item = ProcessId>,
@@ -100,6 +101,7 @@ fn outcomes(
         };
         return ids.into_iter().map(state).collect();
     }
+
     let mut groups = std::collections::BTreeMap::<String, Vec<ProcessId>>::new();
     for id in ids {
         let outcome = match snapshot.status(id).map(|it| (it.outcome_status, &it.state)) {
@@ -110,6 +112,7 @@ fn outcomes(
         };
         groups.entry(outcome).or_default().push(id);
     }
+
     let names = |ids| trace.setup.display_names(ProcessSet::from_iter(ids));
     groups.into_iter().map(|(outcome, ids)| format!("{} {outcome}", names(ids))).collect()
 }

@@ -1,5 +1,5 @@
-//! Generates the question that a learner answers before the checker runs. It uses only the query, so its wording cannot
-//! reveal the result.
+//! Generates the question that a learner answers before the checker runs. It uses only the query,
+//! so its wording cannot reveal the result.
 
 use coordinator_core::{
     explore::{Goal, Grain, Query, Timing},
@@ -36,6 +36,7 @@ impl Prove {
         let Query { scenario, budget, .. } = query;
         let info = scenario.info();
         let mut rows = protocol(scenario);
+
         let votes: Vec<_> = scenario.votes.iter().map(|vote| info.outcome(*vote)).collect();
         let (label, any) = if info.family.info().has_steps {
             ("Services", "any service may refuse its step")
@@ -44,6 +45,7 @@ impl Prove {
         };
         let which = if budget.all_votes { any.into() } else { votes.join(", ") };
         rows.push((label, format!("{} ({which})", votes.len())));
+
         rows.push(("Faults", if budget.has_faults() { budget.to_string() } else { "none".into() }));
         if query.grain == Grain::Step {
             rows.push((
@@ -54,6 +56,7 @@ impl Prove {
         if query.timing == Timing::Asynchronous {
             rows.push(("Timing", "a timeout can fire while a message is still in flight".into()));
         }
+
         rows
     }
 }
@@ -68,6 +71,7 @@ fn protocol(scenario: &Scenario) -> Vec<(&'static str, String)> {
     let variant = info.variant_of(&scenario.options);
     let defaults = info.options_of(variant);
     let mut rows = vec![("Protocol", variant.name.to_owned())];
+
     for (option, (value, default)) in
         info.options.iter().zip(scenario.options.values().zip(defaults.values()))
     {

@@ -19,8 +19,8 @@ use crate::{
 };
 pub use search::{PARTICIPANTS, StageSearch};
 
-/// A stage definition, which the generator writes next to the stage's page for the Lab to load. Prose is HTML with
-/// links relative to the site root.
+/// A stage definition, which the generator writes next to the stage's page for the Lab to load.
+/// Prose is HTML with links relative to the site root.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stage {
     /// The title, with the number of the stage's task.
@@ -50,7 +50,8 @@ pub struct NextStage {
     pub name: String,
     /// The title, with the number of the stage's task.
     pub title: String,
-    /// Whether the stage starts from the previous solution, so that learners can continue with their own program.
+    /// Whether the stage starts from the previous solution, so that learners can continue with
+    /// their own program.
     pub goes_on: bool,
 }
 
@@ -59,7 +60,8 @@ pub struct NextStage {
 pub struct Failure {
     /// The index of the failed check.
     pub check: usize,
-    /// The cause of the failure: the violated property if any, or else the goal reached or the unnecessary write.
+    /// The cause of the failure: the violated property if any, or else the goal reached or the
+    /// unnecessary write.
     pub because: String,
     /// A sentence describing the cause.
     pub why: String,
@@ -84,9 +86,10 @@ impl Failure {
         hint_applies(&hint.when, hint.crashed.as_deref(), &[&self.because], self.crashed.as_deref())
     }
 
-    /// Returns the index of the matching known mistake. Matching compares behaviour, not source. Each program must fail
-    /// in the same way under the other's schedule. The runs must also agree on whether a crash loses records, and on
-    /// whether the first process to restart has an empty log.
+    /// Returns the index of the matching known mistake. Matching compares behaviour, not source.
+    /// Each program must fail in the same way under the other's schedule. The runs must also agree
+    /// on whether a crash loses records, and on whether the first process to restart has an empty
+    /// log.
     pub fn mistake(&self, known: &[KnownMistake]) -> Option<usize> {
         known.iter().position(|mistake| self.is_like(&mistake.failure))
     }
@@ -112,19 +115,22 @@ impl Failure {
     fn happens(&self, run: &Scenario, program: Option<&Program>) -> bool {
         let Edited { draft, left_out } = edited(run, |draft| draft.program = program.cloned());
         let Ok(scenario) = draft.build() else { return false };
+
         let trace = simulate(&scenario);
         let violated = Verdict::at(&trace, trace.len()).violated().map(|property| property.id);
         let reaches = || {
             let goal = judge::goal(&self.because, &trace, trace.len());
             goal.is_ok_and(|judged| judged.is_solved())
         };
+
         left_out.is_empty()
             && records_at_crashes(&trace) == records_at_crashes(&simulate(run))
             && (violated == Some(&*self.because) || reaches())
     }
 }
 
-/// Returns whether a crash lost unflushed records, and whether the first process to restart found any in its log.
+/// Returns whether a crash lost unflushed records, and whether the first process to restart found
+/// any in its log.
 fn records_at_crashes(trace: &Trace) -> (bool, bool) {
     let loses = |event: &Event| matches!(event, Event::Crashed { lost_records: 1.., .. });
     let finds = (0..trace.len()).find_map(|step| {

@@ -74,12 +74,14 @@ pub enum TaskLinkError {
 }
 
 impl TaskLink {
-    /// Converts the task to a block. Its run and goal must be valid, and the run must not already reach the goal.
+    /// Converts the task to a block. Its run and goal must be valid, and the run must not already
+    /// reach the goal.
     pub fn block(&self) -> Result<(Break, Scenario), TaskLinkError> {
         let length = self.text.chars().count();
         if length > MAX_TEXT {
             return Err(TaskLinkError::Text(length));
         }
+
         let start = run::read(&self.run)?;
         let task = Break {
             start: self.run.clone(),
@@ -90,12 +92,14 @@ impl TaskLink {
             wrong: Vec::new(),
             hints: Vec::new(),
         };
+
         if let Some(unknown) = task.unknown_kinds().next() {
             return Err(TaskLinkError::Kind(unknown.into()));
         }
         if task.judge(&simulate(&start))?.is_solved() {
             return Err(TaskLinkError::Solved);
         }
+
         Ok((task, start))
     }
 
@@ -107,17 +111,20 @@ impl TaskLink {
         self.code_with_title("")
     }
 
-    /// Returns the link code of the task with a title. The title follows the other fields, where older readers ignore it.
+    /// Returns the link code of the task with a title. The title follows the other fields, where
+    /// older readers ignore it.
     ///
     /// # Errors
     /// See [`TaskLink::code`].
     #[expect(clippy::missing_panics_doc, reason = "every field of a task serialises")]
     pub fn code_with_title(&self, title: &str) -> Result<String, TaskLinkError> {
         self.block()?;
+
         let mut payload = postcard::to_allocvec(self).expect("every field of a task serialises");
         payload.extend(truncated(title).bytes());
         let mut bytes = crc32fast::hash(&payload).to_le_bytes().to_vec();
         bytes.extend(payload);
+
         let code = format!("{VERSION}{}", BASE64_URL_SAFE_NO_PAD.encode(bytes));
         if code.len() > MAX_LENGTH { Err(TaskLinkError::TooLong(code.len())) } else { Ok(code) }
     }
@@ -139,12 +146,14 @@ impl TaskLink {
         if code.len() > MAX_LENGTH {
             return Err(TaskLinkError::TooLong(code.len()));
         }
+
         let damaged = || TaskLinkError::Damaged(code.chars().count());
         let bytes = BASE64_URL_SAFE_NO_PAD.decode(characters.as_str()).map_err(|_| damaged())?;
         let (check, payload) = bytes.split_first_chunk::<4>().ok_or_else(damaged)?;
         if u32::from_le_bytes(*check) != crc32fast::hash(payload) {
             return Err(damaged());
         }
+
         let (task, title) = postcard::take_from_bytes(payload).map_err(|_| damaged())?;
         Ok((task, truncated(&String::from_utf8_lossy(title))))
     }

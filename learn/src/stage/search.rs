@@ -39,6 +39,7 @@ impl StageSearch {
         if !self.0.advance(states) {
             return Ok(None);
         }
+
         let Some((check, grade)) = self.0.unmet() else { return Ok(Some(Ok(()))) };
         let why = grade.why.clone().unwrap_or_default();
         if grade.mark != Mark::Failed {
@@ -53,6 +54,7 @@ impl StageSearch {
                 why.trim_end_matches('.')
             ));
         }
+
         let (run, crashed) =
             (grade.run.as_ref().and_then(Link::shareable), grade.first_crash().map(Into::into));
         Ok(Some(Err(Failure { check, because: grade.because.clone(), why, run, crashed })))
