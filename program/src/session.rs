@@ -39,7 +39,7 @@ pub trait Transport: Send {
 /// The source file to include in recordings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Source {
-    /// The one in the program's greeting, if there is one.
+    /// The source in the program's greeting, if there is one.
     Declared,
     /// None.
     Omitted,
@@ -59,7 +59,8 @@ pub struct Session {
 }
 
 impl Session {
-    /// The maximum length of any line that a program may write, in bytes. A transport need not read more.
+    /// The maximum length of any line that a program may write, in bytes. A transport need not read
+    /// more.
     pub const MAX_LINE: usize = MAX_GREETING;
 
     /// Greets a program.
@@ -69,6 +70,7 @@ impl Session {
     pub fn start(mut transport: Box<dyn Transport>, source: Source) -> Result<Self, Error> {
         let (mut greeting, declared) = parse_greeting(&transport.exchange(&hello())?)?;
         let without_source = wire::canonical(&greeting);
+
         let language = match &source {
             Source::Given(source) => source.language.clone(),
             _ => declared["language"].as_str().unwrap_or_default().into(),
@@ -78,9 +80,11 @@ impl Session {
             Source::Omitted => Value::Null,
             Source::Given(source) => json!(source),
         };
+
         let table = Arc::new(Shared::new(transport));
         table.lock().growth.language.clone_from(&language);
         table.lock().speculative_growth.language = language;
+
         let program = Program::connected(&greeting, table.clone())
             .map_err(|why| Error(format!("The program's declarations are invalid. {why}")))?;
         table.lock().repeats.is_declared = program.ignores_repeats();
@@ -129,13 +133,14 @@ impl Session {
         self.table.lock().failure.clone().map_or(Ok(()), Err)
     }
 
-    /// Returns whether the session has failed because the program has too many states, rather than because of an error.
+    /// Returns whether the session has failed because the program has too many states, rather than
+    /// because of an error.
     pub fn is_at_limit(&self) -> bool {
         self.table.lock().is_at_limit
     }
 
-    /// Returns a sentence about a possible reason why a search reached a limit: a variable with many values, or a false
-    /// declaration that repeated records are ignored.
+    /// Returns a sentence about a possible reason why a search reached a limit: a variable with
+    /// many values, or a false declaration that repeated records are ignored.
     pub fn growth_hint(&self) -> Option<String> {
         let table = self.table.lock();
         let in_tables =
@@ -148,7 +153,8 @@ impl Session {
         self.table.lock().growth.exceeded()
     }
 
-    /// Calls `work`, during which a growing variable does not end the session. It must therefore have its own limit.
+    /// Calls `work`, during which a growing variable does not end the session. It must therefore
+    /// have its own limit.
     pub(crate) fn allowing_growth<T>(&self, work: impl FnOnce() -> T) -> T {
         let outer = std::mem::replace(&mut self.table.lock().allows_growth, true);
         let result = work();
@@ -156,8 +162,8 @@ impl Session {
         result
     }
 
-    /// Calls `work`, during which a run that never ends is cut off as it is recorded. Its recording stops early too.
-    /// Without that, each replay would take seconds.
+    /// Calls `work`, during which a run that never ends is cut off as it is recorded. Its recording
+    /// stops early too. Without that, each replay would take seconds.
     pub(crate) fn cutting_endless_runs<T>(&self, work: impl FnOnce() -> T) -> T {
         let outer = std::mem::replace(&mut self.table.lock().endless.is_enabled, true);
         let result = work();
@@ -170,8 +176,9 @@ impl Session {
         self.table.lock().endless.message.take()
     }
 
-    /// Continues a session that a growing variable has ended, and returns the message about that variable. The caller
-    /// must discard the work that was under way, because it may have missed replies.
+    /// Continues a session that a growing variable has ended, and returns the message about that
+    /// variable. The caller must discard the work that was under way, because it may have missed
+    /// replies.
     pub(crate) fn resume_after_growth(&self) -> Option<String> {
         self.table.lock().resume_after_growth()
     }
@@ -192,6 +199,7 @@ fn parse_greeting(line: &str) -> Result<(Value, Value), Error> {
             place.unwrap_or_default()
         )));
     }
+
     let source = greeting.as_object_mut().and_then(|fields| fields.remove("source"));
     Ok((greeting, source.unwrap_or_default()))
 }
@@ -207,6 +215,7 @@ fn parse_reply(line: &str, id: usize) -> Result<(String, Value), Error> {
              each request, and print to standard error."
         )));
     }
+
     Ok((wire::canonical(&reply), reply))
 }
 
@@ -217,6 +226,7 @@ fn parse_line(line: &str, limit: usize) -> Result<Value, Error> {
             "The program wrote a line that is longer than the limit of {limit} KiB."
         )));
     }
+
     let value = serde_json::from_str(line.trim_start_matches('\u{feff}')).ok();
     value.filter(Value::is_object).ok_or_else(|| {
         let line = excerpt(line, 80);
@@ -227,7 +237,8 @@ fn parse_line(line: &str, limit: usize) -> Result<Value, Error> {
     })
 }
 
-/// Returns a reply without the text and line of any exception. The text may contain a memory address.
+/// Returns a reply without the text and line of any exception. The text may contain a memory
+/// address.
 fn without_exceptions(reply: &Value) -> Value {
     let exception = json!({ "error": "an exception" });
     if !reply["error"].is_null() {

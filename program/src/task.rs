@@ -46,7 +46,8 @@ pub struct Task {
     pub page: String,
     /// The title of the exercise.
     pub title: String,
-    /// The judge that a solution must declare: `commit`, `saga` or `store`. Any judge is accepted by default.
+    /// The judge that a solution must declare: `commit`, `saga` or `store`. Any judge is accepted
+    /// by default.
     pub judge: Option<String>,
     /// The name of the starter, which a marked source in `tasks/` declares.
     pub starter: String,
@@ -56,8 +57,8 @@ pub struct Task {
     pub continues: Option<u8>,
     /// The task whose solution the [baseline](TaskCheck::baseline) checks apply to.
     pub baseline: Option<u8>,
-    /// The specification, in Markdown. In the course's tasks, the first paragraph is the goal, and the only heading
-    /// starts the API reference.
+    /// The specification, in Markdown. In the course's tasks, the first paragraph is the goal, and
+    /// the only heading starts the API reference.
     pub specification: String,
     /// The checks, in the order in which they run.
     pub checks: Vec<TaskCheck>,
@@ -77,9 +78,10 @@ pub struct TaskCheck {
     pub name: String,
     /// The requirement, as shown to the learner.
     pub say: String,
-    /// The search settings, in the format of Check's URL. A check without them counts costs. The check is exhaustive
-    /// unless they include `random=RUNS`, or `with=` and interventions separated by semicolons. `silence` alone requires that
-    /// messages stop, and `rules=TASK` alone applies the rules of a task of the course to each handler.
+    /// The search settings, in the format of Check's URL. A check without them counts costs. The
+    /// check is exhaustive unless they include `random=RUNS`, or `with=` and interventions
+    /// separated by semicolons. `silence` alone requires that messages stop, and `rules=TASK` alone
+    /// applies the rules of a task of the course to each handler.
     pub query: Option<String>,
     /// Whether a run must reach the goal. Otherwise, none may.
     #[serde(default)]
@@ -87,8 +89,8 @@ pub struct TaskCheck {
     /// The numbers of participants to check.
     #[serde(default = "two")]
     pub participants: Vec<u8>,
-    /// Whether the check applies to the program that the learner's is compared with: an earlier solution, or else the
-    /// built-in two-phase commit.
+    /// Whether the check applies to the program that the learner's is compared with: an earlier
+    /// solution, or else the built-in two-phase commit.
     #[serde(default)]
     pub baseline: bool,
     /// The transactions of a key-value store.
@@ -161,6 +163,7 @@ impl Task {
             let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
             Error(format!("Line {} of the task: {}", before.split('\n').count(), error.message()))
         })?;
+
         if task.checks.iter().all(|it| it.baseline) {
             return Err(Error("A task needs at least one check without `baseline`.".into()));
         }
@@ -174,6 +177,7 @@ impl Task {
         if task.judge.is_some() && task.judge().is_none() {
             return Err(Error("The task's `judge` must be `commit`, `saga` or `store`.".into()));
         }
+
         Ok(task)
     }
 
@@ -187,11 +191,13 @@ impl Task {
         struct More {
             checks: Vec<TaskCheck>,
         }
+
         let file = FILES.get_file(format!("thorough/{:02}.toml", self.number));
         let text = file.and_then(|it| it.contents_utf8()).filter(|_| Self::all().contains(self));
         let more: More = text
             .and_then(|it| toml::from_str(it).ok())
             .ok_or_else(|| Error("Only the tasks of the course have thorough checks.".into()))?;
+
         Ok(Self { checks: [self.checks.clone(), more.checks].concat(), ..self.clone() })
     }
 
@@ -217,12 +223,14 @@ impl Task {
         Some((name, family))
     }
 
-    /// Returns the source of the starter. It is empty unless the language [has tasks](Language::has_tasks).
+    /// Returns the source of the starter. It is empty unless the language
+    /// [has tasks](Language::has_tasks).
     pub fn starter(&self, language: Language) -> &'static str {
         file(&self.starter, language)
     }
 
-    /// Returns the source of the model answer. It is empty unless the language [has tasks](Language::has_tasks).
+    /// Returns the source of the model answer. It is empty unless the language
+    /// [has tasks](Language::has_tasks).
     pub fn answer(&self, language: Language) -> &'static str {
         file(&self.answer, language)
     }

@@ -52,7 +52,8 @@ impl CrashMapRequest {
 }
 
 impl Session {
-    /// Returns a recorded run with this program in place of its recording, so that it can be replayed with other faults.
+    /// Returns a recorded run with this program in place of its recording, so that it can be
+    /// replayed with other faults.
     ///
     /// # Errors
     /// If the session fails, or the program does not repeat the recorded run.
@@ -75,8 +76,9 @@ enum Work {
 }
 
 impl JsonJob {
-    /// Starts a [`Request`](super::Request), or computes the map of a [`CrashMapRequest`]. The request
-    /// `{"task":{"number":2,"thorough":true}}` starts the [thorough](Task::thorough) checks of task 2.
+    /// Starts a [`Request`](super::Request), or computes the map of a [`CrashMapRequest`]. The
+    /// request `{"task":{"number":2,"thorough":true}}` starts the [thorough](Task::thorough) checks
+    /// of task 2.
     ///
     /// # Errors
     /// If the request is invalid or does not apply to the program, or the session has failed.
@@ -84,11 +86,13 @@ impl JsonJob {
         let invalid =
             |error| Error(format!("The request is not valid ({error}). Reload the page."));
         let request: Value = serde_json::from_str(request).map_err(invalid)?;
+
         if request["task"]["thorough"] == true {
             let number = u8::deserialize(&request["task"]["number"]).map_err(invalid)?;
             let task = Task::numbered(number)?.thorough()?;
             return Ok(Self(Work::Job(Job::of_task(session, &task, false))));
         }
+
         Ok(Self(match request.get(KEY) {
             Some(request) => {
                 let request = CrashMapRequest::deserialize(request).map_err(invalid)?;
@@ -116,8 +120,8 @@ impl JsonJob {
         }
     }
 
-    /// Returns the result as JSON, given the replies to [`Self::questions`]. The result of a search has the fields of a
-    /// [`JobReport`](coordinator_core::job::JobReport).
+    /// Returns the result as JSON, given the replies to [`Self::questions`]. The result of a search
+    /// has the fields of a [`JobReport`](coordinator_core::job::JobReport).
     ///
     /// # Errors
     /// As for [`Job::finish`].

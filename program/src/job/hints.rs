@@ -1,8 +1,9 @@
-//! Selects the hints that fit a failed check. `program/GRADING.md` describes the syntax of [`Hint::when`].
+//! Selects the hints that fit a failed check. `program/GRADING.md` describes the syntax of
+//! [`Hint::when`].
 //!
-//! Many mistakes violate the same property, so the property alone cannot show which code is wrong. A hint that blames
-//! particular code therefore also describes a reaction that the specification forbids, and applies only if the
-//! counterexample contains one.
+//! Many mistakes violate the same property, so the property alone cannot show which code is wrong.
+//! A hint that blames particular code therefore also describes a reaction that the specification
+//! forbids, and applies only if the counterexample contains one.
 
 mod reaction;
 #[cfg(test)]
@@ -22,19 +23,22 @@ use reaction::Reaction;
 /// The property that a runtime error violates.
 const RUNS: &str = "RUNS";
 
-/// Returns the first hint whose pattern matches the run of a failed check, or else the hints without a pattern.
-/// Later patterns often match only the consequences of the same mistake.
+/// Returns the first hint whose pattern matches the run of a failed check, or else the hints
+/// without a pattern. Later patterns often match only the consequences of the same mistake.
 pub(super) fn fitting(hints: &[Hint], check: &str, grade: &Grade) -> Vec<Hint> {
     if grade.mark != Mark::Failed {
         return Vec::new();
     }
+
     let trace = grade.run.as_ref().map(|run| simulate(&run.scenario));
     // A process stops at a runtime error, which explains anything else that goes wrong in the run.
     let has_error = grade.because == RUNS || trace.as_ref().is_some_and(has_runtime_error);
     let causes: &[&str] = if has_error { &[RUNS] } else { &[&grade.because, check] };
+
     let run = trace.map(|trace| (trace.snapshot(0), trace));
     let reactions: Vec<_> =
         run.iter().flat_map(|(first, trace)| Reaction::all(trace, first)).collect();
+
     let mut general = Vec::new();
     for hint in hints {
         let (names, pattern) = split(&hint.when);
@@ -43,6 +47,7 @@ pub(super) fn fitting(hints: &[Hint], check: &str, grade: &Grade) -> Vec<Hint> {
         if !names.split('|').any(is_cause) {
             continue;
         }
+
         match pattern.map(Pattern::parse) {
             None => general.push(hint.clone()),
             Some(Some(pattern)) if reactions.iter().any(|it| pattern.matches(it)) => {
@@ -51,6 +56,7 @@ pub(super) fn fitting(hints: &[Hint], check: &str, grade: &Grade) -> Vec<Hint> {
             Some(_) => {}
         }
     }
+
     general
 }
 

@@ -51,6 +51,7 @@ impl SingleFaults {
                             .then(|| vec![after(1, Fault::Duplicate(message))]),
                     );
                 }
+
                 if let Event::Sent { from: process, .. } | Event::Wrote { process, .. } = *event
                     && self.budget.recoveries > 0
                 {

@@ -1,4 +1,5 @@
-//! Maps each sentence of the specifications to the way in which it is checked, as `tasks/rules/sentences.toml` lists.
+//! Maps each sentence of the specifications to the way in which it is checked, as
+//! `tasks/rules/sentences.toml` lists.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -45,6 +46,7 @@ fn sentences(specification: &str) -> Vec<String> {
             (item, _) => blocks.push(item.unwrap_or_default().into()),
         }
     }
+
     let sentences = blocks.iter().flat_map(|it| it.split_inclusive(". ")).map(str::trim);
     sentences
         .filter(|it| !it.is_empty())

@@ -9,7 +9,8 @@ use coordinator_core::{
     trace::Trace,
 };
 
-/// One input of a process, and the effects of its handler. Messages and records are named without their fields.
+/// One input of a process, and the effects of its handler. Messages and records are named without
+/// their fields.
 #[derive(Default)]
 pub(super) struct Reaction<'a> {
     pub(super) role: &'static str,
@@ -27,7 +28,8 @@ pub(super) struct Reaction<'a> {
     pub(super) sent: Vec<(&'a str, Vec<&'a str>)>,
     /// Whether the process crashes during this reaction or later.
     pub(super) precedes_crash: bool,
-    /// Whether the input is a message that has not arrived from every other participant since the last crash.
+    /// Whether the input is a message that has not arrived from every other participant since the
+    /// last crash.
     pub(super) is_early: bool,
     /// The sender of the input.
     sender: Option<ProcessId>,
@@ -89,13 +91,15 @@ impl<'a> Reaction<'a> {
         self.plan.iter().any(|effect| matches!(effect, Planned::Work(_)))
     }
 
-    /// Returns whether the handler sends a message to every other participant, except perhaps the input's sender.
+    /// Returns whether the handler sends a message to every other participant, except perhaps the
+    /// input's sender.
     pub(super) fn broadcasts(&self, message: &str) -> bool {
         let gets_it = |peer: &ProcessId| self.sends().any(|it| it == (message, *peer));
         self.peers.iter().all(|peer| gets_it(peer) || self.sender == Some(*peer))
     }
 
-    /// Returns whether the input is a message from a process other than the receiver of the last message.
+    /// Returns whether the input is a message from a process other than the receiver of the last
+    /// message.
     pub(super) fn is_stale(&self) -> bool {
         self.sender.zip(self.last_receiver).is_some_and(|(sender, last)| sender != last)
     }
@@ -155,6 +159,7 @@ impl<'a> History<'a> {
             Event::Sent { .. } | Event::Planned { .. } => {}
             _ => return,
         }
+
         let Some(reaction) = self.reactions.last_mut() else { return };
         reaction.end = End { state: self.state, has_timer: !self.timers.is_empty() };
         match event {
@@ -175,9 +180,11 @@ impl<'a> History<'a> {
             (_, Role::Bus) => "bus",
             (_, role) => role.name(),
         };
+
         let peers: Vec<_> =
             trace.setup.ids().filter(|it| *it != id && role(*it) == Role::Participant).collect();
         let is_missing = |peer: &ProcessId| !self.received.contains(&(input, *peer));
+
         self.reactions.push(Reaction {
             role: role_name(id),
             state: self.state,

@@ -1,6 +1,8 @@
-//! Finds the functions of a Python or JavaScript source by its indentation, and compares their code.
+//! Finds the functions of a Python or JavaScript source by its indentation, and compares their
+//! code.
 //!
-//! A source that is laid out in an unusual way yields fewer functions, which only makes a mark less precise.
+//! A source that is laid out in an unusual way yields fewer functions, which only makes a mark less
+//! precise.
 
 use std::collections::BTreeSet;
 
@@ -42,11 +44,13 @@ impl<'a> Function<'a> {
         if body.is_empty() { &self.lines } else { body }
     }
 
-    /// Returns the body in a form that does not depend on comments, line breaks, quotes or the width of an indent.
+    /// Returns the body in a form that does not depend on comments, line breaks, quotes or the
+    /// width of an indent.
     pub(super) fn fingerprint(&self, language: Language) -> String {
         let mut text = String::new();
         let mut open_blocks: Vec<usize> = Vec::new();
         let mut depth = 0;
+
         for line in self.body() {
             if language == Language::Python && depth <= 0 {
                 open_blocks.retain(|indent| *indent < line.indent);
@@ -155,6 +159,7 @@ fn code_lines(source: &str, language: Language) -> Vec<Line<'_>> {
         Language::Python => ("#", &[("\"\"\"", "\"\"\""), ("'''", "'''")]),
         _ => ("//", &[("/*", "*/")]),
     };
+
     let mut lines = Vec::new();
     let mut block_end = None;
     for (number, text) in (1..).zip(source.lines()) {

@@ -1,4 +1,5 @@
-//! The rules of a service that an orchestrator commands. Its log determines everything that it must do.
+//! The rules of a service that an orchestrator commands. Its log determines everything that it must
+//! do.
 
 use serde_json::json;
 
@@ -30,6 +31,7 @@ impl Service {
         if it.before.last_of(&RECORDS).is_some_and(|it| !["did", "reserved"].contains(&it.0)) {
             others.retain(|it| !["refused", "tombstone"].contains(it));
         }
+
         it.never_writes(&others).never_performs();
         if let Some(record) = record {
             it.forces(record, &fields, &[reply]);
@@ -46,6 +48,7 @@ impl Service {
             it.rule("ignore-while-working").does_nothing();
             return;
         }
+
         let last = it.before.last_of(&RECORDS).map(|it| it.0);
         let repeated = if self.reserves() { "repeat-as-inventory" } else { "repeat-reply" };
         match (command, last) {
@@ -75,6 +78,7 @@ impl Role for Service {
         let may_undo = if self.reserves() { !has_done } else { self.step > 0 || has_done };
         let may_confirm =
             self.reserves() && process.has_logged("reserved") && !process.has_logged("released");
+
         let commands = [("DO", true), ("UNDO", may_undo), ("CONFIRM", may_confirm)];
         let commands =
             commands.into_iter().filter(|it| it.1).map(|it| Input::of_step("O", it.0, self.step));
