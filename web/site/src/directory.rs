@@ -60,6 +60,7 @@ fn of_page<'a>(page: &'a Page, body: &'a Body) -> Found<'a> {
         title: front.title.clone(),
         about: front.summary.clone(),
     };
+
     let names = std::iter::once(&page.slug).chain(&front.aliases);
     let names = names.map(|name| (Part::Name, name.as_str()));
     // The catalogue's text is indexed under its symptoms.

@@ -177,6 +177,7 @@ const FENCE: &str = "+++";
 /// Reads a file.
 pub(crate) fn parse(kind: Kind, slug: &str, path: &str, text: &str) -> Result<Page, Complaint> {
     let complaint = |line, what: String| Complaint { path: path.into(), line, what };
+
     let rest = text.strip_prefix(FENCE).and_then(|rest| rest.strip_prefix('\n'));
     let split = rest.and_then(|rest| rest.split_once("\n+++\n"));
     let Some((front, body)) = split else {
@@ -185,10 +186,12 @@ pub(crate) fn parse(kind: Kind, slug: &str, path: &str, text: &str) -> Result<Pa
             "missing front matter: start the file with TOML between two `+++` lines".into(),
         ));
     };
+
     let read: FrontMatter = toml::from_str(front).map_err(|error| {
         let before = error.span().map_or("", |span| &front[..span.start]);
         complaint(2 + before.matches('\n').count(), error.message().to_owned())
     })?;
+
     Ok(Page {
         kind,
         slug: slug.into(),
@@ -221,7 +224,9 @@ pub(crate) fn read_all(root: &Path) -> (Vec<Page>, Vec<Complaint>) {
             }
         }
     }
-    // Within each kind, numbered pages come first, in order, followed by the others sorted by title.
+
+    // Within each kind, numbered pages come first, in order, followed by the others sorted by
+    // title.
     pages.sort_by_cached_key(|page| {
         let Page { kind, front, .. } = page;
         (*kind, front.number.unwrap_or(u32::MAX), front.title.to_lowercase())

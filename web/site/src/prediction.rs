@@ -43,8 +43,8 @@ impl Prediction {
     }
 }
 
-/// Returns the HTML that says why each choice fails, which is empty for the correct one. Reports a wrong answer that
-/// nothing explains. An invalid run or condition is left to [`crate::verify`].
+/// Returns the HTML that says why each choice fails, which is empty for the correct one. Reports a
+/// wrong answer that nothing explains. An invalid run or condition is left to [`crate::verify`].
 pub(crate) fn reasons(
     (predict, written): &(Predict, Vec<String>),
     page: &Page,
@@ -55,15 +55,18 @@ pub(crate) fn reasons(
     let Ok(trace) = references.runs.get(&predict.run) else { return (reasons, complaints) };
     let trace = Trace::clone(&trace).with_shop_names();
     let Ok(correct) = predict.right_choices(&trace) else { return (reasons, complaints) };
+
     if predict.answer.is_some() && matches!(predict.miscount(i64::MAX, &trace), Ok(None)) {
         let what = "a wrong number cannot be explained: count `messages` or `forced_writes`, or use `[[choices]]`";
         complaints.push(page.complaint(line, what));
     }
+
     for (index, (choice, written)) in predict.choices.iter().zip(written).enumerate() {
         let fact = choice.contradiction(&trace).ok().flatten().unwrap_or_default();
         let (written, errors) = inline(written, page, line, references);
         complaints.extend(errors);
         let reason = format!("{written} {}", escaped(&fact)).trim().to_owned();
+
         let error = match (correct.contains(&index), reason.is_empty()) {
             (true, false) => Some("is correct: move its `why` to the block"),
             (false, true) => Some("needs a `why`, because the run cannot say why it fails"),
@@ -71,7 +74,9 @@ pub(crate) fn reasons(
         };
         let error = error.map(|error| format!("the choice `{}` {error}", choice.say));
         complaints.extend(error.map(|what| page.complaint(line, what)));
+
         reasons.push(reason);
     }
+
     (reasons, complaints)
 }

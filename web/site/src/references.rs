@@ -59,6 +59,7 @@ impl References<'_> {
         };
         let rest = rest.trim();
         let found = |address, class| Ok(Target { address, class });
+
         match scheme {
             "run" => found(self.play(rest)?, "to-run"),
             "claim" => found(self.play(&claims::condition(rest, page, self.runs)?)?, "to-run"),
@@ -93,8 +94,8 @@ impl References<'_> {
         }
     }
 
-    /// Returns the URL that compares a run with other runs or variants. An empty list leads to Compare's overview, and
-    /// `isolation` and `cost` to those views.
+    /// Returns the URL that compares a run with other runs or variants. An empty list leads to
+    /// Compare's overview, and `isolation` and `cost` to those views.
     fn compare(&self, list: &str) -> Result<String, String> {
         if list.is_empty() {
             return Ok(format!("{TO_ROOT}compare.html#/compare"));
@@ -102,6 +103,7 @@ impl References<'_> {
         if matches!(list, "isolation" | "cost") {
             return Ok(format!("{TO_ROOT}compare.html#/compare?table={list}"));
         }
+
         for (place, name) in list.split(',').enumerate() {
             if place == 0 || ProtocolId::variant(name).is_none() {
                 self.runs.get(name).map_err(|error| error.to_string())?;
@@ -115,7 +117,8 @@ impl References<'_> {
         Ok(format!("{TO_LEARN}{}", self.find(kind, name)?.address()))
     }
 
-    /// Returns the URL of an exercise on a page, given an id such as `fix-1`, or of a heading, given its anchor.
+    /// Returns the URL of an exercise on a page, given an id such as `fix-1`, or of a heading,
+    /// given its anchor.
     fn anchor(&self, kind: Kind, name: &str, id: &str) -> Result<String, String> {
         let page = self.find(kind, name)?;
         let fences = page.text.lines().filter_map(|line| line.strip_prefix("```"));
@@ -138,7 +141,8 @@ impl References<'_> {
         page.ok_or_else(|| format!("there is no {} `{name}`", kind.scheme()))
     }
 
-    /// Verifies that the test `FILE#FUNCTION` exists and returns its name.
+    /// Verifies that the test `FILE#FUNCTION` exists. The returned URL is empty, because a test has
+    /// no page.
     fn test(&self, reference: &str) -> Result<String, String> {
         let (file, function) = reference.split_once('#').ok_or_else(|| {
             format!("invalid test reference `{reference}`: write it as `test:tests/protocols/conformance/cost.rs#name`")
@@ -153,7 +157,8 @@ impl References<'_> {
     }
 }
 
-/// Returns the URL of a view of the Lab, such as `design`, or of one of its examples, such as `design/outbox`.
+/// Returns the URL of a view of the Lab, such as `design`, or of one of its examples, such as
+/// `design/outbox`.
 fn lab_view(path: &str) -> Result<String, String> {
     match path.split_once('/').map_or((path, None), |(view, id)| (view, Some(id))) {
         ("design", Some(id)) if find_pattern(id).is_none() => {

@@ -32,6 +32,7 @@ pub(crate) fn of(
         Piece::Html(html) => from_root(html),
         Piece::Block(..) => String::new(),
     });
+
     let stages = || pages.iter().filter(|(page, _)| page.kind == Kind::Stage);
     let next = stages().skip_while(|(other, _)| other.slug != page.slug).nth(1);
     let next = next.map(|(next, body)| NextStage {
@@ -39,6 +40,7 @@ pub(crate) fn of(
         title: title(next),
         goes_on: write_of(body).is_some_and(|(_, next, _)| next.start == block.answer),
     });
+
     let source = |name: &str| -> Result<String, String> {
         Ok(programs::read(references.root, name)?.text().to_owned())
     };

@@ -45,6 +45,7 @@ pub(super) fn glossary(pages: &[(Page, Body)]) -> String {
         let core: Vec<_> = names.iter().filter_map(take).collect();
         let _ = write!(html, "<h2>{heading}</h2>{}", terms(&core));
     }
+
     let _ = write!(html, "<h2>{} more terms</h2>", rest.len());
     let mut topics = BTreeMap::<&str, Vec<_>>::new();
     for term in rest {
@@ -54,6 +55,7 @@ pub(super) fn glossary(pages: &[(Page, Body)]) -> String {
         let (topic, count, list) = (escaped(topic), all.len(), terms(&all));
         let _ = write!(html, "<details><summary>{topic} ({count})</summary>{list}</details>");
     }
+
     html
 }
 

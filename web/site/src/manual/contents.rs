@@ -44,6 +44,7 @@ pub(super) fn groups(
 ) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
     let mut names = vec![file_name(CONTENTS)];
+
     for (index, (event, line)) in contents.events.iter().enumerate() {
         let rest = &contents.events[index + 1..];
         match (event, groups.last_mut()) {
@@ -57,6 +58,7 @@ pub(super) fn groups(
                     complaints.push(contents.complaint(*line, what));
                     continue;
                 };
+
                 let name = file_name(&item.path);
                 if names.contains(&name) {
                     let what =
@@ -70,6 +72,7 @@ pub(super) fn groups(
             _ => {}
         }
     }
+
     groups
 }
 
@@ -77,6 +80,7 @@ pub(super) fn groups(
 fn item(events: &[(Event<'_>, usize)], line: usize, pages: &[(Page, Body)]) -> Option<Item> {
     let (Event::Start(Tag::Link { dest_url, .. }), _) = events.first()? else { return None };
     let path = links::resolved(CONTENTS, dest_url).filter(|path| links::is_markdown(path))?;
+
     let title = plain_text(events, TagEnd::Link);
     let text = plain_text(events, TagEnd::Item);
     let description = text.strip_prefix(&title)?.strip_prefix(": ")?.to_owned();

@@ -88,12 +88,14 @@ impl<'a> Links<'a> {
         if link.starts_with("https://") || link.starts_with("http://") {
             return Ok(Target::External);
         }
+
         let (file, anchor) = split(link);
         let path = resolved(from, file).ok_or_else(|| {
             format!(
                 "unsupported link `{link}`: use `https://` or a relative path within the repository"
             )
         })?;
+
         if let Some(anchors) = self.anchors.get(&path) {
             return Ok(Target::Site(file_name(&path) + &fragment(&path, anchor, anchors)?));
         }
@@ -130,8 +132,8 @@ pub(super) fn is_markdown(path: &str) -> bool {
     Path::new(path).extension().is_some_and(|extension| extension == "md")
 }
 
-/// Returns the path that a link in the document at `from` refers to. Both paths are relative to the project root.
-/// Returns `None` if the link is not relative, or leaves the repository.
+/// Returns the path that a link in the document at `from` refers to. Both paths are relative to the
+/// project root. Returns `None` if the link is not relative, or leaves the repository.
 pub(super) fn resolved(from: &str, link: &str) -> Option<String> {
     if link.is_empty() {
         return Some(from.into());
@@ -139,6 +141,7 @@ pub(super) fn resolved(from: &str, link: &str) -> Option<String> {
     if link.starts_with('/') || link.contains(':') {
         return None;
     }
+
     let mut parts: Vec<&str> = from.split('/').collect();
     parts.pop();
     for part in link.split('/') {
@@ -151,7 +154,8 @@ pub(super) fn resolved(from: &str, link: &str) -> Option<String> {
     Some(parts.join("/"))
 }
 
-/// Returns `#anchor`, or an empty string for an empty anchor. Fails if the file at `path` does not have it.
+/// Returns `#anchor`, or an empty string for an empty anchor. Fails if the file at `path` does not
+/// have it.
 fn fragment(path: &str, anchor: &str, anchors: &[String]) -> Result<String, String> {
     if anchor.is_empty() {
         Ok(String::new())
@@ -171,7 +175,8 @@ pub(super) fn fragment_in_file(root: &Path, path: &str, anchor: &str) -> Result<
     fragment(path, anchor, &document.anchors)
 }
 
-/// Translates GitHub's anchor of a heading to Learn's, which treats punctuation and repeats differently.
+/// Translates GitHub's anchor of a heading to Learn's, which treats punctuation and repeats
+/// differently.
 fn fragment_in_learn(path: &str, wanted: &str, body: &Body) -> Result<String, String> {
     let mut anchors = Vec::new();
     for section in &body.sections {

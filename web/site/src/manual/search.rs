@@ -33,6 +33,7 @@ pub(crate) fn entries(manual: &Manual) -> Vec<Found> {
             pages.push((entry(&url, document.title(), &introduction.lead), names.into()));
             continue;
         };
+
         let mut parts = vec![
             (Part::Body, introduction.words.clone()),
             (Part::Title, file_name(&document.path).replace(".html", "")),
@@ -44,6 +45,7 @@ pub(crate) fn entries(manual: &Manual) -> Vec<Found> {
         parts.extend(aliases(&item.title));
         parts.extend(rest.iter().map(|section| (Part::Body, section.heading.clone())));
         pages.push((entry(&url, &item.title, &item.description), parts));
+
         for section in rest {
             let title = format!("{} › {}", item.title, section.heading);
             let about = first_sentence(&section.lead).unwrap_or(&item.description);
@@ -57,6 +59,7 @@ pub(crate) fn entries(manual: &Manual) -> Vec<Found> {
             sections.push((entry(&format!("{url}#{}", section.id), &title, about), parts));
         }
     }
+
     pages.extend(sections);
     pages
 }
