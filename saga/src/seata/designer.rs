@@ -1,5 +1,5 @@
-//! Converts the `nodes` and `edges` of the first Seata designer into states, as `DesignerJsonTransformer` does. The
-//! current designer exports ordinary states.
+//! Converts the `nodes` and `edges` of the first Seata designer into states, as
+//! `DesignerJsonTransformer` does. The current designer exports ordinary states.
 
 use coordinator_workflow::Workflow;
 

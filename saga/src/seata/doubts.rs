@@ -19,7 +19,8 @@ fn exits(state: &State) -> Vec<usize> {
     state.successors().into_iter().chain(state.handlers()).collect()
 }
 
-/// Asks whether a `CompensateState` undoes its step, if it repeats the step's call or belongs to another step's service.
+/// Asks whether a `CompensateState` undoes its step, if it repeats the step's call or belongs to
+/// another step's service.
 pub(super) fn settle_compensations(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>) {
     let routed = chart.routed();
     let tasks = || {
@@ -54,8 +55,8 @@ pub(super) fn settle_compensations(chart: &Chart, rows: &mut Rows, reading: &Rea
     }
 }
 
-/// Asks whether a task that follows a failure undoes a step without a `CompensateState`, and otherwise whether the
-/// step has an effect at all.
+/// Asks whether a task that follows a failure undoes a step without a `CompensateState`, and
+/// otherwise whether the step has an effect at all.
 pub(super) fn settle_roles(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>) {
     let routed = chart.routed();
     let forward = roles::forward(chart, &routed);
@@ -87,7 +88,8 @@ pub(super) fn settle_roles(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>
             || !rows[&step].is_inferred
             || [&task.method, name].into_iter().any(|text| Name::new(text).writes());
 
-        // The first candidate that is confirmed wins, so the most similar name is asked about first.
+        // The first candidate that is confirmed wins, so the most similar name is asked about
+        // first.
         let later = chart.reach([step], exits);
         let mut candidates: Vec<usize> =
             candidates.iter().copied().filter(|id| later.contains(id)).collect();

@@ -94,7 +94,8 @@ fn has_words(name: &str, words: &str) -> bool {
     name.split(words).skip(1).any(|rest| !rest.starts_with(char::is_lowercase))
 }
 
-/// Returns the states from which the machine can succeed, except those that only an exception or a rollback leads to.
+/// Returns the states from which the machine can succeed, except those that only an exception or a
+/// rollback leads to.
 pub(super) fn forward(chart: &Chart, routed: &[usize]) -> BTreeSet<usize> {
     let is_open = |index: &usize| !matches!(chart.states[*index].body, Body::Trigger | Body::Fail);
     let mut reached = BTreeSet::new();
@@ -163,7 +164,7 @@ pub(super) fn early_endings(
     notes
 }
 
-/// Rejects assumptions that contradict what the engine does.
+/// Rejects assumptions that contradict the engine's behaviour.
 pub(super) fn validate(chart: &Chart, rows: &Rows) -> Result<(), Error> {
     let routed = chart.routed();
     let steps = || rows.values().filter(|row| row.assumption.role.is_step()).map(|row| &*row.task);

@@ -18,7 +18,8 @@ use crate::{
     encoding::{origin, source_name},
 };
 
-/// Adds the table to the review of code. For pasted code, the table also words a pass.
+/// Adds the table to the review of code. For pasted code that passes, also derives the headline and
+/// the summary from the table.
 pub(crate) fn add(
     review: &mut MachineReview,
     workflow: &Workflow,
@@ -75,7 +76,7 @@ fn table(
     }
     sort(&mut groups, workflow, &replays);
 
-    // A link from an earlier release says so only in the names of its model.
+    // A link from an earlier release marks pasted code only in the names of its model.
     let is_stand_in = |task| origin(workflow, workflow.caller(task)).is_stand_in;
     let is_pasted = provenance.is_pasted || workflow.task_ids().any(is_stand_in);
     let wording = Wording::new(workflow, is_pasted);
@@ -112,7 +113,8 @@ fn row(workflow: &Workflow, replay: &Replay, steps: &[TaskSet], witnesses: &[Wit
     }
 }
 
-/// Puts the worst rows first. A step that lacks another is worse than finished work that is reported as a failure.
+/// Sorts the worst rows first. A partly applied saga is worse than finished work that is reported
+/// as a failure.
 fn sort(groups: &mut [Group<'_>], workflow: &Workflow, replays: &[Replay]) {
     let successes =
         replays.iter().filter(|replay| replay.culprit.is_none() && replay.caller.is_success);

@@ -77,7 +77,8 @@ impl<'a> Member<'a> {
 }
 
 impl Group<'_> {
-    /// Each finding keeps a row of its own, because its advice and its acceptance are its own.
+    /// Returns whether a row has the same harm, finding and ending for the caller. Each finding
+    /// keeps a separate row, because it has its own advice and acceptance.
     fn has_judgement(&self, row: &Row) -> bool {
         (self.row.harm, self.row.finding) == (row.harm, row.finding)
             && self.row.caller.label == row.caller.label
@@ -89,7 +90,8 @@ impl Group<'_> {
             && self.row.cells == row.cells
     }
 
-    /// Returns whether a run differs from one of the group only in the lengths of loops, and shows nothing new.
+    /// Returns whether a run differs from one of the group only in the lengths of loops, and shows
+    /// nothing new.
     fn has_other_length(&self, member: &Member<'_>, row: &Row, columns: &[Column]) -> bool {
         let is_twin = |other: &Member<'_>| {
             other.lengths != member.lengths && other.deviations == member.deviations

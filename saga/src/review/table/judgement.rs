@@ -34,7 +34,8 @@ impl Witness<'_> {
         }
     }
 
-    /// Returns whether the finding is about the ending of its run, rather than about the conduct of a service.
+    /// Returns whether the finding is about the ending of its run, rather than about the conduct of
+    /// a service.
     fn is_about_ending(&self) -> bool {
         use FindingKind as Kind;
         !matches!(
@@ -46,7 +47,8 @@ impl Witness<'_> {
         ) && self.replay.is_off()
     }
 
-    /// Returns how closely the finding's run resembles another, or `None` if the finding does not explain it.
+    /// Returns how closely the finding's run resembles another, or `None` if the finding does not
+    /// explain it.
     fn likeness(&self, other: &Replay, has_defects: bool) -> Option<[bool; 5]> {
         use FindingKind as Kind;
         let own = &self.replay;

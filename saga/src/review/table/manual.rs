@@ -47,7 +47,8 @@ pub(crate) fn add_cautions(review: &mut MachineReview) {
     checks.splice(place..place, review.cautions.iter().map(check));
 }
 
-/// Corrects the message about an undo that is repeated although it has succeeded, which is not a retry.
+/// Corrects the message about an undo that is repeated although it has succeeded, which is not a
+/// retry.
 pub(crate) fn reword(workflow: &Workflow, mut finding: Finding) -> Finding {
     let Some(task) = repeated_undo(workflow, &finding) else { return finding };
     let start = format!("{} is called again after it has succeeded", workflow.task(task).name);

@@ -1,4 +1,4 @@
-//! Replays a run, and states what became of each effect.
+//! Replays a run, and determines the final state of each effect.
 
 use coordinator_workflow::{
     Ending, Event, Execution, Move, Outcome, Run, TaskId, TaskSet, Workflow,
@@ -18,10 +18,12 @@ pub(super) struct Replay {
     /// The last call that fails, and its line.
     pub(super) culprit: Option<TaskId>,
     pub(super) line: u32,
-    /// The steps that are in effect although the ending says otherwise, and those that are not although it says so.
+    /// The steps that are in effect although the ending says otherwise, and those that are not
+    /// although it says so.
     pub(super) left: TaskSet,
     pub(super) missing: TaskSet,
-    /// The steps whose service has accepted two requests in a row, and is not declared to be idempotent.
+    /// The steps whose service has accepted two requests in a row, and is not declared to be
+    /// idempotent.
     pub(super) doubled: TaskSet,
     called: TaskSet,
     /// The tasks with a request that the service has accepted, or that was still in flight.
@@ -56,6 +58,7 @@ impl Replay {
                 _ => {}
             }
         }
+
         let applied = replay.outcome.applied;
         let completion = execution.completion(workflow);
         replay.left = completion.map_or(applied, |expected| applied & expected.replaced);
@@ -132,7 +135,8 @@ impl Replay {
         !self.wrong().is_empty() || self.outcome.ending == Some(Ending::Endless)
     }
 
-    /// Returns whether the run reports a failure after it has done the same work as one of these successes.
+    /// Returns whether the run reports a failure after it has done the same work as one of these
+    /// successes.
     pub(super) fn fails_when_finished(&self, workflow: &Workflow, successes: &[TaskSet]) -> bool {
         let Outcome { applied, repeated, .. } = self.outcome;
         !self.caller.is_success
@@ -142,7 +146,7 @@ impl Replay {
             && successes.contains(&applied)
     }
 
-    /// Returns whether all that is wrong has been handed over to a person.
+    /// Returns whether every inconsistency of the run has been handed over to a person.
     pub(super) fn is_excused(&self) -> bool {
         let Outcome { is_handed_over, half_done, repeated, ending, .. } = &self.outcome;
         *is_handed_over

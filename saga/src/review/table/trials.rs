@@ -1,4 +1,5 @@
-//! Lists the runs of a failure table: each single failure, and each failure of the recovery that follows it.
+//! Lists the runs of a failure table: each single failure, and each failure of the recovery that
+//! follows it.
 
 use coordinator_workflow::{
     Execution, FailureKind, Injection, Interruption, Move, Run, Script, TaskId, Workflow,
@@ -48,7 +49,8 @@ pub(super) fn runs(workflow: &Workflow, settings: Settings) -> (Vec<Run>, bool) 
     (runs.take(FailureTable::MAX_TRIED).collect(), is_cut)
 }
 
-/// Returns the moves, without the differences between failures that have the same effect and lead to the same calls.
+/// Returns the moves, without the differences between failures that have the same effect and lead
+/// to the same calls.
 fn outline(workflow: &Workflow, run: &Run) -> Vec<Move> {
     let blur = |&next: &Move| match (next, kind_of(workflow, next)) {
         (Move::Finish { task, .. }, Some(kind)) => {

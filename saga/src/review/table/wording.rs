@@ -1,4 +1,4 @@
-//! Puts the failures of a row, and the result of a whole table, into words.
+//! Formats the failures of a row, and the result of a whole table, as text.
 
 use coordinator_workflow::{FailureKind, Move, Run, TaskId, Workflow};
 
@@ -29,7 +29,8 @@ pub(super) struct Wording<'a> {
 }
 
 impl<'a> Wording<'a> {
-    /// An error of a stand-in is an exception, which the code may treat differently from an error that is returned.
+    /// Chooses the verbs for errors. An error of a stand-in is an exception, which the code may
+    /// treat differently from an error that is returned.
     pub(super) fn new(workflow: &'a Workflow, is_pasted: bool) -> Self {
         let errors = match workflow.reactions().filter(|_| is_pasted) {
             Some(reactions) if reactions.kit == "javascript" => ["throws", "works, but throws"],
@@ -59,7 +60,8 @@ impl<'a> Wording<'a> {
         }
     }
 
-    /// Returns the name of an error if the task has another of its kind, because the code may treat them differently.
+    /// Returns the name of an error if the task has another of its kind, because the code may treat
+    /// them differently.
     fn error(&self, task: TaskId, index: u8) -> Option<&str> {
         let failures = &self.workflow.task(task).failures;
         let own = failures.get(usize::from(index))?;
@@ -85,7 +87,8 @@ impl<'a> Wording<'a> {
         format!("{} {}{error}{frequency}", self.workflow.task(task).name, self.verb(kind))
     }
 
-    /// Returns the task and the verb of a run that needs no other words.
+    /// Returns the task and the verb of a run whose only deviation is one failure that needs no
+    /// further description.
     fn simple(&self, run: &Run) -> Option<(TaskId, &'static str)> {
         let [next @ Move::Finish { task, failure: Some(index) }] = notable(run)[..] else {
             return None;
@@ -131,8 +134,9 @@ impl Harm {
 }
 
 impl FailureTable {
-    /// Returns each state in a row with the effects that have it, such as `left behind: reserve, charge`. Harmful
-    /// states come first, and steps that the run does not touch are left out.
+    /// Returns each state in a row with the effects that have it, such as
+    /// `left behind: reserve, charge`. Harmful states come first, and steps that the run does not
+    /// touch are left out.
     pub fn effects(&self, row: &Row) -> Vec<String> {
         let mut cells: Vec<_> = row.cells.iter().zip(&self.columns).collect();
         cells.retain(|(cell, _)| cell.label != "not called");
@@ -157,7 +161,8 @@ impl FailureTable {
         cut.into_iter().chain([format!("Calls taken as harmless: {harmless}")]).collect()
     }
 
-    /// Returns the headline for pasted code that has no defect, other than this number of accepted ones.
+    /// Returns the headline for pasted code that has no defect, other than this number of accepted
+    /// ones.
     pub(super) fn headline(&self, accepted: usize) -> String {
         let mut parts = Vec::new();
         for harm in [Harm::LeftToPerson, Harm::Uncertain, Harm::Accepted] {

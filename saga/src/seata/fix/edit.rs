@@ -13,7 +13,8 @@ use crate::{
     },
 };
 
-/// Changes a state machine for a finding. The exports of the designers are left alone, because they also hold a drawing.
+/// Changes a state machine for a finding. The exports of the designers are left alone, because they
+/// also hold a drawing.
 pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
     let state = case.finding.state.filter(|_| case.attempt == 0)?;
     let states = root.get_mut("States")?;
@@ -129,7 +130,8 @@ fn negation(results: &[(String, bool)]) -> String {
     }
 }
 
-/// Gives the refusals the status `FA` and every other exception `UN`, before any entry for results is tried.
+/// Gives the refusals the status `FA` and every other exception `UN`, before any entry for results
+/// is tried.
 fn order_status(task: &mut Node, refusals: &[&str]) -> Option<()> {
     let status = task.get_or_set("Status", map([]), &["Retry", "Catch", "Next"])?;
     // Seata fails a call whose result no entry matches.
