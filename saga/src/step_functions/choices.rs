@@ -72,7 +72,8 @@ pub(super) fn tests_result(machine: &StateMachine, roles: &Roles, step: usize) -
         && gives_up
 }
 
-/// Returns for each branch whether it needs the step to have been granted, to have been refused, or neither.
+/// Returns for each branch whether it needs the step to have been granted, to have been refused, or
+/// neither.
 pub(super) fn guards(
     machine: &StateMachine,
     roles: &Roles,
@@ -100,7 +101,8 @@ pub(super) fn guards(
 /// Transitions, each from a state to the next one or to the end of its branch.
 pub(super) type Exits = BTreeSet<(usize, Option<usize>)>;
 
-/// Returns the states that can follow a transition without an error, also after the enclosing states.
+/// Returns the states that can follow a transition without an error, also after the enclosing
+/// states.
 fn remainder(machine: &StateMachine, id: usize, next: Option<usize>) -> States {
     let outer = machine.scopes(id).skip(1).filter_map(|scope| machine.states[scope].next);
     machine.reach(next.into_iter().chain(outer), |_, state| state.onward().collect())
@@ -111,7 +113,8 @@ fn ends_branch(state: &State, parent: Option<usize>) -> bool {
     state.parent == parent && state.successors().is_empty() && !matches!(state.body, Body::Fail(..))
 }
 
-/// Returns the branches that give up although they lead to a successful ending, like the one for a failed credit check.
+/// Returns the branches that give up although they lead to a successful ending, like the one for a
+/// failed credit check.
 ///
 /// Such a branch skips steps. So does one that does not need them, and only the user knows which.
 pub(super) fn abandoning(machine: &StateMachine, roles: &Roles, reading: &Reading<'_>) -> Exits {
@@ -147,7 +150,8 @@ pub(super) fn abandoning(machine: &StateMachine, roles: &Roles, reading: &Readin
     exits
 }
 
-/// Returns the states off the successful path that have passed a state like `OrderRejected`, and no compensation.
+/// Returns the states off the successful path that have passed a state like `OrderRejected`, and no
+/// compensation.
 fn given_up(machine: &StateMachine, roles: &Roles) -> States {
     let recovery = roles.with(&[TaskRole::Compensation, TaskRole::Handover]);
     // After an error, a step or a Choice may still rescue the saga.
@@ -166,8 +170,8 @@ fn given_up(machine: &StateMachine, roles: &Roles) -> States {
     &caught | &(&machine.successful(&recovery) - &roles.forward)
 }
 
-/// Returns the transitions after which the execution succeeds, although it has passed a state like `OrderRejected` and
-/// only tasks without an effect remain.
+/// Returns the transitions after which the execution succeeds, although it has passed a state like
+/// `OrderRejected` and only tasks without an effect remain.
 pub(super) fn hidden_failures(machine: &StateMachine, roles: &Roles) -> Exits {
     let is_forward = |id: usize| roles.forward.contains(&id);
     let is_idle = |id: usize| roles.role(id).is_none_or(|role| role == TaskRole::NoEffect);

@@ -1,4 +1,5 @@
-//! Applies the time limits of the templates that deploy a standalone definition as an Express workflow.
+//! Applies the time limits of the templates that deploy a standalone definition as an Express
+//! workflow.
 
 use super::{
     functions,
@@ -12,7 +13,8 @@ use crate::{
     yaml,
 };
 
-/// Returns the time limit of a definition that starts on `line`, if a template makes it an Express workflow.
+/// Returns the time limit of a definition that starts on `line`, if a template makes it an Express
+/// workflow.
 pub(super) fn limit(saved: &Assumptions, line: u32) -> Option<Deadline> {
     (!saved.express_in.is_empty()).then_some(Deadline { line, seconds: EXPRESS_LIMIT })
 }
@@ -33,7 +35,8 @@ pub(super) fn check_express(machine: &StateMachine) -> Result<(), Error> {
     Ok(())
 }
 
-/// Gives each task the timeout of its function. With several deployments, the timeouts may differ and stay unknown.
+/// Gives each task the timeout of its function. With several deployments, the timeouts may differ
+/// and stay unknown.
 pub(super) fn resolve_functions(saved: &Assumptions, machine: &mut StateMachine) {
     let [(text, name)] = &saved.express_in[..] else { return };
     for root in &yaml::parse(text).unwrap_or_default() {

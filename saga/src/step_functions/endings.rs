@@ -1,4 +1,5 @@
-//! Adjusts the errors that end an execution, so that the model tells endings apart exactly where AWS does.
+//! Adjusts the errors that end an execution, so that the model tells endings apart exactly where
+//! AWS does.
 
 use std::collections::BTreeMap;
 
@@ -7,14 +8,15 @@ use coordinator_workflow::{Errors, Kind, State};
 use super::syntax::{self, Body};
 use crate::encoding::EngineFailure;
 
-/// Keeps the wildcards of Parallel and Map states from matching the errors that the importer has added. AWS sees one
-/// as a success, and the other ends the whole execution.
+/// Keeps the wildcards of Parallel and Map states from matching the errors that the importer has
+/// added. AWS sees one as a success, and the other ends the whole execution.
 pub(super) fn let_failures_escape(states: &mut [State]) {
     let added: Vec<&str> = [EngineFailure::GaveUp, EngineFailure::HistoryFull]
         .into_iter()
         .filter(|ending| states.iter().any(|it| ending.is(it)))
         .map(EngineFailure::error)
         .collect();
+
     for state in states {
         let Kind::Parallel { retry, catch, .. } = &mut state.kind else { continue };
         let retried = retry.iter_mut().map(|it| &mut it.errors);
@@ -26,8 +28,8 @@ pub(super) fn let_failures_escape(states: &mut [State]) {
     }
 }
 
-/// Renames the error of a top-level Fail state if another has the same name in the model, but a different `Error` or
-/// `Cause` in the source. The model leaves those texts out.
+/// Renames the error of a top-level Fail state if another has the same name in the model, but a
+/// different `Error` or `Cause` in the source. The model leaves those texts out.
 pub(super) fn distinguish<'a>(states: impl Iterator<Item = (&'a syntax::State, &'a mut State)>) {
     let mut names: BTreeMap<&str, String> = BTreeMap::new();
     for (source, state) in states.filter(|(source, _)| source.parent.is_none()) {

@@ -1,4 +1,5 @@
-//! Suggests fixes in the Amazon States Language: `advice` in words, and `edit` as a change to the definition.
+//! Suggests fixes in the Amazon States Language: `advice` in words, and `edit` as a change to the
+//! definition.
 
 mod advice;
 mod cautions;
@@ -23,7 +24,8 @@ pub(super) use notes::{input_text, notes};
 use super::template;
 use crate::yaml::Node;
 
-/// Returns the definition of a state machine, and whether it is an Express workflow, if the file shows that.
+/// Returns the definition of a state machine, and whether it is an Express workflow, if the file
+/// shows that.
 pub(crate) fn definition(roots: &[Node], name: &str) -> Option<(Node, Option<bool>)> {
     let mut sources = roots.iter().filter_map(|it| template::sources(it).ok()).flatten();
     let source = sources.find(|it| it.name == name)?;

@@ -1,4 +1,5 @@
-//! Evaluates the rules of a Choice as far as the known values allow. `None` stands for an unknown result.
+//! Evaluates the rules of a Choice as far as the known values allow. `None` stands for an unknown
+//! result.
 
 use super::{
     paths::{self, Reference},
@@ -21,6 +22,7 @@ pub(super) fn matches(rule: &Node, lookup: &Lookup<'_>) -> Option<bool> {
             return combine(rules.as_sequence()?.iter().map(|it| matches(it, lookup)), decisive);
         }
     }
+
     let value = lookup(&paths::reference(paths::json_path(rule.get("Variable")?)?, false)?);
     rule.as_mapping()?.iter().filter(|it| !is_computed(&it.value)).find_map(|test| {
         match &*test.key {
@@ -32,7 +34,8 @@ pub(super) fn matches(rule: &Node, lookup: &Lookup<'_>) -> Option<bool> {
     })
 }
 
-/// Returns `decisive` if any result is, and its opposite if all are.
+/// Returns `decisive` if any result equals it, its opposite if all results equal that, and
+/// otherwise `None`.
 fn combine(results: impl Iterator<Item = Option<bool>>, decisive: bool) -> Option<bool> {
     let results: Vec<_> = results.collect();
     if results.contains(&Some(decisive)) {
@@ -57,6 +60,7 @@ fn jsonata(text: &str, lookup: &Lookup<'_>) -> Option<bool> {
     while let Some(inner) = text.strip_prefix("$not(").and_then(|it| it.strip_suffix(')')) {
         (text, is_negated) = (inner.trim(), !is_negated);
     }
+
     let value = |text: &str| paths::reference(text, true).map(|it| lookup(&it));
     let result =
         if let Some(inner) = text.strip_prefix("$exists(").and_then(|it| it.strip_suffix(')')) {

@@ -1,4 +1,5 @@
-//! Finds the transitions to a state whose input lacks a value, and the states that have discarded that value.
+//! Finds the transitions to a state whose input lacks a value, and the states that have discarded
+//! that value.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +13,8 @@ use crate::{
 /// The index of a visit, and that of one of its exits.
 type Transition = (usize, usize);
 
-/// Records the missing values in the visits that lead to their readers. Returns notes on where each was discarded.
+/// Records the missing values in the visits that lead to their readers. Returns notes on where each
+/// was discarded.
 pub(super) fn mark(
     machine: &StateMachine,
     program: &Program<'_>,
@@ -68,8 +70,8 @@ pub(super) fn mark(
     notes
 }
 
-/// Records that the successor of a state gets no input, if the `OutputPath` fails in every visit. Returns a note on
-/// the cause, if the failure is certain.
+/// Records that the successor of a state gets no input, if the `OutputPath` fails in every visit.
+/// Returns a note on the cause, if the failure is certain.
 fn mark_output(
     machine: &StateMachine,
     program: &Program<'_>,
@@ -108,8 +110,8 @@ impl Need<'_> {
         self.program.is_unmet(self.reader, self.reference, &visit.scope)
     }
 
-    /// Returns whether runs with and without the value meet at an earlier Choice, which may keep the latter from the
-    /// `failing` transitions.
+    /// Returns whether runs with and without the value meet at an earlier Choice, which may keep
+    /// the latter from the `failing` transitions.
     fn may_be_guarded(&self, visits: &[Visit], failing: &BTreeSet<Transition>) -> bool {
         let is_choice = |id: &usize| matches!(self.machine.states[*id].body, Body::Choice(_));
         let met = visits.iter().filter(|visit| !self.is_unmet(visit));
@@ -144,7 +146,8 @@ impl Need<'_> {
         false
     }
 
-    /// Follows some transitions back to those that discard the value. `entries` has the transitions to each visit.
+    /// Follows some transitions back to those that discard the value. `entries` has the transitions
+    /// to each visit.
     fn notes(
         &self,
         visits: &[Visit],

@@ -25,7 +25,8 @@ const RETRIES: &str =
 /// The keys that usually end a state.
 const LAST_KEYS: [&str; 3] = ["Catch", "Next", "End"];
 
-/// A definition that is being changed. Indices and queries refer to the definition before the change.
+/// A definition that is being changed. Indices and queries refer to the definition before the
+/// change.
 pub(super) struct Draft<'a> {
     pub(super) root: Node,
     pub(super) machine: StateMachine,
@@ -33,7 +34,8 @@ pub(super) struct Draft<'a> {
     pub(super) nodes: Vec<&'a Node>,
     /// The steps that the changes leave to the user.
     pub(super) remaining: Vec<String>,
-    /// The new states that pass their input on towards a result, each with the old state that gets it.
+    /// The new states that pass their input on towards a result, each with the old state that gets
+    /// it.
     pub(super) preludes: BTreeMap<String, usize>,
     case: &'a Case<'a>,
 }
@@ -57,8 +59,8 @@ fn branches(state: &mut Node) -> impl Iterator<Item = &mut Node> {
     })
 }
 
-/// Removes the states that nothing leads to, which AWS rejects. Returns `None` if one of them does any work, or has
-/// a result or an error, on which a caller may rely.
+/// Removes the states that nothing leads to, which AWS rejects. Returns `None` if one of them does
+/// any work, or has a result or an error, on which a caller may rely.
 fn prune(branch: &mut Node) -> Option<()> {
     let mut reached = BTreeSet::new();
     let mut pending = vec![branch.str("StartAt")?];
@@ -127,14 +129,16 @@ impl<'a> Draft<'a> {
         })
     }
 
-    /// Returns the changed definition, unless it is invalid or leads a further refusal to its step's compensation.
+    /// Returns the changed definition, unless it is invalid or leads a further refusal to its
+    /// step's compensation.
     pub(super) fn finish(mut self) -> Option<Node> {
         prune(&mut self.root)?;
         let undone = Draft::new(&self.root, self.case)?.undone_refusals();
         undone.is_subset(&self.undone_refusals()).then_some(self.root)
     }
 
-    /// Returns each step with each error that is its refusal in some reading, and after which it can be compensated.
+    /// Returns each step with each error that is its refusal in some reading, and after which it
+    /// can be compensated.
     fn undone_refusals(&self) -> BTreeSet<(String, String)> {
         let mut all = BTreeSet::new();
         for step in self.steps() {
@@ -222,7 +226,8 @@ impl<'a> Draft<'a> {
         states_with(&mut self.root, name)?.get_mut(name)
     }
 
-    /// Adds a state to the branch of another, and returns its name, which is `stem` with a number if that is taken.
+    /// Adds a state to the branch of another, and returns its name, which is `stem` with a number
+    /// if that is taken.
     pub(super) fn add(&mut self, sibling: usize, stem: &str, state: Node) -> Option<String> {
         let names =
             (1..).map(|number| if number == 1 { stem.into() } else { format!("{stem}{number}") });
@@ -274,7 +279,8 @@ impl<'a> Draft<'a> {
         Some(())
     }
 
-    /// Redirects the rules and the default of a Choice that lead to `old`. Without `old`, it sets the default.
+    /// Redirects the rules and the default of a Choice that lead to `old`. Without `old`, it sets
+    /// the default.
     pub(super) fn redirect_branch(
         &mut self,
         id: usize,

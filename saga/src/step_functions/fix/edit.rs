@@ -30,8 +30,9 @@ const SYNC_PERMISSIONS: &str = "Give the state machine's role the permissions th
 const STANDARD_ONLY: &str =
     ". Check that this is a Standard workflow, because an Express one cannot use `.sync`";
 
-/// Changes a definition for a finding. Odd attempts copy compensations instead of linking them, and add no retrier.
-/// The later attempts change a nested state itself, instead of the outermost state around it.
+/// Changes a definition for a finding. Odd attempts copy compensations instead of linking them, and
+/// add no retrier. The later attempts change a nested state itself, instead of the outermost state
+/// around it.
 pub(crate) fn edit(
     definition: &mut Node,
     case: &Case<'_>,
@@ -71,7 +72,8 @@ impl Editor<'_> {
         self.draft.machine.scopes(id).last().filter(|_| self.case.attempt < 2).unwrap_or(id)
     }
 
-    /// Returns the rollback after a failure at a state, which leaves out the steps that were refused.
+    /// Returns the rollback after a failure at a state, which leaves out the steps that were
+    /// refused.
     fn goal(&self, place: usize, spared: States) -> Goal {
         let workflow = self.case.workflow;
         let finding = self.case.finding;
@@ -157,8 +159,8 @@ impl Editor<'_> {
         Some(change.leaving(step).leaving(format!("{SYNC_PERMISSIONS}{kind}")))
     }
 
-    /// Makes the catchers for the errors of a state keep their input, or in later attempts every catcher. Odd attempts
-    /// also discard the results of compensations.
+    /// Makes the catchers for the errors of a state keep their input, or in later attempts every
+    /// catcher. Odd attempts also discard the results of compensations.
     fn keep_input(&mut self, id: usize) -> Option<Change> {
         let machine = &self.draft.machine;
         let errors = &self.case.finding.errors;
@@ -227,7 +229,8 @@ impl Editor<'_> {
         }
     }
 
-    /// Retries a task after which the saga must not roll back, and alerts a person if it still fails.
+    /// Retries a task after which the saga must not roll back, and alerts a person if it still
+    /// fails.
     fn persist(&mut self, id: usize) -> Option<Change> {
         if self.case.attempt.is_multiple_of(2) {
             self.draft.retry(id)?;
@@ -339,8 +342,9 @@ impl Editor<'_> {
             .collect()
     }
 
-    /// Leads the refusals that share a catcher with one of `errors` to a rollback without their own steps. Unless
-    /// `is_redirected`, that concerns only a catcher that already leads to such a step's compensation.
+    /// Routes the refusals that share a catcher with one of `errors` to a rollback without their
+    /// own steps. Unless `is_redirected` is set, this applies only to a catcher that already leads
+    /// to such a step's compensation.
     fn spare_refusals(
         &mut self,
         place: usize,
@@ -401,7 +405,8 @@ impl Editor<'_> {
         })
     }
 
-    /// Leads the branch that gives up to a rollback. The blamed state is its Choice, or the task that this tests.
+    /// Leads the branch that gives up to a rollback. The blamed state is its Choice, or the task
+    /// that this tests.
     fn branch(&mut self, id: usize) -> Option<Change> {
         let workflow = self.case.workflow;
         let entered = self.entered();

@@ -33,8 +33,9 @@ impl Program<'_> {
         }
     }
 
-    /// Returns whether an exit of a state is a catcher whose `ResultPath` leads through something other than an object.
-    /// AWS then raises `States.ResultPathMatchFailure` instead of entering the next state.
+    /// Returns whether an exit of a state is a catcher whose `ResultPath` leads through something
+    /// other than an object. AWS then raises `States.ResultPathMatchFailure` instead of entering
+    /// the next state.
     pub(in super::super) fn cannot_store(&self, id: usize, exit: usize, scope: &Scope) -> bool {
         let index = exit.checked_sub(self.machine.states[id].onward().count());
         let catcher = index.and_then(|it| items(self.states[id].node, "Catch").get(it));

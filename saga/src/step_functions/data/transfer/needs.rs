@@ -12,13 +12,15 @@ use crate::{
 /// Adds some of the references in a template, given whether it uses JSONata.
 type Collector = fn(&Node, bool, &mut Vec<Reference>);
 
-/// Adds the references that Choice rules certainly compare. Evaluation stops at a rule whose result is `decisive`.
+/// Adds the references that Choice rules certainly compare. Evaluation stops at a rule whose result
+/// is `decisive`.
 fn compared(rules: &[Node], decisive: bool, scope: &Scope, all: &mut Vec<Reference>) {
     // A field that the execution's input is only assumed to lack decides nothing.
     let lookup = |it: &Reference| match scope.get(it) {
         Value::Absent if !it.is_variable && !scope.input.lacks(&it.path, false) => Value::UNKNOWN,
         value => value,
     };
+
     for rule in rules {
         for key in ["And", "Or", "Not"] {
             if let Some(inner) = rule.get(key) {
@@ -37,7 +39,8 @@ fn path_in(node: &Node, key: &str) -> Option<Reference> {
     paths::reference(paths::json_path(node.get(key)?)?, false)
 }
 
-/// Describes the failure to read a reference, if a scope lacks it or may have lost it to an unknown reply.
+/// Describes the failure to read a reference, if a scope lacks it or may have lost it to an unknown
+/// reply.
 fn unreadable(need: &Reference, scope: &Scope, is_jsonata: bool) -> Option<Missing> {
     let unless = match scope.get(need) {
         Value::Doubtful(field) => Some(field),
@@ -59,7 +62,8 @@ impl Program<'_> {
         let (source, state) = (&self.states[id], &self.machine.states[id]);
         let mut required = Vec::new();
         for key in ["Parameters", "Arguments", "Items"] {
-            // The `Parameters` of a Map state are evaluated for each item, of which there may be none.
+            // The `Parameters` of a Map state are evaluated for each item, of which there may be
+            // none.
             if let Some(node) = source
                 .node
                 .get(key)
@@ -114,7 +118,8 @@ impl Program<'_> {
         base.clone().into_iter().chain(needs.into_iter().filter_map(resolve)).collect()
     }
 
-    /// Describes the failure of a state, if a scope lacks one of its needs or may have lost it to an unknown reply.
+    /// Describes the failure of a state, if a scope lacks one of its needs or may have lost it to
+    /// an unknown reply.
     pub(in super::super) fn missing(
         &self,
         id: usize,
@@ -130,7 +135,8 @@ impl Program<'_> {
         unreadable(need, emptied.as_ref().unwrap_or(scope), source.is_jsonata)
     }
 
-    /// Returns whether the `OutputPath` of a state selects from its input, because it has no result.
+    /// Returns whether the `OutputPath` of a state selects from its input, because it has no
+    /// result.
     fn forwards_input(&self, id: usize) -> bool {
         matches!(self.machine.states[id].body, Body::Pass { .. } | Body::Choice(_))
             && ["Result", "Parameters", "ResultPath"]
@@ -138,7 +144,8 @@ impl Program<'_> {
                 .all(|key| self.states[id].node.get(key).is_none())
     }
 
-    /// Returns the `OutputPath` of a state with a result, and the failure, if that path selects nothing.
+    /// Returns the `OutputPath` of a state with a result, and the failure, if that path selects
+    /// nothing.
     pub(in super::super) fn missing_output(
         &self,
         id: usize,
@@ -163,7 +170,8 @@ impl Program<'_> {
         format!("{root}.{}", need.path.join("."))
     }
 
-    /// Returns the result of a task, if it is an unknown reply of an AWS API and takes the place of the input.
+    /// Returns the result of a task, if it is an unknown reply of an AWS API and takes the place of
+    /// the input.
     pub(super) fn unknown_reply(&self, task: usize) -> Option<Value> {
         let (machine, node) = (self.machine, self.states[task].node);
         let replaces_input = node.get("ResultSelector").is_none()
