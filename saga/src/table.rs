@@ -1,16 +1,18 @@
-//! The failure table of a saga that is written as code, and the points that only its author can check.
+//! The failure table of a saga that is written as code, and the points that only its author can
+//! check.
 
 use coordinator_workflow::Run;
 use serde::{Deserialize, Serialize};
 
-/// The effects of a function after each failure. Every cell describes the [run](Row::run) of its row.
+/// The effects of a function after each failure. Every cell describes the [run](Row::run) of its
+/// row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FailureTable {
     /// The effects, in the order in which the function first causes them.
     pub columns: Vec<Column>,
-    /// The rows, ordered by [`Harm`], then with unfinished work before finished work, and then by [`FailureClass`].
-    /// The run in which nothing fails is the last, unless it is harmful.
+    /// The rows, ordered by [`Harm`], then with unfinished work before finished work, and then by
+    /// [`FailureClass`]. The run in which nothing fails is the last, unless it is harmful.
     pub rows: Vec<Row>,
     /// The number of failures that were tried, before rows were merged.
     pub tried: usize,
@@ -18,7 +20,8 @@ pub struct FailureTable {
     pub is_cut: bool,
     /// The names of the calls that were taken to have no effect.
     pub harmless: Vec<String>,
-    /// Whether the code was pasted, so that the roles of its calls are guesses. A pass then gets no tick.
+    /// Whether the code was pasted, so that the roles of its calls are guesses. A pass then gets no
+    /// tick.
     pub is_pasted: bool,
 }
 
@@ -26,7 +29,8 @@ pub struct FailureTable {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Column {
-    /// The heading: the name of the step, with the number of the request if it is not the first, as in `reserve[2]`.
+    /// The heading: the name of the step, with the number of the request if it is not the first, as
+    /// in `reserve[2]`.
     pub title: String,
     /// The name of the call that causes the effect.
     pub step: String,
@@ -40,7 +44,8 @@ pub struct Column {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Row {
-    /// The failures as one clause, such as `pay.charge is refused or fails`. It may end by counting the others.
+    /// The failures as one clause, such as `pay.charge is refused or fails`. It may end by counting
+    /// the others.
     pub title: String,
     /// Each of the merged failures as a clause. The first is that of [`Self::run`].
     pub failures: Vec<String>,
@@ -82,7 +87,8 @@ pub enum FindingIndex {
 pub enum FailureClass {
     /// Nothing fails.
     Nothing,
-    /// A call is refused or fails without an effect, or the function takes another branch or is cancelled.
+    /// A call is refused or fails without an effect, or the function takes another branch or is
+    /// cancelled.
     Plain,
     /// A call takes effect, but the function gets an error or no reply.
     LostReply,
@@ -150,11 +156,12 @@ pub struct Caller {
     pub is_success: bool,
 }
 
-/// Something that the verdict relies on, and that only the user can check.
+/// A fact that the verdict relies on, and that only the user can check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ManualCheck {
-    /// The fact, such as `pay.charge can be sent twice`, without a final full stop. Code is in backticks.
+    /// The fact, such as `pay.charge can be sent twice`, without a final full stop. Code is in
+    /// backticks.
     pub fact: String,
     /// The harm and what prevents it, without a final full stop. It may be empty.
     pub harm: String,

@@ -1,7 +1,9 @@
-//! Infers the role of each task from its resource, its place in the graph and its name, in that order.
+//! Infers the role of each task from its resource, its place in the graph and its name, in that
+//! order.
 //!
-//! A wrong `NoEffect`, `Handover` or `undoes` hides defects, and a wrong `Step` adds false ones. Each therefore needs
-//! evidence that nothing contradicts. Without it, the inference raises a doubt, and each answer is searched.
+//! A wrong `NoEffect`, `Handover` or `undoes` hides defects, and a wrong `Step` adds false ones.
+//! Each therefore needs evidence that nothing contradicts. Without it, the inference raises a
+//! doubt, and each answer is searched.
 
 mod effect;
 mod fit;
@@ -47,7 +49,8 @@ pub(super) struct Roles {
     pub(super) missing: BTreeMap<(usize, usize), Missing>,
 }
 
-/// Returns the name that describes each state. That is its function's name if only that is clear.
+/// Returns the name that describes each state. If only the name of its function is clear, that name
+/// is used.
 pub(super) fn names(machine: &StateMachine) -> Vec<Name> {
     machine.states.iter().map(|state| descriptive_name(machine, state)).collect()
 }
@@ -70,7 +73,8 @@ fn descriptive_name(machine: &StateMachine, state: &State) -> Name {
     if is_settled || is_described { label } else { own }
 }
 
-/// Returns the values that are missing in a reading. It asks only about transitions that lack nothing else.
+/// Returns the values that are missing in a reading. It asks only about transitions that lack
+/// nothing else.
 fn missing(machine: &StateMachine, reading: &Reading<'_>) -> BTreeMap<(usize, usize), Missing> {
     let is_missing = |reader: usize, value: &Missing| {
         let Some(field) = &value.unless else { return true };
@@ -112,12 +116,14 @@ impl Roles {
     }
 
     fn starved(&self, machine: &StateMachine, reading: &Reading<'_>) -> Exits {
-        // A task still runs with the wrong value. That matters only for a compensation, which then undoes nothing.
+        // A task still runs with the wrong value. That matters only for a compensation, which then
+        // undoes nothing.
         let matters = |lost: &&LossAt| {
             let state = &machine.states[lost.task];
             let doubt = Doubt::needs_input(state.place())
                 .because("A catcher replaces the input that it passes on");
-            // A definition without parameters says nothing about data, so its report describes the control flow.
+            // A definition without parameters says nothing about data, so its report describes the
+            // control flow.
             let guess = state.task().is_some_and(|task| !task.resource.is_bare());
             self.role(lost.task) == Some(TaskRole::Compensation)
                 && lost.loss != Loss::Result

@@ -1,4 +1,5 @@
-//! Changes a tree. New nodes and entries have line 0, by which [`rewrite`](super::rewrite) recognises them.
+//! Changes a tree. New nodes and entries have line 0, by which [`rewrite`](super::rewrite)
+//! recognises them.
 
 use super::{Entry, Node, Scalar, Value};
 
@@ -64,8 +65,8 @@ impl Node {
         self.set_before(key, value, &[]);
     }
 
-    /// Replaces the value of a key, or adds the key before the `later` keys that end the mapping. Null counts as an
-    /// empty mapping.
+    /// Replaces the value of a key, or adds the key before the `later` keys that end the mapping.
+    /// Null counts as an empty mapping.
     pub(crate) fn set_before(&mut self, key: &str, value: Self, later: &[&str]) {
         if self.is_null() {
             *self = map([]);

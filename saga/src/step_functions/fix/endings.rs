@@ -21,14 +21,16 @@ pub(super) fn has_result(state: &Node) -> bool {
 }
 
 impl Draft<'_> {
-    /// Returns the states from `start` on that have a result, and after which the saga does and undoes nothing.
+    /// Returns the states from `start` on that have a result, and after which the saga does and
+    /// undoes nothing.
     pub(super) fn results(&self, start: usize) -> States {
         let later = self.machine.reach([start], |_, state| state.successors().to_vec());
         let is_final = |id: &usize| self.undone(*id).is_some() && self.may_undo(*id).is_empty();
         later.into_iter().filter(|id| has_result(self.nodes[*id])).filter(is_final).collect()
     }
 
-    /// Returns whether the transition from `place` to `handler` leads to a result other than that of a success.
+    /// Returns whether the transition from `place` to `handler` leads to a result other than that
+    /// of a success.
     pub(super) fn reports_failure(&self, place: usize, handler: usize) -> bool {
         let states = &self.machine.states;
         let is_usual = |id: usize| {
@@ -45,7 +47,8 @@ impl Draft<'_> {
                 .any(|id| is_rollback || !(is_usual(id) || follows_step(id)))
     }
 
-    /// Returns a state and those that its `Next` leads through. The limit ends the walk if they form a loop.
+    /// Returns a state and those that its `Next` leads through. The limit ends the walk if they
+    /// form a loop.
     pub(super) fn chain(&self, head: usize) -> impl Iterator<Item = usize> {
         let states = &self.machine.states;
         std::iter::successors(Some(head), |id| states[*id].next).take(states.len())
@@ -65,7 +68,8 @@ impl Draft<'_> {
             return self.copies_before(ending?, goal);
         }
 
-        // Steps are undone in reverse order, so the copies go either before or after the chain's own compensations.
+        // Steps are undone in reverse order, so the copies go either before or after the chain's
+        // own compensations.
         let undone = self.undone(head)?;
         let rest = goal.without(&undone);
         if self.last_step(goal).is_none_or(|step| !undone.contains(&step)) {
@@ -77,7 +81,8 @@ impl Draft<'_> {
         Some(self.name(head))
     }
 
-    /// Makes the new copy of a task output its input, so that the states after it get the same data as before.
+    /// Makes the new copy of a task output its input, so that the states after it get the same data
+    /// as before.
     pub(super) fn pass_input_on(&mut self, copy: &str, original: usize) -> Option<()> {
         let (key, value) = if self.is_jsonata(Some(original)) {
             ("Output", string("{% $states.input %}"))

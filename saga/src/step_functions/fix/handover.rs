@@ -25,14 +25,16 @@ pub(crate) const TOPIC: &str = "REPLACE_WITH_YOUR_TOPIC_ARN";
 const HALF_DONE: &str = "A saga is half done: ";
 
 impl Draft<'_> {
-    /// Returns whether a task alerts a person. One that the same edit has added has no assumption yet.
+    /// Returns whether a task alerts a person. One that the same edit has added has no assumption
+    /// yet.
     pub(super) fn is_handover(&self, id: usize) -> bool {
         let state = &self.machine.states[id];
         self.role(id) == Some(TaskRole::Handover)
             || (state.line == 0 && state.task().is_some() && state.name.starts_with(ALERT))
     }
 
-    /// Returns the step of naming the topic, if the changes have added the first alert task with a placeholder.
+    /// Returns the step of naming the topic, if the changes have added the first alert task with a
+    /// placeholder.
     pub(super) fn topic_step(&self, before: &Node) -> Option<String> {
         let has_topic = |definition| resource::text(definition).contains(TOPIC);
         (has_topic(&self.root) && !has_topic(before)).then(|| {
@@ -68,7 +70,8 @@ impl Draft<'_> {
         Some(())
     }
 
-    /// Returns whether a handler does further work, or has an error or a result that only a failure leads to.
+    /// Returns whether a handler does further work, or has an error or a result that only a failure
+    /// leads to.
     fn must_follow_alert(&self, handler: usize) -> bool {
         let machine = &self.machine;
         let later = machine.onward(handler);
@@ -78,7 +81,8 @@ impl Draft<'_> {
                 && later.iter().any(|id| self.is_fail(*id) || has_result(self.nodes[*id])))
     }
 
-    /// Returns a handover that continues at `then` or else ends the saga, and adds one if there is none.
+    /// Returns a handover that continues at `then` or else ends the saga, and adds one if there is
+    /// none.
     fn alert(&mut self, place: usize, then: Option<usize>) -> Option<String> {
         let fits = |id: &usize| match then {
             Some(_) => {
@@ -132,7 +136,8 @@ impl Draft<'_> {
         Some(name)
     }
 
-    /// Returns a new alert task, modelled on an existing handover if there is one, and whether it uses JSONata.
+    /// Returns a new alert task, modelled on an existing handover if there is one, and whether it
+    /// uses JSONata.
     fn alert_task(&mut self, name: &str) -> (Node, bool) {
         let handovers = || (0..self.machine.states.len()).filter(|id| self.is_handover(*id));
         let publisher = handovers().find(|id| self.topic(*id).is_some());
@@ -166,7 +171,8 @@ impl Draft<'_> {
         (task, is_jsonata)
     }
 
-    /// Returns the field that names the topic of a task, if that is all that another task needs to publish there.
+    /// Returns the field that names the topic of a task, if that is all that another task needs to
+    /// publish there.
     fn topic(&self, id: usize) -> Option<(&'static str, Node)> {
         let node = self.nodes[id];
         let task = self.machine.states[id].task()?;

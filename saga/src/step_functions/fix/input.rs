@@ -42,8 +42,8 @@ fn reads_error(text: &str) -> bool {
 }
 
 impl Draft<'_> {
-    /// Returns the field with which a catcher of a state passes its input on to `next`, unless that expects only the
-    /// error or reads nothing.
+    /// Returns the field with which a catcher of a state passes its input on to `next`, unless that
+    /// expects only the error or reads nothing.
     pub(super) fn input_keeper(&self, id: usize, next: &str) -> Option<(&'static str, Node)> {
         let machine = &self.machine;
         let is_jsonata = self.is_jsonata(Some(id));
@@ -154,7 +154,8 @@ impl Draft<'_> {
         self.with_same_input(start).contains(&id)
     }
 
-    /// Returns whether the definition sets or reads the field `error` for anything but a caught error.
+    /// Returns whether the definition sets or reads the field `error` for anything but a caught
+    /// error.
     fn uses_error_field(&self) -> bool {
         let normal = self.machine.onward(self.machine.start);
         let mut catchers = self.nodes.iter().flat_map(|node| node.items("Catch"));

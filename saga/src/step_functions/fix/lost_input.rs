@@ -1,4 +1,4 @@
-//! Describes how a state gets back the input that it lacks.
+//! Describes how to restore the input that a state lacks.
 
 use coordinator_workflow::{Event, Finding, Move, StateId};
 
@@ -55,7 +55,8 @@ impl Graph<'_> {
         first.chain([remedy]).collect::<Vec<_>>().join(". ")
     }
 
-    /// Returns the remedy if, in the run of a finding, a state discards a value that `reader` needs.
+    /// Returns the remedy if, in the run of a finding, a state discards a value that `reader`
+    /// needs.
     fn keep(
         &self,
         finding: &Finding,

@@ -18,7 +18,8 @@ pub(super) struct Goal {
     pub(super) needed: States,
     /// The steps that it must not undo, because they were refused.
     pub(super) spared: States,
-    /// Whether a missing rollback is built from copies of compensations, rather than by linking them.
+    /// Whether a missing rollback is built from copies of compensations, rather than by linking
+    /// them.
     pub(super) copies: bool,
 }
 
@@ -50,7 +51,8 @@ impl Draft<'_> {
         self.machine.onward(start).into_iter().flat_map(|id| self.undoes(id)).collect()
     }
 
-    /// Returns the steps that every path from a state undoes, unless a task fails. Returns `None` if a step can run.
+    /// Returns the steps that every path from a state undoes, unless a task fails. Returns `None`
+    /// if a step can run.
     pub(super) fn undone(&self, start: usize) -> Option<States> {
         let machine = &self.machine;
         let certain = machine.reach([start], |_, state| match state.body {
@@ -62,7 +64,8 @@ impl Draft<'_> {
         (!continues).then(|| certain.into_iter().flat_map(|id| self.undoes(id)).collect())
     }
 
-    /// Returns the steps that can be in effect at a state, or that are `applied`, and that its branch can undo.
+    /// Returns the steps that can be in effect at a state, or that are `applied`, and that its
+    /// branch can undo.
     pub(super) fn exposed(&self, place: usize, applied: &States) -> States {
         let machine = &self.machine;
         let siblings = self.siblings(place);
@@ -112,7 +115,8 @@ impl Draft<'_> {
         starts.min_by_key(|start| (self.may_undo(*start).len(), self.machine.onward(*start).len()))
     }
 
-    /// Returns the state that a transition must lead to instead of `current`, after building the rollback if need be.
+    /// Returns the state that a transition must lead to instead of `current`, after building the
+    /// rollback if need be.
     pub(super) fn rollback(&mut self, goal: &Goal, current: Option<usize>) -> Option<String> {
         if let Some(current) = current.filter(|id| self.meets(*id, goal)) {
             return Some(self.name(current));
@@ -136,7 +140,8 @@ impl Draft<'_> {
         }
     }
 
-    /// Returns whether the rollback for a goal would skip a task that only the transition to `head` leads to.
+    /// Returns whether the rollback for a goal would skip a task that only the transition to `head`
+    /// leads to.
     pub(super) fn would_bypass_task(&self, head: usize, goal: &Goal) -> bool {
         let machine = &self.machine;
         let is_passed =
@@ -146,8 +151,8 @@ impl Draft<'_> {
         !is_passed && own.any(|id| machine.states[id].task().is_some())
     }
 
-    /// Returns whether nothing undoes a step after a handler, nor one before it. The later step may really be the
-    /// missing compensation, so no edit may bypass it.
+    /// Returns whether nothing undoes a step after a handler, nor one before it. The later step may
+    /// really be the missing compensation, so no edit may bypass it.
     fn has_unexplained_work(&self, handler: usize) -> bool {
         let later = self.machine.onward(handler);
         let mut unpaired = self.steps().filter(|step| self.compensation(*step).is_none());
@@ -195,7 +200,8 @@ impl Draft<'_> {
         }
     }
 
-    /// Continues the chain from `head` with the compensations that it lacks, and returns the name of `head`.
+    /// Continues the chain from `head` with the compensations that it lacks, and returns the name
+    /// of `head`.
     fn extend(&mut self, head: usize, goal: &Goal) -> Option<String> {
         let states = &self.machine.states;
         // A new `Next` would replace the result with which the chain ends.
@@ -238,7 +244,8 @@ impl Draft<'_> {
         self.add(place, &self.name(id), copy)
     }
 
-    /// Makes the compensations after a state pass their input on, if it is replaced by a result that nothing reads.
+    /// Makes the compensations after a state pass their input on, if it is replaced by a result
+    /// that nothing reads.
     pub(super) fn discard_results(&mut self, place: usize) -> Option<()> {
         for id in self.machine.after(place) {
             let state = &self.machine.states[id];
@@ -265,7 +272,8 @@ impl Draft<'_> {
         Some(())
     }
 
-    /// Returns a Fail state for a saga with nothing left to undo, and adds one if the branch has none that fits.
+    /// Returns a Fail state for a saga with nothing left to undo, and adds one if the branch has
+    /// none that fits.
     fn ending(&mut self, place: usize) -> Option<String> {
         let siblings = self.siblings(place);
         let after = |role| -> States {

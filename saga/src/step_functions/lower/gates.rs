@@ -1,6 +1,7 @@
 //! Puts a gate before a state that lacks its input: a choice between that state and its failure.
 //!
-//! The state stays reachable, because a model needs a successful path, and the later defects must not be hidden.
+//! The state stays reachable, because a model needs a successful path, and the later defects must
+//! not be hidden.
 
 use std::collections::BTreeSet;
 

@@ -60,7 +60,8 @@ impl Effect {
     }
 }
 
-/// Returns whether a task only reports. A topic can also carry commands, as in `PublishPayment` or `ReserveStock`.
+/// Returns whether a task only reports. A topic can also carry commands, as in `PublishPayment` or
+/// `ReserveStock`.
 pub(super) fn is_notification(name: &Name, task: &Task) -> bool {
     let resource = &task.resource;
     name.is_notification()

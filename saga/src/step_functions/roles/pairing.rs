@@ -1,4 +1,4 @@
-//! Finds the steps that a recovery task plainly undoes. Any other pair is left to a question.
+//! Finds the steps that a recovery task clearly undoes. Any other pair leads to a question.
 
 use super::fit::Fit;
 use crate::{
@@ -60,7 +60,8 @@ impl<'a> Steps<'a> {
         Some(([step].into_iter().chain(others).collect(), reason))
     }
 
-    /// Returns the steps that the resources alone show a task to undo. Only a table's key tells several apart.
+    /// Returns the steps that a task undoes according to the resources alone. Only a table's key
+    /// can distinguish several.
     fn proven(&self, task: usize) -> Vec<usize> {
         let resource = self.machine.states[task].task().map(|task| &task.resource);
         if resource.is_none_or(Resource::is_opaque) {
@@ -86,7 +87,8 @@ impl<'a> Steps<'a> {
                 name.extends(step) || (name.has_object_of(step) && !name.cannot_return(step))
             })
         } else if name.marks() && !name.is_notification() {
-            // Marking a record as failed cancels the record, but not a payment, a seat or a cluster.
+            // Marking a record as failed cancels the record, but not a payment, a seat or a
+            // cluster.
             let is_record = |id: &usize| {
                 let step = &self.names[*id];
                 let is_first = *id == self.machine.start && step.is_generic();
@@ -102,7 +104,8 @@ impl<'a> Steps<'a> {
         }
     }
 
-    /// Returns the earlier step that best shares a task's subject, or all of them if there is a tie.
+    /// Returns the earlier step that best shares a task's subject, or all of them if there is a
+    /// tie.
     pub(super) fn sharing_subject(&self, task: usize) -> Vec<usize> {
         let shares = |step: &usize| {
             is_related(&self.names[task], &self.names[*step]) && self.may_undo(task, *step)
