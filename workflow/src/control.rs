@@ -1,4 +1,5 @@
-//! The interface of the two control flows: the states of a definition, and the reactions of recorded code.
+//! The interface of the two control flows: the states of a definition, and the reactions of
+//! recorded code.
 
 use alloc::{string::String, vec::Vec};
 

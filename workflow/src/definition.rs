@@ -1,4 +1,5 @@
-//! The data that describes a workflow. Links store it as JSON, so fields and variants may only be added.
+//! The data that describes a workflow. Links store it as JSON, so fields and variants may only be
+//! added.
 
 use alloc::{string::String, vec::Vec};
 
@@ -12,13 +13,15 @@ pub struct TaskId(pub u8);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct StateId(pub u16);
 
-/// An unvalidated workflow. It contains names and control flow, but no addresses, expressions or payloads.
+/// An unvalidated workflow. It contains names and control flow, but no addresses, expressions or
+/// payloads.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Definition {
     /// The display name.
     pub name: String,
-    /// The calls to services. [`Kind::Compensate`] undoes later tasks first, so steps are listed in execution order.
+    /// The calls to services. [`Kind::Compensate`] undoes later tasks first, so steps are listed in
+    /// execution order.
     pub tasks: Vec<Task>,
     /// The states. Exactly one of them calls each task.
     pub states: Vec<State>,
@@ -36,18 +39,20 @@ pub struct Definition {
 pub struct Task {
     /// The display name.
     pub name: String,
-    /// The name of the service. A step and its compensations run in one service, even if they name different ones.
+    /// The name of the service. A step and its compensations run in one service, even if they name
+    /// different ones.
     pub service: String,
     /// The task's part in the saga.
     pub role: Role,
-    /// Whether a repeated request has no further effect. If this is unknown, a repeat is reported as a requirement.
+    /// Whether a repeated request has no further effect. If this is unknown, a repeat is reported
+    /// as a requirement.
     pub idempotent: Option<bool>,
     /// The ways in which one attempt can fail.
     pub failures: Vec<Failure>,
     /// Whether the deadline can pass, or the user can cancel, while this task is in progress.
     pub interruptible: bool,
-    /// Whether this task, which has no effect, must succeed before the saga counts as completed. That holds for a fraud
-    /// check, but not for a notification.
+    /// Whether this task, which has no effect, must succeed before the saga counts as completed.
+    /// That holds for a fraud check, but not for a notification.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_check: bool,
 }
@@ -56,10 +61,11 @@ pub struct Task {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub enum Role {
-    /// Has an effect that must be undone unless the saga completes. A step that only runs after another has failed is a
-    /// fallback, and replaces that step.
+    /// Has an effect that must be undone unless the saga completes. A step that only runs after
+    /// another has failed is a fallback, and replaces that step.
     Step {
-        /// Whether this is the point of no return: once it has taken effect, the saga must complete.
+        /// Whether this is the point of no return: once it has taken effect, the saga must
+        /// complete.
         pivot: bool,
         /// Whether the saga is complete without it.
         optional: bool,
@@ -80,8 +86,8 @@ pub enum Role {
 pub struct Failure {
     /// The outcome at the service.
     pub kind: FailureKind,
-    /// The name of the error that the orchestrator raises. Without one, a reply is an ordinary result that only a
-    /// [`Guard`] can detect, and a missing reply is awaited forever.
+    /// The name of the error that the orchestrator raises. Without one, a reply is an ordinary
+    /// result that only a [`Guard`] can detect, and a missing reply is awaited forever.
     pub error: Option<String>,
     /// Whether the orchestrator concludes that the task had no effect.
     pub clears: bool,
@@ -158,7 +164,8 @@ pub struct State {
     pub kind: Kind,
 }
 
-/// The behaviour of a state. A `next` of `None` ends the enclosing lane, compensation or execution successfully.
+/// The behaviour of a state. A `next` of `None` ends the enclosing lane, compensation or execution
+/// successfully.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 #[expect(missing_docs, reason = "the variants and the types explain the fields")]
@@ -169,7 +176,8 @@ pub enum Kind {
     Pass { next: Option<StateId> },
     /// Takes any branch whose guard holds.
     Choice { branches: Vec<Branch> },
-    /// Runs lanes concurrently. An error in one abandons the others, whose requests may still take effect.
+    /// Runs lanes concurrently. An error in one abandons the others, whose requests may still take
+    /// effect.
     Parallel { lanes: Vec<Lane>, retry: Vec<Retrier>, catch: Vec<Catcher>, next: Option<StateId> },
     /// Runs the compensations of the steps so far, last first, and stops at the first error.
     Compensate { scope: Scope, catch: Vec<Catcher>, next: Option<StateId> },
@@ -237,7 +245,8 @@ impl Errors {
     }
 }
 
-/// A rule that repeats a state after an error. Its count starts again each time the state is entered.
+/// A rule that repeats a state after an error. Its count starts again each time the state is
+/// entered.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Retrier {
@@ -273,8 +282,8 @@ pub struct Branch {
 pub struct Guard {
     /// The step.
     pub task: TaskId,
-    /// If true, the step must have been called and neither [cleared](Failure::clears) nor compensated since. If false,
-    /// the opposite.
+    /// If true, the step must have been called and neither [cleared](Failure::clears) nor
+    /// compensated since. If false, the opposite.
     pub started: bool,
 }
 
@@ -304,8 +313,8 @@ pub enum Scope {
 pub struct Interrupt {
     /// The line in the source file.
     pub line: u32,
-    /// The state to continue at. Without one, the execution fails at once. With one, the interrupt is ignored once the
-    /// pivot has been called.
+    /// The state to continue at. Without one, the execution fails at once. With one, the interrupt
+    /// is ignored once the pivot has been called.
     pub handler: Option<StateId>,
 }
 

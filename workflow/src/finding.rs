@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Run, StateId, TaskSet};
 
-/// A defect in a workflow, or a requirement on its services. All runs with the same cause share one finding.
+/// A defect in a workflow, or a requirement on its services. All runs with the same cause share one
+/// finding.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
     /// The kind of cause.
@@ -31,11 +32,13 @@ pub struct Finding {
     pub missing: TaskSet,
     /// The number of failing steps, failed compensations and interruptions in `run`.
     pub failures: u8,
-    /// A run with the fewest failures. If it has [choices](Run::choices), the finding depends on them.
+    /// A run with the fewest failures. If it has [choices](Run::choices), the finding depends on
+    /// them.
     pub run: Run,
 }
 
-/// The cause of a finding. The kinds that start with `Must` are requirements, and the others are defects.
+/// The cause of a finding. The kinds that start with `Must` are requirements, and the others are
+/// defects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -76,26 +79,33 @@ pub enum FindingKind {
     MustSucceed,
     /// A compensation uses up its retries, and the saga then ends as if it had rolled back.
     SilentOutage,
-    /// A compensation uses up its retries. The saga then fails in a way that no rollback does, but alerts nobody.
+    /// A compensation uses up its retries. The saga then fails in a way that no rollback does, but
+    /// alerts nobody.
     MustAlert,
-    /// A task of the recovery cannot run, because the data that it reads has been discarded. A search reports the
-    /// consequence, and the report of an importer gives it this kind.
+    /// A task of the recovery cannot run, because the data that it reads has been discarded. A
+    /// search reports the consequence, and the report of an importer gives it this kind.
     LostInput,
-    /// A task starts work whose failure the saga never learns of. The report of an importer gives a finding this kind.
+    /// A task starts work whose failure the saga never learns of. The report of an importer gives a
+    /// finding this kind.
     NotAwaited,
-    /// A Temporal workflow raises an exception that fails its workflow task, which is retried forever.
+    /// A Temporal workflow raises an exception that fails its workflow task, which is retried
+    /// forever.
     FailedWorkflowTask,
     /// Recorded code waits for something that cannot happen.
     WaitsForever,
-    /// A plain function keeps no record of its progress, so a crash of its process leaves the saga half done.
+    /// A plain function keeps no record of its progress, so a crash of its process leaves the saga
+    /// half done.
     MustNotCrash,
-    /// Recorded code replaces a request with a new one, as in a retry with a new key, and both stay in effect.
+    /// Recorded code replaces a request with a new one, as in a retry with a new key, and both stay
+    /// in effect.
     AppliedTwice,
-    /// Recorded code passes on the error of its last step although every step is applied, and has undone none.
+    /// Recorded code passes on the error of its last step although every step is applied, and has
+    /// undone none.
     MustCheckOutcome,
     /// Recorded code leaves steps applied, and the call that alerts a person fails.
     MustDeliverAlert,
-    /// Recorded code alerts a person, and skips the compensation of a step that the alert is not about.
+    /// Recorded code alerts a person, and skips the compensation of a step that the alert is not
+    /// about.
     MustFinishRollback,
 }
 

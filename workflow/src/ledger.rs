@@ -26,7 +26,8 @@ pub enum Change {
 /// The effects that contradict the outcome of a saga.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HalfDone {
-    /// The steps that are in effect: all of them if some are missing, and otherwise those that should not be.
+    /// The steps that are in effect: all of them if some are missing, and otherwise those that
+    /// should not be.
     pub applied: TaskSet,
     /// The steps that a completed saga lacks. Empty if the saga did not complete.
     pub missing: TaskSet,
@@ -42,7 +43,8 @@ pub struct Completion {
 }
 
 impl HalfDone {
-    /// Compares the applied steps with the saga's completion, or with `None` if it did not complete.
+    /// Compares the applied steps with the saga's completion, or with `None` if it did not
+    /// complete.
     pub fn of(applied: TaskSet, completion: Option<Completion>) -> Option<Self> {
         let (unwanted, missing) = completion
             .map_or((applied, TaskSet::EMPTY), |it| (applied & it.replaced, it.required - applied));
@@ -56,7 +58,8 @@ impl Ledger {
         Self(by.set(self.0))
     }
 
-    /// Returns whether a service can refuse a task. It cannot refuse what it has done, except in a later iteration.
+    /// Returns whether a service can refuse a task. It cannot refuse what it has done, except in a
+    /// later iteration.
     pub fn may_refuse(self, workflow: &Workflow, task: TaskId) -> bool {
         !self.0.contains(task) || workflow.flow.iterated().contains(task)
     }
@@ -77,9 +80,11 @@ impl Ledger {
         if *role == Role::NoEffect {
             return Change::None;
         }
+
         let cancelled = self.0 & workflow.opposites(task);
         self.0 = self.0 - cancelled;
         let is_new = self.0.insert(task);
+
         match role {
             Role::Handover => Change::HandedOver,
             _ if !is_new => Change::Repeated,

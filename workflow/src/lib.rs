@@ -1,19 +1,20 @@
 //! A model of saga workflows, and an exhaustive search of their failures.
 //!
-//! An importer writes a [`Definition`], and [`Workflow::new`] validates it. An [`Execution`] is the orchestrator's
-//! state, and a [`Ledger`] is the effects that the services hold. A [`Search`] tries every failure within its
-//! [`Bounds`], in every order, and returns [`Finding`]s. Each has a [`Run`] that reproduces it. For a saga
-//! that is written as code, the importer adds its recorded [`Reactions`].
+//! An importer writes a [`Definition`], and [`Workflow::new`] validates it. An [`Execution`] is the
+//! orchestrator's state, and a [`Ledger`] is the effects that the services hold. A [`Search`] tries
+//! every failure within its [`Bounds`], in every order, and returns [`Finding`]s. Each has a
+//! [`Run`] that reproduces it. For a saga that is written as code, the importer adds its recorded
+//! [`Reactions`].
 //!
 //! # What counts as half done
 //!
-//! A saga that *completes* must have applied every step on its path, except one that a fallback replaced. Any other
-//! saga must leave no step applied. A saga that has handed over to a person may end in any state. Recorded code
-//! has [stricter rules](Effects).
+//! A saga that *completes* must have applied every step on its path, except one that a fallback
+//! replaced. Any other saga must leave no step applied. A saga that has handed over to a person may
+//! end in any state. Recorded code has [stricter rules](Effects).
 //!
-//! Services are assumed to be idempotent unless declared otherwise, to accept a compensation with nothing to undo, and
-//! to reject a request that its compensation has overtaken. Where a run relies on one of these, the search reports a
-//! requirement instead of a defect.
+//! Services are assumed to be idempotent unless declared otherwise, to accept a compensation with
+//! nothing to undo, and to reject a request that its compensation has overtaken. Where a run relies
+//! on one of these, the search reports a requirement instead of a defect.
 #![no_std]
 #![warn(clippy::std_instead_of_core, clippy::std_instead_of_alloc, clippy::alloc_instead_of_core)]
 

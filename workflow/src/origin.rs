@@ -30,7 +30,8 @@ impl Origin {
     }
 }
 
-/// The origins of a workflow. They affect no run and links omit them, so they do not affect equality either.
+/// The origins of a workflow. They affect no run and links omit them, so they do not affect
+/// equality either.
 #[derive(Clone, Debug, Default, Eq)]
 pub(crate) struct Origins(pub(crate) Option<BTreeMap<StateId, Origin>>);
 

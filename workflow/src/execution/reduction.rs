@@ -9,6 +9,7 @@ impl Execution {
         if let Some(thread) = &mut self.thread {
             thread.permute(by);
         }
+
         let History {
             ahead,
             called,
@@ -23,6 +24,7 @@ impl Execution {
         for set in [ahead, called, started, succeeded, rolled_back, replaced] {
             *set = by.set(*set);
         }
+
         for cause in causes {
             match cause {
                 Cause::Failure { task, handler, .. } => {

@@ -8,8 +8,9 @@ use crate::{Completion, HalfDone, Ledger, TaskId, TaskSet, Workflow};
 
 /// The relations between the requests of recorded code.
 ///
-/// A model that has them counts effects by request and key: a request of an idempotent step takes effect at most once,
-/// even after its compensation. A handover then excuses only a run that does not report success.
+/// A model that has them counts effects by request and key: a request of an idempotent step takes
+/// effect at most once, even after its compensation. A handover then excuses only a run that does
+/// not report success.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
@@ -36,8 +37,8 @@ pub struct Lookup {
 }
 
 impl Lookup {
-    /// Creates a lookup. After its task succeeds, [the choice](super::Reactions::choice) takes the branch `found` if one
-    /// of the steps is in effect, and otherwise the branch `missing`.
+    /// Creates a lookup. After its task succeeds, [the choice](super::Reactions::choice) takes the
+    /// branch `found` if one of the steps is in effect, and otherwise the branch `missing`.
     pub fn new(task: TaskId, steps: TaskSet, found: u8, missing: u8) -> Self {
         Self { task, steps: steps.iter().collect(), found, missing }
     }
@@ -79,14 +80,16 @@ impl Workflow {
         Some(self.lookups().iter().find(|it| it.task == task)?.answer(ledger.applied(self)))
     }
 
-    /// Returns whether a step can be requested again after its compensation, but takes effect only once.
+    /// Returns whether a step can be requested again after its compensation, but takes effect only
+    /// once.
     pub fn remembers_key(&self, task: TaskId) -> bool {
         self.effects().is_some()
             && self.task(task).idempotent == Some(true)
             && (self.steps() & self.flow.repeatable()).contains(task)
     }
 
-    /// Returns whether a service that has refused a task also refuses its earlier attempts, if they arrive later.
+    /// Returns whether a service that has refused a task also refuses its earlier attempts, if they
+    /// arrive later.
     pub fn remembers_refusal(&self, task: TaskId) -> bool {
         self.effects().is_none_or(|it| !it.forgetful.contains(&task))
     }

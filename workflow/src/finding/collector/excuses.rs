@@ -1,6 +1,7 @@
 //! Reports the endings of recorded code that are sound if a requirement is met.
 //!
-//! Each run is judged before it joins a finding, so an excused run cannot hide a defect with the same cause.
+//! Each run is judged before it joins a finding, so an excused run cannot hide a defect with the
+//! same cause.
 
 use super::{Collector, Witness};
 use crate::{
@@ -8,7 +9,8 @@ use crate::{
 };
 
 impl Collector {
-    /// Adds the findings of a final state, given the compensation that was down and the state that raised the error.
+    /// Adds the findings of a final state, given the compensation that was down and the state that
+    /// raised the error.
     pub(crate) fn add_final(
         &mut self,
         workflow: &Workflow,
@@ -59,7 +61,8 @@ fn excuse(workflow: &Workflow, system: &System) -> Option<(FindingKind, TaskId)>
         .or_else(|| alert.map(|alert| (FindingKind::MustDeliverAlert, alert)))
 }
 
-/// Returns the steps that stay applied after an alert because the function has not called their compensations.
+/// Returns the steps that stay applied after an alert because the function has not called their
+/// compensations.
 fn left_to_a_person(workflow: &Workflow, system: &System) -> TaskSet {
     let history = &system.execution.history;
     if !system.ledger.is_handed_over(workflow) || !has_given_up(workflow, system) {

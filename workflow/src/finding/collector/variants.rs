@@ -12,7 +12,8 @@ pub(super) fn wrong(HalfDone { applied, missing }: HalfDone) -> TaskSet {
 
 #[derive(Default)]
 pub(super) struct Variants {
-    /// For each finding and cause, the first run in which each step is [`wrong`]. An importer may refine a kind by the cause.
+    /// For each finding and cause, the first run in which each step is [`wrong`]. An importer may
+    /// refine a kind by the cause.
     runs: BTreeMap<(Key, Option<Cause>, TaskId), Evidence>,
     /// The steps that each cause alone leaves applied (`true`) or missing (`false`).
     effects: BTreeMap<(Cause, bool), TaskSet>,
@@ -43,8 +44,9 @@ impl Variants {
         *known = *known | wrong(ending);
     }
 
-    /// Returns the steps that a cause is to blame for even if the defects of the earlier causes are kept: those that they
-    /// do not affect in the same way, and those that the failed task was to undo.
+    /// Returns the steps that a cause is to blame for even if the defects of the earlier causes are
+    /// kept. These are the steps that the earlier causes do not affect in the same way, and those
+    /// that the failed task should have undone.
     pub(super) fn blamed(
         &self,
         workflow: &Workflow,
