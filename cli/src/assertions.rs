@@ -38,6 +38,7 @@ pub(crate) fn evaluate(texts: &[String], played: &Played) -> Result<Vec<Assertio
             step: failure.map(|(_, step)| step),
         })
     };
+
     texts.iter().map(evaluate).collect()
 }
 

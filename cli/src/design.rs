@@ -34,11 +34,13 @@ pub(crate) fn design(command: &args::Design, base: &BaseUrl) -> Result<Answer, P
 /// Returns the values and the status of each rule at the cursor, if the run is of a design.
 pub(crate) fn verdict(played: &Played) -> Option<Vec<String>> {
     let (design, run) = (played.trace.setup.design()?, played.trace.design_run()?);
+
     let mut lines = vec!["Values:".into()];
     for (role, values) in design.roles().iter().zip(run.values(played.cursor)) {
         let values = role.variables.iter().zip(values);
         lines.extend(values.map(|(it, value)| format!("  {}.{} = {value:#}", role.name, it.name)));
     }
+
     lines.push("Rules in this run:".into());
     for (index, rule) in design.rules().iter().enumerate() {
         let status = match run.status(index, played.cursor) {
@@ -48,12 +50,14 @@ pub(crate) fn verdict(played: &Played) -> Option<Vec<String>> {
         };
         lines.push(format!("  {status:7}  {} (line {})", rule.name, rule.lines.0));
     }
+
     let open = played.verdict.properties.iter().filter(|it| it.ruling != Ruling::Holds);
     lines.extend(open.map(|it| it.why.clone()));
     Some(lines)
 }
 
-/// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name for errors.
+/// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name
+/// for errors.
 fn read(file: &str) -> Result<(&str, String), Problem> {
     if !Path::new(file).exists() && pattern_source(file).is_some() {
         return Err(Problem::new(format_args!(
@@ -124,6 +128,7 @@ fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
         };
         lines.push(format!("  {result:9}  {} (line {})", rule.name, rule.line));
     }
+
     let found =
         || report.rules.iter().filter_map(|it| Some((&it.name, it.counterexample.as_ref()?)));
     for (_, counterexample) in found() {
@@ -131,6 +136,7 @@ fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
         lines.extend(story(counterexample));
         lines.extend(counterexample.diagnosis.clone());
     }
+
     lines.extend(report.doubts.iter().map(|it| format!("\n{}", it.sentence)));
     lines.extend(report.limit.map(raise));
     lines.extend((1..).zip(&report.caveats).flat_map(|(number, found)| caveat(number, found)));
@@ -141,12 +147,14 @@ fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
             grouped(report.states as u64)
         ));
     }
+
     let notes: Vec<_> = report.notes.iter().filter(|note| !note.repeats_caveat).collect();
     let reminders = report.reminders.iter().collect();
     for (heading, remarks) in [("Notes", notes), ("Compare with your system", reminders)] {
         lines.extend((!remarks.is_empty()).then(|| format!("\n{heading}:")));
         lines.extend(remarks.iter().map(|it| format!("  - {}", it.sentence)));
     }
+
     lines.extend(found().map(|(name, it)| link(&format!("the run that breaks “{name}”"), &it.run)));
     for (number, caveat) in (1..).zip(&report.caveats) {
         let name = format!("the run of caveat {number}");
@@ -155,6 +163,7 @@ fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
     if report.result != DesignResult::Broken {
         lines.push(link("a run without faults", &report.run));
     }
+
     lines.join("\n") + "\n"
 }
 
@@ -169,7 +178,8 @@ fn story(counterexample: &Counterexample) -> impl Iterator<Item = String> {
 /// Returns the lines that state a caveat, its reason and its remedy.
 fn caveat(number: usize, caveat: &Caveat) -> Vec<String> {
     let status = if caveat.undecided { ", undecided" } else { "" };
-    // The verdict has stated the first caveat, and the sentence of one without a run contains its explanation.
+    // The verdict has stated the first caveat, and the sentence of one without a run contains its
+    // explanation.
     let sentence = (number > 1).then_some(&caveat.sentence);
     let explanation =
         caveat.explanation.as_ref().filter(|_| number == 1 || caveat.counterexample.is_some());
@@ -213,6 +223,7 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
         let line = |(id, about)| format!("{id:width$}  {about}\n");
         return Ok(Answer::fine(patterns().map(line).collect()));
     };
+
     let id = given.to_ascii_lowercase();
     let source = pattern_source(&id).ok_or_else(|| {
         let near = ids().find(|it| it.contains(&id)).or_else(|| nearest(&id, ids()));
@@ -221,5 +232,6 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
             "unknown pattern `{given}`; {near}`coordinator design new` lists them all"
         ))
     })?;
+
     output::create_or_print(args.output.as_deref(), source)
 }

@@ -1,5 +1,5 @@
-//! Reads the SCENARIO argument: a link, a bare code, a library name, or a JSON or text file. A Lab program becomes a
-//! failure-free run with three participants.
+//! Reads the SCENARIO argument: a link, a bare code, a library name, or a JSON or text file. A Lab
+//! program becomes a failure-free run with three participants.
 
 mod advice;
 pub(crate) mod faults;
@@ -76,7 +76,7 @@ pub(crate) fn run_or_protocol(text: &str) -> Result<Input, Problem> {
         return Ok(Input::new(Link::new(protocol(text)?), Origin::Protocol));
     }
     read_with_origin(text).map_err(|problem| {
-        // A folder called `saga` is no scenario either.
+        // A folder that is named after a protocol, such as `saga`, is not a scenario either.
         let is_namesake = Path::new(text).is_dir() && !protocols::matching(text).is_empty();
         let is_name =
             (is_namesake || !is_on_disk(text)) && !is_like_a_path(text) && !link::is_address(text);
@@ -135,8 +135,8 @@ pub(crate) fn with_lines(scenario: &Scenario, lines: &[String]) -> Result<Scenar
     Ok(changed)
 }
 
-/// Reads the source of a Lab program, a design or a task, and cleans it. If the reader rejects it and it is of another
-/// kind than `own`, the error names the command that takes it.
+/// Reads the source of a Lab program, a design or a task, and cleans it. If the reader rejects it
+/// and it is of another kind than `own`, the error names the command that takes it.
 pub(crate) fn source(
     path: &str,
     own: Kind,
@@ -162,7 +162,8 @@ fn checked_source(
     }
 }
 
-/// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name for errors.
+/// Reads a design's source from a file of its own, a scenario file or a link. Also returns its name
+/// for errors.
 pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
     let is_bare_code = || !is_path(path) && link::read(path).is_ok();
     let scenario = if link::is_link(path) || is_bare_code() {
@@ -181,6 +182,7 @@ pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
             }
         }
     };
+
     let other = || Problem::new("this run has no service design: use `coordinator check`");
     Ok(("design", scenario.design().ok_or_else(other)?.source().into()))
 }
@@ -204,9 +206,11 @@ pub(crate) fn task(path: &str) -> Result<Task, Problem> {
     Ok(Task::parse(&clean(&text, syntax, |raw| Task::parse(raw).is_ok()))?)
 }
 
-/// Returns the kind of SCENARIO. The reader of scenarios decides first, and a run of a design counts as a design.
+/// Returns the kind of SCENARIO. The reader of scenarios decides first, and a run of a design
+/// counts as a design.
 ///
-/// The input can be read again afterwards, even if it is a pipe. Its errors are left to that reading.
+/// The input can be read again afterwards, even if it is a pipe. Its errors are left to that
+/// reading.
 pub(crate) fn identify(argument: &str) -> Kind {
     let of_run =
         |run: &Scenario| if run.design().is_some() { Kind::Design } else { Kind::Scenario };
@@ -214,8 +218,8 @@ pub(crate) fn identify(argument: &str) -> Kind {
         return link::read(argument).map_or(Kind::Scenario, |link| of_run(&link.scenario));
     }
     let Ok(bytes) = file::keep(argument) else { return Kind::Unknown };
-    // A saga definition may be larger than a scenario, and has more encodings. The start of a file that is too large
-    // for every reader still selects the one whose limit applies.
+    // A saga definition may be larger than a scenario, and has more encodings. The start of a file
+    // that is too large for every reader still selects the one whose limit applies.
     let text = file::text(argument).ok().or_else(|| decode(&bytes).ok());
     let text = text.unwrap_or_else(|| String::from_utf8_lossy(&bytes).into());
 
@@ -239,7 +243,8 @@ pub(crate) fn verify(argument: &str) -> Result<(), Problem> {
     if is_valid_file { Ok(()) } else { run_or_protocol(argument).map(drop) }
 }
 
-/// Returns whether a file that resembles a scenario is one. Other JSON can have a key `protocol` too.
+/// Returns whether a file that resembles a scenario is one. Other JSON can have a key `protocol`
+/// too.
 pub(crate) fn is_meant_as_scenario(path: &str) -> bool {
     let is_other_json =
         |text: String| text.trim_start().starts_with('{') && !text.contains("\"coordinator\"");

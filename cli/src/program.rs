@@ -146,10 +146,12 @@ fn check(
             "--symmetry is not available for programs in other languages: remove it",
         ));
     }
+
     let session = &connection.session;
     let query = args.settings.query(&connection.scenario()?, Origin::Lab)?;
     let (search, job) = search::Report::of(&args.settings.job(&query), base)?;
     connection.confirm()?;
+
     let witness = job.witness();
     let story = witness.map(Story::of).unwrap_or_default();
     let checked = Checked { search, story, calls: session.calls() };
@@ -176,7 +178,8 @@ fn check(
 
 impl Checked {
     fn details(&self, job: &Job) -> Details {
-        // Links are long, so print only the one for the run shown. The JSON output includes all of them.
+        // Links are long, so print only the one for the run shown. The JSON output includes all of
+        // them.
         let link = self.search.main_link();
         let run = job.witness().or_else(|| job.early_timeout_run().filter(|_| link.is_some()));
         Details {

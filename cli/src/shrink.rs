@@ -17,11 +17,13 @@ pub(crate) fn shrink(args: &args::Shrink, base: &BaseUrl) -> Result<Answer, Prob
     let link = input::read(&args.scenario)?;
     let played = Played::whole(link)?;
     let before = &played.trace.scenario;
+
     let mut report = ShrinkReport::new(before, &shrunk(before));
     base.apply([&mut report.link]);
     if args.json {
         return Ok(Answer::fine(json(&report)));
     }
+
     let ShrinkReport { outcome, sentence, .. } = &report;
     let mut lines = vec![format!("{sentence} Outcome: {outcome}.")];
     lines.extend(crate::run::prescribed(before));

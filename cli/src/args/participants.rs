@@ -1,4 +1,5 @@
-//! `--participants` and `--votes`, which `run`, `check`, `explain`, `crash-map` and the Lab commands share.
+//! `--participants` and `--votes`, which `run`, `check`, `explain`, `crash-map` and the Lab
+//! commands share.
 
 use clap::Args as Arguments;
 use coordinator_core::{
@@ -52,10 +53,12 @@ impl Participants {
                 "a run has one set of votes: list them, as in `--votes yes,no`, or use `check` to search all",
             ));
         }
+
         let votes = self.apply(&undisturbed(scenario)?)?.draft().votes;
         if votes == scenario.votes {
             return Ok(scenario.clone());
         }
+
         // Process numbers depend on the size. The text form refers to processes by name instead.
         let votes: Vec<&str> = votes.into_iter().map(WorkOutcome::id).collect();
         with_lines(scenario, &[format!("votes: {}", votes.join(","))])
@@ -77,11 +80,13 @@ impl Participants {
             }
             return with_lines(scenario, &[format!("votes: {votes}")]);
         }
+
         let Some(count) = self.count else { return Ok(scenario.clone()) };
         let mut resized = with_lines(scenario, &[format!("participants: {count}")])?.draft();
         for (vote, own) in resized.votes.iter_mut().zip(&scenario.votes) {
             *vote = *own;
         }
+
         resized.build().map_err(Problem::new)
     }
 }

@@ -1,4 +1,5 @@
-//! Keeps the original of a cleaned text, so that a command can edit the file without losing anything.
+//! Keeps the original of a cleaned text, so that a command can edit the file without losing
+//! anything.
 
 use std::{borrow::Cow, ops::Range};
 
@@ -10,7 +11,8 @@ const LINE_BREAKS: [char; 2] = ['\n', '\r'];
 /// A text as it was read, and as its reader sees it.
 pub(crate) struct Pasted {
     original: String,
-    /// The cleaned text, if it differs. It ends before the closing fence, so that additions stay inside the fence.
+    /// The cleaned text, if it differs. It ends before the closing fence, so that additions stay
+    /// inside the fence.
     cleaned: Option<String>,
     /// The part of `original` between the lines of its fence, or all of it.
     inside: Range<usize>,
@@ -54,7 +56,8 @@ impl Pasted {
         [&self.original[..self.inside.start], text, &self.original[self.inside.end..]].concat()
     }
 
-    /// Applies the differences between the cleaned text and `edited` to the original. Existing lines keep their endings.
+    /// Applies the differences between the cleaned text and `edited` to the original. Existing
+    /// lines keep their endings.
     pub(crate) fn with_edits(&self, edited: &str) -> String {
         let cleaned = self.cleaned();
         let places = self.places();
@@ -75,8 +78,8 @@ impl Pasted {
         result + &self.original[places[cleaned.len()]..]
     }
 
-    /// Returns the offset in the original for each offset in the cleaned text. A removed character belongs to the next
-    /// one that remains.
+    /// Returns the offset in the original for each offset in the cleaned text. A removed character
+    /// belongs to the next one that remains.
     fn places(&self) -> Vec<usize> {
         let mut rest = self.original.char_indices();
         let mut places = vec![0];
@@ -89,11 +92,12 @@ impl Pasted {
     }
 }
 
-/// Compares two texts, which `split` divides into the parts that are kept or replaced as a whole. The two kinds of
-/// line ending count as equal.
+/// Compares two texts, which `split` divides into the parts that are kept or replaced as a whole.
+/// The two kinds of line ending count as equal.
 fn changes(old: &str, new: &str, split: fn(&str) -> Vec<&str>) -> Vec<Change> {
     let (old, new) = (split(old), split(new));
     let (old_starts, new_starts) = (starts(&old), starts(&new));
+
     // The operations of a diff follow each other, so their lengths give their places.
     let (mut old_end, mut new_end) = (0, 0);
     let change = |operation: similar::DiffOp| {
@@ -106,6 +110,7 @@ fn changes(old: &str, new: &str, split: fn(&str) -> Vec<&str>) -> Vec<Change> {
             new_starts[new_start]..new_starts[new_end],
         )
     };
+
     let keys = |parts: &[&str]| -> Vec<String> {
         parts.iter().map(|part| part.replace("\r\n", "\n")).collect()
     };

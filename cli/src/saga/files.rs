@@ -26,7 +26,8 @@ pub(crate) struct Found {
     pub(super) is_named: bool,
     /// The state machines of a template whose definitions are among the other files.
     pub(super) elsewhere: Vec<String>,
-    /// The path of each template that deploys this definition as an Express workflow, and its name there.
+    /// The path of each template that deploys this definition as an Express workflow, and its name
+    /// there.
     pub(super) express_in: Vec<(String, String)>,
     /// The reason why the path cannot be checked, if that is already known.
     pub(crate) problem: Option<String>,
@@ -51,7 +52,8 @@ impl Found {
     }
 }
 
-/// Returns each definition once, in the order of the arguments and then of the names in each folder.
+/// Returns each definition once, in the order of the arguments and then of the names in each
+/// folder.
 ///
 /// `if_empty` returns the error for a folder without any definition, or `None` if that is allowed.
 pub(crate) fn find(
@@ -83,7 +85,8 @@ pub(crate) fn find(
     Ok(found)
 }
 
-/// Returns [`Found::express_in`] for a definition that is checked with some templates, each of which must deploy it.
+/// Returns [`Found::express_in`] for a definition that is checked with some templates, each of
+/// which must deploy it.
 pub(super) fn express_in(
     file: &str,
     templates: &[String],
@@ -130,7 +133,8 @@ fn in_folder(folder: &Path) -> Result<Vec<Found>, Problem> {
     Ok(found)
 }
 
-/// Returns whether a file in a folder is to be checked. One that cannot be read is, so that the check reports it.
+/// Returns whether a file in a folder is to be checked. One that cannot be read is, so that the
+/// check reports it.
 fn is_definition(path: &Path) -> bool {
     let name = path.to_string_lossy();
     if !has_extension(path, &EXTENSIONS) || name.ends_with(Assumptions::SUFFIX) {
@@ -180,6 +184,7 @@ fn connect(found: &mut [Found]) {
     let identities: Vec<_> = found.iter().map(|it| identity(Path::new(&it.path))).collect();
     let mut standard = BTreeSet::new();
     let mut deployments = Vec::new();
+
     for (template, own) in found.iter_mut().enumerate() {
         let path = own.path.clone();
         let Some(Contents::Definition { references, express, .. }) = regular_contents(&path) else {
@@ -189,6 +194,7 @@ fn connect(found: &mut [Found]) {
             let file = identity(&Path::new(&path).with_file_name(file));
             let definition = identities.iter().position(|it| *it == file);
             let Some(definition) = definition.filter(|it| *it != template) else { continue };
+
             if express.contains(&machine) {
                 deployments.push((template, machine, definition));
             } else {
@@ -197,8 +203,10 @@ fn connect(found: &mut [Found]) {
             }
         }
     }
+
     for (template, machine, definition) in deployments {
-        // A file is checked once, and the limits of an Express deployment would hide the endless waits of a Standard one.
+        // A file is checked once, and the limits of an Express deployment would hide the endless
+        // waits of a Standard one.
         if !standard.contains(&definition) {
             let path = found[template].path.clone();
             found[definition].express_in.push((path, machine.clone()));

@@ -37,12 +37,14 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
              `--exec -- python3 main.py`"
         )));
     }
+
     let is_given = |flag: &&str| args.command.iter().any(|it| it.split('=').next() == Some(flag));
     for flag in FLAGS.into_iter().filter(is_given) {
         warn(format_args!(
             "{flag} is passed to the command: to use it for the check, put it before `--`"
         ));
     }
+
     let [first, second] = record::twice(args)?;
     let mut checker = match Checker::of_code(&first, &second, Settings::from(&args.flags.bounds)) {
         Ok(checker) => checker,
@@ -52,6 +54,7 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
         }
         Err(CodeError { error, .. }) => return Err(problem(error)),
     };
+
     let mut review = search(&mut checker);
     add_links(&mut review, checker.document(), base);
     let file = review.code.as_ref().map_or("", |it| &it.file);
@@ -72,7 +75,8 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     Ok(Answer { text, note, status: verdict.status() })
 }
 
-/// Reads the user's file, from which lines are quoted. It may be missing, as when the command runs in a container.
+/// Reads the user's file, from which lines are quoted. It may be missing, as when the command runs
+/// in a container.
 fn source(file: &str) -> Option<String> {
     // Reading a pipe or standard input would wait for its writer.
     let is_regular = file != "-" && Path::new(file).is_file();

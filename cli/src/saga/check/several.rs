@@ -19,7 +19,8 @@ use crate::{
     verdict::{self, CheckVerdict},
 };
 
-/// The number of states beyond which a file is checked after the others. A time would make the output vary.
+/// The number of states beyond which a file is checked after the others. A time would make the
+/// output vary.
 const QUICK_STATES: u32 = 50_000;
 const NOTHING_CHECKED: &str = "no saga was checked, because --only-sagas has skipped every workflow: \
     name a file, or remove that flag";
@@ -65,6 +66,7 @@ pub(crate) fn check(
             }
         }
     }
+
     let mut printed = 0;
     for (source, omitted, undeclared) in slow {
         if !args.json && !args.sarif {
@@ -72,6 +74,7 @@ pub(crate) fn check(
                 .try_for_each(|it| print(&base.present(&(it + "\n"))))?;
             printed = outcomes.len();
         }
+
         let file = source.file;
         note(format_args!(
             "{} Now checking `{}`, which takes longer",
@@ -81,15 +84,18 @@ pub(crate) fn check(
         let finish = |pending| Pending { undeclared, ..pending }.finish(args, base);
         outcomes.push((file, Pending::new(source, omitted, args).map(finish)));
     }
+
     if outcomes.is_empty() && skipped.is_empty() {
         return Err(Problem::new(ONLY_TEMPLATES));
     }
+
     let unprinted = reports(&outcomes[printed..], args).collect();
     outcomes.sort_by_cached_key(|(path, _)| found.iter().position(|it| it.path == *path));
     Ok(answer(&outcomes, unprinted, &skipped, args))
 }
 
-/// Checks the definitions among inputs of other kinds, to which none of the flags for sagas applies.
+/// Checks the definitions among inputs of other kinds, to which none of the flags for sagas
+/// applies.
 pub(crate) fn entries(
     found: &[Found],
     args: &args::CheckFlags,
@@ -151,6 +157,7 @@ fn open<'a>(
     if let Some(reason) = &file.problem {
         return Err(problem(reason).into());
     }
+
     let mut source = Source::new(&file.path, &args.selection)?;
     source.deploy(&file.express_in)?;
     let mut pending = Pending::new(source, file.elsewhere.clone(), args)?;
@@ -178,7 +185,8 @@ fn open<'a>(
     Ok(pending)
 }
 
-/// Returns whether a file has assumptions. Saying only which of its workflows are sagas does not declare the others.
+/// Returns whether a file has assumptions. Saying only which of its workflows are sagas does not
+/// declare the others.
 fn has_assumptions(source: &Source<'_>, machines: &[Machine]) -> bool {
     let mut rest = source.saved.clone();
     for machine in machines {

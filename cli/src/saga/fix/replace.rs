@@ -1,4 +1,5 @@
-//! Replaces the contents of a user's file, so that a failure leaves it either unchanged or complete.
+//! Replaces the contents of a user's file, so that a failure leaves it either unchanged or
+//! complete.
 
 use std::{
     fs::{self, File, Metadata},
@@ -8,22 +9,27 @@ use std::{
 
 use tempfile::NamedTempFile;
 
-/// Replaces a file, or the target of a link, if it still contains `before`. It keeps its permissions and its owner.
+/// Replaces a file, or the target of a link, if it still contains `before`. It keeps its
+/// permissions and its owner.
 pub(super) fn replace(path: &Path, before: &[u8], after: &[u8]) -> io::Result<()> {
     let path = fs::canonicalize(path)?;
     let metadata = fs::metadata(&path)?;
     let folder = path.parent().filter(|_| metadata.is_file());
     let folder = folder.ok_or_else(|| io::Error::other("it is not a regular file"))?;
-    // Renaming needs only the right to write the folder, so the file's own protection must be tested.
+
+    // Renaming needs only the right to write the folder, so the file's own protection must be
+    // tested.
     if metadata.permissions().readonly() {
         return Err(io::Error::other("it is read-only"));
     }
     File::options().write(true).open(&path)?;
+
     let mut copy = NamedTempFile::new_in(folder)?;
     copy.write_all(after)?;
     keep_owner(copy.as_file(), &metadata)?;
     copy.as_file().set_permissions(metadata.permissions())?;
     copy.as_file().sync_all()?;
+
     if fs::read(&path)? != before {
         return Err(io::Error::other("another program has edited it since the check began"));
     }
