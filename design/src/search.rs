@@ -1,7 +1,7 @@
 //! Decides the rules of a design by visiting all its states.
 //!
-//! The generic checker does not fit here: it needs states of a fixed width, visits them breadth first rather than by
-//! fewest faults, and stops at the first violation.
+//! The generic checker does not fit here: it needs states of a fixed width, visits them breadth
+//! first rather than by fewest faults, and stops at the first violation.
 
 mod endings;
 mod footprint;
@@ -50,8 +50,8 @@ pub struct Situation {
 }
 
 impl Situation {
-    /// Creates a situation from each role's values, the call stacks with their callers first, the events that wait in
-    /// publishing order, and the `once` jobs that have started.
+    /// Creates a situation from each role's values, the call stacks with their callers first, the
+    /// events that wait in publishing order, and the `once` jobs that have started.
     pub fn new(
         values: Vec<Vec<Value>>,
         stacks: Vec<(Origin, Vec<Frame>)>,
@@ -86,6 +86,7 @@ impl Situation {
             state.enqueue(parts, event, false);
         }
         state.spent.extend(self.spent.iter().map(|job| parts.number_message(job)));
+
         state.stacks.sort_unstable();
         state.spent.sort_unstable();
         state
@@ -113,7 +114,8 @@ impl Design {
         self.search_with(SearchLimits::default(), &mut |_| {})
     }
 
-    /// Searches like [`Self::search`] within other limits, and calls `on_progress` every few thousand states.
+    /// Searches like [`Self::search`] within other limits, and calls `on_progress` every few
+    /// thousand states.
     pub fn search_with(
         &self,
         limits: SearchLimits,
@@ -130,7 +132,8 @@ impl Design {
         self.search_with(limits, &mut |_| {})
     }
 
-    /// Searches either without any reduction, or with them however small the design is, so that tests can compare the two.
+    /// Searches either without any reduction, or with them however small the design is, so that
+    /// tests can compare the two.
     #[doc(hidden)]
     pub fn search_one_way(&self, max_states: usize, reduces: bool) -> Result<Report, Diagnostic> {
         let limits = SearchLimits { states: max_states, ..SearchLimits::default() };
@@ -142,7 +145,8 @@ impl Design {
 
     /// Returns the outlook of each rule, as if it were an `eventually` rule.
     ///
-    /// The search may take as much work as the whole `budget`, whatever has been spent, and is then charged to it.
+    /// The search may take as much work as the whole `budget`, whatever has been spent, and is then
+    /// charged to it.
     pub fn outlook(&self, situation: &Situation, budget: &Budget) -> Result<Vec<Outlook>, Halt> {
         (self.engine.outlook)(self, situation, budget)
     }

@@ -1,8 +1,9 @@
 //! Finds where a fair run can stay for ever, once faults and `may` jobs have stopped.
 //!
-//! An *ending* is a strongly connected set of states in which every owed action has an outcome inside the set. The
-//! scheduler is therefore random, and `either` is hostile. Endings are the maximal end components of that Markov
-//! decision process (Baier and Katoen, *Principles of Model Checking*, section 10.6.3).
+//! An *ending* is a strongly connected set of states in which every owed action has an outcome
+//! inside the set. The scheduler is therefore random, and `either` is hostile. Endings are the
+//! maximal end components of that Markov decision process (Baier and Katoen, *Principles of Model
+//! Checking*, section 10.6.3).
 
 use alloc::{vec, vec::Vec};
 
@@ -24,8 +25,8 @@ const KEPT: Id = DONE - 1;
 
 /// Returns the endings within `region`, each in ascending order.
 ///
-/// `marks` has [`DONE`] for each state, before and after. The time can be quadratic, so each round asks whether it
-/// `can_afford` its edges. If not, the result is incomplete.
+/// `marks` has [`DONE`] for each state, before and after. The time can be quadratic, so each round
+/// asks whether it `can_afford` its edges. If not, the result is incomplete.
 pub(super) fn endings<'a>(
     region: Vec<Id>,
     marks: &mut [Id],
@@ -41,7 +42,9 @@ pub(super) fn endings<'a>(
             for &state in &*component {
                 marks[state as usize] = KEPT;
             }
-            // Exits tend to be far from the start, so going backwards removes a whole path to one in a single round.
+
+            // Exits tend to be far from the start, so going backwards removes a whole path to one
+            // in a single round.
             for &state in component.iter().rev() {
                 let mut actions = edges(state).chunk_by(|a, b| a.action == b.action);
                 if !actions.all(|outcomes| outcomes.iter().any(|it| marks[it.to as usize] == KEPT))
@@ -49,6 +52,7 @@ pub(super) fn endings<'a>(
                     marks[state as usize] = DONE;
                 }
             }
+
             let kept: Vec<_> =
                 component.iter().copied().filter(|&it| marks[it as usize] == KEPT).collect();
             if kept.len() == component.len() {
@@ -58,6 +62,7 @@ pub(super) fn endings<'a>(
             }
         });
     }
+
     found
 }
 
@@ -71,17 +76,20 @@ fn components<'a>(
     for &state in region {
         low[state as usize] = UNVISITED;
     }
+
     let (mut stack, mut path) = (Vec::new(), Vec::new());
     for &root in region {
         if low[root as usize] == UNVISITED {
             path.push((root, edges(root), 0));
         }
+
         while let Some((state, rest, base)) = path.pop() {
             let at = state as usize;
             if low[at] == UNVISITED {
                 stack.push(state);
                 low[at] = id(stack.len());
             }
+
             match rest {
                 [edge, ..] if low[edge.to as usize] == UNVISITED => {
                     path.extend([(state, rest, base), (edge.to, edges(edge.to), stack.len())]);

@@ -13,7 +13,8 @@ use crate::{
     Act, ActKind, Assumption, Budget, Design, Message, Role, Rule, Trigger, Value, words::list,
 };
 
-/// The work that a story may spend on finding out what would have happened. A crash map tells many stories.
+/// The work that a story may spend on finding out what would have happened. A crash map tells many
+/// stories.
 const MAX_OPERATIONS: usize = 50_000;
 
 /// One run of a handler.
@@ -169,7 +170,8 @@ impl<'a> Narrator<'a> {
         }
     }
 
-    /// Names the role or else the handler that sent a request, if no identical request that overlaps shares it.
+    /// Names the role or else the handler that sent a request, if no identical request that
+    /// overlaps shares it.
     fn distinct_sender(&self, run: &Run) -> Option<String> {
         let sender = |run: &Run| Some(&self.runs.get(&run.caller?)?.message);
         let own = sender(run)?;
@@ -206,6 +208,7 @@ impl<'a> Narrator<'a> {
         let is_new = count(ActKind::Publish(message.clone())) > count(act.kind.clone());
         let is_job = self.design.handler_of(message).trigger != Trigger::On;
         let is_duplicate = !is_new && !is_job && !self.runs.contains_key(&act.run);
+
         let position = self.waiting.iter().position(|event| event == message);
         if let (ActKind::Start(_), Some(position)) = (&act.kind, position) {
             self.waiting.remove(position);
@@ -229,6 +232,7 @@ impl<'a> Narrator<'a> {
         run.is_duplicate = is_duplicate;
         run.progress = Progress::Running;
         let run = run.clone();
+
         let mut title = self.title(&run, "a");
         match run.origin {
             Origin::Call(_) if copy == 0 => self.phrase.weight = Weight::Implied,
@@ -238,9 +242,12 @@ impl<'a> Narrator<'a> {
             Origin::Job | Origin::Event if copy == 0 => title += again,
             _ => {}
         }
+
         let (present, past) = if is_job { ("runs", "ran") } else { ("receives", "received") };
         self.say(present, past, &title);
-        // A story omits the arrival of a request, so it names the run unless the call was the role's last mention.
+
+        // A story omits the arrival of a request, so it names the run unless the call was the
+        // role's last mention.
         if self.phrase.weight > Weight::Implied {
             self.topics[act.role] = Some(act.run);
         }
@@ -252,6 +259,7 @@ impl<'a> Narrator<'a> {
         if run.is_unanswered && !act.kind.is_fault() && act.kind != ActKind::Unanswered {
             self.say("takes", "took", "the call’s else branch");
         }
+
         let is_topic = self.topics[act.role] == Some(act.run);
         match &act.kind {
             ActKind::Start(_) | ActKind::Receive(_) | ActKind::Restart(_) => {}
@@ -284,6 +292,7 @@ impl<'a> Narrator<'a> {
             ActKind::TimeOut(fate) => self.time_out(act, &run, *fate),
             ActKind::Crash(frame) => self.crash(act, &run, frame),
         }
+
         if (!is_topic || self.topics[act.role].is_none()) && self.phrase.weight > Weight::Implied {
             let lead = if run.origin == Origin::Job { "Back in" } else { "Handling" };
             self.phrase.subject = format!("{lead} {}, ", self.title(&run, "the"));
@@ -315,7 +324,8 @@ impl<'a> Narrator<'a> {
         }
     }
 
-    /// Hands an event to the broker, or back to it. Returns false if it merges with one that is waiting.
+    /// Hands an event to the broker, or back to it. Returns false if it merges with one that is
+    /// waiting.
     pub(super) fn enqueue(&mut self, event: &Message, at_head: bool) -> bool {
         let role = self.design.role_of(event);
         let mut queue =
@@ -338,7 +348,8 @@ impl<'a> Narrator<'a> {
         let old = mem::replace(&mut self.values[act.role], new.to_vec());
         let changes = self.tense.changes(variables, &old, new);
 
-        // An assignment that changes nothing, such as a second `seen += key`, must not read like a test.
+        // An assignment that changes nothing, such as a second `seen += key`, must not read like a
+        // test.
         let step = self.replay.step_of(self.at).filter(|_| changes.is_empty());
         let stores = step.map(|step| self.replay.steps[step].stores.clone()).unwrap_or_default();
         let describe = |index: &usize, verb| {

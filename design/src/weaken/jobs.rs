@@ -52,6 +52,7 @@ pub(super) fn with_workers(job: &Written<'_>, text: &Text<'_>) -> Option<Weakeni
         Some(_) => format!("`and not running(\"{name}\")` to its `when`"),
         None => format!("`when not running(\"{name}\")` to it"),
     };
+
     Some(Weakening {
         weakness: Weakness::Overlap,
         line: handler.line,
@@ -79,7 +80,8 @@ fn waits_for(condition: &Expr, handler: usize) -> bool {
     }
 }
 
-/// Returns whether a job already has identical runs that overlap, because it never reads a parameter with several values.
+/// Returns whether a job already has identical runs that overlap, because it never reads a
+/// parameter with several values.
 fn has_workers(job: &Handler) -> bool {
     let all = expressions(job);
     job.ranges.iter().enumerate().any(|(parameter, range)| {
@@ -92,7 +94,8 @@ fn has_workers(job: &Handler) -> bool {
     })
 }
 
-/// Returns whether every path through a job has at most one step and no call, so that its runs cannot interleave.
+/// Returns whether every path through a job has at most one step and no call, so that its runs
+/// cannot interleave.
 fn is_atomic(job: &Handler) -> bool {
     // The most steps from each instruction to the end.
     let mut steps = vec![0_usize; job.code.len()];
@@ -114,8 +117,9 @@ fn is_atomic(job: &Handler) -> bool {
 
 /// Lets a crash lose a guarded `once` job.
 ///
-/// A second job takes the task and puts it back, and the first cannot start in between. Only a crash in that gap changes
-/// anything, whereas a new first step would also separate the guard from the step that it protects.
+/// A second job takes the task and puts it back, and the first cannot start in between. Only a
+/// crash in that gap changes anything, whereas a new first step would also separate the guard from
+/// the step that it protects.
 pub(super) fn loss(syntax: &Syntax<'_>, job: &Written<'_>, text: &Text<'_>) -> Option<Weakening> {
     let Written { handler, role, guard, .. } = job;
     let is_guarded = handler.guard.is_some() || syntax.mentions(guard).next().is_some();
