@@ -94,7 +94,8 @@ pub(crate) enum Expression {
     /// `participants`: every process of a role.
     All(Role),
     Set(Vec<Self>),
-    /// Tests whether the log contains or ends with a record, and binds its arguments to locals starting at `first`.
+    /// Tests whether the log contains or ends with a record, and binds its arguments to locals
+    /// starting at `first`.
     Log {
         last: bool,
         record: u8,
@@ -131,7 +132,8 @@ fn is_symmetric(block: &Block) -> bool {
                 StatementKind::If { then, otherwise, .. } => {
                     is_symmetric(then) && is_symmetric(otherwise)
                 }
-                // A loop visits processes in their order, which shows in anything but what it sends to each.
+                // A loop visits processes in order, which is observable unless its body only sends
+                // to each of them.
                 StatementKind::For { body, .. } => {
                     let sends =
                         |inner: &Statement| matches!(inner.kind, StatementKind::Send { .. });

@@ -17,7 +17,7 @@ impl Program {
         if node.failure().is_none()
             && let Some(run) = self.run(context, &mut node, &[], &mut out)
         {
-            // What fails has run so far.
+            // If the handler fails, the code that ran before the failure still counts as reached.
             let _ = run.watched(&mut reached).step(input);
         }
         reached
@@ -33,8 +33,9 @@ impl Program {
         reached
     }
 
-    /// Returns the spans of unreached code in source order: the first words of a handler, or the first statement of a
-    /// branch or function. Code nested in an unreached part is omitted, as are `ignore` handlers.
+    /// Returns the spans of unreached code in source order: the first words of a handler, or the
+    /// first statement of a branch or function. Code nested in an unreached part is omitted, as are
+    /// `ignore` handlers.
     pub fn unreached(&self, reached: &Reached) -> Vec<Span> {
         let mut unreached = vec![];
         for RoleCode { handlers, functions, .. } in &self.code {
@@ -51,6 +52,7 @@ impl Program {
                 add_unreached(body, reached, &mut unreached);
             }
         }
+
         unreached.sort_by_key(|span| span.start);
         unreached
     }

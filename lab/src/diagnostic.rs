@@ -84,6 +84,7 @@ impl Diagnostic {
     ) -> Self {
         let known = known.into_iter();
         let message = format!("Unknown {what} `{}`.", word.text);
+
         let same = |known: &&str| {
             known.eq_ignore_ascii_case(word.text) || ELSEWHERE.contains(&(word.text, known))
         };
@@ -91,6 +92,7 @@ impl Diagnostic {
             return Self::error(word.span, format!("{message} Did you mean `{near}`?"))
                 .instead(near);
         }
+
         let known: Vec<String> = known.take(MAX_LISTED).map(|word| format!("`{word}`")).collect();
         if known.is_empty() {
             Self::error(word.span, message)

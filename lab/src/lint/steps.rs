@@ -20,10 +20,12 @@ impl Lints<'_, '_> {
                 writes.push((statement.span, &program.records()[usize::from(*record)], read_only));
             }
         }
+
         let purposes: Vec<Purpose> = writes.iter().map(|(_, record, _)| record.purpose).collect();
         let reserves = purposes.contains(&Purpose::Reserves);
         let releases =
             purposes.iter().any(|it| matches!(it, Purpose::Releases | Purpose::Compensates));
+
         for (span, record, read_only) in writes {
             let (problem, concept) = match record.purpose {
                 Purpose::Reserves if !releases => (
@@ -43,6 +45,7 @@ impl Lints<'_, '_> {
                 ),
                 _ => continue,
             };
+
             self.warn(span, format!("`{}` {problem}.", record.name), concept);
         }
     }
