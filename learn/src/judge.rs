@@ -212,7 +212,8 @@ pub enum Breach {
     Fault(FaultKind),
 }
 
-/// Returns the forbidden changes between `start` and `run`, in the order of [`Breach`]. `may` is as in [`Break::may`].
+/// Returns the forbidden changes between `start` and `run`, in the order of [`Breach`]. `may` is as
+/// in [`Break::may`].
 pub fn breaches(may: Option<&[String]>, start: &Scenario, run: &Scenario) -> Vec<Breach> {
     let mut breaches = Vec::new();
     let allowed = |id: &str| may.is_none_or(|may| may.iter().any(|it| it == id));
@@ -228,7 +229,7 @@ pub fn breaches(may: Option<&[String]>, start: &Scenario, run: &Scenario) -> Vec
         breaches.push(Breach::Votes);
     }
 
-    // The player lengthens the patience of a run that would stop early.
+    // The player increases the patience of a run that would otherwise stop early.
     let patience_ticks = run.environment.patience_ticks.min(start.environment.patience_ticks);
     let environment = Environment { patience_ticks, ..run.environment };
     if (environment, run.seed) != (start.environment, start.seed) {

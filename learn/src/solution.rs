@@ -118,8 +118,8 @@ impl Solution {
         self.add_backup(&self.source.clone(), self.edited);
     }
 
-    /// Adds a backup, and drops the oldest if there are too many. It goes first whatever its time, because an
-    /// imported time may be wrong.
+    /// Adds a backup, and drops the oldest if there are too many. It goes first whatever its time,
+    /// because an imported time may be wrong.
     fn add_backup(&mut self, source: &str, edited: u64) {
         if !source.trim().is_empty() && source.len() <= MAX_SOURCE {
             self.backups.retain(|backup| backup.source != source);
@@ -128,12 +128,13 @@ impl Solution {
         }
     }
 
-    /// Merges two solutions. The later source is kept, and the other becomes a backup. The latest backups of both
-    /// are kept.
+    /// Merges two solutions. The later source is kept, and the other becomes a backup. The latest
+    /// backups of both are kept.
     #[must_use]
     pub fn with(&self, other: &Self) -> Self {
         let mut both = self.clone();
         both.passed |= other.passed;
+
         for backup in &other.backups {
             if !both.contains(&backup.source) {
                 let place = both.backups.iter().position(|own| own.edited < backup.edited);
@@ -141,12 +142,14 @@ impl Solution {
             }
         }
         both.backups.truncate(MAX_BACKUPS);
+
         if other.edited > self.edited && other.source != self.source {
             both.back_up();
             (both.source, both.edited) = (other.source.clone(), other.edited);
         } else if !both.contains(&other.source) {
             both.add_backup(&other.source, other.edited);
         }
+
         both
     }
 
