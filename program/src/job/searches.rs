@@ -1,4 +1,5 @@
-//! Runs the checks of a task that play the whole program: its searches, random runs, directed scenarios and costs.
+//! Runs the checks of a task that play the whole program: its searches, random runs, directed
+//! scenarios and costs.
 
 use coordinator_core::{
     checker::Limits,
@@ -18,8 +19,8 @@ use crate::{
 const MAX_STATES: u32 = 3_000_000;
 const MAX_BYTES: u64 = 320 << 20;
 
-/// Those checks in progress. They stop at the first failure. After an inconclusive check, only those with a few given
-/// runs follow, because a later search would reach the same limit.
+/// Those checks in progress. They stop at the first failure. After an inconclusive check, only
+/// those with a few given runs follow, because a later search would reach the same limit.
 pub(super) struct Searches {
     grader: Grader,
     /// The requirement of each check, which is empty unless the check plays only given runs.
@@ -157,9 +158,11 @@ fn with_case(
     let Some(Method { runs, settings, options }) = check.method()? else {
         return Ok(requirement.costs(scenario, check.max_messages, check.max_forced_writes));
     };
+
     let limits = Limits { states: MAX_STATES, bytes: MAX_BYTES };
     let query = options.applied_to(&Query { limits, ..settings.of(scenario) }).map_err(sentence)?;
     let job = |query| JobBuilder::from(query).options(options);
+
     Ok(match runs {
         Runs::Silence | Runs::Rules(_) => requirement,
         Runs::All => requirement.search(job(query), check.finds),

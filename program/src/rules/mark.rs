@@ -1,7 +1,9 @@
-//! Chooses the line of the learner's own code that a broken rule points to. `program/GRADING.md` describes the method.
+//! Chooses the line of the learner's own code that a broken rule points to. `program/GRADING.md`
+//! describes the method.
 //!
-//! The line of a wrong effect is often in a helper that did as it was told, and an omission has no line at all. The
-//! choice therefore compares the wrong reaction with other reactions of the same process, which the rules also judge.
+//! The line of a wrong effect is often in a helper that did as it was told, and an omission has no
+//! line at all. The choice therefore compares the wrong reaction with other reactions of the same
+//! process, which the rules also judge.
 
 mod origin;
 mod outline;
@@ -37,7 +39,8 @@ pub(super) struct Code<'a> {
     functions: Vec<Function<'a>>,
     /// The indices of the functions that the starter does not supply in finished form.
     own: BTreeSet<usize>,
-    /// Whether the program lists its calls on request. Only the kits do, and another program might reject the request.
+    /// Whether the program lists its calls on request. Only the kits do, and another program might
+    /// reject the request.
     has_kit: bool,
 }
 
@@ -52,7 +55,8 @@ impl<'a> Code<'a> {
             let functions = outline::functions(source, language);
             functions.iter().map(|function| function.fingerprint(language)).collect()
         };
-        // The model answer only tells the starter's finished functions from those that are left to the learner.
+        // The model answer only tells the starter's finished functions from those that are left to
+        // the learner.
         let supplied = Task::numbered(task).map_or_else(
             |_| BTreeSet::new(),
             |task| &fingerprints(task.starter(language)) & &fingerprints(task.answer(language)),
@@ -71,7 +75,8 @@ impl<'a> Code<'a> {
         self.functions.iter().find(|function| function.contains(line)).map(|function| function.name)
     }
 
-    /// Marks a finding. `restart` is the index of the reaction that has failed to restore something, if one has.
+    /// Marks a finding. `restart` is the index of the reaction that has failed to restore
+    /// something, if one has.
     pub(super) fn mark(
         &self,
         session: &Session,
@@ -157,9 +162,10 @@ impl<'a, 'b> Inquiry<'a, 'b> {
         })
     }
 
-    /// Returns the function whose behaviour in a reaction is the most typical of wrong reactions, by the Ochiai
-    /// coefficient. Of equals, it prefers one that leads to the wrong effect in `culprit`, and then the innermost.
-    /// A function without a condition or a loop has not chosen to have a forbidden effect, so its callers go first.
+    /// Returns the function whose behaviour in a reaction is the most typical of wrong reactions,
+    /// by the Ochiai coefficient. Of equals, it prefers one that leads to the wrong effect in
+    /// `culprit`, and then the innermost. A function without a condition or a loop has not chosen
+    /// to have a forbidden effect, so its callers go first.
     fn most_suspicious(
         &mut self,
         path: &Path<'_>,
@@ -170,6 +176,7 @@ impl<'a, 'b> Inquiry<'a, 'b> {
         if let [only] = own {
             return Some(*only);
         }
+
         let mut verdicts: BTreeMap<String, (&Step, bool)> = BTreeMap::new();
         for sample in samples {
             let key = stimulus(&sample.step);
@@ -178,7 +185,8 @@ impl<'a, 'b> Inquiry<'a, 'b> {
             }
         }
 
-        // The numbers of wrong reactions and of all reactions start with the reported one, which a survey may lack.
+        // The numbers of wrong reactions and of all reactions start with the reported one, which a
+        // survey may lack.
         let mut counts: BTreeMap<Behaviour, (u32, u32)> =
             own.iter().map(|function| (path.behaviour(*function), (1, 1))).collect();
         for (step, is_wrong) in verdicts.into_values() {
@@ -218,6 +226,7 @@ impl<'a, 'b> Inquiry<'a, 'b> {
                 serde_json::from_str(&session.reply(&canonical(&request))?).ok()?;
             serde_json::from_value(reply["calls"].take()).ok()
         };
+
         let calls = self.calls.entry(stimulus(step));
         let calls =
             calls.or_insert_with(|| self.code.has_kit.then(ask).flatten().unwrap_or_default());

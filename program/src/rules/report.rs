@@ -13,11 +13,13 @@ use super::{
 };
 use crate::{Session, words::listed};
 
-/// The maximum number of effects and of functions that are described for one reaction, and of earlier reactions.
+/// The maximum number of effects and of functions that are described for one reaction, and of
+/// earlier reactions.
 const MAX_EFFECTS: usize = 8;
 const MAX_EARLIER: usize = 12;
 
-/// The rules that apply only after a restart, so that breaking them says nothing about what was restored.
+/// The rules that apply only after a restart, so that breaking them says nothing about what was
+/// restored.
 const ABOUT_RESTARTS: [&str; 3] = ["refuse-lost-work", "stay-out", "ask-everyone"];
 
 /// A sentence of a task's specification that a handler does not follow.
@@ -32,13 +34,15 @@ pub struct BrokenRule {
     pub sentence: String,
     /// The function to look at, if the program's source is known.
     pub function: Option<String>,
-    /// The line to look at. It is in the learner's own code, if any has run, and is the likeliest place of the mistake.
+    /// The line to look at. It is in the learner's own code, if any has run, and is the likeliest
+    /// place of the mistake.
     pub line: Option<u32>,
     /// A description of the reaction, and of the one that the rule requires.
     pub what: String,
     /// The latest earlier reactions of the same process, oldest first.
     pub earlier: Vec<String>,
-    /// A link that opens a run at the handler. There is none if no run with the supplied processes was found.
+    /// A link that opens a run at the handler. There is none if no run with the supplied processes
+    /// was found.
     pub link: Option<String>,
 }
 
@@ -82,6 +86,7 @@ impl Writer<'_> {
             let verb = if effect.get("force").is_some() { "forced" } else { "appended" };
             return Some(format!("{verb} `{}`", label(kind_of(record), record)));
         }
+
         if effect.get("dest").is_some() {
             let recipients: Vec<_> =
                 group.iter().filter_map(|effect| effect["dest"].as_str()).collect();
@@ -91,16 +96,19 @@ impl Writer<'_> {
                 label(kind_of(&effect["body"]), &effect["body"])
             ));
         }
+
         let verbs = [("perform", "began"), ("arm", "armed"), ("disarm", "disarmed")];
         verbs
             .into_iter()
             .find_map(|(key, verb)| Some(format!("{verb} `{}`", effect[key].as_str()?)))
     }
 
-    /// Returns a sentence about a reaction, with the line and the function of each effect if `with_lines` is set.
+    /// Returns a sentence about a reaction, with the line and the function of each effect if
+    /// `with_lines` is set.
     fn reaction(&self, Step { input, reply, .. }: &Step, with_lines: bool) -> String {
         // The line of an error may be in any function.
         let handler = self.function(reply).filter(|_| reply.get("error").is_none());
+
         let mut effects: Vec<String> = Vec::new();
         let is_broadcast = |a: &Value, b: &Value| {
             a.get("dest").is_some() && (&a["body"], &a["line"]) == (&b["body"], &b["line"])
@@ -117,10 +125,12 @@ impl Writer<'_> {
                 .map(|it| format!(" (line {it}{})", helper.unwrap_or_default()));
             effects.push(text + &place.unwrap_or_default());
         }
+
         if effects.len() > MAX_EFFECTS {
             let more = effects.split_off(MAX_EFFECTS - 1).len();
             effects.push(format!("had {more} more effects"));
         }
+
         let did = match reply["error"].as_str() {
             Some(error) => {
                 format!("raised the error “{}”", error.chars().take(200).collect::<String>())
@@ -133,7 +143,8 @@ impl Writer<'_> {
     }
 }
 
-/// Returns the latest reaction that may have had to update variables only, so that its mistake shows in a later one.
+/// Returns the latest reaction that may have had to update variables only, so that its mistake
+/// shows in a later one.
 fn silent_step<'a>(earlier: &'a [Step], last: &Step) -> Option<&'a Step> {
     let is_silent = |it: &&Step| {
         (it.input.get("timeout").is_some()
@@ -145,7 +156,8 @@ fn silent_step<'a>(earlier: &'a [Step], last: &Step) -> Option<&'a Step> {
 }
 
 impl Finding {
-    /// Returns the index of the restart after which something is missing, if that is why the rule is broken.
+    /// Returns the index of the restart after which something is missing, if that is why the rule
+    /// is broken.
     fn lossy_restart(&self) -> Option<usize> {
         let (last, earlier) = self.history.split_last()?;
         let is_lossy =

@@ -1,7 +1,7 @@
 //! The rules of each role that a learner writes.
 //!
-//! A monitor remembers only what follows from the inputs, messages and records of its process. The id of each rule
-//! refers to a sentence in `tasks/rules/sentences.toml`.
+//! A monitor remembers only what follows from the inputs, messages and records of its process. The
+//! id of each rule refers to a sentence in `tasks/rules/sentences.toml`.
 
 mod acceptor;
 mod coordinator;
@@ -25,18 +25,21 @@ const SERVICES: [Name; 5] = ["s1", "s2", "s3", "s4", "s5"];
 
 /// The specification of one process.
 pub(super) trait Role {
-    /// Returns the messages that the other processes may send now, and the ways in which local work may end.
+    /// Returns the messages that the other processes may send now, and the ways in which local work
+    /// may end.
     fn inputs(&self, process: &Process) -> Vec<Input>;
 
     /// Returns whether the process may crash and restart now.
     fn may_restart(&self) -> bool;
 
-    /// Returns whether a rule depends on earlier records, so that situations with different logs must be kept apart.
+    /// Returns whether a rule depends on earlier records, so that situations with different logs
+    /// must be kept apart.
     fn reads_log(&self) -> bool {
         true
     }
 
-    /// Returns the rule to blame if the process answers correctly before a restart, but not after it.
+    /// Returns the rule to blame if the process answers correctly before a restart, but not after
+    /// it.
     fn restoring_rule(&self) -> Option<&'static str> {
         None
     }
@@ -118,6 +121,7 @@ impl Monitor {
             3 => Version::PreCommit,
             _ => Version::Election,
         };
+
         Some(match (task, name) {
             (1..=3 | 6..=9, "C") => {
                 Self::Coordinator(coordinator::Coordinator::new(version, participants))

@@ -14,6 +14,7 @@ pub(super) fn situation(request: &str) -> String {
     let request: Value = serde_json::from_str(request).unwrap_or_default();
     let text = |value: &Value| excerpt(value.as_str().unwrap_or("?"), 40);
     let input = &request["input"];
+
     let event = if let Some(log) = input["boot"].as_array() {
         match log.last() {
             Some(last) => format!("restarted with `{}` as its last record", text(&last["type"])),
@@ -28,6 +29,7 @@ pub(super) fn situation(request: &str) -> String {
     } else {
         "started".into()
     };
+
     let state = request["state"].get("state").map(|state| format!(" in {}", text(state)));
     format!("{}{} {event}", text(&request["node"]), state.unwrap_or_default())
 }

@@ -1,4 +1,5 @@
-//! The rules by which a participant of three-phase commit that is in doubt elects a leader, or leads.
+//! The rules by which a participant of three-phase commit that is in doubt elects a leader, or
+//! leads.
 
 use std::collections::BTreeSet;
 
@@ -91,7 +92,8 @@ impl Election {
         it.rule("stay-out").never_sends(&["STATE-REQ"]);
     }
 
-    /// Returns whether the participant must obey this sender's request, and otherwise requires that it does not.
+    /// Returns whether the participant must obey this sender's request, and otherwise requires that
+    /// it does not.
     pub(super) fn accepts(&self, it: &mut Reaction<'_>, from: Name) -> bool {
         if self.duty == Duty::Asking {
             it.rule("stay-out").never_sends(&["ACK", "UNCERTAIN", "COMMITTABLE"]);
@@ -123,7 +125,8 @@ impl Election {
                 match (it.before.has_logged("pre-commit"), self.has_heard) {
                     (true, _) => _ = it.sends(from, "COMMITTABLE").never_sends(&["UNCERTAIN"]),
                     (false, false) => _ = it.sends(from, "UNCERTAIN").never_sends(&["COMMITTABLE"]),
-                    // An interrupted leader may or may not count what it has heard as pre-committing.
+                    // An interrupted leader may or may not count what it has heard as
+                    // pre-committing.
                     (false, true) => it.is_specified = false,
                 }
                 None
@@ -187,10 +190,12 @@ impl Election {
         let is_committable = self.has_heard || it.before.has_logged("pre-commit");
         let outcome = if is_committable { Commit } else { Abort };
         it.rule(if is_committable { "settle" } else { "abort-if-uncertain" });
+
         if self.duty == Duty::Collecting {
             let peers = self.peers().collect();
             self.silent = std::mem::replace(&mut self.missing, peers);
         }
+
         if self.duty == Duty::Collecting && is_committable && !self.skips_silent(it) {
             it.never_sends(&["COMMIT", "ABORT"]).forces(
                 "pre-commit",
@@ -200,6 +205,7 @@ impl Election {
             self.begin_round(it, Duty::Settling, "PRE-COMMIT");
             return None;
         }
+
         it.never_sends(&[if is_committable { "ABORT" } else { "PRE-COMMIT" }])
             .writes(outcome.name());
         self.adopt(it, "", outcome);

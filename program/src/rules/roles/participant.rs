@@ -1,4 +1,5 @@
-//! The rules of a participant of two-phase and three-phase commit, apart from the [election](super::election).
+//! The rules of a participant of two-phase and three-phase commit, apart from the
+//! [election](super::election).
 
 use coordinator_core::protocol::Decision::{self, Abort, Commit};
 use serde_json::Value;
@@ -69,7 +70,8 @@ impl Participant {
                 self.election.adopt(it, from, outcome);
             }
             if from == "C" {
-                // The record is not needed, because a participant that never prepared restarts as aborted.
+                // The record is not needed, because a participant that never prepared restarts as
+                // aborted.
                 if self.phase == Phase::Initial && it.written("abort").is_none() {
                     it.rule("log-outcome").warns(None, "force `abort` first");
                 }
@@ -78,6 +80,7 @@ impl Participant {
             self.phase = Phase::Decided(outcome);
             return;
         }
+
         match (self.phase, kind) {
             (Phase::Initial, "VOTE-REQ") if !self.was_asked => {
                 _ = it.rule("vote-only-in-initial").performs("prepare", None);
@@ -113,6 +116,7 @@ impl Participant {
             }
             _ => {}
         }
+
         self.was_asked |= kind == "VOTE-REQ";
     }
 
@@ -181,15 +185,18 @@ impl Participant {
                 } else {
                     "YES"
                 }]);
+
                 if self.version >= Version::PreCommit
                     && let Some(at) = it.written("pre-commit")
                 {
                     it.rule("pre-commit").forbids(at, "pre-commit, because it has already decided");
                 }
+
                 // A NO vote or a leader's outcome may be repeated until it is answered.
                 if it.sent("NO").or_else(|| it.sent(message(outcome))).is_none() {
                     it.falls_silent();
                 }
+
                 if self.elects() {
                     it.rule("report-outcome").never_sends(&[
                         message(other),
@@ -197,6 +204,7 @@ impl Participant {
                         "COMMITTABLE",
                     ]);
                 }
+
                 it.rule("log-outcome").never_writes(&[other.name()]);
                 // A participant that never prepared restarts as aborted, so it needs no record.
                 if it.before.has_logged("prepare") && it.sent(acknowledgement).is_some() {
@@ -224,6 +232,7 @@ impl Role for Participant {
             ];
             inputs.extend(kinds.into_iter().filter(|it| it.1).map(|it| Input::message(from, it.0)));
         }
+
         inputs.extend(self.election.replies());
         let votes = ["yes", "no"].into_iter().filter(|it| self.vote.is_none_or(|vote| vote == *it));
         inputs.extend(votes.map(|it| Input::Finished("prepare", it)));
