@@ -1,4 +1,5 @@
-//! The `order` block: the half-finished order of a crashed checkout, drawn without any protocol terms.
+//! The `order` block: the half-finished order of a crashed checkout, drawn without any protocol
+//! terms.
 
 use std::{cmp::Ordering, fmt::Write as _};
 
@@ -80,7 +81,8 @@ struct Service {
 }
 
 impl Service {
-    /// Renders the service's card. `note` follows its name, and `message` is the HTML of a message on its way there.
+    /// Renders the service's card. `note` follows its name, and `message` is the HTML of a message
+    /// on its way there.
     fn card(&self, class: &str, note: &str, state: &str, message: &str) -> String {
         let Self { name, icon, .. } = self;
         format!(
@@ -97,9 +99,11 @@ impl Service {
     }
 }
 
-/// Renders a scene and its radio button for the start, for each service's COMMIT, and for the crash.
+/// Renders a scene and its radio button for the start, for each service's COMMIT, and for the
+/// crash.
 ///
-/// The style sheet plays the scenes in turn. A player would show the run as the saga that simulates it.
+/// The style sheet plays the scenes in turn. A player would show the run as the saga that simulates
+/// it.
 fn commits(services: &[Service]) -> String {
     let cards = |committed: usize| -> String {
         let card = |(service, place): (&Service, usize)| match place.cmp(&committed) {
@@ -150,12 +154,14 @@ fn commits(services: &[Service]) -> String {
 fn abandoned(trace: &Trace) -> Result<Vec<(ProcessId, bool)>, &'static str> {
     let sagas = saga_progress::at(trace, trace.len());
     let [saga] = &sagas[..] else { return Err("the run must have exactly one saga") };
+
     // A step is missing for good only if a restart would not resume the order.
     let last = trace.snapshot(trace.len());
     let leader = &last.processes[saga.leader.index()];
     if leader.up || !leader.log.is_empty() {
         return Err("the run must end with the orchestrator down and its log empty");
     }
+
     let rows = saga.rows.iter().map(|row| match (row.forward, row.backward) {
         (Forward::Done(1), Backward::Waiting) => Ok((row.service, true)),
         (Forward::Waiting, Backward::Waiting) => Ok((row.service, false)),
@@ -164,7 +170,8 @@ fn abandoned(trace: &Trace) -> Result<Vec<(ProcessId, bool)>, &'static str> {
     rows.collect()
 }
 
-/// Returns each participant of a transaction whose outcome split after Checkout restarted, and whether it committed.
+/// Returns each participant of a transaction whose outcome split after Checkout restarted, and
+/// whether it committed.
 fn split(trace: &Trace) -> Result<Vec<(ProcessId, bool)>, &'static str> {
     let has_restarted = |id: ProcessId| {
         let is_up = |cursor| trace.snapshot(cursor).processes[id.index()].up;
@@ -173,6 +180,7 @@ fn split(trace: &Trace) -> Result<Vec<(ProcessId, bool)>, &'static str> {
     if !trace.setup.leaders().into_iter().all(has_restarted) {
         return Err("the coordinator must crash and restart");
     }
+
     let last = trace.snapshot(trace.len());
     let outcome = |id: ProcessId| match last.processes[id.index()].status.outcome_status {
         OutcomeStatus::Decided(decision) => Ok((id, decision == Decision::Commit)),
@@ -183,5 +191,6 @@ fn split(trace: &Trace) -> Result<Vec<(ProcessId, bool)>, &'static str> {
     if outcomes.windows(2).all(|pair| pair[0].1 == pair[1].1) {
         return Err("one participant must commit, and another must abort");
     }
+
     Ok(outcomes)
 }

@@ -8,11 +8,13 @@ const HEADING: &str = "What people report";
 const UNSOURCED: &str = "this quotation has no source: make it the text of a link to its source, as in \
                          `[\"…\"](https://…)`, or describe a typical symptom without quotation marks";
 
-/// Returns a complaint for each line with a quotation that is not the text of an external link. A link elsewhere in
-/// the paragraph is not enough, because it does not claim that the words come from there.
+/// Returns a complaint for each line with a quotation that is not the text of an external link. A
+/// link elsewhere in the paragraph is not enough, because it does not claim that the words come
+/// from there.
 pub(crate) fn unsourced(page: &Page) -> Vec<Complaint> {
     let (mut in_section, mut in_source) = (false, false);
     let mut lines = Vec::new();
+
     // Smart punctuation distinguishes an opening single quote from an apostrophe.
     let parser = Parser::new_ext(&page.text, Options::ENABLE_SMART_PUNCTUATION);
     for (event, range) in parser.into_offset_iter() {
@@ -30,6 +32,7 @@ pub(crate) fn unsourced(page: &Page) -> Vec<Complaint> {
             _ => {}
         }
     }
+
     lines.dedup();
     lines.into_iter().map(|line| page.complaint(line, UNSOURCED)).collect()
 }
