@@ -19,7 +19,8 @@ pub struct Error {
 }
 
 impl Error {
-    /// Creates an error. Control characters are escaped, because messages repeat the file and are printed to terminals.
+    /// Creates an error. Control characters are escaped, because messages repeat the file and are
+    /// printed to terminals.
     pub fn new(line: u32, column: u32, message: impl AsRef<str>) -> Self {
         Self { line, column, message: printable(message.as_ref()) }
     }
@@ -44,7 +45,8 @@ pub(crate) fn printable(text: &str) -> String {
     result
 }
 
-/// Replaces each direction override or isolate, which can reorder a report, with its code point, as in `U+202E`.
+/// Replaces each direction override or isolate, which can reorder a report, with its code point, as
+/// in `U+202E`.
 pub(crate) fn with_visible_direction(text: &str) -> String {
     let visible = |character: char| match character {
         '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {

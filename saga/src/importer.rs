@@ -41,12 +41,14 @@ pub(crate) trait Importer {
         format == self.format()
     }
 
-    /// Returns the definition to edit, and whether it is an Express workflow, if the file shows that.
+    /// Returns the definition to edit, and whether it is an Express workflow, if the file shows
+    /// that.
     fn definition(&self, roots: &[Node], machine: &Machine) -> Option<(Node, Option<bool>)> {
         Some((roots.iter().find(|it| it.line == machine.line)?.clone(), None))
     }
 
-    /// Returns the hazards that a definition shows but a search does not find, or `None` if it is invalid.
+    /// Returns the hazards that a definition shows but a search does not find, or `None` if it is
+    /// invalid.
     fn hazards(&self, _: &Node, _: &Machine) -> Option<BTreeSet<Hazard>> {
         Some(BTreeSet::new())
     }
@@ -95,7 +97,7 @@ pub(crate) fn describe_run(workflow: &Workflow, run: &Run) -> Vec<String> {
     lines
 }
 
-/// Returns how a service meets a requirement, which is the same in every format.
+/// Returns advice on how a service can meet a requirement, which is the same in every format.
 pub(crate) fn requirement_fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
     let task = workflow.callee(finding.state?)?;
     let (name, opposites) = (&workflow.task(task).name, workflow.names(workflow.opposites(task)));

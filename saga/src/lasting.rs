@@ -1,7 +1,8 @@
-//! Keeps edits and advice from rolling back past a lasting step, which is a required step without a compensation.
+//! Keeps edits and advice from rolling back past a lasting step, which is a required step without a
+//! compensation.
 //!
-//! Once a parcel has been shipped, a refund only makes the saga worse. A search cannot tell, because the shipment is
-//! a defect with or without the refund.
+//! Once a parcel has been shipped, a refund only makes the saga worse. A search cannot tell,
+//! because the shipment is a defect with or without the refund.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +14,8 @@ use crate::encoding::source_name;
 
 type States = BTreeSet<StateId>;
 
-/// A way to undo a step after a lasting one: the names of the lasting step and the undone one, and the cause.
+/// A way to undo a step after a lasting one: the names of the lasting step and the undone one, and
+/// the cause.
 type Overrun = (String, String, String);
 
 /// A lasting step, and its place in a workflow.
@@ -26,7 +28,8 @@ struct Lasting<'a> {
     later: States,
 }
 
-/// Returns whether an edited workflow has a new way to undo a step after a later lasting step has completed.
+/// Returns whether an edited workflow has a new way to undo a step after a later lasting step has
+/// completed.
 pub(crate) fn adds_overrun(old: &Workflow, new: &Workflow) -> bool {
     let all = |workflow: &Workflow| -> BTreeSet<Overrun> {
         let readings = [workflow].into_iter().chain(workflow.alternatives());
@@ -42,7 +45,8 @@ pub(crate) fn forbids_rollback(workflow: &Workflow, finding: &Finding) -> bool {
     obstacle(workflow, finding).is_some()
 }
 
-/// Returns the advice for a finding, which is the `usual` one unless that rolls back past a lasting step.
+/// Returns the advice for a finding, which is the `usual` one unless that rolls back past a lasting
+/// step.
 pub(crate) fn advice(workflow: &Workflow, finding: &Finding, usual: String) -> String {
     // The definition of recorded code is only a picture.
     if workflow.reactions().is_some() {
@@ -74,7 +78,8 @@ pub(crate) fn advice(workflow: &Workflow, finding: &Finding, usual: String) -> S
     }
 }
 
-/// Returns a lasting step that rules out the rollback for a finding, and an earlier step that it would undo.
+/// Returns a lasting step that rules out the rollback for a finding, and an earlier step that it
+/// would undo.
 fn obstacle(workflow: &Workflow, finding: &Finding) -> Option<(TaskId, TaskId)> {
     use FindingKind as K;
     let needs_rollback = matches!(
@@ -100,7 +105,8 @@ fn obstacle(workflow: &Workflow, finding: &Finding) -> Option<(TaskId, TaskId)> 
     passed.find_map(|step| step.undoable(outcome.applied))
 }
 
-/// Returns a lasting step that the remedy for a finding would expose to a rollback, and an earlier step.
+/// Returns a lasting step that the remedy for a finding would expose to a rollback, and an earlier
+/// step.
 fn prerequisite(workflow: &Workflow, finding: &Finding) -> Option<(TaskId, TaskId)> {
     use FindingKind as K;
     let find = |test: &dyn Fn(&Lasting<'_>) -> Option<(TaskId, TaskId)>| {
@@ -238,8 +244,8 @@ impl<'a> Graph<'a> {
         tasks.into_iter().map(describe).filter(|step| !step.earlier.is_empty()).collect()
     }
 
-    /// Returns the states that can start after a step has completed. If `with_concurrent` is set, these include the
-    /// lanes that run beside it.
+    /// Returns the states that can start after a step has completed. If `with_concurrent` is set,
+    /// these include the lanes that run beside it.
     fn after(&self, step: TaskId, with_concurrent: bool) -> States {
         let kind = |state| &self.workflow.state(state).kind;
         let mut first = Vec::new();
@@ -262,7 +268,8 @@ impl<'a> Graph<'a> {
         })
     }
 
-    /// Returns each error and interruption that can follow a lasting step, and the state that handles it.
+    /// Returns each error and interruption that can follow a lasting step, and the state that
+    /// handles it.
     fn failures(&self, step: &Lasting<'_>) -> Vec<(String, StateId)> {
         let workflow = self.workflow;
         let mut all = Vec::new();
@@ -295,7 +302,8 @@ impl<'a> Graph<'a> {
         all
     }
 
-    /// Returns the state that catches an error in each scope, since an inner handler may raise it again.
+    /// Returns the state that catches an error in each scope, since an inner handler may raise it
+    /// again.
     fn handlers(&self, state: StateId, error: &str) -> Vec<StateId> {
         let handler = |scope| {
             let mut catchers = self.workflow.state(scope).kind.catchers().iter();

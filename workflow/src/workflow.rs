@@ -57,7 +57,8 @@ impl Workflow {
     /// one more task.
     ///
     /// # Errors
-    /// If it exceeds a limit, refers to something that does not exist, has a loop without an exit, or cannot complete.
+    /// If it exceeds a limit, refers to something that does not exist, has a loop without an exit,
+    /// or cannot complete.
     pub fn new(mut definition: Definition) -> Result<Self, Invalid> {
         validate::references(&definition)?;
         delays::add(&mut definition);
@@ -108,7 +109,8 @@ impl Workflow {
     /// definition's control flow.
     ///
     /// # Errors
-    /// If [`Self::new`] fails, or the reactions exceed their limit or refer to something that does not exist.
+    /// If [`Self::new`] fails, or the reactions exceed their limit or refer to something that
+    /// does not exist.
     pub fn with_reactions(definition: Definition, reactions: Reactions) -> Result<Self, Invalid> {
         reactions.validate(&definition)?;
         Ok(Self::new(definition)?.replacing(reactions))

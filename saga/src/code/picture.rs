@@ -1,7 +1,7 @@
 //! Builds the definition of recorded code, which lists its tasks and is drawn as the step graph.
 //!
-//! The reactions decide what happens, so the states only illustrate it. The usual run forms a chain, and any other task
-//! leads to the state that followed it first.
+//! The reactions decide what happens, so the states only illustrate it. The usual run forms a
+//! chain, and any other task leads to the state that followed it first.
 
 use std::collections::BTreeMap;
 
@@ -59,8 +59,8 @@ impl<'a, 'b> Picture<'a, 'b> {
         let states = (0..=u8::MAX).zip(&tasks).map(state).collect();
         let entries = (0..).map(StateId).take(tasks.len()).collect();
 
-        // The search takes an ending without a line for one that the caller cannot see.
         let name = recording.name.clone();
+        // The search treats an ending without a line as one that the caller cannot see.
         let line = recording.line.max(1);
         Self { tree, name, line, tasks, states, named: BTreeMap::new(), entries }
     }
@@ -89,7 +89,8 @@ impl<'a, 'b> Picture<'a, 'b> {
         self.intern(name, line, Kind::Pass { next: None })
     }
 
-    /// Returns the state of an ending. All that a clean rollback can have share one, and so do all other failures.
+    /// Returns the state of an ending. The failures that can end a clean rollback share one state,
+    /// and all other failures share another.
     pub(super) fn ending(&mut self, end: &End) -> Option<StateId> {
         let (name, line) = match end {
             End::Succeeded {} => return Some(self.label("Succeeded", self.line)),
@@ -197,7 +198,8 @@ impl<'a, 'b> Picture<'a, 'b> {
         state
     }
 
-    /// Returns the first state after a node in a run without further faults, other than that of `own`.
+    /// Returns the first state after a node in a run without further faults, other than that of
+    /// `own`.
     fn following(&mut self, node: usize, own: Option<TaskId>) -> Option<StateId> {
         let tree = self.tree;
         let own = own.map(|task| self.entries[usize::from(task.0)]);

@@ -163,7 +163,8 @@ pub(super) struct Node {
     pub(super) end: Option<End>,
     /// The line of the return, if its result differs from that of every run without a handover.
     pub(super) differs: Option<u32>,
-    /// Whether the run that ends here has made a further request whose values suggest that it replaces another.
+    /// Whether the run that ends here has made a further request whose values suggest that it
+    /// replaces another.
     #[serde(skip)]
     pub(super) has_replacement: bool,
 }
@@ -219,7 +220,8 @@ pub(super) enum End {
         line: u32,
         #[serde(default)]
         detail: Text,
-        /// Whether the exception is one that a step has raised. Kits up to 0.1.6 do not record this.
+        /// Whether the exception is one that a step has raised. Kits up to 0.1.6 do not record
+        /// this.
         own_error: Option<bool>,
     },
     Stuck {
@@ -246,11 +248,13 @@ pub(super) struct Problem {
     pub(super) message: Text,
 }
 
-/// A text for the user. It may contain an address in memory, so two recordings are equal whatever their texts.
+/// A text for the user. It may contain an address in memory, so comparisons of recordings ignore
+/// it.
 #[derive(Default, Deserialize, Eq)]
 pub(super) struct Text(pub(super) String);
 
-/// Data for the matcher alone. The digests of the arguments cover it, so two recordings are equal whatever it is.
+/// Data that only the matcher reads. The digests of the arguments cover it, so comparisons of
+/// recordings ignore it.
 #[derive(Clone, Default, Deserialize)]
 pub(super) struct Evidence<T>(pub(super) T);
 

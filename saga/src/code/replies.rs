@@ -1,6 +1,7 @@
 //! Finds the endings in which a function only passes on the error of its last step.
 //!
-//! If that step has taken effect, the saga is complete and only its reply is lost. The search decides whether it has.
+//! If that step has taken effect, the saga is complete and only its reply is lost. The search
+//! decides whether it has.
 
 use coordinator_workflow::{TaskId, TaskSet};
 
@@ -73,7 +74,8 @@ impl Tree<'_> {
         }
     }
 
-    /// Returns the step whose own error ends the run at a node, if the function has neither undone nor added anything.
+    /// Returns the step whose own error ends the run at a node, if the function has neither undone
+    /// nor added anything.
     fn lost_reply(&self, kit: Kit, course: Course, node: &Node<'_>) -> Option<TaskId> {
         let Course::Uncertain { step, failure, line, called } = course else { return None };
         let End::Failed { line: origin, detail, own_error, .. } = node.end? else { return None };
@@ -95,7 +97,8 @@ impl Tree<'_> {
     }
 }
 
-/// Returns whether `detail` is the text with which a kit up to 0.1.6 describes this error of a call.
+/// Returns whether `detail` is the text with which a kit up to 0.1.6 describes this error of a
+/// call.
 ///
 /// Those recordings lack `own_error`. No other function may interpret a `detail`.
 fn describes_error(kit: Kit, detail: &str, call: &str, error: &str) -> bool {

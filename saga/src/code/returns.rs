@@ -1,4 +1,5 @@
-//! Reads a different result after a handover as the report of a failure, unless the user has declared a test of success.
+//! Reads a different result after a handover as the report of a failure, unless the user has
+//! declared a test of success.
 
 use super::{
     gaps::MAX_GAPS,
@@ -17,7 +18,8 @@ pub(super) fn resolve(recording: &mut Recording) -> Result<(), CodeError> {
     Ok(())
 }
 
-/// Returns the nodes at which an incomplete run hands over, and then returns a result that no successful run has.
+/// Returns the nodes at which an incomplete run hands over, and then returns a result that no
+/// successful run has.
 fn unfinished(recording: &Recording, tree: &Tree<'_>) -> Vec<usize> {
     let is_unfinished = |index: &usize| {
         let node = &tree.nodes[*index];

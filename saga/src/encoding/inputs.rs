@@ -41,7 +41,8 @@ pub(crate) enum Discarder {
     Catcher,
 }
 
-/// Returns the start of the note on a state that discards a value which a later one reads. The path follows.
+/// Returns the start of the note on a state that discards a value which a later one reads. The path
+/// follows.
 pub(crate) fn discard_note(discarder: Discarder, state: &str, reader: &str) -> String {
     let part = match discarder {
         Discarder::Output => "The output",

@@ -1,11 +1,12 @@
-//! Finds the loops of a definition. A search bounds the failures, so it misses a loop that only a lasting outage keeps going.
+//! Finds the loops of a definition. A search bounds the failures, so it misses a loop that only a
+//! lasting outage keeps going.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::yaml::Node;
 
-/// Returns whether an edit puts a transition on a loop. Step Functions and Seata write their transitions alike, and a
-/// saga file has none.
+/// Returns whether an edit puts a transition on a loop. Step Functions and Seata write their
+/// transitions alike, and a saga file has none.
 pub(super) fn adds_loop(before: &Node, after: &Node) -> bool {
     !looping(after).is_subset(&looping(before))
 }
@@ -27,6 +28,7 @@ fn looping(branch: &Node) -> BTreeSet<(&str, &str)> {
                 }
             }
         }
+
         let processors =
             ["ItemProcessor", "Iterator"].into_iter().filter_map(|it| state.value.get(it));
         all.extend(processors.chain(state.value.items("Branches")).flat_map(looping));

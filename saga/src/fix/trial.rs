@@ -16,7 +16,8 @@ use crate::{
 
 /// The number of alternative changes that a format can offer for a finding.
 pub(super) const ATTEMPTS: usize = 4;
-/// The maximum number of times that one edit is extended, to remove the defects that it has exposed.
+/// The maximum number of times that one edit is extended, to remove the defects that it has
+/// exposed.
 const MAX_EXTENSIONS: usize = 3;
 /// The maximum number of open questions with which a saga gets an edit. Each costs two imports.
 const MAX_QUESTIONS: usize = 8;
@@ -64,7 +65,8 @@ impl Version {
         }
     }
 
-    /// Returns the roles after each answer to each open question, or `None` if there are too many questions.
+    /// Returns the roles after each answer to each open question, or `None` if there are too many
+    /// questions.
     fn answered(&self, saved: &Assumptions) -> Option<Vec<Vec<AssumptionRow>>> {
         let questions = &self.review.questions;
         if questions.len() > MAX_QUESTIONS {
@@ -112,7 +114,8 @@ impl Version {
         hazards(self).zip(hazards(earlier)).is_none_or(|(new, old)| !new.is_subset(&old))
     }
 
-    /// Returns the source after the changes for some findings. Every blame among them must get a change.
+    /// Returns the source after the changes for some findings. Every blame among them must get a
+    /// change.
     fn edit(
         &self,
         blames: &Blames,
@@ -167,7 +170,8 @@ impl Version {
         new.possible.difference(&old.possible).chain(certain).cloned().collect()
     }
 
-    /// Returns whether the wanted findings of an earlier version are gone, and nothing else has become worse.
+    /// Returns whether the wanted findings of an earlier version are gone, and nothing else has
+    /// become worse.
     fn improves_on(&self, earlier: &Self, wanted: &Blames) -> bool {
         let old = &earlier.review.evidence;
         let new = &self.review.evidence;
@@ -184,8 +188,8 @@ impl Version {
                 .is_some_and(|(before, after)| !adds_overrun(before, after))
     }
 
-    /// Returns whether the tasks still have their roles, and no new question is open. Otherwise a defect may have
-    /// disappeared only because the definition is now read differently.
+    /// Returns whether the tasks still have their roles, and no new question is open. Otherwise a
+    /// defect may have disappeared only because the definition is now read differently.
     fn is_read_like(&self, earlier: &Self) -> bool {
         let has_more =
             |version: &Self| version.machine.workflow().map(Workflow::has_more_alternatives);
@@ -212,7 +216,8 @@ pub(super) struct Trials<'a> {
 }
 
 impl Trials<'_> {
-    /// Checks one state machine of a source. Returns `None` unless it is a saga whose search ends within the budget.
+    /// Checks one state machine of a source. Returns `None` unless it is a saga whose search ends
+    /// within the budget.
     pub(super) fn check(&mut self, source: &str, name: &str) -> Option<Version> {
         self.budget.checks = self.budget.checks.checked_sub(1)?;
         let mut checker = Checker::new(source, self.saved, self.settings).ok()?;
@@ -238,8 +243,8 @@ impl Trials<'_> {
         })
     }
 
-    /// Returns a fix that removes some findings, and the version after it. The fix also lists the other findings that
-    /// it removes, unless they are in `removed`, to which it adds them.
+    /// Returns a fix that removes some findings, and the version after it. The fix also lists the
+    /// other findings that it removes, unless they are in `removed`, to which it adds them.
     pub(super) fn fix(
         &mut self,
         first: &Version,
@@ -269,9 +274,11 @@ impl Trials<'_> {
         Some((fix, last))
     }
 
-    /// Edits a version until it has lost the wanted findings and gained no defect. `tried` has the sources that failed.
+    /// Edits a version until it has lost the wanted findings and gained no defect. `tried` has the
+    /// sources that failed.
     ///
-    /// If a defect only becomes the requirement to alert someone, and no further edit removes that, this is accepted.
+    /// If a defect only becomes the requirement to alert someone, and no further edit removes that,
+    /// this is accepted.
     fn attempt(
         &mut self,
         first: &Version,
@@ -325,7 +332,8 @@ impl Trials<'_> {
         mut version: Version,
         applied: &mut Vec<Fix>,
     ) -> Version {
-        // A group that has failed is tried again only after all the others, and only if one of those was fixed.
+        // A group that has failed is tried again only after all the others, and only if one of
+        // those was fixed.
         let mut failed = BTreeSet::new();
         let mut has_changed = false;
         loop {

@@ -58,7 +58,7 @@ impl Search {
     }
 
     /// Returns whether the state after a retry has already been visited with fewer retries, at a
-    /// cost that is no higher even after the remaining failed attempts are added.
+    /// cost that is no higher even after the extra failed attempts are added.
     pub(super) fn is_dominated(&self, state: &mut State, counter: Counter, cost: Cost) -> bool {
         let Counter { caller, retrier, count, .. } = counter;
         let is_dominated = (0..=count).rev().any(|lower| {

@@ -134,7 +134,8 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// Counts work, and returns whether it is within the limit. Beyond that, no result of this type is reliable.
+    /// Counts work, and returns whether it is within the limit. Beyond that, no result of this type
+    /// is reliable.
     pub(super) fn spend(&self, work: usize) -> bool {
         self.work.set(self.work.get().saturating_add(work));
         self.work.get() <= MAX_WORK
@@ -169,7 +170,8 @@ impl<'a> Values<'a> {
         fields
     }
 
-    /// Returns the object on which a method is called. It is not part of the content of the arguments.
+    /// Returns the object on which a method is called. It is not part of the content of the
+    /// arguments.
     pub(super) fn receiver(&self, arguments: Option<usize>) -> Option<usize> {
         self.fields(arguments).into_iter().find(|&(name, _)| name == "self").map(|(_, value)| value)
     }
@@ -212,7 +214,8 @@ impl<'a> Values<'a> {
                     queue.extend(items.iter().map(|item| inner(name, *item)));
                 }
                 Value::Fields(fields) if is_new => {
-                    // The receiver of a method is usually a client, unless it is a stand-in or the only argument.
+                    // The receiver of a method is usually a client, unless it is a stand-in or the
+                    // only argument.
                     let is_client = |name: &str, value| {
                         name == "self"
                             && depth == 0
