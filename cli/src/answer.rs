@@ -107,12 +107,14 @@ pub(crate) fn json(value: &impl Serialize) -> String {
     printable(&text.expect("every key is a string")) + "\n"
 }
 
-/// Escapes every control character except the line feed, so that a terminal shows it as text. JSON keeps its value.
+/// Escapes every control character except the line feed, so that a terminal shows it as text. JSON
+/// keeps its value.
 pub(crate) fn printable(text: &str) -> String {
     escape(text, |character| character.is_control() && character != '\n')
 }
 
-/// Escapes the marks, overrides and isolates with which a name could reorder the text around it. JSON keeps its value.
+/// Escapes the marks, overrides and isolates with which a name could reorder the text around it.
+/// JSON keeps its value.
 pub(crate) fn escape_directions(text: &str) -> String {
     escape(
         text,

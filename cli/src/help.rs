@@ -1,10 +1,11 @@
 //! Completes the help that clap derives from the arguments.
 //!
-//! `-h` fits a screen: it has the common options and the examples. `--help` has every option and the
-//! whole text of the command. Both end with the command's page in the manual.
+//! `-h` fits a screen: it has the common options and the examples. `--help` has every option and
+//! the whole text of the command. Both end with the command's page in the manual.
 //!
-//! A file in `help/commands` starts with a paragraph of examples. A line such as `{scenario}` stands
-//! for that file in `help/shared`. Lines have at most 80 columns, so that clap does not wrap a table.
+//! A file in `help/commands` starts with a paragraph of examples. A line such as `{scenario}`
+//! stands for that file in `help/shared`. Lines have at most 80 columns, so that clap does not wrap
+//! a table.
 
 #[cfg(test)]
 mod tests;

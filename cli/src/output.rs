@@ -19,7 +19,8 @@ pub(crate) fn create(path: &Path, text: &str) -> Result<(), Problem> {
     written.map_err(|why| cannot_write(path, &why))
 }
 
-/// Writes files, given as relative paths and texts, below a folder. It writes nothing if one of them exists.
+/// Writes files, given as relative paths and texts, below a folder. It writes nothing if one of
+/// them exists.
 pub(crate) fn create_all<T: AsRef<str>>(folder: &Path, files: &[(T, T)]) -> Result<(), Problem> {
     files.iter().try_for_each(|(name, _)| ensure_absent(&folder.join(name.as_ref())))?;
     for (name, text) in files {

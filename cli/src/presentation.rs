@@ -1,4 +1,5 @@
-//! Adapts the output of every command to its reader: a person at a terminal, a program that parses JSON, or a file.
+//! Adapts the output of every command to its reader: a person at a terminal, a program that parses
+//! JSON, or a file.
 
 use std::{
     env,
@@ -30,7 +31,8 @@ pub(crate) struct Presentation {
     content: Content,
     /// Whether the command is a check whose format states a verdict, which SARIF does not.
     has_verdict: bool,
-    /// Whether a text ends with advice on opening its links. Scripts take a link from the last line of other commands.
+    /// Whether a text ends with advice on opening its links. Scripts take a link from the last line
+    /// of other commands.
     has_advice: bool,
     pub(crate) links: Links,
 }

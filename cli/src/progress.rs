@@ -43,8 +43,8 @@ impl<W: Write, C: Fn() -> Duration> ProgressLine<W, C> {
         Self { out, clock, next_update: DELAY, width: 0, printed: 0 }
     }
 
-    /// Updates the line if an update is due. `results` returns all permanent lines so far, and the new ones are printed
-    /// above the progress.
+    /// Updates the line if an update is due. `results` returns all permanent lines so far, and the
+    /// new ones are printed above the progress.
     pub(crate) fn update(
         &mut self,
         label: &str,
@@ -125,7 +125,8 @@ mod tests {
 
     use super::*;
 
-    /// Returns the output for updates of the form (milliseconds, states, results), with `_` for each space.
+    /// Returns the output for updates of the form (milliseconds, states, results), with `_` for
+    /// each space.
     fn output(updates: &[(u64, u64, &[&str])]) -> String {
         let (mut out, now) = (Vec::new(), Cell::new(Duration::ZERO));
         let mut line = ProgressLine::new(Some(&mut out), || now.get());

@@ -1,4 +1,5 @@
-//! `coordinator saga`: commands for saga files, Step Functions and Seata definitions, and sagas in code.
+//! `coordinator saga`: commands for saga files, Step Functions and Seata definitions, and sagas in
+//! code.
 
 mod check;
 pub(crate) mod files;

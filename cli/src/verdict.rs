@@ -1,4 +1,5 @@
-//! The verdict of a check, from which its headline, its exit status and the first fields of its JSON are derived.
+//! The verdict of a check, from which its headline, its exit status and the first fields of its
+//! JSON are derived.
 
 use serde::{Serialize, Serializer, ser::SerializeMap};
 
@@ -7,7 +8,8 @@ use crate::answer::{self, Answer, Status};
 /// The line below the headline of a pass that `--strict` rejects.
 const STRICT: &str = "With --strict, a check passes only if it has no caveat.";
 
-/// The verdict of any check. The variants are in order of seriousness, so that of several checks is the maximum.
+/// The verdict of any check. The variants are in order of seriousness, so that of several checks is
+/// the maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CheckVerdict {
     Pass,
@@ -86,7 +88,8 @@ impl Serialize for CheckVerdict {
     }
 }
 
-/// Writes the fields of a verdict. A search that has only answered whether a goal is reachable has none.
+/// Writes the fields of a verdict. A search that has only answered whether a goal is reachable has
+/// none.
 #[expect(
     clippy::ref_option,
     clippy::trivially_copy_pass_by_ref,

@@ -1,4 +1,5 @@
-//! Adapts the reference model to stateright, which sees only the enabled actions and their successor states.
+//! Adapts the reference model to stateright, which sees only the enabled actions and their
+//! successor states.
 
 use std::fmt::{self, Debug, Formatter};
 

@@ -70,7 +70,8 @@ pub enum ActKind {
     TimeOut(Timeout),
     /// A fault: this handler alone dies, in this frame.
     Crash(Frame),
-    /// A fault: the role crashes and restarts without its `memory` values. These runs die, in these frames.
+    /// A fault: the role crashes and restarts without its `memory` values. These runs die, in these
+    /// frames.
     Restart(Vec<(u32, Frame)>),
 }
 
@@ -94,7 +95,8 @@ pub enum Timeout {
 }
 
 impl Advance {
-    /// Returns the choices and the effect as acts of `run`. If the effect is a call, `callee` will handle it.
+    /// Returns the choices and the effect as acts of `run`. If the effect is a call, `callee` will
+    /// handle it.
     pub fn acts(&self, role: usize, run: u32, callee: u32) -> impl Iterator<Item = Act> {
         let (values, reads) = (self.values.clone(), self.reads.clone());
         let effect = match self.stop.clone() {

@@ -1,4 +1,5 @@
-//! Limits the total work of many calls of the interpreter, each of which has only a limit of its own.
+//! Limits the total work of many calls of the interpreter, each of which has only a limit of its
+//! own.
 
 use alloc::vec::Vec;
 use core::cell::Cell;
@@ -8,8 +9,8 @@ use crate::{
     limit::MAX_OPERATIONS,
 };
 
-/// Runs code until a number of operations is spent, and then fails with [`Limit::Run`]. The count is the same on every
-/// platform.
+/// Runs code until a number of operations is spent, and then fails with [`Limit::Run`]. The count
+/// is the same on every platform.
 #[derive(Debug)]
 pub struct Budget {
     pub(crate) limit: usize,
@@ -42,7 +43,8 @@ impl Budget {
         if self.spent() > self.limit { Err(Halt::Limit(Limit::Run)) } else { Ok(()) }
     }
 
-    /// Returns the instances of a job whose `for` and `when` hold, given its role's values and the handlers in progress.
+    /// Returns the instances of a job whose `for` and `when` hold, given its role's values and the
+    /// handlers in progress.
     pub fn instances(
         &self,
         design: &Design,

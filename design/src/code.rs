@@ -14,7 +14,8 @@ pub struct Design {
     pub(crate) roles: Vec<Role>,
     pub(crate) handlers: Vec<Handler>,
     pub(crate) rules: Vec<Rule>,
-    /// The line of each block's first statement. Roles that are declared together share their blocks.
+    /// The line of each block's first statement. Roles that are declared together share their
+    /// blocks.
     pub(crate) blocks: Vec<u32>,
     /// The lines of the blocks that assume `no timeouts`.
     pub(crate) patient_blocks: Vec<u32>,

@@ -1,7 +1,7 @@
 //! The code that runs and narrates a design, which a [`Design`] refers to through pointers.
 //!
-//! Only the compiler names [`Engine::ALL`]. A program that passes designs on without parsing any therefore links neither
-//! the search nor the narrator, which lets the page load them on demand.
+//! Only the compiler names [`Engine::ALL`]. A program that passes designs on without parsing any
+//! therefore links neither the search nor the narrator, which lets the page load them on demand.
 
 use alloc::{string::String, vec::Vec};
 use core::fmt;

@@ -1,11 +1,12 @@
 //! Finds the parts of a design that cannot matter, without a search.
 //!
-//! This module computes the values that can reach each `saved` or `memory` value, by abstract interpretation over
-//! `possible` and `numbers`. The result covers every run. It ignores the conditions of `if`, `when` and `where` on
-//! purpose: a rule that holds because of a condition tests that condition, and must not be reported.
+//! This module computes the values that can reach each `saved` or `memory` value, by abstract
+//! interpretation over `possible` and `numbers`. The result covers every run. It ignores the
+//! conditions of `if`, `when` and `where` on purpose: a rule that holds because of a condition
+//! tests that condition, and must not be reported.
 //!
-//! `vacuity` judges the rules by those values, with the help of `ranges`, and `handlers` judges the code. `wording` explains
-//! their findings, and `idle` judges the assumptions.
+//! `vacuity` judges the rules by those values, with the help of `ranges`, and `handlers` judges the
+//! code. `wording` explains their findings, and `idle` judges the assumptions.
 
 mod handlers;
 mod idle;
@@ -32,7 +33,8 @@ use crate::{
     code::{Expr, ExprKind, OpKind, Request},
 };
 
-/// The rounds before numbers that still grow are widened, and the most rounds that narrow them again.
+/// The rounds before numbers that still grow are widened, and the most rounds that narrow them
+/// again.
 const EXACT_ROUNDS: usize = 20;
 /// The most work of an analysis, in units of [`Possible::weight`].
 const MAX_WORK: usize = 2_000_000;
@@ -56,7 +58,8 @@ fn assignable(design: &Design) -> Option<Flows> {
         known = next;
     }
 
-    // A step from flows that cover every run covers every run too, and recovers a cap that widening passed.
+    // A step from flows that cover every run covers every run too, and recovers a cap that widening
+    // passed.
     for _ in 0..EXACT_ROUNDS {
         match known.step(design, &mut work) {
             Some(next) if next != known => known = next,
@@ -103,7 +106,8 @@ impl Flows {
         self.values.iter_mut().chain(&mut self.entries).flatten().chain(&mut self.replies)
     }
 
-    /// Returns the initial values, and all that the handlers can store, send and return if they read these flows.
+    /// Returns the initial values, and all that the handlers can store, send and return if they
+    /// read these flows.
     fn step(&self, design: &Design, work: &mut Work) -> Option<Self> {
         let mut next = Self::initial(design);
         for handler in 0..design.handlers.len() {
@@ -112,9 +116,11 @@ impl Flows {
         Some(next)
     }
 
-    /// Follows every path through a handler. Jumps go forwards, so one visit to each instruction is enough.
+    /// Follows every path through a handler. Jumps go forwards, so one visit to each instruction is
+    /// enough.
     ///
-    /// `visit` receives the index of each instruction that can be reached, and the values before it.
+    /// `visit` receives the index of each instruction that can be reached, and the values before
+    /// it.
     fn follow(
         &self,
         design: &Design,
@@ -186,7 +192,8 @@ impl Flows {
     }
 }
 
-/// The possible values of everything that an expression can read. Its methods return `None` once the work is spent.
+/// The possible values of everything that an expression can read. Its methods return `None` once
+/// the work is spent.
 struct Scope<'a> {
     values: &'a [Possible],
     locals: Vec<Possible>,
@@ -246,7 +253,8 @@ impl<'a> Scope<'a> {
         exprs.iter().map(|expr| self.value(expr)).collect()
     }
 
-    /// Returns the results of `pick`, which is `min` or `max`, for a set. Each item of a literal bounds them.
+    /// Returns the results of `pick`, which is `min` or `max`, for a set. Each item of a literal
+    /// bounds them.
     fn extreme(&mut self, set: &Expr, pick: fn(i64, i64) -> i64) -> Option<Numbers> {
         let ExprKind::Set(items) = &set.kind else {
             return Some(self.value(set)?.members().numbers);

@@ -1,7 +1,8 @@
 //! A language for small service designs, and an exhaustive search of their runs.
 //!
-//! `compile` turns a source into `code`. The `interpreter` runs one handler up to its next effect, for both the search
-//! and the simulator. `moves` adds calls and faults to that, and `search` visits every state that moves can reach.
+//! `compile` turns a source into `code`. The `interpreter` runs one handler up to its next effect,
+//! for both the search and the simulator. `moves` adds calls and faults to that, and `search`
+//! visits every state that moves can reach.
 
 #![no_std]
 

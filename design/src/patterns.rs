@@ -26,7 +26,8 @@ pub struct Bug {
     pub symptom: &'static str,
     /// One sentence of plain text that points towards the fix.
     pub hint: &'static str,
-    /// Hints that give away more and more: [`Self::hint`], the construct to use, and the edit. Code is in backticks.
+    /// Hints that give away more and more: [`Self::hint`], the construct to use, and the edit. Code
+    /// is in backticks.
     pub hints: &'static [&'static str],
     /// The source of the design, whose title is the symptom.
     pub source: &'static str,

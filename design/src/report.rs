@@ -9,9 +9,11 @@ use crate::{Act, Limit, Message, Value, limit::COPIES, words::list_distinct};
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Report {
-    /// The number of states that the deciding search found. A search stops once every rule is broken.
+    /// The number of states that the deciding search found. A search stops once every rule is
+    /// broken.
     pub states: usize,
-    /// The number of states in all the searches that were tried, including those of a design's parts.
+    /// The number of states in all the searches that were tried, including those of a design's
+    /// parts.
     pub total_states: usize,
     /// The number of independent parts whose separate searches proved a rule, or 0 if none did.
     pub slices: usize,
@@ -43,7 +45,8 @@ pub enum Ruling {
 pub struct Witness {
     /// The acts of each move, up to a state in which the rule is false.
     pub moves: Vec<Vec<Act>>,
-    /// For an `eventually` rule, the moves that lead back to that state. It is empty if nothing more must happen.
+    /// For an `eventually` rule, the moves that lead back to that state. It is empty if nothing
+    /// more must happen.
     pub cycle: Vec<Vec<Act>>,
     /// The values of each role in that state.
     pub values: Vec<Vec<Value>>,
@@ -92,7 +95,8 @@ impl fmt::Display for Doubt {
 pub enum Note {
     /// The branch at this line never ran.
     DeadBranch(u32),
-    /// No code sends to the handler with this name and line, although the same code ran in another role.
+    /// No code sends to the handler with this name and line, although the same code ran in another
+    /// role.
     Unaddressed(String, u32),
     /// The `eventually` rule with this name and line was true in every state.
     NeverFalse(String, u32),
@@ -132,8 +136,8 @@ impl Note {
         }
     }
 
-    /// Returns whether the note asks the reader to compare the design with the real system, rather than reporting a
-    /// weakness of the design.
+    /// Returns whether the note asks the reader to compare the design with the real system, rather
+    /// than reporting a weakness of the design.
     pub fn is_reminder(&self) -> bool {
         matches!(
             self,

@@ -136,7 +136,8 @@ impl Design {
         self.rules.iter().any(|rule| rule.kind == RuleKind::Eventually)
     }
 
-    /// Returns a note for each `on` handler that no code names. If another role shares its code, it does not count as idle.
+    /// Returns a note for each `on` handler that no code names. If another role shares its code, it
+    /// does not count as idle.
     pub(crate) fn unaddressed(&self) -> impl Iterator<Item = Note> {
         let is_named = |index| {
             self.handlers.iter().flat_map(|handler| &handler.code).any(|op| {
@@ -226,7 +227,8 @@ impl Design {
         let mut notes = Vec::new();
         for handler in &self.handlers {
             let variables = &self.roles[handler.role].variables;
-            // Only transactions use values, so the code up to the next `Begin` has no other use of them.
+            // Only transactions use values, so the code up to the next `Begin` has no other use of
+            // them.
             for transaction in handler.code.chunk_by(|_, next| !matches!(next.kind, OpKind::Begin))
             {
                 for (index, variable) in variables.iter().enumerate() {
@@ -244,7 +246,8 @@ impl Design {
     }
 }
 
-/// Returns whether a job tests its role's values in the same move as its first step. A call is not such a step.
+/// Returns whether a job tests its role's values in the same move as its first step. A call is not
+/// such a step.
 fn has_atomic_guard(job: &Handler) -> bool {
     let is_variable = |kind: &ExprKind| matches!(kind, ExprKind::Variable(_));
     let first =

@@ -9,7 +9,8 @@ use crate::{
 };
 
 impl Design {
-    /// Returns the changes that would make this design's search smaller, given a number that took many values.
+    /// Returns the changes that would make this design's search smaller, given a number that took
+    /// many values.
     pub(crate) fn ways_to_shrink(&self, growing: Option<&str>) -> Option<String> {
         if let Some(name) = growing {
             let advice = self.way_to_bound(name)?;
@@ -26,7 +27,8 @@ impl Design {
         (!ways.is_empty()).then(|| format!("To make the search smaller, {}.", ways.join(", or ")))
     }
 
-    /// Returns the advice for a number that may grow without end, given its name with that of its role.
+    /// Returns the advice for a number that may grow without end, given its name with that of its
+    /// role.
     fn way_to_bound(&self, name: &str) -> Option<String> {
         let (role, index) = self.roles.iter().enumerate().find_map(|(role, owner)| {
             let mut names =
@@ -47,7 +49,8 @@ impl Design {
         ))
     }
 
-    /// Returns whether a number only counts upwards for the rules, so that a cap cannot change what the handlers do.
+    /// Returns whether a number only counts upwards for the rules, so that a cap cannot change what
+    /// the handlers do.
     fn is_tally(&self, role: usize, index: usize) -> bool {
         let subtracts = |kind: &ExprKind| matches!(kind, ExprKind::Binary(Operator::Subtract, ..));
         let handlers = self.handlers.iter().filter(|handler| handler.role == role);
@@ -75,7 +78,8 @@ impl Design {
         job.ranges.iter().any(|range: &Expr| range.contains(&is_plural))
     }
 
-    /// Returns the words of an assumption that would rule out a fault that can happen, preferring the weakest.
+    /// Returns the words of an assumption that would rule out a fault that can happen, preferring
+    /// the weakest.
     fn removable_fault(&self) -> Option<&'static str> {
         let mut late_calls = false;
         let mut timeouts = false;

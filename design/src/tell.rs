@@ -1,9 +1,10 @@
 //! Turns the acts of a run into sentences and source marks.
 //!
-//! The `narrator` follows the acts and gives each a phrase, with `faults` for those that are faults. `phrase` merges
-//! phrases into sentences, and `ending` says why a rule is broken. For that, `cause` chooses among the explanations that
-//! `stale`, `split`, `guards` and the faults offer. They rest on a `replay` of each handler's code, and on `undo`,
-//! which tests the rule without a step.
+//! The `narrator` follows the acts and gives each a phrase, with `faults` for those that are
+//! faults. `phrase` merges phrases into sentences, and `ending` says why a rule is broken. For
+//! that, `cause` chooses among the explanations that `stale`, `split`, `guards` and the faults
+//! offer. They rest on a `replay` of each handler's code, and on `undo`, which tests the rule
+//! without a step.
 
 mod cause;
 mod ending;
@@ -31,11 +32,13 @@ pub struct Story {
     pub headline: String,
     /// The steps of the run and, for an `eventually` rule, the reason why it stays broken.
     pub steps: Vec<Sentence>,
-    /// The annotations for the source. The cause comes first, and a fault that only triggered it has none.
+    /// The annotations for the source. The cause comes first, and a fault that only triggered it
+    /// has none.
     pub marks: Vec<Mark>,
     /// The messages that a crash prevented, and that were not sent later.
     pub unsent: Vec<Unsent>,
-    /// The cause and the kind of fix, in one or two sentences, if the run establishes them. Code is in backticks.
+    /// The cause and the kind of fix, in one or two sentences, if the run establishes them. Code is
+    /// in backticks.
     pub diagnosis: Option<String>,
 }
 
@@ -49,7 +52,8 @@ pub struct Sentence {
     pub line: Option<u32>,
     /// Whether it describes a fault.
     pub is_fault: bool,
-    /// The index of its last act. The acts of a cycle count too, and the closing sentence is one past the end.
+    /// The index of its last act. The acts of a cycle count too, and the closing sentence is one
+    /// past the end.
     pub act: usize,
 }
 
@@ -77,7 +81,8 @@ pub enum MarkKind {
     Timeout,
     /// This handler's event was duplicated.
     Duplicate,
-    /// A cause that is not a fault, such as a stale read, the step that acted on it, a repeated write or a false guard.
+    /// A cause that is not a fault, such as a stale read, the step that acted on it, a repeated
+    /// write or a false guard.
     Race,
     /// The broken rule.
     Rule,
@@ -110,8 +115,8 @@ pub struct Caption {
 impl Design {
     /// Tells how a run of this design breaks the rule with this index.
     ///
-    /// The story of an `always` rule stops where the rule is first false. For an `eventually` rule, `cycle` has the
-    /// acts that can then repeat without end. It is empty if nothing has to run.
+    /// The story of an `always` rule stops where the rule is first false. For an `eventually` rule,
+    /// `cycle` has the acts that can then repeat without end. It is empty if nothing has to run.
     pub fn tell(&self, rule: usize, acts: &[Act], cycle: &[Act]) -> Story {
         (self.engine.tell)(self, rule, acts, cycle)
     }
@@ -121,7 +126,8 @@ impl Design {
         (self.engine.recount)(self, acts)
     }
 
-    /// Returns captions that cover the acts of a run in order. One begins at each index for which `is_break` holds.
+    /// Returns captions that cover the acts of a run in order. One begins at each index for which
+    /// `is_break` holds.
     pub fn captions(&self, acts: &[Act], is_break: &dyn Fn(usize) -> bool) -> Vec<Caption> {
         (self.engine.captions)(self, acts, is_break)
     }

@@ -1,4 +1,5 @@
-//! Finds the values that cannot affect a run or a rule, such as a count of attempts that is only ever written.
+//! Finds the values that cannot affect a run or a rule, such as a count of attempts that is only
+//! ever written.
 
 use alloc::vec::Vec;
 
@@ -40,7 +41,8 @@ impl Design {
     }
 }
 
-/// Returns whether an operation can fail, or skip an operand that would, depending on the values that it is given.
+/// Returns whether an operation can fail, or skip an operand that would, depending on the values
+/// that it is given.
 fn may_decide_an_error(kind: &ExprKind) -> bool {
     match kind {
         ExprKind::Min(set) | ExprKind::Max(set) => {

@@ -34,7 +34,8 @@ impl Value {
     }
 }
 
-/// Formats the value as in a source. The alternate form, `{:#}`, omits the quotes of words that are plain names.
+/// Formats the value as in a source. The alternate form, `{:#}`, omits the quotes of words that are
+/// plain names.
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

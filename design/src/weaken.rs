@@ -1,8 +1,9 @@
-//! Rewrites a design in the usual ways in which real code is weaker, so that a pass can be tested against them.
+//! Rewrites a design in the usual ways in which real code is weaker, so that a pass can be tested
+//! against them.
 //!
-//! A weakened design is ordinary source with the same rules on the same lines. `syntax` finds the tokens of each
-//! statement, and `text` edits them. `jobs` lets jobs overlap or get lost. `mixed` separates `saved` from `memory`
-//! values, with the help of `guard` and `transaction`.
+//! A weakened design is ordinary source with the same rules on the same lines. `syntax` finds the
+//! tokens of each statement, and `text` edits them. `jobs` lets jobs overlap or get lost. `mixed`
+//! separates `saved` from `memory` values, with the help of `guard` and `transaction`.
 
 mod guard;
 mod jobs;
@@ -37,14 +38,17 @@ pub struct Weakening {
     pub advice: String,
     /// The rewritten source. It fails to parse if it exceeds a limit, such as that on locals.
     pub source: String,
-    /// Some of the weakenings that this one combines. They need a search only if this one does not pass.
+    /// Some of the weakenings that this one combines. They need a search only if this one does not
+    /// pass.
     pub parts: Vec<Self>,
-    /// Whether it adds an overlap to divided steps. It needs a search only if neither breaks a rule alone.
+    /// Whether it adds an overlap to divided steps. It needs a search only if neither breaks a rule
+    /// alone.
     pub is_compound: bool,
 }
 
 impl Weakening {
-    /// Parses the rewritten source of `original`. The headlines of its stories name only the values of the rules as written.
+    /// Parses the rewritten source of `original`. The headlines of its stories name only the values
+    /// of the rules as written.
     ///
     /// # Errors
     /// If the source exceeds a limit.
@@ -84,9 +88,11 @@ impl Design {
     }
 }
 
-/// Divides the mixed steps while a job that has one overlaps itself, since the job may be its own only rival.
+/// Divides the mixed steps while a job that has one overlaps itself, since the job may be its own
+/// only rival.
 ///
-/// A mixed guard does not count, because start-up code is written with one. Its plain overlap is still searched.
+/// A mixed guard does not count, because start-up code is written with one. Its plain overlap is
+/// still searched.
 fn compound(syntax: &Syntax<'_>, job: &Written<'_>, text: &Text<'_>) -> Option<Weakening> {
     if !mixed::is_in_body(syntax, text, job) {
         return None;

@@ -2,7 +2,8 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-/// Joins items with commas, and with `conjunction` before the last one. No items give an empty string.
+/// Joins items with commas, and with `conjunction` before the last one. No items give an empty
+/// string.
 ///
 /// The conjunction includes its spaces and punctuation, as in `", and "`.
 pub(crate) fn join(items: &[String], conjunction: &str) -> String {

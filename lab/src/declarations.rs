@@ -99,7 +99,8 @@ pub enum Purpose {
     Compensates,
     /// `refuses`: the step had no effect and never will have one.
     Refuses,
-    /// `settles`: the step counts as compensated although it had no effect, and must not be applied later.
+    /// `settles`: the step counts as compensated although it had no effect, and must not be applied
+    /// later.
     Settles,
     /// `reserves`: the step holds a resource until it is applied, compensated or released.
     Reserves,

@@ -1,4 +1,5 @@
-//! Declarations that change how a protocol is judged, but not what it does: `steps { … }` and `last resource`.
+//! Declarations that change how a protocol is judged, but not what it does: `steps { … }` and
+//! `last resource`.
 
 use alloc::vec::Vec;
 
@@ -21,7 +22,8 @@ const fn contains(steps: u64, step: u8) -> bool {
 }
 
 impl Program {
-    /// Returns whether one `independent` line lists both steps, so that they may be compensated in either order.
+    /// Returns whether one `independent` line lists both steps, so that they may be compensated in
+    /// either order.
     pub fn are_independent(&self, a: u8, b: u8) -> bool {
         self.design.independent.iter().any(|group| contains(*group, a) && contains(*group, b))
     }
@@ -31,8 +33,9 @@ impl Program {
         contains(self.design.read_only, step)
     }
 
-    /// Returns the participant that `last resource` names, or `None` if there is no such declaration or the run has no
-    /// such participant. The result does not depend on [`Context::me`].
+    /// Returns the participant that `last resource` names, or `None` if there is no such
+    /// declaration or the run has no such participant. The result does not depend on
+    /// [`Context::me`].
     pub fn last_resource(&self, context: &Context) -> Option<u8> {
         let (_, expression) = self.design.last_resource.as_ref()?;
         let mut node = Node { role: 0, state: 0, values: [].into(), failure: None };

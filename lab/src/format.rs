@@ -19,8 +19,8 @@ const CONTINUATION: usize = 4;
 /// Formats `source` in the standard style. Formatting is idempotent.
 ///
 /// # Errors
-/// Returns the errors of [`Program::parse`] if the source is invalid, or an error if the result would exceed
-/// [`Program::MAX_LENGTH`].
+/// Returns the errors of [`Program::parse`] if the source is invalid, or an error if the result
+/// would exceed [`Program::MAX_LENGTH`].
 pub fn format(source: &str) -> Result<String, Vec<Diagnostic>> {
     Program::parse(source)?;
 

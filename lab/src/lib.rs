@@ -1,15 +1,17 @@
 //! The Lab's language for writing commit protocols and sagas as event handlers.
 //!
-//! A program defines how a process handles each input in each state: `on YES from p in WAIT { … }`. Its declarations
-//! provide the information that diagrams and property checks need, such as a message's phase, a record's purpose and
-//! whether a state is in doubt. [`Program::parse`] parses and checks the source and reports its errors. The resulting
-//! [`Program`] maps inputs to effects, like every built-in protocol.
+//! A program defines how a process handles each input in each state: `on YES from p in WAIT { … }`.
+//! Its declarations provide the information that diagrams and property checks need, such as a
+//! message's phase, a record's purpose and whether a state is in doubt. [`Program::parse`] parses
+//! and checks the source and reports its errors. The resulting [`Program`] maps inputs to effects,
+//! like every built-in protocol.
 //!
-//! Programs can do nothing else. Loops range only over sets of processes, and there is no recursion, clock, randomness
-//! or I/O. Every handler terminates. If one fails, its process is marked *broken*, with a source position and a reason.
+//! Programs can do nothing else. Loops range only over sets of processes, and there is no
+//! recursion, clock, randomness or I/O. Every handler terminates. If one fails, its process is
+//! marked *broken*, with a source position and a reason.
 //!
-//! The pipeline is `lexer` → `parser` (builds the `syntax` tree) → `check` (resolves names, checks types and emits
-//! `code`) → `program`, which `evaluate` runs.
+//! The pipeline is `lexer` → `parser` (builds the `syntax` tree) → `check` (resolves names, checks
+//! types and emits `code`) → `program`, which `evaluate` runs.
 
 #![no_std]
 

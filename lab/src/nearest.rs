@@ -2,10 +2,12 @@
 
 use alloc::vec::Vec;
 
-/// The maximum length of a word that gets a suggestion, in characters. A comparison takes quadratic time.
+/// The maximum length of a word that gets a suggestion, in characters. A comparison takes quadratic
+/// time.
 const MAX_WORD: usize = 100;
 
-/// Returns the known word with the smallest edit distance, provided that less than half of `word` has to change.
+/// Returns the known word with the smallest edit distance, provided that less than half of `word`
+/// has to change.
 pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let length = word.chars().count();
     if length > MAX_WORD {
@@ -17,7 +19,8 @@ pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Opti
     similar.min_by_key(changes).filter(|near| changes(near) * 2 < length)
 }
 
-/// Returns the edit distance (Levenshtein 1966), computed row by row with the algorithm of Wagner and Fischer.
+/// Returns the edit distance (Levenshtein 1966), computed row by row with the algorithm of Wagner
+/// and Fischer.
 fn distance(from: &str, to: &str) -> usize {
     let to: Vec<char> = to.chars().collect();
     let mut row: Vec<usize> = (0..=to.len()).collect();

@@ -4,8 +4,8 @@ use alloc::{vec, vec::Vec};
 
 use crate::code::{Block, Event, Expression, Handler, RoleCode, Statement, StatementKind};
 
-/// The maximum number of paths per handler, and of steps per role. Further paths are skipped, so lints stay fast but
-/// may miss a bug.
+/// The maximum number of paths per handler, and of steps per role. Further paths are skipped, so
+/// lints stay fast but may miss a bug.
 const MAX_PATHS: usize = 64;
 const MAX_STEPS: usize = 20_000;
 

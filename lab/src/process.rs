@@ -5,8 +5,8 @@ use core::fmt;
 
 use crate::{Decision, Message, Outcome, Position, Processes, Record, Role, Value};
 
-/// The identity of the running process and the roles of all processes. A handler reads everything else from the
-/// [`Node`] and the [`Input`].
+/// The identity of the running process and the roles of all processes. A handler reads everything
+/// else from the [`Node`] and the [`Input`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Context {
     /// The process that consumes the input.
@@ -109,8 +109,8 @@ pub enum Effect {
     Note(Note),
 }
 
-/// A notification for observers. Notes are emitted implicitly, based on the purpose of a written record or on the state
-/// entered.
+/// A notification for observers. Notes are emitted implicitly, based on the purpose of a written
+/// record or on the state entered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Note {
     /// The step of a saga took effect.
@@ -159,7 +159,8 @@ pub struct Node {
 }
 
 impl Node {
-    /// Returns the failure that broke the process, if any. A broken process ignores input until it restarts.
+    /// Returns the failure that broke the process, if any. A broken process ignores input until it
+    /// restarts.
     pub const fn failure(&self) -> Option<Failure> {
         self.failure
     }

@@ -3,7 +3,8 @@
 /// A program that is ready to run and edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Template {
-    /// The stable id used on the command line and in links. It matches the id of the built-in equivalent, if any.
+    /// The stable id used on the command line and in links. It matches the id of the built-in
+    /// equivalent, if any.
     pub id: &'static str,
     /// The name of the protocol.
     pub name: &'static str,
@@ -11,7 +12,8 @@ pub struct Template {
     pub source: &'static str,
 }
 
-/// All templates, introductory ones first. A template whose id ends in `-bug` has a planted bug for the reader to find.
+/// All templates, introductory ones first. A template whose id ends in `-bug` has a planted bug for
+/// the reader to find.
 pub const TEMPLATES: &[Template] = &[
     Template { id: "2pc", name: "Two-phase commit", source: include_str!("../templates/2pc.lab") },
     Template {

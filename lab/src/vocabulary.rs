@@ -45,8 +45,8 @@ pub(crate) const VALUES: [&str; 8] = [
 const CONNECTIVES: [&str; 10] =
     ["else", "in", "to", "again", "and", "or", "not", "true", "false", "log"];
 
-/// Returns whether `name` is unavailable for variables, timers and functions. Messages, records and states may use it,
-/// because their positions are unambiguous.
+/// Returns whether `name` is unavailable for variables, timers and functions. Messages, records and
+/// states may use it, because their positions are unambiguous.
 pub(crate) fn is_reserved(name: &str) -> bool {
     reserved().any(|word| word == name)
 }
@@ -71,8 +71,8 @@ pub(crate) const DESIGN_SECTIONS: [&str; 2] = ["steps", "last resource"];
 pub(crate) const STEP_CLAUSES: Table<StepClause> =
     &[("independent", StepClause::Independent), ("read-only", StepClause::ReadOnly)];
 
-/// Keywords that start a line only outside statement blocks. `var` is excluded because other languages use it to start
-/// a statement.
+/// Keywords that start a line only outside statement blocks. `var` is excluded because other
+/// languages use it to start a statement.
 pub(crate) const OUTSIDE: [&str; 8] =
     ["states", "timer", "on", "ignore", "fn", "messages", "records", "role"];
 

@@ -60,8 +60,8 @@ impl Program {
         }
     }
 
-    /// Returns the program with `saving` applied to entry `write` of its [writes](Self::writes). Line numbers are
-    /// preserved. If the index is out of range, the program is unchanged.
+    /// Returns the program with `saving` applied to entry `write` of its [writes](Self::writes).
+    /// Line numbers are preserved. If the index is out of range, the program is unchanged.
     ///
     /// # Errors
     /// If the source becomes too long, since `append` is longer than `force`.

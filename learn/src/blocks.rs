@@ -1,4 +1,5 @@
-//! The interactive blocks of a page. Authors write them in TOML, and the live page receives them as JSON.
+//! The interactive blocks of a page. Authors write them in TOML, and the live page receives them as
+//! JSON.
 
 use serde::{Deserialize, Serialize};
 
@@ -75,10 +76,11 @@ pub struct Choice {
     pub holds: String,
 }
 
-/// Returns the labels of a question's choices in the order in which a page lists them, each with its index in the block.
+/// Returns the labels of a question's choices in the order in which a page lists them, each with
+/// its index in the block.
 ///
-/// The order is alphabetical, because authors tend to write the correct choice in the same place. Saved answers refer
-/// to the index.
+/// The order is alphabetical, because authors tend to write the correct choice in the same place.
+/// Saved answers refer to the index.
 pub fn listed<'a>(labels: impl IntoIterator<Item = &'a str>) -> Vec<(&'a str, usize)> {
     let mut listed: Vec<_> = labels.into_iter().zip(0..).collect();
     listed.sort_unstable();
@@ -93,7 +95,8 @@ pub struct Break {
     pub start: String,
     /// The condition that must hold at the end of the learner's run.
     pub goal: String,
-    /// The ids of the allowed fault kinds, plus `vote` to allow changing votes. `None` allows everything.
+    /// The ids of the allowed fault kinds, plus `vote` to allow changing votes. `None` allows
+    /// everything.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub may: Option<Vec<String>>,
     /// A run that reaches the goal. Required on pages, but optional in custom tasks.
@@ -187,7 +190,8 @@ pub struct Repair {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Prove {
-    /// The run that supplies the protocol, options and size. Its votes are used only if [`Self::keeps_votes`] is true.
+    /// The run that supplies the protocol, options and size. Its votes are used only if
+    /// [`Self::keeps_votes`] is true.
     pub run: String,
     /// The search settings, in the format of Check's URL.
     pub query: String,
@@ -242,11 +246,13 @@ pub struct Compare {
     pub tables: Vec<Table>,
 }
 
-/// An exercise in which the learner writes a Lab program, which is then checked under every schedule.
+/// An exercise in which the learner writes a Lab program, which is then checked under every
+/// schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Write {
-    /// The starter program: a Lab template, or a file next to the page, named without its extension.
+    /// The starter program: a Lab template, or a file next to the page, named without its
+    /// extension.
     pub start: String,
     /// A program that passes every check.
     pub answer: String,
@@ -287,15 +293,16 @@ pub struct WrongAnswer {
     pub replace: String,
     /// The replacement text.
     pub with: String,
-    /// The cause of the failure: the violated property if any, or else the goal reached or the unnecessary write.
+    /// The cause of the failure: the violated property if any, or else the goal reached or the
+    /// unnecessary write.
     pub because: String,
     /// An explanation of the failure.
     pub why: String,
 }
 
 impl Block {
-    /// Applies `map` to all prose in the block, for example to convert Markdown to HTML. Runs, expressions and queries
-    /// are left unchanged.
+    /// Applies `map` to all prose in the block, for example to convert Markdown to HTML. Runs,
+    /// expressions and queries are left unchanged.
     #[must_use]
     pub fn map_texts(mut self, mut map: impl FnMut(&str) -> String) -> Self {
         let mut texts: Vec<&mut String> = Vec::new();

@@ -21,7 +21,8 @@ const COMMANDS: [&str; 18] = [
     "install", "load", "reset", "run", "save", "share", "simulate", "test", "verify",
 ];
 
-/// The pages of the manual that are about developing the project, and seldom answer a user's question.
+/// The pages of the manual that are about developing the project, and seldom answer a user's
+/// question.
 const INTERNALS: [&str; 5] =
     ["/accuracy.", "/architecture.", "/contributing.", "/recipes.", "/writing."];
 
@@ -56,7 +57,8 @@ pub struct OtherVersion;
 pub struct Answer<'a> {
     /// The matching entries, best first.
     pub entries: Vec<&'a Entry>,
-    /// A message about query terms that were corrected, were not found or are mentioned only in passing.
+    /// A message about query terms that were corrected, were not found or are mentioned only in
+    /// passing.
     pub missing: Option<String>,
 }
 
@@ -97,8 +99,8 @@ impl Directory {
         })
     }
 
-    /// Searches the index for the first [`MAX_QUERY`] bytes of a query, and corrects the misspelt words that no entry
-    /// has. A concept whose title is the query, or begins with it, comes first.
+    /// Searches the index for the first [`MAX_QUERY`] bytes of a query, and corrects the misspelt
+    /// words that no entry has. A concept whose title is the query, or begins with it, comes first.
     pub fn find(&self, query: &str) -> Answer<'_> {
         let query = &query[..query.floor_char_boundary(MAX_QUERY)];
         let form = Form::of(query);
@@ -147,9 +149,10 @@ impl Form {
     }
 }
 
-/// Returns the percentage by which the score of an entry is scaled. Pages that answer a question precede those that show an
-/// example or set an exercise. The manual's sections use most terms of the course, and would otherwise displace the pages
-/// that explain them. A reference page is long enough to have most words of a sentence by chance.
+/// Returns the percentage by which the score of an entry is scaled. Pages that answer a question
+/// precede those that show an example or set an exercise. The manual's sections use most terms of
+/// the course, and would otherwise displace the pages that explain them. A reference page is long
+/// enough to have most words of a sentence by chance.
 fn weight(entry: &Entry, form: Form) -> u8 {
     match entry.kind.as_str() {
         "Interview question" if form == Form::Question => 108,
@@ -171,7 +174,8 @@ fn words(text: &str) -> Vec<String> {
     words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
 
-/// Describes the corrected query, and the terms that were not found or are mentioned only in passing.
+/// Describes the corrected query, and the terms that were not found or are mentioned only in
+/// passing.
 fn remarks(form: Form, corrected: Option<&str>, found: &Found) -> Option<String> {
     let Found { texts, unknown, mentioned } = found;
     let quoted = |words: &[String]| {

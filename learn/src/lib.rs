@@ -1,7 +1,8 @@
 //! The exercises of Learn, and the code that grades them.
 //!
-//! A page is Markdown with interactive blocks, such as a prediction or a goal to reach; see `web/site/WRITING.md`. The site
-//! generator uses this crate to verify each block, and the live page uses it to grade the learner's answers.
+//! A page is Markdown with interactive blocks, such as a prediction or a goal to reach; see
+//! `web/site/WRITING.md`. The site generator uses this crate to verify each block, and the live
+//! page uses it to grade the learner's answers.
 //!
 //! ```
 //! use coordinator_core::simulate::simulate;

@@ -14,7 +14,8 @@ pub enum RunError {
     Text(#[from] TextError),
 }
 
-/// Resolves a library name, a link, or a multi-line scenario in the format of [`Scenario::from_text_without_program`].
+/// Resolves a library name, a link, or a multi-line scenario in the format of
+/// [`Scenario::from_text_without_program`].
 pub fn read(reference: &str) -> Result<Scenario, RunError> {
     if reference.trim().contains('\n') {
         return Ok(Scenario::from_text_without_program(reference)?);
@@ -25,7 +26,8 @@ pub fn read(reference: &str) -> Result<Scenario, RunError> {
     }
 }
 
-/// Returns the relative URL of a run in Play, using its library name or a link code with a checksum.
+/// Returns the relative URL of a run in Play, using its library name or a link code with a
+/// checksum.
 pub fn address(scenario: &Scenario, digest: u32) -> String {
     let entry = coordinator_core::scenario::entry_of(scenario);
     Link { check: Some(digest), ..Link::new(scenario.clone()) }.address_as(entry)

@@ -1,5 +1,5 @@
-//! Search settings for the course. By default, searches try every combination of votes, and Lab stages are checked with
-//! both two and three participants.
+//! Search settings for the course. By default, searches try every combination of votes, and Lab
+//! stages are checked with both two and three participants.
 
 use coordinator_core::explore::{SearchSettings, SettingsError};
 
@@ -15,7 +15,8 @@ const ALL_VOTES: &str = "votes=all";
 const TWO_ONLY: &str = "participants=2";
 
 impl Prove {
-    /// Returns whether the query contains `votes=own`, which restricts the search to the run's own votes.
+    /// Returns whether the query contains `votes=own`, which restricts the search to the run's own
+    /// votes.
     pub fn keeps_votes(&self) -> bool {
         has(&self.query, OWN_VOTES)
     }
@@ -35,8 +36,9 @@ impl Prove {
 }
 
 impl Check {
-    /// Returns the numbers of participants to search with, smallest first: two and three, unless the query has
-    /// `participants=2`. Checking two sizes catches programs that hard-code the number of participants.
+    /// Returns the numbers of participants to search with, smallest first: two and three, unless
+    /// the query has `participants=2`. Checking two sizes catches programs that hard-code the
+    /// number of participants.
     pub fn sizes(&self) -> &'static [u8] {
         if has(&self.query, TWO_ONLY) { &[PARTICIPANTS] } else { &[PARTICIPANTS, 3] }
     }

@@ -1,8 +1,9 @@
 //! Checks protocols written in any language, over the wire protocol in `docs/wire.md`.
 //!
-//! A [`Session`] connects the core to a running program through a [`Transport`], and caches its replies. A [`Job`]
-//! simulates a run, searches every schedule or evaluates a [`Task`] of the course. Its [`Outcome`] is available only
-//! after a fresh instance of the program has given the same replies.
+//! A [`Session`] connects the core to a running program through a [`Transport`], and caches its
+//! replies. A [`Job`] simulates a run, searches every schedule or evaluates a [`Task`] of the
+//! course. Its [`Outcome`] is available only after a fresh instance of the program has given the
+//! same replies.
 
 mod job;
 mod language;

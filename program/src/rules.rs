@@ -1,4 +1,5 @@
-//! Checks the sentences of a task's specification where they are broken: in one reaction of one process.
+//! Checks the sentences of a task's specification where they are broken: in one reaction of one
+//! process.
 //!
 //! | Module | Content |
 //! | --- | --- |

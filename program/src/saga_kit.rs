@@ -14,7 +14,8 @@ pub struct SagaKit {
     pub name: &'static str,
     /// The name and text of a main file that passes the check.
     pub template: (&'static str, &'static str),
-    /// The path and text of each file of the kit. Paths are relative to the folder of the main file.
+    /// The path and text of each file of the kit. Paths are relative to the folder of the main
+    /// file.
     pub files: &'static [(&'static str, &'static str)],
     /// The command that installs the kit's dependencies, if it has any.
     pub installation: Option<&'static str>,

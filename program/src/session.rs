@@ -32,7 +32,8 @@ pub trait Transport: Send {
     /// Sends one request and returns the reply. Neither includes a line ending.
     ///
     /// # Errors
-    /// If the program has exited or does not reply in time. The session adds a sentence that names the request.
+    /// If the program has exited or does not reply in time. The session adds a sentence that names
+    /// the request.
     fn exchange(&mut self, line: &str) -> Result<String, Error>;
 }
 

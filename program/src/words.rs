@@ -2,7 +2,8 @@
 
 use std::borrow::Borrow;
 
-/// Joins phrases with commas and a final conjunction, as in `a, b and c`. An empty list gives an empty string.
+/// Joins phrases with commas and a final conjunction, as in `a, b and c`. An empty list gives an
+/// empty string.
 pub(crate) fn listed<T: Borrow<str>>(phrases: &[T], conjunction: &str) -> String {
     match phrases {
         [] => String::new(),

@@ -32,7 +32,8 @@ impl StoreScript {
 }
 
 fn with_script(scenario: &Scenario, script: &str) -> Result<Scenario, Problem> {
-    // Process numbers depend on the number of transactions. The text form refers to processes by name instead.
+    // Process numbers depend on the number of transactions. The text form refers to processes by
+    // name instead.
     let line = format!("script: {}", script.replace('\n', ";"));
     scenario.with_lines(&[line]).map_err(|why| Problem::new(format_args!("--script: {why}")))
 }

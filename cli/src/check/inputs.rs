@@ -38,7 +38,8 @@ impl Input {
     }
 }
 
-/// Several inputs. Sagas are kept apart, because a template can refer to a definition in another file.
+/// Several inputs. Sagas are kept apart, because a template can refer to a definition in another
+/// file.
 pub(super) struct Inputs {
     pub(super) sagas: Vec<Found>,
     pub(super) others: Vec<Input>,
@@ -97,8 +98,8 @@ pub(super) fn is_folder(argument: &str) -> bool {
     argument != "-" && input::is_path(argument) && Path::new(argument).is_dir()
 }
 
-/// Returns the inputs in a folder that the search for sagas does not find, each with its kind. That search also reports
-/// the paths that cannot be read.
+/// Returns the inputs in a folder that the search for sagas does not find, each with its kind. That
+/// search also reports the paths that cannot be read.
 fn in_folder(folder: &Path) -> Result<Vec<(String, Kind)>, Problem> {
     let mut found = Vec::new();
     for path in folder::files(folder)?.into_iter().flatten() {

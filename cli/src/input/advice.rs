@@ -8,7 +8,8 @@ use crate::{answer::Problem, shell::file_argument};
 /// The page that checks a function whose steps are not declared.
 pub(super) const SAGA_PAGE: &str = "Check my saga, which is at `lab.html#/saga` on the site";
 
-/// Returns the error for a file that the current command does not take, or `None` if its kind is unknown.
+/// Returns the error for a file that the current command does not take, or `None` if its kind is
+/// unknown.
 pub(crate) fn misplaced(path: &str, kind: Kind) -> Option<Problem> {
     let advice = advice(path, kind)?;
     Some(Problem::new(format_args!("{} is {kind}: {advice}", file::name(path))))

@@ -20,7 +20,8 @@ use crate::answer::Problem;
 const MAX_BYTES: u64 = 1024 * 1024;
 
 thread_local! {
-    /// The contents of the pipes that were read to identify them, since a pipe cannot be read a second time.
+    /// The contents of the pipes that were read to identify them, since a pipe cannot be read a
+    /// second time.
     static KEPT: RefCell<BTreeMap<String, Vec<u8>>> = RefCell::default();
 }
 
@@ -29,7 +30,8 @@ pub(super) fn name(path: &str) -> String {
     if path == "-" { "standard input".into() } else { format!("`{path}`") }
 }
 
-/// Reads as much of a file as any reader takes. The contents of a pipe are kept for later calls of [`bytes`] and [`text`].
+/// Reads as much of a file as any reader takes. The contents of a pipe are kept for later calls of
+/// [`bytes`] and [`text`].
 pub(super) fn keep(path: &str) -> Result<Vec<u8>, Problem> {
     let bytes = bytes(path, MAX_BYTES.max(coordinator_saga::MAX_BYTES as u64))?;
     if path == "-" || !Path::new(path).is_file() {
@@ -38,8 +40,8 @@ pub(super) fn keep(path: &str) -> Result<Vec<u8>, Problem> {
     Ok(bytes)
 }
 
-/// Reads a file, or standard input if it is called `-`. The result is longer than `limit` if the file is, so that the
-/// caller can reject it.
+/// Reads a file, or standard input if it is called `-`. The result is longer than `limit` if the
+/// file is, so that the caller can reject it.
 pub(crate) fn bytes(path: &str, limit: u64) -> Result<Vec<u8>, Problem> {
     if let Some(bytes) = KEPT.with_borrow(|kept| kept.get(path).cloned()) {
         return Ok(bytes);

@@ -20,8 +20,8 @@ pub(crate) struct Unreadable {
     pub(crate) why: String,
 }
 
-/// Returns the files below a folder, in the order of their names. Hidden folders, `node_modules`, links to folders and
-/// special files are left out.
+/// Returns the files below a folder, in the order of their names. Hidden folders, `node_modules`,
+/// links to folders and special files are left out.
 pub(crate) fn files(folder: &Path) -> Result<Vec<Result<PathBuf, Unreadable>>, Problem> {
     let walk = WalkDir::new(folder).min_depth(1).sort_by_file_name().into_iter();
     let mut files = Vec::new();
@@ -34,7 +34,8 @@ pub(crate) fn files(folder: &Path) -> Result<Vec<Result<PathBuf, Unreadable>>, P
         }
 
         match entry {
-            // Reading a pipe would wait for its writer. A broken link stays, so that the check reports it.
+            // Reading a pipe would wait for its writer. A broken link stays, so that the check
+            // reports it.
             Ok(entry) if fs::metadata(entry.path()).is_ok_and(|it| !it.is_file()) => {}
             Ok(entry) => {
                 let path = entry.path();
@@ -64,7 +65,8 @@ pub(crate) fn has_extension(path: &Path, extensions: &[&str]) -> bool {
     path.extension().is_some_and(|own| extensions.iter().any(|it| own.eq_ignore_ascii_case(it)))
 }
 
-/// Returns a path that is the same for every spelling. A link differs from its target, as it has its own assumptions.
+/// Returns a path that is the same for every spelling. A link differs from its target, as it has
+/// its own assumptions.
 pub(crate) fn identity(path: &Path) -> PathBuf {
     let resolved = || {
         Some(fs::canonicalize(Path::new(".").join(path.parent()?)).ok()?.join(path.file_name()?))

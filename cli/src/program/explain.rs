@@ -1,5 +1,5 @@
-//! `coordinator program explain` and `crash-map`: like the commands of those names, but with the running program, which
-//! has the replies for every replay.
+//! `coordinator program explain` and `crash-map`: like the commands of those names, but with the
+//! running program, which has the replies for every replay.
 
 use coordinator_core::{
     report::Played,

@@ -20,7 +20,8 @@ const KINDS: [(&str, Option<FailureKind>); 7] = [
     ("ok", None),
 ];
 
-/// Returns the run that the flags describe. An error name that the importer has left out is added to `workflow`.
+/// Returns the run that the flags describe. An error name that the importer has left out is added
+/// to `workflow`.
 pub(super) fn run(
     args: &args::Run,
     format: Format,
@@ -41,7 +42,8 @@ fn task_names(workflow: &Workflow) -> impl Iterator<Item = (TaskId, &str)> {
     workflow.task_ids().map(|id| (id, workflow.task(id).name.as_str()))
 }
 
-/// Splits `text` after the longest name that it starts with, because a name may contain the separator.
+/// Splits `text` after the longest name that it starts with, because a name may contain the
+/// separator.
 fn split_name<'a, T>(
     text: &str,
     separator: char,
@@ -103,7 +105,8 @@ fn failure(
         return Ok(index);
     }
 
-    // A Step Functions task can raise any name, but the importer lists only one of those that its rules treat alike.
+    // A Step Functions task can raise any name, but the importer lists only one of those that its
+    // rules treat alike.
     let is_timeout = |name: &str| name.starts_with("States.") && name.ends_with("Timeout");
     if format == Format::StepFunctions
         && error.is_some_and(|name| kind.is_timeout() || !is_timeout(name))
@@ -171,7 +174,8 @@ fn interrupt(
     Ok(Some((interruption, task)))
 }
 
-/// Fails if the run lacks something that the script asks for, so that it is not mistaken for the requested run.
+/// Fails if the run lacks something that the script asks for, so that it is not mistaken for the
+/// requested run.
 fn check_effect(
     args: &args::Run,
     script: &Script,

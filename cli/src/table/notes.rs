@@ -1,4 +1,5 @@
-//! The exceptions and bounds below the fault matrix. Each sentence is printed once, followed by its cells.
+//! The exceptions and bounds below the fault matrix. Each sentence is printed once, followed by its
+//! cells.
 
 use std::fmt::Write;
 

@@ -89,7 +89,8 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Returns the offset of the brace that closes the current block or role, or `u32::MAX` outside all braces.
+    /// Returns the offset of the brace that closes the current block or role, or `u32::MAX` outside
+    /// all braces.
     pub(super) fn scope_end(&self) -> u32 {
         let mut depth = 0;
         let close = self.tokens[self.index..].iter().find(|token| {

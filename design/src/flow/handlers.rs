@@ -1,6 +1,8 @@
-//! Finds the comparisons in handlers that look for a word that cannot occur, or that keep a rule's flag from being set.
+//! Finds the comparisons in handlers that look for a word that cannot occur, or that keep a rule's
+//! flag from being set.
 //!
-//! Other comparisons with one result are left alone: with few ids, correct code has tests that never matter.
+//! Other comparisons with one result are left alone: with few ids, correct code has tests that
+//! never matter.
 
 use alloc::{collections::BTreeSet, vec::Vec};
 
@@ -34,7 +36,8 @@ impl Design {
             let reads: Vec<_> = variables.map(|variable| (handler.role, variable)).collect();
             let wording = Wording { design: self, reads: &reads };
 
-            // Roles that are declared together share their code, and a test may matter in only one of them.
+            // Roles that are declared together share their code, and a test may matter in only one
+            // of them.
             let start = handler.code[0].span.start;
             let copies = self
                 .handlers
@@ -53,7 +56,8 @@ impl Design {
         found
     }
 
-    /// Returns the comparisons to report for one role's copy of a handler, or `None` once the work is spent.
+    /// Returns the comparisons to report for one role's copy of a handler, or `None` once the work
+    /// is spent.
     fn suspects(
         &self,
         index: usize,
@@ -115,7 +119,8 @@ impl Design {
         })
     }
 
-    /// Returns the rule that a handler affects most directly, by a breadth-first search of the handlers that it influences.
+    /// Returns the rule that a handler affects most directly, by a breadth-first search of the
+    /// handlers that it influences.
     fn affected_rule(&self, start: usize) -> Option<usize> {
         let mut reached = Vec::from([start]);
         let mut next = 0;
@@ -137,7 +142,8 @@ impl Design {
         None
     }
 
-    /// Returns whether two handlers share their role's values, or either sends a message to the other.
+    /// Returns whether two handlers share their role's values, or either sends a message to the
+    /// other.
     fn may_influence(&self, first: usize, second: usize) -> bool {
         let sends = |from: usize, to: usize| {
             self.handlers[from].code.iter().any(|op| {

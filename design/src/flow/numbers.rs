@@ -7,7 +7,8 @@ const MAX_INTERVALS: usize = 16;
 /// A bound beyond this is dropped, so that arithmetic on an open end leaves it open.
 const MAX_BOUND: i64 = 1 << 40;
 
-/// Inclusive intervals in ascending order, with gaps between them. `i64::MIN` and `i64::MAX` stand for open ends.
+/// Inclusive intervals in ascending order, with gaps between them. `i64::MIN` and `i64::MAX` stand
+/// for open ends.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Numbers(Vec<(i64, i64)>);
 

@@ -1,4 +1,5 @@
-//! The values that an expression may have, and the operators on them. Every result covers all real results.
+//! The values that an expression may have, and the operators on them. Every result covers all real
+//! results.
 
 use alloc::{collections::BTreeSet, sync::Arc};
 
@@ -86,7 +87,8 @@ impl Sets {
     }
 }
 
-/// The values that an expression may have. The default has none, as for an expression that no run evaluates.
+/// The values that an expression may have. The default has none, as for an expression that no run
+/// evaluates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Possible {
     pub(super) can_be_true: bool,
@@ -169,7 +171,8 @@ impl Possible {
         }
     }
 
-    /// Widens the numbers that have grown since `before`. Words need no widening, because the source has them all.
+    /// Widens the numbers that have grown since `before`. Words need no widening, because the
+    /// source has them all.
     pub(super) fn widen(&mut self, before: &Self) {
         self.scalars.numbers.widen(&before.scalars.numbers);
         if let (Some(sets), Some(old)) = (&mut self.sets, &before.sets) {

@@ -76,19 +76,20 @@ impl Comparison<'_> {
         }
     }
 
-    /// Returns whether it tests for a set that has every possible value. Within a rule that can break, such a list of
-    /// allowed values is no mistake.
+    /// Returns whether it tests for a set that has every possible value. Within a rule that can
+    /// break, such a list of allowed values is no mistake.
     fn lists_every_value(&self) -> bool {
         matches!(self.operator, Operator::In | Operator::NotIn) && !self.is_mismatch()
     }
 }
 
 impl Design {
-    /// Returns the tests that cannot matter, whichever branches the handlers take: those in rules in source order, and
-    /// then those in handlers.
+    /// Returns the tests that cannot matter, whichever branches the handlers take: those in rules
+    /// in source order, and then those in handlers.
     ///
-    /// Every finding is true of all runs, but some may be missed, and a design that is too large to analyse has none.
-    /// A rule that compares with a value that cannot occur is reported by that comparison alone.
+    /// Every finding is true of all runs, but some may be missed, and a design that is too large to
+    /// analyse has none. A rule that compares with a value that cannot occur is reported by that
+    /// comparison alone.
     pub fn vacuities(&self) -> Vec<Vacuity> {
         let Some(flows) = assignable(self) else { return Vec::new() };
         let mut work = Work::default();
@@ -213,7 +214,8 @@ fn are_disjoint(left: &Possible, right: &Possible) -> bool {
     a.count() > 0 && b.count() > 0 && a.intersection(b).count() == 0
 }
 
-/// Adds the operands that explain a side. A literal needs no explanation, and an intersection has two.
+/// Adds the operands that explain a side. A literal needs no explanation, and an intersection has
+/// two.
 fn explain<'a>(side: &'a Expr, scope: &mut Scope<'_>, causes: &mut Vec<Operand<'a>>) -> Option<()> {
     if let ExprKind::Binary(Operator::Intersect, left, right) = &side.kind {
         explain(left, scope, causes)?;

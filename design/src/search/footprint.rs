@@ -1,4 +1,5 @@
-//! Finds the tasks of a design, and everything that each can read, write and send. Every branch is taken to be possible.
+//! Finds the tasks of a design, and everything that each can read, write and send. Every branch is
+//! taken to be possible.
 
 use alloc::{
     collections::{BTreeMap, BTreeSet},
@@ -19,7 +20,8 @@ const MAX_VISITS: usize = 2_000_000;
 /// The effects of a task.
 #[derive(Default)]
 pub(super) struct Footprint {
-    /// For each value of its role, the cells that it reads. A set has a cell for each key, and any other value has one.
+    /// For each value of its role, the cells that it reads. A set has a cell for each key, and any
+    /// other value has one.
     pub(super) reads: Vec<Mask>,
     pub(super) writes: Vec<Mask>,
     pub(super) calls: BTreeSet<Task>,
@@ -28,9 +30,11 @@ pub(super) struct Footprint {
     pub(super) watches: BTreeSet<usize>,
 }
 
-/// Returns the footprint of each task that might run, or `None` if the analysis cannot follow the design.
+/// Returns the footprint of each task that might run, or `None` if the analysis cannot follow the
+/// design.
 pub(super) fn footprints(design: &Design, ids: &Ids) -> Option<BTreeMap<Task, Footprint>> {
-    // Such a range can fail before it has produced a task, and no slice would then be sure to meet the error.
+    // Such a range can fail before it has produced a task, and no slice would then be sure to meet
+    // the error.
     let can_fail = |kind: &ExprKind| matches!(kind, ExprKind::Min(_) | ExprKind::Max(_));
     let mut ranges = design.handlers.iter().flat_map(|handler| &handler.ranges);
     if ranges.any(|range| range.contains(&can_fail)) {
@@ -118,7 +122,8 @@ impl<'a> Walk<'a> {
         Self { design, ids, handler, values, locals, visits, footprint }
     }
 
-    /// Returns the footprint of a task. Jumps go forwards, so each assignment that can reach an instruction has been seen before it.
+    /// Returns the footprint of a task. Jumps go forwards, so each assignment that can reach an
+    /// instruction has been seen before it.
     fn follow(mut self, task: &Task) -> Option<Footprint> {
         for (range, key) in self.handler.ranges.iter().zip(&task.arguments) {
             self.read(range, 1 << key);
@@ -189,7 +194,8 @@ impl<'a> Walk<'a> {
         self.footprint.writes[variable] |= self.cells(variable, changed.unwrap_or(MEMBERS));
     }
 
-    /// If an expression only adds members to a set and removes some, reads its other operands and returns their keys.
+    /// If an expression only adds members to a set and removes some, reads its other operands and
+    /// returns their keys.
     fn update(&mut self, set: usize, expr: &Expr) -> Option<Mask> {
         match &expr.kind {
             ExprKind::Variable(variable) if *variable == set => Some(0),
@@ -202,7 +208,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Records the cells on which an expression depends. If it is a set, only members with the `wanted` keys matter.
+    /// Records the cells on which an expression depends. If it is a set, only members with the
+    /// `wanted` keys matter.
     fn read(&mut self, expr: &Expr, wanted: Mask) {
         *self.visits += 1;
         match &expr.kind {

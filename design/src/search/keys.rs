@@ -1,4 +1,5 @@
-//! Divides the values of a design into a few classes, so that runs and set members with different ids can be told apart.
+//! Divides the values of a design into a few classes, so that runs and set members with different
+//! ids can be told apart.
 
 use alloc::vec::Vec;
 
@@ -30,7 +31,8 @@ pub(super) struct Task {
     pub(super) arguments: Vec<Key>,
 }
 
-/// The constants that have keys of their own. Any choice is sound, but a poor one finds less independence.
+/// The constants that have keys of their own. Any choice is sound, but a poor one finds less
+/// independence.
 #[derive(Clone, Default)]
 pub(super) struct Ids(Vec<Value>);
 
@@ -109,7 +111,8 @@ impl Ids {
 pub(super) struct Shape {
     /// The keys of the value itself.
     pub(super) own: Mask,
-    /// The keys of its members. As in the language, a value that is not a set stands for a set of one.
+    /// The keys of its members. As in the language, a value that is not a set stands for a set of
+    /// one.
     pub(super) members: Mask,
 }
 

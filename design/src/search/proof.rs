@@ -1,8 +1,9 @@
 //! Proves rules from separate searches of a design's slices.
 //!
-//! Each reachable state of the design projects onto a reachable state of every slice, and each of its endings projects
-//! into an ending of every slice. A rule therefore holds if it holds in every combination of the slices' values that
-//! agrees on the cells that they share. A combination need not be reachable, so a false rule proves nothing.
+//! Each reachable state of the design projects onto a reachable state of every slice, and each of
+//! its endings projects into an ending of every slice. A rule therefore holds if it holds in every
+//! combination of the slices' values that agrees on the cells that they share. A combination need
+//! not be reachable, so a false rule proves nothing.
 
 use alloc::{collections::BTreeSet, vec::Vec};
 
@@ -72,7 +73,8 @@ impl<'a> Proof<'a> {
         }
     }
 
-    /// Searches the slices, which share the limit on states. No rule may be proved unless this succeeds.
+    /// Searches the slices, which share the limit on states. No rule may be proved unless this
+    /// succeeds.
     pub(super) fn explore_all(
         &mut self,
         slices: &'a [Slice],
@@ -153,7 +155,8 @@ impl<'a> Proof<'a> {
         Some(row)
     }
 
-    /// Returns `None` unless the slices prove a rule. Fails if the rule cannot be evaluated in every combination.
+    /// Returns `None` unless the slices prove a rule. Fails if the rule cannot be evaluated in
+    /// every combination.
     pub(super) fn prove(&mut self, rule: &Rule) -> Result<Option<Proven>, Unfinished> {
         let may_be_false = self.may_be_false(rule, |relation| &relation.reachable)?;
         let is_in_doubt = may_be_false

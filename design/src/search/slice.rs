@@ -1,7 +1,8 @@
-//! Divides a design into slices, each of which behaves the same whatever the rest of the design does.
+//! Divides a design into slices, each of which behaves the same whatever the rest of the design
+//! does.
 //!
-//! A slice is a cone of influence: with each cell it has every task that writes the cell, and with each task everything
-//! that the task reads, is started by or waits for.
+//! A slice is a cone of influence: with each cell it has every task that writes the cell, and with
+//! each task everything that the task reads, is started by or waits for.
 
 use alloc::{
     collections::{BTreeMap, BTreeSet},
@@ -22,9 +23,11 @@ const MAX_VISITS: usize = 1_000_000;
 #[derive(Clone)]
 pub(super) struct Slice {
     pub(super) ids: Ids,
-    /// For each value of each role, the cells that are kept. The others hold no member, or their initial value.
+    /// For each value of each role, the cells that are kept. The others hold no member, or their
+    /// initial value.
     pub(super) cells: Vec<Vec<Mask>>,
-    /// The tasks that start as jobs or events, or `None` for all. Any task runs if one of these calls it.
+    /// The tasks that start as jobs or events, or `None` for all. Any task runs if one of these
+    /// calls it.
     pub(super) tasks: Option<BTreeSet<Task>>,
     /// The `may` jobs that the search never starts.
     pub(super) skipped: BTreeSet<Task>,
@@ -41,9 +44,11 @@ impl Slice {
         Self { ids: Ids::default(), cells, tasks: None, skipped: BTreeSet::new() }
     }
 
-    /// Returns a copy of the whole design for each slice, in which only that slice's `may` jobs start.
+    /// Returns a copy of the whole design for each slice, in which only that slice's `may` jobs
+    /// start.
     ///
-    /// A copy's runs and endings are those of the design, so it can show that a rule is broken, but not that one holds.
+    /// A copy's runs and endings are those of the design, so it can show that a rule is broken, but
+    /// not that one holds.
     pub(super) fn samples(design: &Design, slices: &[Self]) -> Vec<Self> {
         let optional = |slice: &Self| -> BTreeSet<_> {
             let tasks = slice.tasks.iter().flatten();
@@ -108,14 +113,16 @@ enum Need {
 
 type Cone = BTreeSet<Need>;
 
-/// Returns the ways to cover a design with several slices, finest first. Each covers every task and every cell that is read.
+/// Returns the ways to cover a design with several slices, finest first. Each covers every task and
+/// every cell that is read.
 pub(super) fn divisions(design: &Design) -> Vec<Vec<Slice>> {
     let ids = Ids::of(design);
     let Some(tasks) = footprints(design, &ids) else { return Vec::new() };
     let dependencies = Dependencies::of(design, &tasks);
     let Some(cones) = dependencies.cones() else { return Vec::new() };
 
-    // Cones that overlap lose track of each other's timing, which a rule may need. Their unions do not.
+    // Cones that overlap lose track of each other's timing, which a rule may need. Their unions do
+    // not.
     let unions = disjoint_unions(&cones);
     let mut divisions = vec![cones, unions];
     divisions.dedup_by_key(|cones| cones.len());
@@ -143,7 +150,8 @@ struct Dependencies<'a> {
     /// The runs of each job and event.
     roots: BTreeSet<Need>,
     unread: Vec<(usize, usize)>,
-    /// The direct needs of each need. A cell has an entry only if it is written, and its value is not unread.
+    /// The direct needs of each need. A cell has an entry only if it is written, and its value is
+    /// not unread.
     needs: BTreeMap<Need, Vec<Need>>,
 }
 
@@ -213,9 +221,11 @@ impl<'a> Dependencies<'a> {
         self.tasks.binary_search(&task).expect("every task that is sent has a footprint")
     }
 
-    /// Returns the cones of the cells, jobs and events. A cone is merged with one that starts all its jobs and events.
+    /// Returns the cones of the cells, jobs and events. A cone is merged with one that starts all
+    /// its jobs and events.
     ///
-    /// A handler that is only called needs no cone of its own, since each of its runs is in that of a caller.
+    /// A handler that is only called needs no cone of its own, since each of its runs is in that of
+    /// a caller.
     fn cones(&self) -> Option<Vec<Cone>> {
         let cells = self.needs.keys().filter(|need| matches!(need, Need::Cell { .. }));
         let starts_all_of = |cone: &Cone, other: &Cone| {
@@ -260,7 +270,8 @@ impl<'a> Dependencies<'a> {
     fn slice(&self, whole: &Slice, cone: &Cone) -> Slice {
         let mut cells = whole.cells.clone();
 
-        // Every cell whose writers are all in the slice is kept, because shared cells make the join more precise.
+        // Every cell whose writers are all in the slice is kept, because shared cells make the join
+        // more precise.
         for (need, writers) in &self.needs {
             if let Need::Cell { role, variable, key } = *need
                 && !writers.iter().all(|writer| cone.contains(writer))

@@ -44,7 +44,8 @@ impl<'a> Strategy<'a> {
 
     /// Decides the remaining rules with every reduction that applies.
     ///
-    /// Numbers are capped at first, because a counter that grows without a fault would keep the search from ever trying one.
+    /// Numbers are capped at first, because a counter that grows without a fault would keep the
+    /// search from ever trying one.
     pub(super) fn search_reduced(&mut self, limits: SearchLimits) -> Result<(), Diagnostic> {
         if self.tally.is_decided() {
             return Ok(());
@@ -64,7 +65,8 @@ impl<'a> Strategy<'a> {
         Ok(())
     }
 
-    /// Looks for broken rules among the runs of one id at a time. The samples share the limit on states.
+    /// Looks for broken rules among the runs of one id at a time. The samples share the limit on
+    /// states.
     fn search_samples(&mut self, samples: &[Slice], scope: Scope<'_>) -> Result<(), Diagnostic> {
         let mut work = 0;
         for sample in samples {
@@ -93,12 +95,14 @@ impl<'a> Strategy<'a> {
         let limit = self.tally.limit.clone();
         let states = self.tally.states;
 
-        // Rules are judged after each level, which a growing number makes endless, so a small search comes first.
+        // Rules are judged after each level, which a growing number makes endless, so a small
+        // search comes first.
         let was_broken = self.tally.has_broken();
         _ = self.prove(divisions, Scope { limits, ..scope });
         let small = self.search_whole(Scope { limits, ..scope }, true);
 
-        // A bug often lets a counter grow without end. The verdict is known then, and should not wait for a long search.
+        // A bug often lets a counter grow without end. The verdict is known then, and should not
+        // wait for a long search.
         if self.tally.has_broken() {
             if !self.tally.is_decided() {
                 self.tally.limit = limit;
@@ -128,7 +132,8 @@ impl<'a> Strategy<'a> {
         Ok(())
     }
 
-    /// Proves as many rules as it can. A coarser division has larger slices, so it is not tried after a limit.
+    /// Proves as many rules as it can. A coarser division has larger slices, so it is not tried
+    /// after a limit.
     fn prove(&mut self, divisions: &[Vec<Slice>], scope: Scope<'_>) -> Result<(), Unfinished> {
         for slices in divisions {
             if self.tally.is_decided() {

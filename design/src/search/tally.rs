@@ -66,8 +66,8 @@ impl<'a> Tally<'a> {
 
     /// Visits states until every rule is decided or none is left, and records what they show.
     ///
-    /// A level that the limit on states cuts short may lack the run with the fewest faults, so `is_final` is false if a
-    /// larger search can follow.
+    /// A level that the limit on states cuts short may lack the run with the fewest faults, so
+    /// `is_final` is false if a larger search can follow.
     pub(super) fn search(
         &mut self,
         graph: &mut Graph<'_>,
@@ -85,7 +85,8 @@ impl<'a> Tally<'a> {
         Ok(())
     }
 
-    /// Records the end of a search of every run. Unless it reached a limit, the rules that it did not break hold.
+    /// Records the end of a search of every run. Unless it reached a limit, the rules that it did
+    /// not break hold.
     pub(super) fn conclude(&mut self, graph: &Graph<'_>) {
         self.states = graph.nodes.len();
         self.limit.clone_from(&graph.limit);

@@ -17,7 +17,8 @@ use crate::{
 const LONG_CYCLE: usize = 24;
 
 impl Graph<'_> {
-    /// Returns the cheapest run to a state, and a cycle through the state's ending unless that is empty.
+    /// Returns the cheapest run to a state, and a cycle through the state's ending unless that is
+    /// empty.
     pub(super) fn witness(&mut self, node: Id, ending: &[Id]) -> Result<Witness, Halt> {
         let via = |node: Id| self.nodes[node as usize].via;
         let path: Vec<_> = core::iter::successors(via(node), |step| via(step.from)).collect();
@@ -57,7 +58,8 @@ impl Graph<'_> {
         Ok(found)
     }
 
-    /// Returns a way from `home` back to it that tries each action that is owed there, to show that none helps.
+    /// Returns a way from `home` back to it that tries each action that is owed there, to show that
+    /// none helps.
     fn cycle(&mut self, home: Id, ending: &[Id]) -> Result<Vec<Transition>, Halt> {
         let mut cycle: Vec<Transition> = Vec::new();
         for first in self.staying(home, ending)? {

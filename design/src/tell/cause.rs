@@ -1,4 +1,5 @@
-//! Chooses the cause of a broken rule, and the lines to mark for it. A fault is often only the trigger.
+//! Chooses the cause of a broken rule, and the lines to mark for it. A fault is often only the
+//! trigger.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -29,7 +30,8 @@ impl Cause {
 /// A crash between two effects of one run.
 pub(super) struct Gap {
     pub(super) message: Message,
-    /// The effect before the crash, as in `added A to placed`, and whether it changed a `saved` value.
+    /// The effect before the crash, as in `added A to placed`, and whether it changed a `saved`
+    /// value.
     pub(super) done: (String, bool),
     /// The effect that the crash prevented, in words and as it would have ended.
     pub(super) undone: (String, Stop),
@@ -40,7 +42,8 @@ impl Narrator<'_> {
     /// Returns the cause that the acts so far establish, if it is not a fault's direct effect.
     pub(super) fn find_cause(&self, index: usize) -> Option<Cause> {
         let rule = &self.design.rules[index];
-        // An `always` rule may break before a retry gets to the step, so a gap counts only if it left something saved.
+        // An `always` rule may break before a retry gets to the step, so a gap counts only if it
+        // left something saved.
         let is_harmful =
             |gap: &&Gap| (rule.kind == RuleKind::Eventually || gap.done.1) && self.is_open(gap);
 
@@ -232,7 +235,8 @@ impl Narrator<'_> {
         ))
     }
 
-    /// Finds a caller that changed or sent something after its call had timed out, or left the work undone for good.
+    /// Finds a caller that changed or sent something after its call had timed out, or left the work
+    /// undone for good.
     fn timeout_cause(&self, rule: &Rule) -> Option<Cause> {
         self.acts[..self.at].iter().enumerate().rev().find_map(|(index, act)| {
             let ActKind::TimeOut(fate) = act.kind else { return None };

@@ -81,7 +81,8 @@ impl Narrator<'_> {
         rule.kind == RuleKind::Eventually && cycle.iter().all(keeps_values)
     }
 
-    /// Returns the marks of a run whose cause is unknown: its faults, or else the last writes of the rule's values.
+    /// Returns the marks of a run whose cause is unknown: its faults, or else the last writes of
+    /// the rule's values.
     fn plain_marks(&mut self, rule: &Rule) -> Vec<Mark> {
         let faults = mem::take(&mut self.story.marks);
         let is_trigger = |mark: &Mark| {

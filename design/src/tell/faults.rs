@@ -111,7 +111,8 @@ impl Narrator<'_> {
         self.values[act.role] = new;
     }
 
-    /// Ends a run that a crash hit, marks the place, and returns the moment, as in `before it replied`.
+    /// Ends a run that a crash hit, marks the place, and returns the moment, as in
+    /// `before it replied`.
     fn interrupt(&mut self, role: usize, id: u32, run: &Run, frame: &Frame) -> String {
         self.abort(id, run);
         let who = &self.design.roles[role].name;
@@ -213,7 +214,8 @@ impl Narrator<'_> {
     }
 }
 
-/// Returns the mark of a crash before `line`. `action` describes that line, if it runs at another time.
+/// Returns the mark of a crash before `line`. `action` describes that line, if it runs at another
+/// time.
 fn crash_text(who: &str, after: Option<String>, action: Option<&str>, line: u32) -> String {
     match (after, action) {
         (Some(after), Some(action)) => {

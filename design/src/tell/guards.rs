@@ -37,7 +37,8 @@ pub(super) struct Blocked {
 }
 
 impl Narrator<'_> {
-    /// Returns the jobs that could change what a rule reads, but cannot start. Those that would repair it are preferred.
+    /// Returns the jobs that could change what a rule reads, but cannot start. Those that would
+    /// repair it are preferred.
     pub(super) fn blocked_jobs(&self, index: usize) -> Vec<Blocked> {
         let affects = affecting(self.design, &self.design.rules[index]);
         let is_owed = |job: &usize| {
@@ -55,10 +56,11 @@ impl Narrator<'_> {
         all
     }
 
-    /// Blames a false guard, if its job would repair the rule. If a job that has done its work would repair it too, the
-    /// run does not establish which of them should start.
+    /// Blames a false guard, if its job would repair the rule. If a job that has done its work
+    /// would repair it too, the run does not establish which of them should start.
     ///
-    /// The diagnosis has no advice, because the guard may be right, and the mistake in the code that should satisfy it.
+    /// The diagnosis has no advice, because the guard may be right, and the mistake in the code
+    /// that should satisfy it.
     pub(super) fn guard_cause(&self, jobs: &[Blocked]) -> Option<Cause> {
         let job =
             jobs.first().filter(|_| jobs.iter().all(|job| job.would_repair && !job.is_done))?;
@@ -197,7 +199,8 @@ fn false_part<'a>(guard: &'a Expr, scope: &mut Scope<'_>) -> Option<&'a Expr> {
     (scope.test(guard) == Ok(false)).then_some(guard)
 }
 
-/// Returns whether each handler assigns a value that the rule reads, itself or through its messages.
+/// Returns whether each handler assigns a value that the rule reads, itself or through its
+/// messages.
 pub(super) fn affecting(design: &Design, rule: &Rule) -> Vec<bool> {
     let mut affects = vec![false; design.handlers.len()];
     while let Some(next) = design.handlers.iter().enumerate().position(|(index, handler)| {

@@ -1,4 +1,5 @@
-//! Runs the code behind each act again, to learn what it assigned, and what it would have done with another value.
+//! Runs the code behind each act again, to learn what it assigned, and what it would have done with
+//! another value.
 
 use alloc::{boxed::Box, collections::BTreeMap, vec::Vec};
 use core::mem;
@@ -43,7 +44,8 @@ impl Step {
 /// One run of a handler, as far as it has been replayed.
 pub(super) struct Strand {
     pub(super) message: Message,
-    /// The run of the job or event whose calls led to this one. The runs with one root form a family.
+    /// The run of the job or event whose calls led to this one. The runs with one root form a
+    /// family.
     pub(super) root: u32,
     /// The index of its first act, and its role's values then.
     pub(super) start: (usize, Vec<Value>),
@@ -193,7 +195,8 @@ impl<'a> Replay<'a> {
         Some(())
     }
 
-    /// Replays the family of the step `target` with a patch. Returns `None` if the step's fate is unknown.
+    /// Replays the family of the step `target` with a patch. Returns `None` if the step's fate is
+    /// unknown.
     pub(super) fn imagine(&self, patch: &Patch, target: usize) -> Option<Imagined> {
         let root = self.root(self.steps[target].run);
         let Strand { message, start, .. } = &self.strands[&root];
@@ -274,7 +277,8 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Returns a role's values after a frame has run alone, for as long as it needs no choice and no reply's value.
+    /// Returns a role's values after a frame has run alone, for as long as it needs no choice and
+    /// no reply's value.
     pub(super) fn project(
         &self,
         mut frame: Frame,

@@ -14,7 +14,8 @@ use crate::{ActKind, Rule, RuleKind, Stop, words::list};
 const COMMIT_TOGETHER: &str = "Commit both changes together, in one `transaction { }`.";
 
 impl Narrator<'_> {
-    /// Finds a step that broke the rule because it saw only the first of another handler's two changes.
+    /// Finds a step that broke the rule because it saw only the first of another handler's two
+    /// changes.
     pub(super) fn split_cause(&self, rule: usize) -> Option<Cause> {
         let (step, [first, second]) = (0..self.replay.steps.len()).rev().find_map(|index| {
             let step = &self.replay.steps[index];
@@ -44,8 +45,8 @@ impl Narrator<'_> {
         })
     }
 
-    /// Returns the consecutive assignments of another run around a step, if the step overwrote the first, and would
-    /// have changed nothing had it read the second.
+    /// Returns the consecutive assignments of another run around a step, if the step overwrote the
+    /// first, and would have changed nothing had it read the second.
     fn straddling(&self, index: usize, variable: usize) -> Option<[&Step; 2]> {
         let steps = &self.replay.steps;
         let step = Some(&steps[index]).filter(|step| step.is_change())?;
@@ -82,7 +83,8 @@ impl Narrator<'_> {
         running.find_map(|(id, run)| {
             let (act, done) = run.last_effect.as_ref()?;
             let actor = self.acts[*act].role;
-            // The rule's values must owe their state to this run: to its change, or to the event that it published.
+            // The rule's values must owe their state to this run: to its change, or to the event
+            // that it published.
             let strands = &self.replay.strands;
             let handled = &strands[&strands.get(&self.acts[last].run)?.root].message;
             let remedy = match &self.acts[*act].kind {

@@ -1,4 +1,5 @@
-//! Finds steps that acted on an outdated read: with the newer value, they would have done something else.
+//! Finds steps that acted on an outdated read: with the newer value, they would have done something
+//! else.
 
 use alloc::{format, string::String, vec, vec::Vec};
 use core::slice;
@@ -31,7 +32,8 @@ struct Stale<'a> {
     read: Read<'a>,
     target: &'a Step,
     newer: Value,
-    /// The step that made the change. It is `None` if a run that passed the same test has yet to make it.
+    /// The step that made the change. It is `None` if a run that passed the same test has yet to
+    /// make it.
     writer: Option<&'a Step>,
     fate: Imagined,
 }
@@ -164,14 +166,16 @@ impl Narrator<'_> {
         all[first..].iter().map(|&index| &self.replay.steps[index])
     }
 
-    /// Returns the last change by another family before the reader's own family changed the variable, or acted.
+    /// Returns the last change by another family before the reader's own family changed the
+    /// variable, or acted.
     fn writer(&self, read: &Read<'_>, target: &Step) -> Option<&Step> {
         let root = self.replay.root(read.run);
         let is_foreign = |step: &&Step| step.act < target.act && self.replay.root(step.run) != root;
         self.changes_since(read).take_while(is_foreign).last()
     }
 
-    /// Returns the value that a run is about to assign, if it has made the same read and the same change as `target`.
+    /// Returns the value that a run is about to assign, if it has made the same read and the same
+    /// change as `target`.
     fn coming_value(&self, read: &Read<'_>, target: &Step) -> Option<Value> {
         if !self.has_rule || self.changes_since(read).next().is_some() {
             return None;

@@ -14,7 +14,8 @@ impl Narrator<'_> {
         self.values_with(step, other).is_some_and(|values| rule.holds(&values) == Ok(true))
     }
 
-    /// Returns whether the rule would hold without a step: now, or for an `eventually` rule once the jobs have run.
+    /// Returns whether the rule would hold without a step: now, or for an `eventually` rule once
+    /// the jobs have run.
     pub(super) fn recovers_without(&self, index: usize, step: &Step) -> bool {
         let rule = &self.design.rules[index];
         let Some(values) = self.values_with(step, &step.before) else { return false };
@@ -27,7 +28,8 @@ impl Narrator<'_> {
                     == Some(Outlook::Holds)
     }
 
-    /// Returns the current values if a step had left `other` ones, unless they are the same. Later changes stand.
+    /// Returns the current values if a step had left `other` ones, unless they are the same. Later
+    /// changes stand.
     fn values_with(&self, step: &Step, other: &[Value]) -> Option<Vec<Vec<Value>>> {
         let mut values = self.values.clone();
         for (index, value) in values[step.role].iter_mut().enumerate() {
@@ -50,7 +52,8 @@ impl Narrator<'_> {
         (values != self.values).then_some(values)
     }
 
-    /// Returns whether a set lacked a member at some time after a step, so that the member is no longer its work.
+    /// Returns whether a set lacked a member at some time after a step, so that the member is no
+    /// longer its work.
     fn is_removed_later(&self, step: &Step, variable: usize, member: &Value) -> bool {
         let lacks =
             |set: &Value| matches!(set, Value::Set(all) if all.binary_search(member).is_err());

@@ -1,6 +1,7 @@
 //! Divides a guard that is not of one kind with itself and with the first step of its job.
 //!
-//! The tests of the kind that comes first stay in the guard. The others move to the body, after a gap.
+//! The tests of the kind that comes first stay in the guard. The others move to the body, after a
+//! gap.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -23,7 +24,8 @@ impl Syntax<'_> {
         })
     }
 
-    /// Returns whether the first step of a block can be of one kind. Returns `None` if it cannot, and a path has no step.
+    /// Returns whether the first step of a block can be of one kind. Returns `None` if it cannot,
+    /// and a path has no step.
     fn can_start_in(&self, job: &Written<'_>, block: &Block, is_memory: bool) -> Option<bool> {
         for statement in &block.statements {
             if statement.form == Form::Transaction {

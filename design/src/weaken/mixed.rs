@@ -28,7 +28,8 @@ const TRANSACTION: &str = "A database transaction neither locks memory nor hides
 const GUARD: &str = "No test is atomic across a database and memory, and no `assume` makes it so. Write the tests with \
     `if`, in the order of your code. Then keep the values in one place, or test again in the step that acts.";
 
-/// Divides all mixed steps at once, since a bug can need several gaps, and one search then clears them all.
+/// Divides all mixed steps at once, since a bug can need several gaps, and one search then clears
+/// them all.
 pub(super) fn weakening(syntax: &Syntax<'_>, text: &Text<'_>) -> Option<Weakening> {
     let sites: Vec<_> =
         syntax.handlers.iter().flat_map(|written| sites(syntax, text, written)).collect();
@@ -155,7 +156,8 @@ impl<'a> Divider<'a> {
         is_chosen.then(|| Division::new(self.syntax, written, statement))?
     }
 
-    /// Returns a name that the source does not use. Equal wishes share one, to stay within the limit on locals.
+    /// Returns a name that the source does not use. Equal wishes share one, to stay within the
+    /// limit on locals.
     pub(super) fn local(&mut self, wish: &str) -> String {
         if let Some((_, name)) = self.locals.iter().find(|(wished, _)| wished == wish) {
             return name.clone();
@@ -165,7 +167,8 @@ impl<'a> Divider<'a> {
         name
     }
 
-    /// Replaces the values of one kind with locals, and returns the statements that read them into those locals.
+    /// Replaces the values of one kind with locals, and returns the statements that read them into
+    /// those locals.
     pub(super) fn copy(&mut self, tokens: &Tokens, is_memory: bool, suffix: &str) -> Vec<String> {
         let mut reads = Vec::new();
         for mention in self.syntax.mentions(tokens).filter(|mention| mention.is_memory == is_memory)

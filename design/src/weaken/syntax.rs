@@ -125,7 +125,8 @@ impl<'a> Syntax<'a> {
         self.touches(tokens, true) && self.touches(tokens, false)
     }
 
-    /// Returns whether the first step of a divided head is on memory. A write is last, and reads go from left to right.
+    /// Returns whether the first step of a divided head is on memory. A write is last, and reads go
+    /// from left to right.
     pub(super) fn starts_in_memory(&self, head: &Tokens) -> Option<bool> {
         let first = self.mentions(head).next()?;
         Some(first.is_memory != (first.is_target && self.is_mixed(head)))
@@ -145,7 +146,8 @@ impl Written<'_> {
         self.handler.trigger == Trigger::On || !self.handler.ranges.is_empty()
     }
 
-    /// Returns the first token after the assumptions of the role, and the names of the roles that share the code.
+    /// Returns the first token after the assumptions of the role, and the names of the roles that
+    /// share the code.
     pub(super) fn declaration<'t>(&self, text: &Text<'t>) -> (usize, Vec<&'t str>) {
         let keyword = (0..self.body.first).rfind(|&token| text.word(token) == "role").unwrap_or(0);
         let open = (keyword..self.body.first).find(|&token| text.word(token) == "{").unwrap_or(0);

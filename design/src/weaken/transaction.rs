@@ -1,11 +1,12 @@
 //! Divides a transaction as a database with locks would run it.
 //!
-//! The uses of memory that precede every `saved` value become a step of their own. If the rest uses memory too, it
-//! becomes three steps: one copies the `saved` values to locals, one runs the code, and one commits the copies.
+//! The uses of memory that precede every `saved` value become a step of their own. If the rest uses
+//! memory too, it becomes three steps: one copies the `saved` values to locals, one runs the code,
+//! and one commits the copies.
 //!
-//! From the copy to the commit, a database would make other writers of those values wait. A handler cannot wait, so a
-//! writer that should have waited sets a flag instead, which excuses every rule. The run in which it comes later is
-//! searched too.
+//! From the copy to the commit, a database would make other writers of those values wait. A handler
+//! cannot wait, so a writer that should have waited sets a flag instead, which excuses every rule.
+//! The run in which it comes later is searched too.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -84,7 +85,8 @@ impl<'a> Division<'a> {
     }
 }
 
-/// Returns the statements from the first use of a `saved` value, and the closing braces around them.
+/// Returns the statements from the first use of a `saved` value, and the closing braces around
+/// them.
 fn cut<'a>(syntax: &Syntax<'_>, body: &'a Block) -> Option<(&'a [Statement], Vec<usize>)> {
     let mut block = body;
     let mut closes = Vec::new();
@@ -106,7 +108,8 @@ fn cut<'a>(syntax: &Syntax<'_>, body: &'a Block) -> Option<(&'a [Statement], Vec
 }
 
 impl Divider<'_> {
-    /// Creates a lock for each divided transaction that writes, and whose values another run can write.
+    /// Creates a lock for each divided transaction that writes, and whose values another run can
+    /// write.
     pub(super) fn find_locks(&mut self, written: &Written<'_>, block: &Block) {
         for statement in &block.statements {
             statement.blocks.iter().for_each(|inner| self.find_locks(written, inner));
@@ -255,7 +258,8 @@ impl Divider<'_> {
         division.closes[..depth - 2].iter().for_each(|&close| self.text.replace(close, ""));
     }
 
-    /// Rewrites the statements that run between the copy and the commit. Returns whether one of them returns.
+    /// Rewrites the statements that run between the copy and the commit. Returns whether one of
+    /// them returns.
     fn uncommitted(
         &mut self,
         written: &Written<'_>,

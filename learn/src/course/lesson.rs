@@ -17,8 +17,8 @@ pub struct Lesson {
     pub page: &'static str,
     /// Whether the task is on the fast track, the default route through the course.
     pub is_fast: bool,
-    /// The stages that set the task in the Lab's language. Each starts from an answer to the one before, so passing
-    /// the last completes the task.
+    /// The stages that set the task in the Lab's language. Each starts from an answer to the one
+    /// before, so passing the last completes the task.
     pub stages: &'static [&'static str],
     /// Optional stages that go beyond the task.
     pub extra_stages: &'static [&'static str],
@@ -80,13 +80,15 @@ impl Lesson {
         self.stages.iter().chain(self.extra_stages).copied()
     }
 
-    /// Returns the task that follows on the default route, which stays on the fast track until that ends.
+    /// Returns the task that follows on the default route, which stays on the fast track until that
+    /// ends.
     pub fn next(self) -> Option<Self> {
         let mut later = LESSONS.iter().copied().filter(|lesson| lesson.number > self.number);
         later.find(|it| self.is_fast && it.is_fast).or_else(|| Self::numbered(self.number + 1))
     }
 
-    /// Returns whether the task's code has passed in any language. The record must include its solutions.
+    /// Returns whether the task's code has passed in any language. The record must include its
+    /// solutions.
     pub fn is_implemented(self, record: &Record) -> bool {
         let has_passed = |language| {
             let slot = Slot { task: Some(self.number), language };
@@ -108,7 +110,8 @@ pub fn stage_exercise(stage: &str) -> String {
     format!("stages/{stage}#write-1")
 }
 
-/// Removes a record's programs, which are too large for a link, but still records which of them passed.
+/// Removes a record's programs, which are too large for a link, but still records which of them
+/// passed.
 pub fn without_programs(record: &Record) -> Record {
     let mut small = record.clone().with_solutions(BTreeMap::new());
     for lesson in &LESSONS {

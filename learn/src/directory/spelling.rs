@@ -2,14 +2,16 @@
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-/// The fewest letters of a word that is corrected. At this length only a swap counts, because any abbreviation is one
-/// letter away from several words.
+/// The fewest letters of a word that is corrected. At this length only a swap counts, because any
+/// abbreviation is one letter away from several words.
 const SHORTEST: usize = 3;
 
-/// The fewest uses of a word of the shortest length that is offered. An unknown abbreviation must not become a rare word.
+/// The fewest uses of a word of the shortest length that is offered. An unknown abbreviation must
+/// not become a rare word.
 const COMMON: u32 = 16;
 
-/// The fewest letters of a word whose first letter may be the slip. “Boss” is not a misspelling of “loss”.
+/// The fewest letters of a word whose first letter may be the slip. “Boss” is not a misspelling of
+/// “loss”.
 const MEDIUM: usize = 6;
 
 /// The fewest letters of a word that may have two slips.
@@ -35,7 +37,8 @@ impl Vocabulary {
         Self(words.join(" "))
     }
 
-    /// Returns the query with its `unknown` words corrected, or `None` if none of them resembles a known word.
+    /// Returns the query with its `unknown` words corrected, or `None` if none of them resembles a
+    /// known word.
     pub(super) fn correct(&self, query: &str, unknown: &[String]) -> Option<String> {
         let mut corrected = String::new();
         for piece in query.split_inclusive(is_separator) {
@@ -47,7 +50,8 @@ impl Vocabulary {
         (corrected != query).then_some(corrected)
     }
 
-    /// Returns the most frequent of the words that are the fewest slips away, or else one that completes the word.
+    /// Returns the most frequent of the words that are the fewest slips away, or else one that
+    /// completes the word.
     fn nearest(&self, word: &str) -> Option<&str> {
         if !is_plain(word) {
             return None;
@@ -73,7 +77,8 @@ fn is_separator(letter: char) -> bool {
     !letter.is_alphanumeric()
 }
 
-/// Returns whether a word can be misspelt. A name with a digit, such as 2PC or E3PC, means something else after any change.
+/// Returns whether a word can be misspelt. A name with a digit, such as 2PC or E3PC, means
+/// something else after any change.
 fn is_plain(word: &str) -> bool {
     word.len() >= SHORTEST && word.bytes().all(|letter| letter.is_ascii_alphabetic())
 }

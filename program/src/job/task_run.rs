@@ -31,7 +31,8 @@ pub struct TaskOutcome {
     pub checks: Vec<CheckOutcome>,
 }
 
-/// The results of a task's checks, and what a pass covers. Its JSON form extends that of [`TaskOutcome`].
+/// The results of a task's checks, and what a pass covers. Its JSON form extends that of
+/// [`TaskOutcome`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TaskReport {
@@ -40,10 +41,12 @@ pub struct TaskReport {
     pub outcome: TaskOutcome,
     /// The [bounds](Task::bounds) of the checks.
     pub bounds: String,
-    /// The first rule that the run of the failed check breaks, or else any rule that the program breaks.
+    /// The first rule that the run of the failed check breaks, or else any rule that the program
+    /// breaks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub broken_rule: Option<BrokenRule>,
-    /// A rule that the program breaks only under a strict reading of the specification. It does not prevent a pass.
+    /// A rule that the program breaks only under a strict reading of the specification. It does not
+    /// prevent a pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warning: Option<BrokenRule>,
 }
@@ -59,7 +62,8 @@ pub struct CheckOutcome {
     pub baseline: bool,
     /// Whether the check has passed.
     pub result: CheckResult,
-    /// The cause of a failure: the violated property if there is one, or else the search's goal, `cost`, `silence` or `rule`.
+    /// The cause of a failure: the violated property if there is one, or else the search's goal,
+    /// `cost`, `silence` or `rule`.
     pub because: Option<String>,
     /// An explanation of the failure, or of the run that was found or counted.
     pub why: Option<String>,
@@ -70,8 +74,10 @@ pub struct CheckOutcome {
 }
 
 impl CheckOutcome {
-    /// Returns the reason to pass to [`Explanation::about`](coordinator_core::story::Explanation::about). Most violations
-    /// of a saga also break S1, so there is none in that case, and the explanation chooses a more telling one.
+    /// Returns the reason to pass to
+    /// [`Explanation::about`](coordinator_core::story::Explanation::about). Most violations of a
+    /// saga also break S1, so there is none in that case, and the explanation chooses a more
+    /// telling one.
     pub fn asked_property(&self) -> Option<&str> {
         self.because.as_deref().filter(|it| *it != "S1")
     }
@@ -96,8 +102,8 @@ pub(super) struct TaskRun {
     task: Task,
     searches: Searches,
     handlers: HandlerChecks,
-    /// The same checks with provisional grades, until they have run. They interrupt the first slow search, because a
-    /// mistake can multiply the states of a program.
+    /// The same checks with provisional grades, until they have run. They interrupt the first slow
+    /// search, because a mistake can multiply the states of a program.
     early: Option<(HandlerChecks, Vec<Grade>)>,
     /// The grade of each check, once the searches have finished.
     grades: Option<Vec<Grade>>,
@@ -153,7 +159,8 @@ impl TaskRun {
         Ok(None)
     }
 
-    /// Does a slice of the checks that interrupt a slow search, and abandons the searches if one of them fails.
+    /// Does a slice of the checks that interrupt a slow search, and abandons the searches if one of
+    /// them fails.
     fn advance_early(&mut self, session: &Session) -> Result<(), Error> {
         let Some((mut handlers, mut early)) = self.early.take() else { return Ok(()) };
         if !handlers.advance(session, &self.task, &mut early)? {
@@ -161,8 +168,8 @@ impl TaskRun {
             return Ok(());
         }
 
-        // The rules imitate the messages that the searches have seen, which may not be all yet. So only a failure in a
-        // real run counts, and after a pass they run again.
+        // The rules imitate the messages that the searches have seen, which may not be all yet. So
+        // only a failure in a real run counts, and after a pass they run again.
         if early.iter().any(|grade| grade.mark == Mark::Failed && grade.run.is_some()) {
             let both = self.searches.grades().into_iter().zip(early);
             let grades =
@@ -173,7 +180,8 @@ impl TaskRun {
         Ok(())
     }
 
-    /// Does a slice of the checks that follow the searches, and returns the results once they are known.
+    /// Does a slice of the checks that follow the searches, and returns the results once they are
+    /// known.
     fn conclude(&mut self, session: &Session) -> Result<Option<TaskReport>, Error> {
         let Some(grades) = &mut self.grades else { return Ok(None) };
         if !self.handlers.advance(session, &self.task, grades)? {

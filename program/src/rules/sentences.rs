@@ -56,7 +56,8 @@ fn sentences(specification: &str) -> Vec<String> {
 
 /// Returns a task and those whose rules it inherits, nearest first.
 fn lineage(task: u8) -> impl Iterator<Item = &'static Task> {
-    // The checkout continues from the services of task 14, and also has the orchestrator of task 13.
+    // The checkout continues from the services of task 14, and also has the orchestrator of
+    // task 13.
     let earlier =
         |it: &&Task| Task::numbered(it.continues.or_else(|| (it.number == 14).then_some(13))?).ok();
     std::iter::successors(Task::numbered(task).ok(), earlier)

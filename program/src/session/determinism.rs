@@ -25,7 +25,8 @@ impl Session {
     /// Compares the replies to [`Self::questions`] with the cached ones.
     ///
     /// # Errors
-    /// If the session has failed, or a reply is missing or different. The session cannot be used after that.
+    /// If the session has failed, or a reply is missing or different. The session cannot be used
+    /// after that.
     pub fn confirm(&self, replies: &[String]) -> Result<(), Error> {
         self.check()?;
         let compared = self.compare(replies);

@@ -9,7 +9,8 @@ use crate::rules::MAX_STEPS;
 
 /// The number of times that a recording may use one reply, including the simulator's look-aheads.
 const MAX_USES: u32 = 10_000;
-/// The number of distinct replies of a recording, which a counter would otherwise increase without end.
+/// The number of distinct replies of a recording, which a counter would otherwise increase without
+/// end.
 const MAX_ROWS: usize = 5_000;
 
 /// The state of the detection in one session.
@@ -44,8 +45,8 @@ impl EndlessRuns {
         }
     }
 
-    /// Returns the number of uses to report as misses, which make the simulator stop. Their replies are still given,
-    /// because it replays its steps.
+    /// Returns the number of uses to report as misses, which make the simulator stop. Their replies
+    /// are still given, because it replays its steps.
     pub(super) const fn misses(&self) -> u32 {
         self.excess
     }

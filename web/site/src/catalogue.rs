@@ -1,6 +1,7 @@
 //! The catalogue of what goes wrong: one page, with an entry for each symptom.
 //!
-//! An entry is a `###` section. Its list has an item for each cause, which ends with the links in [`ACTIONS`].
+//! An entry is a `###` section. Its list has an item for each cause, which ends with the links in
+//! [`ACTIONS`].
 
 use coordinator_design::PATTERNS;
 
@@ -14,8 +15,8 @@ use crate::{
 const SLUG: &str = "common-mistakes";
 pub(crate) const ADDRESS: &str = "reference/common-mistakes.html";
 pub(crate) const TITLE: &str = "What goes wrong";
-/// The released URLs of the lists that the catalogue joins. Each serves the whole catalogue, because a redirection
-/// without JavaScript would lose the anchor.
+/// The released URLs of the lists that the catalogue joins. Each serves the whole catalogue,
+/// because a redirection without JavaScript would lose the anchor.
 pub(crate) const OTHER_ADDRESSES: [&str; 2] =
     ["mistakes/index.html", "reference/service-patterns.html"];
 
@@ -96,7 +97,8 @@ fn with_buttons(html: &str) -> String {
     format!(r#"{text}</span><span class="remedies">{links}</span></li>"#)
 }
 
-/// Gives each link to a mistake or a challenge its number of exercises, so that the live page shows the progress there.
+/// Gives each link to a mistake or a challenge its number of exercises, so that the live page shows
+/// the progress there.
 pub(crate) fn with_progress(html: &str, pages: &[(Page, Body)]) -> String {
     let listed =
         pages.iter().filter(|(page, _)| matches!(page.kind, Kind::Mistake | Kind::Challenge));

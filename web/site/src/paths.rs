@@ -1,7 +1,7 @@
 //! The paths that a learner can choose: the fast track and the 30-minute interview path.
 //!
-//! Each page of a path is published again in the path's folder. Its URL then names the path, which therefore survives
-//! a reload, Back and sharing without JavaScript.
+//! Each page of a path is published again in the path's folder. Its URL then names the path, which
+//! therefore survives a reload, Back and sharing without JavaScript.
 
 use coordinator_learn::course::{FAST_TRACK, Lesson};
 
@@ -26,7 +26,8 @@ const DESIGN: &str = "design-a-checkout";
 /// The reference page that prints on one sheet.
 pub(crate) const SHEET: &str = "interview-sheet";
 
-/// The minutes that the interview path allows for all its questions, for the design, and for the sheet.
+/// The minutes that the interview path allows for all its questions, for the design, and for the
+/// sheet.
 pub(crate) const MINUTES: [usize; 3] = [2 * QUESTIONS.len(), 9, 3];
 const _: () =
     assert!(MINUTES[0] + MINUTES[1] + MINUTES[2] == 30, "the path is named after its length");

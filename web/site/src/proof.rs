@@ -12,7 +12,8 @@ pub(crate) struct Proof {
     finds: bool,
     claim: String,
     after: Option<String>,
-    /// Whether the claim is shown instead of a question, because the page has already given the answer.
+    /// Whether the claim is shown instead of a question, because the page has already given the
+    /// answer.
     #[serde(default)]
     pub(crate) stated: bool,
 }

@@ -1,4 +1,5 @@
-//! The blocks that are complete as static HTML. They are part of a page's text, so saved progress does not count them.
+//! The blocks that are complete as static HTML. They are part of a page's text, so saved progress
+//! does not count them.
 
 use crate::{
     body::{inline, toml_complaint},

@@ -1,4 +1,5 @@
-//! Formats the results of a task. A failure starts with the broken rule and the learner's line, and the run follows.
+//! Formats the results of a task. A failure starts with the broken rule and the learner's line, and
+//! the run follows.
 
 use std::fmt::Write;
 
@@ -92,7 +93,8 @@ impl Text<'_> {
         let breaks_rule = (rule_run.as_ref().zip(check_run.as_ref()))
             .is_some_and(|(rule_run, check_run)| rule_run.scenario == check_run.scenario);
 
-        // If a check requires a run that does not exist, its own run is only an example, which may well be right.
+        // If a check requires a run that does not exist, its own run is only an example, which may
+        // well be right.
         let is_example =
             self.task.checks.iter().any(|check| check.name == failed.name && check.finds);
         let explanation = self.graded.explanation.as_ref();

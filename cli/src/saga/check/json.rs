@@ -1,4 +1,5 @@
-//! The JSON format of `saga check`. Its fields are stable, so it leaves out the internal ones of a review.
+//! The JSON format of `saga check`. Its fields are stable, so it leaves out the internal ones of a
+//! review.
 
 use coordinator_saga::{
     AcceptedFinding, Caution, Code, Error, Fix, Format, MachineReport, MachineReview, Question,

@@ -31,7 +31,8 @@ impl Encoding {
         self.utf16.is_none()
     }
 
-    /// Returns the text as a patch must show it. To `patch`, a byte order mark is part of the first line.
+    /// Returns the text as a patch must show it. To `patch`, a byte order mark is part of the first
+    /// line.
     pub(super) fn in_patch(self, text: &str) -> String {
         [if self.is_utf8() { self.mark } else { "" }, text].concat()
     }

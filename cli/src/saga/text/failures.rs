@@ -9,7 +9,8 @@ use super::{Paragraph, Text, count, section};
 
 /// The number of rows that are shown.
 const MAX_ROWS: usize = 8;
-/// The number of requirements that are restated beside the verdict. All of them follow in a section of their own.
+/// The number of requirements that are restated beside the verdict. All of them follow in a section
+/// of their own.
 const MAX_CHECKS: usize = 3;
 
 /// Lists the rows one below the other, because a terminal has no room for a column for each effect.

@@ -1,4 +1,5 @@
-//! Traces a wrong reaction back to an earlier one that has left the variables wrong without breaking a rule.
+//! Traces a wrong reaction back to an earlier one that has left the variables wrong without
+//! breaking a rule.
 
 use crate::rules::{Step, probe::Sample, process::Watched};
 
@@ -34,10 +35,12 @@ impl Spoiled {
     }
 }
 
-/// Returns the index of the reaction that has spoiled the variables, if they explain why the last one is wrong.
+/// Returns the index of the reaction that has spoiled the variables, if they explain why the last
+/// one is wrong.
 ///
-/// They do if its input is handled correctly in a situation that differs either only in the variables, or only in what
-/// the rules expect. In the second case, no handler could have told the two apart.
+/// They do if its input is handled correctly in a situation that differs either only in the
+/// variables, or only in what the rules expect. In the second case, no handler could have told the
+/// two apart.
 pub(super) fn find(history: &[Step], samples: &[Sample]) -> Option<usize> {
     let (last, earlier) = history.split_last().filter(|(last, _)| !last.is_restart())?;
     samples.iter().filter(|sample| !sample.is_wrong).find(|Sample { step, .. }| {
@@ -50,7 +53,8 @@ pub(super) fn find(history: &[Step], samples: &[Sample]) -> Option<usize> {
     earlier.iter().rposition(|step| !spoiled.contains(&step.before))
 }
 
-/// Counts the reactions that spoil the variables as the wrong ones. `origin` is one of them, and leads to `result`.
+/// Counts the reactions that spoil the variables as the wrong ones. `origin` is one of them, and
+/// leads to `result`.
 pub(super) fn blame(samples: &mut [Sample], origin: &Step, result: &Watched) {
     let spoiled = Spoiled::new(result, samples);
     for sample in samples {

@@ -29,7 +29,8 @@ pub(super) fn entries(catalogue: &Page) -> impl Iterator<Item = Found> {
     })
 }
 
-/// Returns the text without its markup and the labels of its buttons, with a line for each paragraph or item.
+/// Returns the text without its markup and the labels of its buttons, with a line for each
+/// paragraph or item.
 fn plain(markdown: &str) -> String {
     let mut text = String::new();
     for event in Parser::new_ext(markdown, Options::ENABLE_SMART_PUNCTUATION) {

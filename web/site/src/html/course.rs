@@ -86,7 +86,8 @@ pub(crate) fn home(pages: &[(Page, Body)], head_tags: &str) -> String {
         .around(&main)
 }
 
-/// Returns the lessons in the order of the course map: the tasks, and the lesson on isolation levels.
+/// Returns the lessons in the order of the course map: the tasks, and the lesson on isolation
+/// levels.
 pub(super) fn lessons<'a>(pages: impl Iterator<Item = &'a Page>) -> Vec<&'a Page> {
     let mut lessons: Vec<&Page> = pages.filter(|page| is_lesson(page)).collect();
     // The sort is stable, and tasks come before references.

@@ -8,8 +8,8 @@ use crate::{
     references::TO_LEARN,
 };
 
-/// Renders the overview. The drill reads its questions from the hidden links in `path-questions`, which have the
-/// URLs of the full list.
+/// Renders the overview. The drill reads its questions from the hidden links in `path-questions`,
+/// which have the URLs of the full list.
 pub(super) fn path(pages: &[(Page, Body)]) -> String {
     let path = Path::interview();
     let [questions @ .., design, sheet] = &path.stops[..] else { return String::new() };
