@@ -1,5 +1,5 @@
-//! Compares the costs and outcomes of several runs, finds where they diverge, and aligns their steps. The comparison is
-//! most useful when all runs have the same faults.
+//! Compares the costs and outcomes of several runs, finds where they diverge, and aligns their
+//! steps. The comparison is most useful when all runs have the same faults.
 //!
 //! ```
 //! use coordinator_core::{

@@ -1,7 +1,8 @@
 //! Deprecated names from earlier releases. See `docs/compatibility.md`.
 //!
-//! Each name is defined here and re-exported at its old path. Structs are type aliases, which warn when they are used.
-//! Enums are re-exports, which cannot warn, because a type alias would break `use What::*`.
+//! Each name is defined here and re-exported at its old path. Structs are type aliases, which warn
+//! when they are used. Enums are re-exports, which cannot warn, because a type alias would break
+//! `use What::*`.
 #![allow(deprecated, missing_docs, reason = "each alias names its replacement")]
 
 pub(crate) mod items;

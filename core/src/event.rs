@@ -61,7 +61,8 @@ pub enum Event {
         vote: Option<WorkOutcome>,
         /// Whether the message is a retransmission.
         again: bool,
-        /// Whether the sender and receiver share a machine. Local messages have no cost and cannot fail.
+        /// Whether the sender and receiver share a machine. Local messages have no cost and cannot
+        /// fail.
         local: bool,
     },
     /// A message was delivered.
@@ -98,8 +99,8 @@ pub enum Event {
         name: Cow<'static, str>,
         /// The purpose of the record.
         purpose: Purpose,
-        /// Whether the process waited for the record to reach stable storage. A forced write also flushes all earlier
-        /// records.
+        /// Whether the process waited for the record to reach stable storage. A forced write also
+        /// flushes all earlier records.
         forced: bool,
     },
     /// Local work started.

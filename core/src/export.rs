@@ -1,5 +1,5 @@
-//! Exports a run for other tools. [`Format`] lists the available formats for every run, [`sql()`] exports a
-//! store's run for PostgreSQL, and [`tla()`] exports a protocol as a TLA+ module.
+//! Exports a run for other tools. [`Format`] lists the available formats for every run, [`sql()`]
+//! exports a store's run for PostgreSQL, and [`tla()`] exports a protocol as a TLA+ module.
 
 mod csv;
 mod design;
@@ -25,7 +25,8 @@ use crate::trace::Trace;
 #[doc(hidden)]
 pub use crate::compat::items::export::*;
 
-/// Replaces a character that would end a line, or that XML forbids, with a space, and makes the others [`visible`].
+/// Replaces a character that would end a line, or that XML forbids, with a space, and makes the
+/// others [`visible`].
 fn printable(character: char) -> impl Iterator<Item = char> {
     let is_special = matches!(character, '\u{2028}' | '\u{2029}' | '\u{fffe}' | '\u{ffff}');
     visible(if character.is_control() || is_special { ' ' } else { character })
@@ -37,7 +38,8 @@ fn visible(character: char) -> impl Iterator<Item = char> {
     escape.is_none().then_some(character).into_iter().chain(escape.into_iter().flatten())
 }
 
-/// Returns whether a character is an embedding, override or isolate, which can reorder the text after it.
+/// Returns whether a character is an embedding, override or isolate, which can reorder the text
+/// after it.
 const fn changes_direction(character: char) -> bool {
     matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
@@ -55,7 +57,8 @@ pub struct FormatInfo {
     pub media_type: &'static str,
 }
 
-/// Defines the formats, separating metadata from writers so that a page can list formats without linking their code.
+/// Defines the formats, separating metadata from writers so that a page can list formats without
+/// linking their code.
 macro_rules! formats {
     ($($format:ident: $id:literal, $name:literal, $extension:literal, $media_type:literal, $write:expr;)*) => {
         /// An export format for a run.

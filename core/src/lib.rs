@@ -1,9 +1,9 @@
-//! Distributed transaction protocols, from two-phase commit to sagas, as sans-I/O state machines with a deterministic
-//! simulator.
+//! Distributed transaction protocols, from two-phase commit to sagas, as sans-I/O state machines
+//! with a deterministic simulator.
 //!
-//! A [`Scenario`](scenario::Scenario) fully specifies a run: the protocol and its options, the timing and the
-//! interventions. [`simulate`](simulate::simulate) executes it and returns a [`Trace`](trace::Trace), from which all
-//! analyses are derived.
+//! A [`Scenario`](scenario::Scenario) fully specifies a run: the protocol and its options, the
+//! timing and the interventions. [`simulate`](simulate::simulate) executes it and returns a
+//! [`Trace`](trace::Trace), from which all analyses are derived.
 //!
 //! ```text
 //! Scenario ──► simulate ──► Trace ──┬──► Snapshot     the world at any step
@@ -44,11 +44,13 @@
 //! # Ok::<(), coordinator_core::scenario::Invalid>(())
 //! ```
 //!
-//! To check every schedule and every fault of a scenario, start a [`Job`](job::Job). It runs the searches in [`explore`]
-//! on the model checker in [`checker`], which [`tla_models`] tests against published TLA+ specifications.
+//! To check every schedule and every fault of a scenario, start a [`Job`](job::Job). It runs the
+//! searches in [`explore`] on the model checker in [`checker`], which [`tla_models`] tests against
+//! published TLA+ specifications.
 //!
-//! To run and check a protocol of your own, use [`ProtocolId::custom`](protocols::ProtocolId::custom). The `examples`
-//! folder has a program for each of these tasks.
+//! To run and check a protocol of your own, use
+//! [`ProtocolId::custom`](protocols::ProtocolId::custom). The `examples` folder has a program for
+//! each of these tasks.
 //!
 //! Read [`protocol`] first, then `protocols/two_phase.rs` alongside its papers, then [`world`].
 #![no_std]

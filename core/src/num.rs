@@ -2,9 +2,9 @@
 //!
 //! The bounds are checked on input. A scenario has at most 64 participants and
 //! [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS), a run has at most
-//! [`MAX_STEPS`](crate::scenario::MAX_STEPS) with up to a few hundred events each, and searches use `u32` ids. A failed
-//! conversion is therefore a bug, and panics. Code whose values can really overflow does not use this module, but
-//! explicitly saturates or returns an error.
+//! [`MAX_STEPS`](crate::scenario::MAX_STEPS) with up to a few hundred events each, and searches use
+//! `u32` ids. A failed conversion is therefore a bug, and panics. Code whose values can really
+//! overflow does not use this module, but explicitly saturates or returns an error.
 
 /// Converts a number to a type that can hold every value within the number's bound.
 ///

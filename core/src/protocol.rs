@@ -1,8 +1,9 @@
 //! The interface that protocols implement, free of any clock, network or randomness.
 //!
-//! A process consumes one [`Input`] and returns an ordered list of [`Effect`]s. The order matters: to write a record
-//! before sending a message, put the record first. A crash may occur between any two effects. A restart is not a
-//! special case: [`Machine::boot`] always receives the stable log, which is empty on the first start.
+//! A process consumes one [`Input`] and returns an ordered list of [`Effect`]s. The order matters:
+//! to write a record before sending a message, put the record first. A crash may occur between any
+//! two effects. A restart is not a special case: [`Machine::boot`] always receives the stable log,
+//! which is empty on the first start.
 
 mod compaction;
 mod config;
@@ -100,34 +101,40 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// Returns the observable state of a process.
     fn status(cx: Context<'_, Self>, node: &Self::Node) -> Status;
 
-    /// Returns the processes that a timer waits for. Under synchronous timing, the timer fires only if no message can
-    /// still arrive from any of them.
+    /// Returns the processes that a timer waits for. Under synchronous timing, the timer fires only
+    /// if no message can still arrive from any of them.
     fn awaits(cx: Context<'_, Self>, node: &Self::Node, timer: Self::Timer) -> ProcessSet;
 
     /// Renames the processes in a volatile state.
     fn rename_node(_node: &mut Self::Node, _names: &Names) {}
 
-    /// Removes from a volatile state whatever is only kept for display, so that a search has fewer states.
+    /// Removes from a volatile state whatever is only kept for display, so that a search has fewer
+    /// states.
     ///
-    /// The result must react to every input as the original does, and its status may differ only in its facts.
+    /// The result must react to every input as the original does, and its status may differ only in
+    /// its facts.
     fn forget_display(_node: &mut Self::Node) {}
 
-    /// Returns the source line of the handler that produced a state, for steps whose effects have no line.
+    /// Returns the source line of the handler that produced a state, for steps whose effects have
+    /// no line.
     fn line(_node: &Self::Node) -> Option<u32> {
         None
     }
 
-    /// Returns all variables of a user's program, including the empty ones that [`Self::status`] omits.
+    /// Returns all variables of a user's program, including the empty ones that [`Self::status`]
+    /// omits.
     fn variables(_cx: Context<'_, Self>, _node: &Self::Node) -> Vec<Fact> {
         Vec::new()
     }
 
-    /// Returns the parts of a Lab program that [`Self::boot`] executes. Empty for a built-in protocol.
+    /// Returns the parts of a Lab program that [`Self::boot`] executes. Empty for a built-in
+    /// protocol.
     fn reached_by_boot(_cx: Context<'_, Self>, _log: &[Self::Record]) -> Reached {
         Reached::new()
     }
 
-    /// Returns the parts of a Lab program that [`Self::step`] executes. Empty for a built-in protocol.
+    /// Returns the parts of a Lab program that [`Self::step`] executes. Empty for a built-in
+    /// protocol.
     fn reached_by_step(
         _cx: Context<'_, Self>,
         _node: &Self::Node,
@@ -137,8 +144,8 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     }
 }
 
-/// A protocol: a state machine and its metadata. [`ProtocolId::custom`](crate::protocols::ProtocolId::custom) lets you
-/// run and check your own.
+/// A protocol: a state machine and its metadata.
+/// [`ProtocolId::custom`](crate::protocols::ProtocolId::custom) lets you run and check your own.
 pub trait Protocol: Machine<Config: Configuration> {
     /// Name, source, roles, options, assumptions and the published costs.
     const INFO: ProtocolInfo;
@@ -147,12 +154,12 @@ pub trait Protocol: Machine<Config: Configuration> {
     #[deprecated(note = "use `INFO`")]
     const SPEC: ProtocolInfo = Self::INFO;
 
-    /// Returns the processes of a run in diagram order. If the protocol has a script, they are preceded by one client
-    /// per transaction, named `T1`, `T2`, …
+    /// Returns the processes of a run in diagram order. If the protocol has a script, they are
+    /// preceded by one client per transaction, named `T1`, `T2`, …
     fn processes(config: &Self::Config, participants: u8) -> Vec<Process>;
 
-    /// Returns whether participants with the same vote differ only in name. If so, a search may use the renaming
-    /// methods for symmetry reduction.
+    /// Returns whether participants with the same vote differ only in name. If so, a search may use
+    /// the renaming methods for symmetry reduction.
     fn interchangeable(_setup: &Setup) -> bool {
         false
     }
@@ -163,12 +170,14 @@ pub trait Protocol: Machine<Config: Configuration> {
     /// Renames the processes in a record.
     fn rename_record(_record: &mut Self::Record, _names: &Names) {}
 
-    /// Returns the label for a log record, if it differs from the name. Names cannot change, because digests include them.
+    /// Returns the label for a log record, if it differs from the name. Names cannot change,
+    /// because digests include them.
     fn record_label(_config: &Self::Config, _name: &str) -> Option<String> {
         None
     }
 
-    /// Returns the display names of the processes if the options select a business example, such as a checkout.
+    /// Returns the display names of the processes if the options select a business example, such as
+    /// a checkout.
     fn story(_config: &Self::Config) -> &'static [StoryRole] {
         &[]
     }
@@ -212,8 +221,8 @@ impl<'a, M: Machine> Context<'a, M> {
 /// An event delivered to a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<M, T> {
-    /// The transaction begins. Every process receives this once, at the start of the run. It is not repeated after a
-    /// crash, so a recovered process has only its log.
+    /// The transaction begins. Every process receives this once, at the start of the run. It is not
+    /// repeated after a crash, so a recovered process has only its log.
     Start,
     /// A message has arrived.
     Message {
@@ -247,10 +256,11 @@ pub enum Effect<M, R> {
     },
     /// Writes a record and waits until it, and every record before it, is on stable storage.
     ///
-    /// If the write fails, the process stops and recovers from the actual contents of its log. After a failed `fsync`
-    /// the state of the disk is unknown, and a retry may report success for pages that were dropped (Rebello et al.,
-    /// "Can Applications Recover from fsync Failures?", USENIX ATC 2020). `PostgreSQL`, `InnoDB` and etcd also stop.
-    /// Protocols therefore need not handle a failed write, which can do no more harm than a crash at the same point.
+    /// If the write fails, the process stops and recovers from the actual contents of its log.
+    /// After a failed `fsync` the state of the disk is unknown, and a retry may report success for
+    /// pages that were dropped (Rebello et al., "Can Applications Recover from fsync Failures?",
+    /// USENIX ATC 2020). `PostgreSQL`, `InnoDB` and etcd also stop. Protocols therefore need not
+    /// handle a failed write, which can do no more harm than a crash at the same point.
     Force(R),
     /// Writes a record without waiting. A crash may lose the record until a later write is forced.
     Append(R),
@@ -260,8 +270,8 @@ pub enum Effect<M, R> {
     Arm(Timer),
     /// Stops the timer of this kind, if it is armed.
     Disarm(u8),
-    /// Reports a fact about the last write or input to observers. A note is invisible to processes, takes no time, and
-    /// is atomic with the preceding effect.
+    /// Reports a fact about the last write or input to observers. A note is invisible to processes,
+    /// takes no time, and is atomic with the preceding effect.
     Note(Note),
 }
 
@@ -384,7 +394,8 @@ impl WorkOutcome {
         }
     }
 
-    /// Returns the vote for this result of [`Work::Prepare`]. A participant that fails to prepare votes NO.
+    /// Returns the vote for this result of [`Work::Prepare`]. A participant that fails to prepare
+    /// votes NO.
     pub const fn vote(self) -> &'static str {
         match self {
             Self::Done => "YES",

@@ -1,5 +1,5 @@
-//! The registry of built-in protocols, used by menus, tables, links, the checker and tests. Each protocol has its own
-//! module.
+//! The registry of built-in protocols, used by menus, tables, links, the checker and tests. Each
+//! protocol has its own module.
 
 // The modules are declared outside the macro so that rustfmt finds them.
 mod custom;
@@ -44,8 +44,8 @@ macro_rules! protocols {
         const ALL: &[ProtocolId] = &[$(ProtocolId::of::<$module::$name>()),*];
 
         impl ProtocolId {
-            /// Calls `visitor` with the protocol that this id names. For a [custom](Self::custom) protocol, that is
-            /// [`Erased`], which runs the code in the [`Setup`].
+            /// Calls `visitor` with the protocol that this id names. For a [custom](Self::custom)
+            /// protocol, that is [`Erased`], which runs the code in the [`Setup`].
             pub fn with<V: Visit>(self, visitor: V) -> V::Out {
                 $(
                     if self == Self::of::<$module::$name>() {
@@ -73,7 +73,8 @@ macro_rules! protocols {
     };
 }
 
-// This is the menu order. Links identify a protocol by `ProtocolInfo::id`, so the list can be reordered.
+// This is the menu order. Links identify a protocol by `ProtocolInfo::id`, so the list can be
+// reordered.
 protocols! {
     two_phase::TwoPhase,
     three_phase::ThreePhase,
@@ -85,10 +86,11 @@ protocols! {
     kv::Multiversion,
 }
 
-/// A handle to a registered or [custom](Self::custom) protocol. Handles are equal if they refer to the same code.
+/// A handle to a registered or [custom](Self::custom) protocol. Handles are equal if they refer to
+/// the same code.
 ///
-/// A handle refers only to its own protocol's code, so a binary that never consults the registry links no other
-/// protocol.
+/// A handle refers only to its own protocol's code, so a binary that never consults the registry
+/// links no other protocol.
 #[derive(Clone, Copy)]
 pub struct ProtocolId(&'static dyn Registered);
 
@@ -172,13 +174,15 @@ impl ProtocolId {
     /// The protocol of Lab programs. It appears in no menu, because it needs a program to run.
     pub const LAB: Self = Self::of::<scripted::Scripted>();
 
-    /// The protocol that runs a scenario's program in another language. It is not in the registry either.
+    /// The protocol that runs a scenario's program in another language. It is not in the registry
+    /// either.
     pub const EXTERNAL: Self = Self::of::<external::External>();
 
     /// The protocol that runs a scenario's saga workflow. It is not in the registry either.
     pub const WORKFLOW: Self = Self::of::<workflow::Orchestration>();
 
-    /// The protocol that runs a scenario's service design. It is not in the registry, and only the simulator can drive it.
+    /// The protocol that runs a scenario's service design. It is not in the registry, and only the
+    /// simulator can drive it.
     pub(crate) const DESIGN: Self = Self::of::<design::Services>();
 
     /// Returns the handle for a protocol type.
@@ -186,16 +190,16 @@ impl ProtocolId {
         Self(&Of::<P>(PhantomData))
     }
 
-    /// Returns a handle for your own atomic commit protocol, for use in a [`Draft`](crate::scenario::Draft).
-    /// `examples/own_protocol.rs` is a complete example.
+    /// Returns a handle for your own atomic commit protocol, for use in a
+    /// [`Draft`](crate::scenario::Draft). `examples/own_protocol.rs` is a complete example.
     ///
-    /// The handle equals only handles of the same type. Its [`info`](Self::info) has the id `custom` and one variant,
-    /// whatever `P` declares. Links and files cannot contain the code, so reports have no link to a witness, and parsers
-    /// reject the link, JSON and text of such a run.
+    /// The handle equals only handles of the same type. Its [`info`](Self::info) has the id
+    /// `custom` and one variant, whatever `P` declares. Links and files cannot contain the code, so
+    /// reports have no link to a witness, and parsers reject the link, JSON and text of such a run.
     ///
-    /// [`Draft::build`](crate::scenario::Draft::build) validates the processes. An invalid effect, such as a message to
-    /// a process that does not exist, stops its process and violates the property `RUNS`. The methods of `P` must be
-    /// deterministic, and their panics are not caught.
+    /// [`Draft::build`](crate::scenario::Draft::build) validates the processes. An invalid effect,
+    /// such as a message to a process that does not exist, stops its process and violates the
+    /// property `RUNS`. The methods of `P` must be deterministic, and their panics are not caught.
     ///
     /// # Errors
     /// If [`Protocol::INFO`] is inconsistent, or is not that of an atomic commit protocol.
@@ -253,7 +257,8 @@ impl ProtocolId {
         self.0.step_names(options, step)
     }
 
-    /// Creates the setup of a run, with one client per scripted transaction followed by the protocol's processes.
+    /// Creates the setup of a run, with one client per scripted transaction followed by the
+    /// protocol's processes.
     ///
     /// # Panics
     /// If an option value is out of range.

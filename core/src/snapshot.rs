@@ -40,7 +40,8 @@ pub struct ProcessView {
     pub timers: Vec<Timer>,
     /// Another transaction that wants the same rows.
     pub rival: Rival,
-    /// The number of upcoming attempts at local work that will fail. `Some(0)` means that all of them will.
+    /// The number of upcoming attempts at local work that will fail. `Some(0)` means that all of
+    /// them will.
     pub failing: Option<u16>,
 }
 
@@ -53,7 +54,8 @@ pub struct RecordView {
     pub purpose: Purpose,
     /// Whether the write was forced.
     pub forced: bool,
-    /// Whether the record survives a crash: it or a later record was forced, or the log was flushed.
+    /// Whether the record survives a crash: it or a later record was forced, or the log was
+    /// flushed.
     pub stable: bool,
 }
 

@@ -1,7 +1,8 @@
 //! Full-text search, tuned to the words used in bug reports and questions.
 //!
-//! Word order, hyphens, case, suffixes, American or British spelling and stop words such as “why” are ignored. Synonyms
-//! and prefixes score lower than exact matches, and common words lower than rare ones.
+//! Word order, hyphens, case, suffixes, American or British spelling and stop words such as “why”
+//! are ignored. Synonyms and prefixes score lower than exact matches, and common words lower than
+//! rare ones.
 
 mod postings;
 mod ranking;
@@ -28,7 +29,8 @@ pub enum Part {
 }
 
 impl Part {
-    /// Returns the number of occurrences in a body of average length that a word in this field is worth.
+    /// Returns the number of occurrences in a body of average length that a word in this field is
+    /// worth.
     const fn weight(self) -> usize {
         match self {
             Self::Symptoms => 36,
@@ -42,8 +44,8 @@ impl Part {
 
 /// An inverted index of documents, which are identified by position.
 ///
-/// The index stays in its serialised form: one line per word, listing the documents that contain it. A page fetches it
-/// as a file, and a search parses only the lines that it needs.
+/// The index stays in its serialised form: one line per word, listing the documents that contain
+/// it. A page fetches it as a file, and a search parses only the lines that it needs.
 ///
 /// ```
 /// use coordinator_core::text_index::{Part, TextIndex};
@@ -89,14 +91,15 @@ impl TextIndex {
         &self.0
     }
 
-    /// Returns the documents that match a query. Name matches come first. The others are ranked by BM25F, with a bonus
-    /// for a name or title that resembles the query. Weak matches are omitted, and documents of equal rank keep their order.
+    /// Returns the documents that match a query. Name matches come first. The others are ranked by
+    /// BM25F, with a bonus for a name or title that resembles the query. Weak matches are omitted,
+    /// and documents of equal rank keep their order.
     pub fn find(&self, query: &str) -> Found {
         self.find_weighted(query, &|_| 100)
     }
 
-    /// Searches like [`Self::find`], but scales the score of each document by the percentage that `weight` returns for
-    /// its index. Name matches still come first.
+    /// Searches like [`Self::find`], but scales the score of each document by the percentage that
+    /// `weight` returns for its index. Name matches still come first.
     pub fn find_weighted(&self, query: &str, weight: &dyn Fn(usize) -> u8) -> Found {
         ranking::find(&self.0, query, weight)
     }

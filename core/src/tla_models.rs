@@ -1,5 +1,5 @@
-//! Models of the specifications in Gray and Lamport, "Consensus on Transaction Commit" (ACM TODS 31(1), 2006):
-//! transaction commit itself, two-phase commit and Paxos Commit.
+//! Models of the specifications in Gray and Lamport, "Consensus on Transaction Commit" (ACM TODS
+//! 31(1), 2006): transaction commit itself, two-phase commit and Paxos Commit.
 //!
 //! | Model | Description |
 //! | --- | --- |
@@ -7,10 +7,11 @@
 //! | [`TwoPhase`] | A transaction manager collects `Prepared` messages and announces the decision |
 //! | [`PaxosCommit`] | A separate Paxos instance decides each resource manager's vote |
 //!
-//! The models are transcriptions of the TLA⁺ modules and keep their action names. They are independent of this crate's
-//! protocols: sent messages stay in a set, no process crashes, and a message that is never received models a loss. The
-//! checker is validated by comparing its state counts with those from TLC. The modules' own configurations check only
-//! types, whereas these models check `TCConsistent`.
+//! The models are transcriptions of the TLA⁺ modules and keep their action names. They are
+//! independent of this crate's protocols: sent messages stay in a set, no process crashes, and a
+//! message that is never received models a loss. The checker is validated by comparing its state
+//! counts with those from TLC. The modules' own configurations check only types, whereas these
+//! models check `TCConsistent`.
 
 mod packed;
 mod paxos_commit;
@@ -63,11 +64,13 @@ pub struct Instance {
     pub specification: Specification,
     /// The number of resource managers, which is the size of `RM`.
     pub resource_managers: u32,
-    /// For Paxos Commit, the size of `Acceptor`. Any set of more than half of the acceptors is a majority.
+    /// For Paxos Commit, the size of `Acceptor`. Any set of more than half of the acceptors is a
+    /// majority.
     pub acceptors: u32,
     /// For Paxos Commit, the highest ballot: the set `Ballot` goes from 0 to it.
     pub max_ballot: u32,
-    /// Whether states that differ only in the names of resource managers, or of acceptors, count as one.
+    /// Whether states that differ only in the names of resource managers, or of acceptors, count as
+    /// one.
     pub symmetry: bool,
 }
 

@@ -1,9 +1,10 @@
-//! The meanings and display words of the built-in protocols' messages and records, with one module for each family.
+//! The meanings and display words of the built-in protocols' messages and records, with one module
+//! for each family.
 //!
-//! A trace stores only names, and they cannot change because digests and links include them. These modules decode
-//! a name for the core. The web crate also matches names, to link them to the glossary
-//! (`web/src/widgets/panels/event_terms.rs`). Users' programs are never translated, since their
-//! names can mean anything.
+//! A trace stores only names, and they cannot change because digests and links include them. These
+//! modules decode a name for the core. The web crate also matches names, to link them to the
+//! glossary (`web/src/widgets/panels/event_terms.rs`). Users' programs are never translated, since
+//! their names can mean anything.
 
 pub(crate) mod commit;
 pub(crate) mod paxos;
@@ -17,8 +18,8 @@ use crate::protocol::Setup;
 impl Setup {
     /// Returns the label to show for the message with this name.
     ///
-    /// With the shop's names, a built-in protocol's `T2` is `Charge`, and its `2a(0, prepared)` is `store YES`.
-    /// Otherwise the label is the name, which is what faults, goals and files use.
+    /// With the shop's names, a built-in protocol's `T2` is `Charge`, and its `2a(0, prepared)` is
+    /// `store YES`. Otherwise the label is the name, which is what faults, goals and files use.
     pub fn message_label<'a>(&self, name: &'a str) -> Cow<'a, str> {
         let saga = || Some(self.saga_message(name)?.label(self));
         let paxos = || Some(self.paxos_message(name)?.label());

@@ -1,6 +1,7 @@
 //! Old methods, constants and variants.
 //!
-//! A unit variant is a constant, which also works in patterns. A tuple variant is a function, which does not.
+//! A unit variant is a constant, which also works in patterns. A tuple variant is a function, which
+//! does not.
 #![allow(non_snake_case, non_upper_case_globals, reason = "these items replace enum variants")]
 
 use alloc::vec::Vec;

@@ -21,7 +21,8 @@ struct Finding {
     clause: String,
 }
 
-/// Adds its caveats to the report of a pass, with the undecided ones last, and puts the first in its sentence.
+/// Adds its caveats to the report of a pass, with the undecided ones last, and puts the first in
+/// its sentence.
 pub(super) fn add(
     report: &mut DesignReport,
     design: &Design,
@@ -88,14 +89,16 @@ fn vacuous(vacuity: Vacuity) -> Finding {
 struct Searches<'a> {
     design: &'a Design,
     limits: SearchLimits,
-    /// The states that remain. A search can take half, so that a large one leaves some for the others.
+    /// The states that remain. A search can take half, so that a large one leaves some for the
+    /// others.
     states: usize,
     count: usize,
     on_progress: &'a mut dyn FnMut(DesignProgress<'_>),
 }
 
 impl Searches<'_> {
-    /// Returns the caveats of the parts of a weakening if one of them breaks a rule alone, and otherwise its own.
+    /// Returns the caveats of the parts of a weakening if one of them breaks a rule alone, and
+    /// otherwise its own.
     fn findings(&mut self, weakening: &Weakening) -> Vec<Finding> {
         let Some(whole) = self.finding(weakening) else { return Vec::new() };
         let parts: Vec<_> = weakening.parts.iter().filter_map(|part| self.finding(part)).collect();
@@ -169,7 +172,8 @@ fn located(error: &Diagnostic) -> String {
 }
 
 fn broken(weakening: &Weakening, rule: &str, mut counterexample: Counterexample) -> Finding {
-    // The marks are shown in the design as written, which lacks the value that stands for a lost job.
+    // The marks are shown in the design as written, which lacks the value that stands for a lost
+    // job.
     if weakening.weakness == Weakness::LostJob {
         let on_job = counterexample.marks.iter_mut().filter(|mark| mark.line == weakening.line);
         for mark in on_job.filter(|mark| mark.kind == "crash") {

@@ -5,8 +5,8 @@ use core::fmt::Write;
 
 use crate::{analysis::narrate, event::Event, protocol::ProcessSet, trace::Trace};
 
-/// Writes one row per step: its number, tick, processes, the number of the intervention that caused it (if any), and a
-/// description.
+/// Writes one row per step: its number, tick, processes, the number of the intervention that caused
+/// it (if any), and a description.
 pub(super) fn csv(trace: &Trace) -> String {
     let mut text = String::from("step,tick,processes,intervention,event\n");
     for (step, info) in (0..).zip(&trace.steps) {
@@ -23,7 +23,8 @@ pub(super) fn csv(trace: &Trace) -> String {
     text
 }
 
-/// Quotes a field, and prefixes one that a spreadsheet would evaluate as a formula with an apostrophe.
+/// Quotes a field, and prefixes one that a spreadsheet would evaluate as a formula with an
+/// apostrophe.
 fn quoted(field: &str) -> String {
     if field.trim_start().starts_with(['=', '+', '-', '@']) {
         quoted(&format!("'{field}"))

@@ -6,7 +6,8 @@ use core::fmt::Write;
 use super::sequence::{Arrow, Line, escaped, lane, lines};
 use crate::trace::Trace;
 
-/// Writes the diagram, with messages in sending order. A lost message ends in a cross and shows the cause.
+/// Writes the diagram, with messages in sending order. A lost message ends in a cross and shows the
+/// cause.
 pub(super) fn mermaid(trace: &Trace) -> String {
     let mut text = String::from("sequenceDiagram\n");
     let title = &trace.scenario.notes.title;

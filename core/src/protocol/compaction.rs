@@ -1,9 +1,10 @@
 //! Log compaction, which lets a search merge logs that differ only in obsolete records.
 //!
-//! Two logs may be merged only if a process restarts alike from both, now and after any further records. This holds by
-//! construction. Every driver restarts a process through [`recover`], so its state depends only on the compacted log.
-//! A record is removed only because of a later one, so compacting earlier does not change the final result. A wrong
-//! [`RecordInfo::supersedes`] therefore changes the protocol in the simulator too, and cannot hide a run from the search.
+//! Two logs may be merged only if a process restarts alike from both, now and after any further
+//! records. This holds by construction. Every driver restarts a process through [`recover`], so its
+//! state depends only on the compacted log. A record is removed only because of a later one, so
+//! compacting earlier does not change the final result. A wrong [`RecordInfo::supersedes`]
+//! therefore changes the protocol in the simulator too, and cannot hide a run from the search.
 
 use alloc::vec::Vec;
 

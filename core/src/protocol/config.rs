@@ -1,5 +1,5 @@
-//! Typed protocol options. One declaration generates both the struct that a protocol reads and the metadata table that
-//! other code uses.
+//! Typed protocol options. One declaration generates both the struct that a protocol reads and the
+//! metadata table that other code uses.
 
 use alloc::{string::String, sync::Arc};
 use core::{any::Any, fmt, hash};
@@ -63,8 +63,8 @@ impl OptionValue for bool {
     }
 }
 
-/// The type-erased options of a run. Comparisons ignore them, because the setup's protocol and [`Options`] already
-/// determine them.
+/// The type-erased options of a run. Comparisons ignore them, because the setup's protocol and
+/// [`Options`] already determine them.
 #[derive(Clone)]
 pub struct Configured {
     config: Arc<dyn Any + Send + Sync>,
@@ -161,8 +161,8 @@ macro_rules! choices {
     };
 }
 
-/// Defines a protocol's mistakes: an enum, the option that enables one, and a catalogue. Links encode the order, so
-/// only append.
+/// Defines a protocol's mistakes: an enum, the option that enables one, and a catalogue. Links
+/// encode the order, so only append.
 macro_rules! mistakes {
     ($($mistake:ident {
         id: $id:expr,
@@ -223,7 +223,8 @@ macro_rules! mistakes {
     };
 }
 
-/// Defines the struct and the table of a protocol's options. Links encode the order, so only append.
+/// Defines the struct and the table of a protocol's options. Links encode the order, so only
+/// append.
 macro_rules! options {
     ($(#[$doc:meta])* pub struct $name:ident {
         $($(#[$option_doc:meta])* $option:ident: $type:ty = $info:expr;)*
@@ -269,17 +270,20 @@ macro_rules! no_options {
 }
 
 choices! {
-    /// The process that initiates the commit. Different cost conventions assume different initiators.
+    /// The process that initiates the commit. Different cost conventions assume different
+    /// initiators.
     pub enum Initiator {
         /// A separate coordinator initiates the commit at the client's request.
         Coordinator: "coordinator", "a separate coordinator";
-        /// The first participant initiates the commit. Its message to the coordinator is included in the costs.
+        /// The first participant initiates the commit. Its message to the coordinator is included
+        /// in the costs.
         Participant: "participant", "participant p1";
     }
 }
 
 impl Initiator {
-    /// Returns a convention's initiator: a participant for Gray and Lamport, otherwise a separate coordinator.
+    /// Returns a convention's initiator: a participant for Gray and Lamport, otherwise a separate
+    /// coordinator.
     pub fn of_convention(convention: Convention) -> Self {
         match convention {
             Convention::GrayLamport => Self::Participant,

@@ -7,14 +7,15 @@ use super::{Options, Phase, Purpose};
 /// A convention for counting costs. It never affects the run itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Convention {
-    /// Gray and Lamport, "Consensus on Transaction Commit", 2006. A participant initiates the commit. Costs include its
-    /// first message but not final acknowledgements. Only prepare and decision records count as stable writes.
+    /// Gray and Lamport, "Consensus on Transaction Commit", 2006. A participant initiates the
+    /// commit. Costs include its first message but not final acknowledgements. Only prepare and
+    /// decision records count as stable writes.
     GrayLamport,
-    /// Mohan, Lindsay, Obermarck (R*), 1986. The coordinator is a separate process. Costs include final
-    /// acknowledgements and all forced writes.
+    /// Mohan, Lindsay, Obermarck (R*), 1986. The coordinator is a separate process. Costs include
+    /// final acknowledgements and all forced writes.
     RStar,
-    /// Bernstein, Hadzilacos, Goodman, 1987. The coordinator is a separate process. Costs include all forced writes but
-    /// not final acknowledgements.
+    /// Bernstein, Hadzilacos, Goodman, 1987. The coordinator is a separate process. Costs include
+    /// all forced writes but not final acknowledgements.
     Bernstein,
 }
 
@@ -86,8 +87,9 @@ impl Convention {
         }
     }
 
-    /// Returns whether a forced write counts. Gray and Lamport count only writes that must be stable before the outcome
-    /// is known, which excludes participants' decision records. Other conventions count all.
+    /// Returns whether a forced write counts. Gray and Lamport count only writes that must be
+    /// stable before the outcome is known, which excludes participants' decision records. Other
+    /// conventions count all.
     pub const fn counts(self, purpose: Purpose, by_a_leader: bool) -> bool {
         match purpose {
             Purpose::Decision => by_a_leader || !matches!(self, Self::GrayLamport),
@@ -123,7 +125,8 @@ pub struct Case {
     pub no_votes: u32,
     /// The number of read-only participants (r in formulas).
     pub read_only: u32,
-    /// The first participant whose work is refused, counted from 1. In a saga this is the failing step, k.
+    /// The first participant whose work is refused, counted from 1. In a saga this is the failing
+    /// step, k.
     pub refused_at: Option<u32>,
     /// The counting convention.
     pub convention: Convention,

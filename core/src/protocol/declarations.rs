@@ -1,4 +1,5 @@
-//! Exposes a Lab program's declarations to property checks and searches. Built-in protocols use default values.
+//! Exposes a Lab program's declarations to property checks and searches. Built-in protocols use
+//! default values.
 
 use alloc::vec::Vec;
 
@@ -11,8 +12,8 @@ use super::{
 };
 use crate::num::bounded;
 
-/// The queries that need the Lab's evaluator. They are called through pointers, so that a page that plays no Lab source
-/// does not link the evaluator.
+/// The queries that need the Lab's evaluator. They are called through pointers, so that a page that
+/// plays no Lab source does not link the evaluator.
 pub(super) struct Queries {
     last_resource: fn(&lab::Program, &lab::Context) -> Option<u8>,
     attempt_horizon: fn(&lab::Program, u8, u8) -> u8,
@@ -30,7 +31,8 @@ impl Queries {
 pub(crate) struct AttemptHorizons(Vec<u8>);
 
 impl AttemptHorizons {
-    /// Returns the horizon of a timer. Built-in protocols distinguish only the first attempt from the others.
+    /// Returns the horizon of a timer. Built-in protocols distinguish only the first attempt from
+    /// the others.
     pub(crate) fn of(&self, timer: u8) -> u8 {
         self.0.get(usize::from(timer)).copied().unwrap_or(1)
     }
@@ -42,8 +44,8 @@ impl AttemptHorizons {
 }
 
 impl Setup {
-    /// Returns whether the protocol is one of the registry. Searches trust only those to declare their timers and states
-    /// truthfully, and to keep their logs and retries bounded.
+    /// Returns whether the protocol is one of the registry. Searches trust only those to declare
+    /// their timers and states truthfully, and to keep their logs and retries bounded.
     pub(crate) const fn is_built_in(&self) -> bool {
         self.program.is_none() && !self.is_custom()
     }
@@ -95,7 +97,8 @@ impl Setup {
         })
     }
 
-    /// Returns whether two steps are declared independent, so that they may be compensated in either order.
+    /// Returns whether two steps are declared independent, so that they may be compensated in
+    /// either order.
     pub(crate) fn are_independent(&self, one: u8, other: u8) -> bool {
         self.program.as_ref().is_some_and(|it| it.checked().are_independent(one, other))
     }

@@ -1,6 +1,7 @@
 //! Type erasure for protocols, so that the simulator is compiled once instead of once per protocol.
 //!
-//! Searches use interned ids instead (`explore/schedules/processes.rs`), and these types only for custom protocols.
+//! Searches use interned ids instead (`explore/schedules/processes.rs`), and these types only for
+//! custom protocols.
 
 use alloc::{boxed::Box, sync::Arc, vec::Vec};
 use core::{

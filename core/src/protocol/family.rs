@@ -26,13 +26,14 @@ pub struct FamilyInfo {
     pub unit: &'static str,
     /// The terms for a committed, an aborted and an undecided unit of work.
     pub ended: Ended,
-    /// Whether every participant decides, rather than only the leaders. A saga's services never learn its outcome, and
-    /// a shard serves many transactions.
+    /// Whether every participant decides, rather than only the leaders. A saga's services never
+    /// learn its outcome, and a shard serves many transactions.
     pub participants_decide: bool,
-    /// Whether participants execute compensatable steps, and hold any semantic locks until the saga ends.
+    /// Whether participants execute compensatable steps, and hold any semantic locks until the saga
+    /// ends.
     pub has_steps: bool,
-    /// Whether publications count the costs of a run differently, so that a [`Convention`](super::Convention)
-    /// matters.
+    /// Whether publications count the costs of a run differently, so that a
+    /// [`Convention`](super::Convention) matters.
     pub has_conventions: bool,
     /// The name for the number of participants in formulas: `participants N` or `steps n`.
     pub size: &'static str,
@@ -78,8 +79,8 @@ impl ProtocolFamily {
 
     /// Returns a property's name and code for use in a sentence, such as `agreement (AC1)`.
     ///
-    /// Names of several words are quoted. A code that this family lacks is looked up in the others, and an
-    /// unknown code is returned unchanged.
+    /// Names of several words are quoted. A code that this family lacks is looked up in the others,
+    /// and an unknown code is returned unchanged.
     pub fn property_label(self, id: &str) -> String {
         let families = [self].into_iter().chain(Self::ALL);
         let others = ANOMALIES.iter().chain(&DESIGN_RULES);
@@ -109,8 +110,8 @@ const fn property(id: &'static str, name: &'static str) -> PropertyInfo {
     PropertyInfo { id, name }
 }
 
-/// Bernstein, Hadzilacos, Goodman (1987), section 7.3; agreement in its uniform reading. When a coordinator may
-/// forget: Mohan, Lindsay, Obermarck (1986).
+/// Bernstein, Hadzilacos, Goodman (1987), section 7.3; agreement in its uniform reading. When a
+/// coordinator may forget: Mohan, Lindsay, Obermarck (1986).
 const ATOMIC_COMMIT: FamilyInfo = FamilyInfo {
     properties: &[
         property("AC1", "agreement"),
@@ -146,8 +147,8 @@ const TRANSACTIONS: FamilyInfo = FamilyInfo {
     ..ATOMIC_COMMIT
 };
 
-/// The absence of each anomaly, which a store is judged by if its level promises it or a goal names it. Berenson et al.
-/// (1995); Adya (1999).
+/// The absence of each anomaly, which a store is judged by if its level promises it or a goal names
+/// it. Berenson et al. (1995); Adya (1999).
 pub(crate) const ANOMALIES: [PropertyInfo; 4] = [
     property("DIRTY-READ", "no uncommitted read"),
     property("LOST-UPDATE", "no lost update"),

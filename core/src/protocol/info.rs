@@ -30,7 +30,8 @@ pub struct ProtocolInfo {
     pub how_it_fails: &'static str,
     /// The family, which determines the properties to check.
     pub family: ProtocolFamily,
-    /// Returns whether a saga's compensations are declared independent, so that their order is not guaranteed.
+    /// Returns whether a saga's compensations are declared independent, so that their order is not
+    /// guaranteed.
     pub independent: fn(&Options) -> bool,
     /// The available options, in the order of [`Options`].
     pub options: &'static [OptionInfo],
@@ -40,12 +41,13 @@ pub struct ProtocolInfo {
     pub small_search: &'static [(&'static str, u8)],
     /// The protocol's timers, indexed by kind.
     pub timers: Cow<'static, [TimerInfo]>,
-    /// The observable states, named as in the publication. Excludes IDLE and RECOVERING, which every process has before
-    /// its first observed state. The names appear in URLs.
+    /// The observable states, named as in the publication. Excludes IDLE and RECOVERING, which
+    /// every process has before its first observed state. The names appear in URLs.
     pub states: Cow<'static, [Cow<'static, str>]>,
     /// The known implementation mistakes that one of the options switches on.
     pub mistakes: &'static [MistakeInfo],
-    /// The possible results of local work, with the protocol's names for them. The first is the default.
+    /// The possible results of local work, with the protocol's names for them. The first is the
+    /// default.
     pub outcomes: &'static [WorkOutcomeInfo],
     /// The script syntax, if the protocol runs a script.
     pub script: Option<ScriptInfo>,
@@ -60,8 +62,9 @@ pub struct ProtocolInfo {
 }
 
 impl ProtocolInfo {
-    /// The defaults for a [custom](crate::protocols::ProtocolId::custom) protocol: atomic commitment with the votes YES
-    /// and NO, 1 to 64 participants, and no options, timers or named states.
+    /// The defaults for a [custom](crate::protocols::ProtocolId::custom) protocol: atomic
+    /// commitment with the votes YES and NO, 1 to 64 participants, and no options, timers or named
+    /// states.
     pub const CUSTOM: Self = Self {
         id: CUSTOM,
         name: "Custom protocol",
@@ -90,7 +93,8 @@ impl ProtocolInfo {
         self.options.iter().position(|option| option.id == id)
     }
 
-    /// Looks up a state by name. If there is no exact match, ignores case and treats underscores as spaces.
+    /// Looks up a state by name. If there is no exact match, ignores case and treats underscores as
+    /// spaces.
     pub(crate) fn state_meant_by(&self, name: &str) -> Option<&Cow<'static, str>> {
         let similar =
             |state: &str| state.replace(' ', "_").eq_ignore_ascii_case(&name.replace(' ', "_"));
@@ -104,7 +108,8 @@ impl ProtocolInfo {
         known.map_or_else(|| outcome.vote(), |known| known.name)
     }
 
-    /// Returns the terms for the outcomes. A workflow that fails may not have been compensated, unlike other sagas.
+    /// Returns the terms for the outcomes. A workflow that fails may not have been compensated,
+    /// unlike other sagas.
     pub fn ended(&self) -> Ended {
         let ended = self.family.info().ended;
         if self.id == WORKFLOW { Ended { abort: "failed", ..ended } } else { ended }
@@ -118,7 +123,8 @@ impl ProtocolInfo {
         }
     }
 
-    /// Returns whether a timer stands for the deadline or the cancellation of a workflow, which can come at any time.
+    /// Returns whether a timer stands for the deadline or the cancellation of a workflow, which can
+    /// come at any time.
     pub fn is_interrupt(&self, timer: u8) -> bool {
         let timeouts = self.timers.get(usize::from(timer)).map(|info| info.timeouts);
         self.id == WORKFLOW && timeouts == Some(INTERRUPT_TIMEOUTS)
@@ -277,8 +283,8 @@ pub struct Variant {
 pub struct TimerInfo {
     /// The awaited event, as in "C times out waiting for …".
     pub awaits: Cow<'static, str>,
-    /// The duration, as a multiple of the environment's timeout. A process needs a longer timer if it waits for another
-    /// process that is itself waiting.
+    /// The duration, as a multiple of the environment's timeout. A process needs a longer timer if
+    /// it waits for another process that is itself waiting.
     pub timeouts: u8,
 }
 

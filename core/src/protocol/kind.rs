@@ -7,8 +7,9 @@ use super::{Plan, Program, Scheduled, Setup, wire::External};
 
 /// The kind of a run.
 ///
-/// Code whose behaviour depends on the kind matches it without a wildcard, so that a new kind fails to compile there.
-/// Code outside the core asks for [`Capabilities`](crate::scenario::Capabilities) instead.
+/// Code whose behaviour depends on the kind matches it without a wildcard, so that a new kind fails
+/// to compile there. Code outside the core asks for [`Capabilities`](crate::scenario::Capabilities)
+/// instead.
 #[derive(Clone, Copy)]
 pub(crate) enum RunKind<'a> {
     /// A protocol of the registry, including a store that runs a script with values.
@@ -35,7 +36,8 @@ impl<'a> RunKind<'a> {
         }
     }
 
-    /// Returns whether the processes decide the outcome of transactions or sagas. A design has only rules.
+    /// Returns whether the processes decide the outcome of transactions or sagas. A design has only
+    /// rules.
     pub(crate) const fn has_decisions(self) -> bool {
         match self {
             Self::BuiltIn | Self::Custom | Self::Lab | Self::External(_) | Self::Workflow(_) => {
@@ -45,7 +47,8 @@ impl<'a> RunKind<'a> {
         }
     }
 
-    /// Returns whether the protocol is a user's code, whose states have the names that its author chose.
+    /// Returns whether the protocol is a user's code, whose states have the names that its author
+    /// chose.
     pub(crate) const fn has_source(self) -> bool {
         match self {
             Self::Custom | Self::Lab | Self::External(_) => true,

@@ -35,8 +35,8 @@ pub trait RecordInfo {
     fn line(&self) -> Option<u32> {
         None
     }
-    /// Returns whether this record makes an `earlier` one obsolete. A restarting process is not given obsolete records,
-    /// so a search can treat logs that differ only in them as equal.
+    /// Returns whether this record makes an `earlier` one obsolete. A restarting process is not
+    /// given obsolete records, so a search can treat logs that differ only in them as equal.
     fn supersedes(&self, _earlier: &Self) -> bool
     where
         Self: Sized,
@@ -64,7 +64,8 @@ pub enum Phase {
     Forward,
     /// Undoes steps of a saga.
     Compensation,
-    /// Confirms that an event need not be resent. Receipts belong to the transport, so no convention counts them.
+    /// Confirms that an event need not be resent. Receipts belong to the transport, so no
+    /// convention counts them.
     Receipt,
 }
 
@@ -119,7 +120,8 @@ pub enum Purpose {
     Effect,
     /// Records the progress of a saga, or events that have yet to be published.
     Progress,
-    /// Records that an event was acknowledged. This is part of message delivery rather than of the protocol.
+    /// Records that an event was acknowledged. This is part of message delivery rather than of the
+    /// protocol.
     Receipt,
 }
 

@@ -8,9 +8,11 @@ use super::Setup;
 pub enum Level {
     /// No operation takes a lock, and a read returns the latest write, even if it is not committed.
     NoIsolation,
-    /// A read returns the latest committed version and takes no lock. Writes lock until the transaction ends.
+    /// A read returns the latest committed version and takes no lock. Writes lock until the
+    /// transaction ends.
     ReadCommitted,
-    /// Each shard takes a snapshot at the transaction's first statement there, and the first updater wins.
+    /// Each shard takes a snapshot at the transaction's first statement there, and the first
+    /// updater wins.
     ShardSnapshot,
     /// A transaction reads one snapshot of all shards, and the first updater wins.
     Snapshot,
@@ -28,9 +30,11 @@ impl Level {
         Self::Serialisable,
     ];
 
-    /// Returns the level that a run's store promises, or `None` if the run is not one of a built-in store.
+    /// Returns the level that a run's store promises, or `None` if the run is not one of a built-in
+    /// store.
     ///
-    /// A locking store with a mistake is [`Self::Serialisable`], unless the mistake is to take no locks at all.
+    /// A locking store with a mistake is [`Self::Serialisable`], unless the mistake is to take no
+    /// locks at all.
     pub const fn of(setup: &Setup) -> Option<Self> {
         setup.config.level
     }
@@ -57,7 +61,8 @@ impl Level {
         }
     }
 
-    /// Returns the display name in a store with this number of shards. It tells the two snapshots apart if there are several.
+    /// Returns the display name in a store with this number of shards. It tells the two snapshots
+    /// apart if there are several.
     pub const fn name_with(self, shards: u8) -> &'static str {
         if matches!(self, Self::Snapshot) && shards > 1 { "Global snapshot" } else { self.name() }
     }
@@ -86,7 +91,8 @@ impl Level {
         }
     }
 
-    /// Returns whether the store keeps committed versions for its readers, who therefore take no locks.
+    /// Returns whether the store keeps committed versions for its readers, who therefore take no
+    /// locks.
     pub const fn is_multiversion(self) -> bool {
         matches!(self, Self::ReadCommitted | Self::ShardSnapshot | Self::Snapshot)
     }

@@ -50,8 +50,8 @@ impl Role {
         }
     }
 
-    /// Returns whether this role performs local work and stores rows. The scenario sets the result of the work, and
-    /// rival transactions may request the rows.
+    /// Returns whether this role performs local work and stores rows. The scenario sets the result
+    /// of the work, and rival transactions may request the rows.
     pub const fn works(self) -> bool {
         matches!(self, Self::Participant | Self::Service)
     }
@@ -69,7 +69,8 @@ pub struct Process {
     pub name: Cow<'static, str>,
     /// The role in the protocol.
     pub role: Role,
-    /// The machine that runs the process. Processes on one machine communicate at no cost and crash together.
+    /// The machine that runs the process. Processes on one machine communicate at no cost and crash
+    /// together.
     pub host: u8,
 }
 
@@ -98,7 +99,8 @@ impl Setup {
         self.ids().filter(|id| self.processes[id.index()].role == role).collect()
     }
 
-    /// Returns the processes that perform local work. The scenario's nth work outcome belongs to the nth of them.
+    /// Returns the processes that perform local work. The scenario's nth work outcome belongs to
+    /// the nth of them.
     pub fn workers(&self) -> ProcessSet {
         self.ids().filter(|id| self.processes[id.index()].role.works()).collect()
     }
@@ -108,12 +110,14 @@ impl Setup {
         self.ids().filter(|id| self.processes[id.index()].role.leads()).collect()
     }
 
-    /// Returns the acceptors of a consensus protocol. A store's timestamp service only borrows their role.
+    /// Returns the acceptors of a consensus protocol. A store's timestamp service only borrows
+    /// their role.
     pub fn acceptors(&self) -> ProcessSet {
         self.with_role(Role::Acceptor).without(self.timestamp_service().into_iter().collect())
     }
 
-    /// Returns the process that issues timestamps, if the run is one of a built-in store that has one.
+    /// Returns the process that issues timestamps, if the run is one of a built-in store that has
+    /// one.
     pub fn timestamp_service(&self) -> Option<ProcessId> {
         Level::of(self).and_then(|_| self.with_role(Role::Acceptor).into_iter().next())
     }
@@ -150,7 +154,8 @@ impl Setup {
         meant.next().filter(|_| meant.next().is_none())
     }
 
-    /// Returns the process in `other` with the same name, or else with the same role and position within that role.
+    /// Returns the process in `other` with the same name, or else with the same role and position
+    /// within that role.
     pub fn counterpart(&self, id: ProcessId, other: &Self) -> Option<ProcessId> {
         other.named(self.name(id)).or_else(|| {
             let role = self.processes[id.index()].role;
@@ -188,7 +193,8 @@ impl Setup {
             .collect()
     }
 
-    /// Returns whether a message stays on one machine. Even a design's message to its own role crosses the network.
+    /// Returns whether a message stays on one machine. Even a design's message to its own role
+    /// crosses the network.
     pub(crate) fn is_local(&self, from: ProcessId, to: ProcessId) -> bool {
         self.share_host(from, to) && self.design().is_none()
     }

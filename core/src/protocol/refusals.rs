@@ -1,5 +1,6 @@
-//! Refusals that do not last. A step that was refused for lack of stock may succeed when it is performed again, and so
-//! may a `prepare` that met a conflict. A process that forgets its refusal can then contradict it.
+//! Refusals that do not last. A step that was refused for lack of stock may succeed when it is
+//! performed again, and so may a `prepare` that met a conflict. A process that forgets its refusal
+//! can then contradict it.
 
 use super::{OptionInfo, OptionKind, Setup, WorkOutcome};
 
@@ -16,8 +17,9 @@ pub(crate) const REFUSALS: OptionInfo = OptionInfo {
     default: 0,
 };
 
-/// The number of times that the local work of one process can still be refused, or `None` if there is no limit. The
-/// cause of a refusal is outside the process, so a crash does not reset the number.
+/// The number of times that the local work of one process can still be refused, or `None` if there
+/// is no limit. The cause of a refusal is outside the process, so a crash does not reset the
+/// number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct RefusalsLeft(Option<u8>);
 
@@ -33,7 +35,8 @@ impl RefusalsLeft {
         self.0
     }
 
-    /// Returns the result of work that ends now, given the result that the votes and faults prescribe.
+    /// Returns the result of work that ends now, given the result that the votes and faults
+    /// prescribe.
     pub(crate) const fn outcome(self, prescribed: WorkOutcome) -> WorkOutcome {
         match (self.0, prescribed) {
             (Some(0), WorkOutcome::Refused) => WorkOutcome::Done,

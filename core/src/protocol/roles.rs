@@ -23,7 +23,8 @@ pub trait RoleMachine<M: Machine>: Sized {
     fn forget_display(&mut self) {}
 }
 
-/// Implements [`Machine`] for a protocol with roles. `Message`, `Record`, `Config` and `Wait` must be in scope.
+/// Implements [`Machine`] for a protocol with roles. `Message`, `Record`, `Config` and `Wait` must
+/// be in scope.
 macro_rules! roles {
     ($machine:ident { $($(#[$doc:meta])* $($role:ident)|+ => $part:ident),+ $(,)? }) => {
         /// The volatile state of a process.

@@ -37,7 +37,8 @@ const OTHERS: [(&str, &str); 14] = [
     ("a5", "Acceptor 5"),
 ];
 
-/// The index of a built-in choreography's option `delivery`, which links freeze. Its default bypasses the bus.
+/// The index of a built-in choreography's option `delivery`, which links freeze. Its default
+/// bypasses the bus.
 const DELIVERY: usize = 0;
 
 const CLIENTS: [&str; 4] = ["Client 1", "Client 2", "Client 3", "Client 4"];
@@ -47,14 +48,15 @@ const CUSTOMER_RETRIES: [&str; 3] =
     ["Customer 1 (retry)", "Customer 2 (retry)", "Customer 3 (retry)"];
 const SHARDS: [&str; 8] =
     ["Shard 1", "Shard 2", "Shard 3", "Shard 4", "Shard 5", "Shard 6", "Shard 7", "Shard 8"];
-/// The indexes of `stock`, `balance` and `shipment`. Among three shards, each has its own, in the order of the databases.
+/// The indexes of `stock`, `balance` and `shipment`. Among three shards, each has its own, in the
+/// order of the databases.
 const CHECKOUT_KEYS: [u8; 3] = [3, 4, 5];
 
 impl Setup {
     /// Returns the part that a process has in the shop, whether or not the run shows it.
     ///
-    /// Only the usual short names have one, so a program keeps the names that it chose. If there are more participants
-    /// or acceptors than the shop has, all of them keep their short names.
+    /// Only the usual short names have one, so a program keeps the names that it chose. If there
+    /// are more participants or acceptors than the shop has, all of them keep their short names.
     pub(super) fn shop_role(&self, id: ProcessId) -> Option<StoryRole> {
         let role = self.processes.get(id.index())?.role;
         match self.kind() {
@@ -90,8 +92,9 @@ impl Setup {
         Some(StoryRole::new("", name, ("", "")))
     }
 
-    /// Returns whether the shop calls a process with this role its order log: it is a bus that passes no events on, and
-    /// only records the ending. A user's program may use its bus in either way.
+    /// Returns whether the shop calls a process with this role its order log: it is a bus that
+    /// passes no events on, and only records the ending. A user's program may use its bus in either
+    /// way.
     pub(super) fn is_order_log(&self, role: Role) -> bool {
         role == Role::Bus && self.is_built_in() && self.options.get(DELIVERY) == 0
     }
@@ -119,7 +122,8 @@ impl Setup {
         }
     }
 
-    /// Returns the verb and the object of a saga's step or its compensation, such as `("charge", "$30")`.
+    /// Returns the verb and the object of a saga's step or its compensation, such as
+    /// `("charge", "$30")`.
     pub(crate) fn shop_action(
         &self,
         step: u8,

@@ -31,7 +31,8 @@ pub enum OutcomeStatus {
     InDoubt,
     /// Knows the outcome.
     Decided(Decision),
-    /// Does not need the outcome, because it is read-only, only relays messages or has left the transaction.
+    /// Does not need the outcome, because it is read-only, only relays messages or has left the
+    /// transaction.
     NotInvolved,
 }
 
@@ -93,7 +94,8 @@ pub enum FactValue {
     Spent(&'static OptionInfo),
 }
 
-/// A fact that is needed to evaluate properties but cannot be inferred from messages or record names.
+/// A fact that is needed to evaluate properties but cannot be inferred from messages or record
+/// names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Note {
     /// The local transaction of a saga's step took effect.
@@ -110,7 +112,8 @@ pub enum Note {
         /// The step, counted from 0.
         step: u8,
     },
-    /// A service marked a step as compensated before it took effect. The step must not be applied later.
+    /// A service marked a step as compensated before it took effect. The step must not be applied
+    /// later.
     Settled {
         /// The saga, counted from 0.
         saga: u8,
@@ -129,8 +132,8 @@ pub enum Note {
         /// The saga, counted from 0.
         saga: u8,
     },
-    /// A service took a semantic lock, which marks a step's writes as pending so that other sagas do not use them. The
-    /// lock is stored with the writes, and a compensation removes both.
+    /// A service took a semantic lock, which marks a step's writes as pending so that other sagas
+    /// do not use them. The lock is stored with the writes, and a compensation removes both.
     Marked {
         /// The saga, counted from 0.
         saga: u8,
@@ -174,7 +177,8 @@ pub enum Note {
     },
     /// A coordinator retains a decision until every notified participant has acknowledged it.
     Keeps,
-    /// A coordinator has forgotten the transaction, and now answers inquiries with the presumed outcome.
+    /// A coordinator has forgotten the transaction, and now answers inquiries with the presumed
+    /// outcome.
     Forgot {
         /// The presumption.
         presumption: Decision,

@@ -1,6 +1,7 @@
 //! Display names for a run that models a business process, such as a checkout.
 //!
-//! Faults, goals, files and digests use process ids such as `s2`, so display names never affect a run.
+//! Faults, goals, files and digests use process ids such as `s2`, so display names never affect a
+//! run.
 
 use alloc::{format, string::String};
 
@@ -15,8 +16,8 @@ pub struct StoryRole {
 }
 
 impl StoryRole {
-    /// Gives the process with the id `process` a display name. `verbs` are the past participles for its step and its
-    /// compensation, such as `("charged", "refunded")`.
+    /// Gives the process with the id `process` a display name. `verbs` are the past participles for
+    /// its step and its compensation, such as `("charged", "refunded")`.
     pub const fn new(
         process: &'static str,
         name: &'static str,
@@ -45,7 +46,8 @@ impl Setup {
         self.task(step).map_or_else(|| format!("{noun} {number}"), |task| task.name.clone())
     }
 
-    /// Returns whether the protocol is a user's code: a program in any language, or a custom protocol.
+    /// Returns whether the protocol is a user's code: a program in any language, or a custom
+    /// protocol.
     pub(crate) fn has_source(&self) -> bool {
         self.kind().has_source()
     }
@@ -56,8 +58,8 @@ impl Setup {
     }
 }
 
-/// Rewrites a record name with the first matching `(prefix, suffix, ending)` pattern, by stripping the prefix and
-/// suffix and appending the ending.
+/// Rewrites a record name with the first matching `(prefix, suffix, ending)` pattern, by stripping
+/// the prefix and suffix and appending the ending.
 pub(crate) fn reword(name: &str, patterns: &[(&str, &str, &str)]) -> Option<String> {
     patterns.iter().find_map(|(prefix, suffix, ending)| {
         let step = name.strip_prefix(prefix)?.strip_suffix(suffix)?;

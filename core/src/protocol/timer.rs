@@ -1,4 +1,5 @@
-//! Timers. Each protocol has its own timer type, and all other code identifies a timer by its index.
+//! Timers. Each protocol has its own timer type, and all other code identifies a timer by its
+//! index.
 
 use core::fmt::Debug;
 
@@ -7,12 +8,14 @@ use core::fmt::Debug;
 pub struct Timer<T = u8> {
     /// The entry in [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
     pub kind: T,
-    /// The number of consecutive earlier timeouts, which the simulator uses for backoff. A `Protocol` may
-    /// distinguish only the first attempt from later ones, because searches treat all its retries as identical.
+    /// The number of consecutive earlier timeouts, which the simulator uses for backoff. A
+    /// `Protocol` may distinguish only the first attempt from later ones, because searches treat
+    /// all its retries as identical.
     pub attempt: u8,
 }
 
-/// The kinds of timer in a protocol. Links that fire a timer encode its index in the protocol's table.
+/// The kinds of timer in a protocol. Links that fire a timer encode its index in the protocol's
+/// table.
 pub trait TimerKind: Copy + Debug + PartialEq {
     /// Returns the index in [`ProtocolInfo::timers`](super::ProtocolInfo::timers).
     fn place(self) -> u8;
@@ -65,8 +68,8 @@ impl TimerKind for u8 {
     }
 }
 
-/// Defines an enum and a table of a protocol's timers, each with its awaited event and its length in timeouts. Links
-/// encode the order, so only append.
+/// Defines an enum and a table of a protocol's timers, each with its awaited event and its length
+/// in timeouts. Links encode the order, so only append.
 macro_rules! timers {
     ($(#[$doc:meta])* pub enum $name:ident {
         $($(#[$kind_doc:meta])* $kind:ident: $awaits:literal, $timeouts:literal;)*

@@ -1,8 +1,8 @@
 //! The wire protocol for programs in other languages, as specified in `docs/wire.md`.
 //!
-//! A program is a function from a request to a reply. The core builds requests and validates replies, but performs no
-//! I/O: it calls an implementation of [`Replies`]. That is either a running program, which the caller connects, or a
-//! recording of the replies that one run needs.
+//! A program is a function from a request to a reply. The core builds requests and validates
+//! replies, but performs no I/O: it calls an implementation of [`Replies`]. That is either a
+//! running program, which the caller connects, or a recording of the replies that one run needs.
 
 mod greeting;
 mod json;
@@ -34,18 +34,20 @@ pub trait Replies: Send + Sync {
     /// Returns the reply to a request, or `None` if there is none. The process then halts.
     fn reply(&self, request: &str) -> Option<Arc<str>>;
 
-    /// Returns the number of requests outside [`Self::speculate`] that got no reply. A run is cut off, and a search is
-    /// inconclusive, if this number increases.
+    /// Returns the number of requests outside [`Self::speculate`] that got no reply. A run is cut
+    /// off, and a search is inconclusive, if this number increases.
     fn misses(&self) -> u32;
 
     /// Calls `work`, and returns the distinct exchanges that it caused.
     fn record(&self, work: &mut dyn FnMut()) -> Vec<Exchange>;
 
-    /// Calls `work`, which may make requests that no run makes, such as to count one message any number of times.
-    /// Returns `false` if a reply was withheld to limit the cost. The results of `work` must then be discarded.
+    /// Calls `work`, which may make requests that no run makes, such as to count one message any
+    /// number of times. Returns `false` if a reply was withheld to limit the cost. The results of
+    /// `work` must then be discarded.
     fn speculate(&self, work: &mut dyn FnMut()) -> bool;
 
-    /// Like [`Self::speculate`], for work that no verdict depends on. Its replies need no determinism check.
+    /// Like [`Self::speculate`], for work that no verdict depends on. Its replies need no
+    /// determinism check.
     fn speculate_aside(&self, work: &mut dyn FnMut()) -> bool {
         self.speculate(work)
     }

@@ -7,8 +7,8 @@
 //! order: T1 T2 T1 T1 T2 T2
 //! ```
 //!
-//! Protocols see only the [`Script`] of a workload, and record who wrote each version. Values are computed afterwards
-//! from the trace, so they add no states to a search.
+//! Protocols see only the [`Script`] of a workload, and record who wrote each version. Values are
+//! computed afterwards from the trace, so they add no states to a search.
 
 mod advice;
 mod conditional;
@@ -34,8 +34,8 @@ use super::{Operation, Program, Script, Setup};
 
 /// The keys, transactions and order of statements of a store's run.
 ///
-/// Transactions and statements are counted from 0. `Display` writes the text that [`Self::parse`] reads, on one line,
-/// or with `{:#}` on several.
+/// Transactions and statements are counted from 0. `Display` writes the text that [`Self::parse`]
+/// reads, on one line, or with `{:#}` on several.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Workload {
     /// Sorted by index.
@@ -44,8 +44,8 @@ pub struct Workload {
     order: Vec<u8>,
     /// For each transaction that is a retry, the earlier one whose statements it has.
     originals: [Option<usize>; Self::MAX_TRANSACTIONS],
-    /// The transactions that have no label although an earlier one has. They are printed without one, so that links and
-    /// files keep their warning.
+    /// The transactions that have no label although an earlier one has. They are printed without
+    /// one, so that links and files keep their warning.
     pub(crate) unlabelled: Vec<usize>,
 }
 
@@ -69,8 +69,8 @@ pub enum Statement {
     ReadForUpdate(u8),
     /// Writes the value of a formula to its [key](Formula::key).
     ///
-    /// If the formula uses that key and no earlier statement of the transaction does, the write is an *atomic update*:
-    /// the shard reads the key `FOR UPDATE` and writes it in one step.
+    /// If the formula uses that key and no earlier statement of the transaction does, the write is
+    /// an *atomic update*: the shard reads the key `FOR UPDATE` and writes it in one step.
     Write(Formula),
 }
 
@@ -107,7 +107,8 @@ impl Workload {
         parse::workload(text)
     }
 
-    /// Returns the workload of a run, or `None` if the protocol has no script. A script without values gets default ones.
+    /// Returns the workload of a run, or `None` if the protocol has no script. A script without
+    /// values gets default ones.
     pub fn of(setup: &Setup) -> Option<Self> {
         setup.workload().cloned().or_else(|| derived::workload(&setup.script))
     }
@@ -127,7 +128,8 @@ impl Workload {
         &self.transactions
     }
 
-    /// Returns the transaction whose statement runs at each turn. A commit takes one more turn. The order may be partial.
+    /// Returns the transaction whose statement runs at each turn. A commit takes one more turn. The
+    /// order may be partial.
     pub fn order(&self) -> &[u8] {
         &self.order
     }
@@ -151,8 +153,8 @@ impl Workload {
         Ok(Self { order: order.into(), ..self.clone() })
     }
 
-    /// Returns a copy in which some reads are `FOR UPDATE`. `is_chosen` receives the transaction, the position and the
-    /// key of each plain read.
+    /// Returns a copy in which some reads are `FOR UPDATE`. `is_chosen` receives the transaction,
+    /// the position and the key of each plain read.
     #[must_use]
     pub(crate) fn with_reads_for_update(
         &self,
@@ -171,7 +173,8 @@ impl Workload {
         copy
     }
 
-    /// Returns the first two keys whose total a condition tests, as in `if checking + savings >= 150`.
+    /// Returns the first two keys whose total a condition tests, as in
+    /// `if checking + savings >= 150`.
     #[doc(hidden)]
     pub fn checked_total(&self) -> Option<[u8; 2]> {
         let added_key = |term: &Term| match term.operand {
@@ -207,12 +210,14 @@ impl Workload {
 }
 
 impl Key {
-    /// Returns the number by which operations and notes refer to the key. With N shards, key k is on shard k mod N.
+    /// Returns the number by which operations and notes refer to the key. With N shards, key k is
+    /// on shard k mod N.
     pub const fn index(&self) -> u8 {
         self.index
     }
 
-    /// Returns the name: a lower-case ASCII letter, followed by such letters, digits and underscores.
+    /// Returns the name: a lower-case ASCII letter, followed by such letters, digits and
+    /// underscores.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -279,7 +284,8 @@ impl Setup {
         }
     }
 
-    /// Returns the script with values that the scenario carries. Unlike [`Workload::of`], it derives none.
+    /// Returns the script with values that the scenario carries. Unlike [`Workload::of`], it
+    /// derives none.
     pub(crate) fn workload(&self) -> Option<&Workload> {
         self.config.workload.as_ref().and_then(Program::workload)
     }

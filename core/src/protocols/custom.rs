@@ -1,10 +1,12 @@
 //! Adapts a protocol that is implemented in another crate.
 //!
-//! Much code recognises a protocol by its id, and links and files contain nothing else. Every custom protocol therefore
-//! gets the id `custom`, which no parser accepts, and handles are told apart by their types.
+//! Much code recognises a protocol by its id, and links and files contain nothing else. Every
+//! custom protocol therefore gets the id `custom`, which no parser accepts, and handles are told
+//! apart by their types.
 //!
-//! A search visits [`Erased`], which runs the code in the run's [`Setup`]. It passes on none of the declarations that
-//! reductions trust: `interchangeable`, the renaming methods and `forget_display`.
+//! A search visits [`Erased`], which runs the code in the run's [`Setup`]. It passes on none of the
+//! declarations that reductions trust: `interchangeable`, the renaming methods and
+//! `forget_display`.
 
 mod guard;
 mod validation;

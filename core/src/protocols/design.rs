@@ -1,7 +1,9 @@
-//! Runs each role of a service design as a process, which holds the role's values and logs the saved ones.
+//! Runs each role of a service design as a process, which holds the role's values and logs the
+//! saved ones.
 //!
-//! A role has many handlers in progress, and any of them can move next. An input therefore runs no code: the simulator
-//! keeps the waiting frames, gives one the turn, and passes its effect to [`Node::apply`].
+//! A role has many handlers in progress, and any of them can move next. An input therefore runs no
+//! code: the simulator keeps the waiting frames, gives one the turn, and passes its effect to
+//! [`Node::apply`].
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 

@@ -7,8 +7,8 @@
 //! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database Management System", ACM
 //!   TODS 11(4), 1986, for presumed abort (section 3).
 //!
-//! Each transaction in the script has a client, which sends operations to the shards one at a time and then coordinates
-//! the commit among the shards involved. Key k is stored on shard k mod N.
+//! Each transaction in the script has a client, which sends operations to the shards one at a time
+//! and then coordinates the commit among the shards involved. Key k is stored on shard k mod N.
 //!
 //! ```text
 //! client           RUNNING -> WAIT -> COMMIT -> COMMITTED
@@ -20,11 +20,12 @@
 //! **Rules.** A read takes a shared lock, and a write or a read `FOR UPDATE` an exclusive lock. A transaction's work
 //! at one shard is called a *branch*. An atomic update takes the exclusive lock, and then reads and writes in one step.
 //!
-//! A branch holds its locks until it commits or aborts, even while it is in READY. A shard writes in place
-//! and undoes aborted writes. After a restart it reacquires the write locks of every READY branch before accepting
-//! requests. A crash loses any work that was not prepared. To detect this, each reply carries the shard's incarnation
-//! number (`life`), and the shard rejects branches that began before its last restart. Read locks need not be
-//! reacquired, because a transaction makes no further requests once any of its branches is ready.
+//! A branch holds its locks until it commits or aborts, even while it is in READY. A shard writes
+//! in place and undoes aborted writes. After a restart it reacquires the write locks of every READY
+//! branch before accepting requests. A crash loses any work that was not prepared. To detect this,
+//! each reply carries the shard's incarnation number (`life`), and the shard rejects branches that
+//! began before its last restart. Read locks need not be reacquired, because a transaction makes no
+//! further requests once any of its branches is ready.
 //!
 //! **Deadlock.** Under wait-die, a transaction aborts if it requests a lock held by an older one. Only older
 //! transactions wait for younger ones, so no cycle can form. T1 is the oldest. Under the timeout policy, a client
@@ -149,8 +150,8 @@ pub enum Wait {
 }
 
 impl Wait {
-    /// The timer table. A lock wait must cover another whole transaction, and a wait for a client must cover the
-    /// client's own waits. Links encode the order, so only append.
+    /// The timer table. A lock wait must cover another whole transaction, and a wait for a client
+    /// must cover the client's own waits. Links encode the order, so only append.
     const TABLE: Cow<'static, [TimerInfo]> = Cow::Borrowed(&[
         TimerInfo::new("an answer", 4),
         TimerInfo::new("votes", 2),

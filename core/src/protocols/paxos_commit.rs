@@ -13,10 +13,11 @@
 //! The module itself is [`tla_models::PaxosCommit`](crate::tla_models::PaxosCommit), and
 //! `tests/protocols/conformance/refinement.rs` tests every step of this protocol against it.
 //!
-//! Each RM's vote, `prepared` or `aborted`, is chosen by a separate consensus instance. The transaction commits if and
-//! only if every instance chooses `prepared`. All instances share the 2F+1 acceptors and the leaders. Ballot 0 of an
-//! instance belongs to its RM, which skips phase 1 and sends its vote directly to the acceptors in a phase 2a message.
-//! The leaders take turns to own the higher ballots.
+//! Each RM's vote, `prepared` or `aborted`, is chosen by a separate consensus instance. The
+//! transaction commits if and only if every instance chooses `prepared`. All instances share the
+//! 2F+1 acceptors and the leaders. Ballot 0 of an instance belongs to its RM, which skips phase 1
+//! and sends its vote directly to the acceptors in a phase 2a message. The leaders take turns to
+//! own the higher ballots.
 //!
 //! ```text
 //! participant  WORKING -> PREPARING -> PREPARED -> COMMITTED | ABORTED
@@ -81,7 +82,8 @@ timers! {
         Votes: "the votes", 1;
         /// A leader waits for a majority of the acceptors to reply in its ballot.
         Majority: "a majority of the acceptors", 1;
-        /// A participant waits for the request to prepare. This allows for a leader's timeout and two message rounds.
+        /// A participant waits for the request to prepare. This allows for a leader's timeout and
+        /// two message rounds.
         Request: "a request to prepare", 3;
         /// A prepared participant waits for the outcome.
         Outcome: "the outcome", 3;
@@ -167,7 +169,8 @@ impl Context<'_, PaxosCommit> {
     }
 }
 
-/// Returns the leader of a ballot above 0: the leaders take turns. Ballot 0 of an instance is its RM's.
+/// Returns the leader of a ballot above 0: the leaders take turns. Ballot 0 of an instance is its
+/// RM's.
 fn owner(setup: &Setup, ballot: u8) -> ProcessId {
     let standby = setup.processes.len() - 1;
     if ballot % 2 == 1 { LEADER } else { ProcessId(bounded(standby)) }

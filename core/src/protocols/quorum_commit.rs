@@ -11,13 +11,13 @@
 //!                                   -> ABORTED (votes NO)
 //! ```
 //!
-//! Every site, including the coordinator, has one vote, and a majority is a quorum. A commit requires a quorum in PC
-//! (pre-committed), and an abort after the voting requires a quorum in PA (pre-aborted). Any two quorums intersect, so
-//! only one outcome is possible.
+//! Every site, including the coordinator, has one vote, and a majority is a quorum. A commit
+//! requires a quorum in PC (pre-committed), and an abort after the voting requires a quorum in PA
+//! (pre-aborted). Any two quorums intersect, so only one outcome is possible.
 //!
-//! When a site times out, it moves to the next election. Elections are numbered, and the sites take turns to lead them.
-//! Once a site has replied in an election, it ignores messages from earlier ones. A silent site is not assumed to have
-//! crashed; it is simply not counted.
+//! When a site times out, it moves to the next election. Elections are numbered, and the sites take
+//! turns to lead them. Once a site has replied in an election, it ignores messages from earlier
+//! ones. A silent site is not assumed to have crashed; it is simply not counted.
 //!
 //! The protocols differ in how an elected coordinator acts on the reported states:
 //!
@@ -100,8 +100,9 @@ pub enum Message {
     No,
     /// A PRE-COMMIT or PRE-ABORT request, with its election number.
     Prepare(Lean, Election),
-    /// An acknowledgement of PRE-COMMIT or PRE-ABORT. It specifies which, because a Q3PC leader does not log elections
-    /// and may reuse an election number for the opposite outcome after a crash.
+    /// An acknowledgement of PRE-COMMIT or PRE-ABORT. It specifies which, because a Q3PC leader
+    /// does not log elections and may reuse an election number for the opposite outcome after a
+    /// crash.
     Ack(Lean, Election),
     /// The decision to commit.
     Commit,
@@ -141,7 +142,8 @@ timers! {
         Request: "a request to vote", 1;
         /// The current leader waits for state reports or acknowledgements.
         Answers: "the others' answers", 1;
-        /// A process waits for the decision. The timer is long enough for the leader to time out once first.
+        /// A process waits for the decision. The timer is long enough for the leader to time out
+        /// once first.
         Decision: "the decision", 2;
     }
 }
@@ -178,7 +180,8 @@ fn sites(cx: Cx<'_>) -> u8 {
     cx.setup.participants + 1
 }
 
-/// Returns whether `count` sites are a majority, the quorum both to commit (Sk82's VC) and to abort (VA).
+/// Returns whether `count` sites are a majority, the quorum both to commit (Sk82's VC) and to abort
+/// (VA).
 fn is_quorum(cx: Cx<'_>, count: u32) -> bool {
     2 * count > u32::from(sites(cx))
 }

@@ -10,15 +10,17 @@
 //!          IDLE -> TOMBSTONE (cancelled before it was executed)
 //! ```
 //!
-//! Ti denotes step i, and Ci its compensation. The first service starts the saga. The event "Ti done" triggers the next
-//! step; "Ti failed" and "Ci done" trigger the compensation of the previous step. The final event goes to the bus,
-//! which stores it. With fan-out, "Ti failed" goes to the bus and all earlier services at once. Each service
-//! compensates as soon as the event arrives, so compensations run in any order and must be independent. "Ci done" then
-//! goes only to the bus. The bus acknowledges these events only after all of them have arrived, which marks the end of
-//! the saga.
+//! Ti denotes step i, and Ci its compensation. The first service starts the saga. The event "Ti
+//! done" triggers the next step; "Ti failed" and "Ci done" trigger the compensation of the previous
+//! step. The final event goes to the bus, which stores it. With fan-out, "Ti failed" goes to the
+//! bus and all earlier services at once. Each service compensates as soon as the event arrives, so
+//! compensations run in any order and must be independent. "Ci done" then goes only to the bus. The
+//! bus acknowledges these events only after all of them have arrived, which marks the end of the
+//! saga.
 //!
-//! A service writes its effect, its outgoing event (outbox) and the event that it consumed (inbox) in one local
-//! transaction. It resends the outgoing event until it receives an acknowledgement, called a *receipt*.
+//! A service writes its effect, its outgoing event (outbox) and the event that it consumed (inbox)
+//! in one local transaction. It resends the outgoing event until it receives an acknowledgement,
+//! called a *receipt*.
 //!
 //! **Costs.** A saga of n steps takes n events and n forced writes, or 2k−1 events if step k is refused. Routing
 //! through the bus takes two messages for every event but the last, which has no subscriber. The totals are then 2n−1
@@ -96,7 +98,8 @@ pub enum Message {
 /// The log records of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// A service committed its change together with the incoming and outgoing events, in one local transaction.
+    /// A service committed its change together with the incoming and outgoing events, in one local
+    /// transaction.
     Did(Event),
     /// Service: the step was refused. Holds the outgoing event.
     Refused(Event),

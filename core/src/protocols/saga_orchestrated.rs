@@ -16,11 +16,12 @@
 //!               IDLE -> TOMBSTONE (compensated before it was executed)
 //! ```
 //!
-//! The orchestrator writes to its saga log before each command, and resends the command until it is answered. A service
-//! writes its effect and the command's key (saga, step and direction) in one local transaction, and uses that record to
-//! answer duplicate commands. A refused step has no effect. A step that timed out may have taken effect, so the
-//! rollback compensates it too. The *pivot* is the saga's point of no return and cannot be compensated. The
-//! orchestrator retries the pivot and the retriable steps after it until it gets a reply.
+//! The orchestrator writes to its saga log before each command, and resends the command until it is
+//! answered. A service writes its effect and the command's key (saga, step and direction) in one
+//! local transaction, and uses that record to answer duplicate commands. A refused step has no
+//! effect. A step that timed out may have taken effect, so the rollback compensates it too. The
+//! *pivot* is the saga's point of no return and cannot be compensated. The orchestrator retries the
+//! pivot and the retriable steps after it until it gets a reply.
 //!
 //! **Costs.** A saga of n steps takes 2n messages and n + (n+1) forced writes, or 4k−2 messages if step k is refused.
 //!
@@ -126,9 +127,11 @@ pub enum Record {
     End,
     /// A service committed a command's effect and its idempotency key in one local transaction.
     Did(Call),
-    /// A service committed an effect without its idempotency key. Written only when a mistake is enabled.
+    /// A service committed an effect without its idempotency key. Written only when a mistake is
+    /// enabled.
     Effect(Call),
-    /// A service committed an idempotency key without its effect. Written only when a mistake is enabled.
+    /// A service committed an idempotency key without its effect. Written only when a mistake is
+    /// enabled.
     Key(Call),
     /// Service: the step is permanently refused.
     Refused(Call),

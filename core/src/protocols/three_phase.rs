@@ -23,11 +23,13 @@
 //! - TR3: if all processes are in READY, abort.
 //! - TR4: if any process is in PRECOMMITTED, move the others to that state, then commit.
 //!
-//! Each coordinator has a view number. The original coordinator, C, leads view 0, and the participants take turns to
-//! lead later views. A participant that has answered one coordinator ignores earlier ones (the *view rule*), and a
-//! recovered participant only asks for the decision (*passive recovery*). Skeen's nonblocking theorem depends on both
-//! rules. C logs nothing until it decides, so if it crashes before then, it restarts with no record of the transaction.
-//! If all processes fail, none decides until all have recovered, and then their logs determine the outcome.
+//! Each coordinator has a view number. The original coordinator, C, leads view 0, and the
+//! participants take turns to lead later views. A participant that has answered one coordinator
+//! ignores earlier ones (the *view rule*), and a recovered participant only asks for the decision
+//! (*passive recovery*). Skeen's nonblocking theorem depends on both rules. C logs nothing until it
+//! decides, so if it crashes before then, it restarts with no record of the transaction. If all
+//! processes fail, none decides until all have recovered, and then their logs determine the
+//! outcome.
 //!
 //! **Costs.** With N participants, and counting final ACKs, a commit takes 6N messages, 6 delays and 3N+1 forced
 //! writes.
@@ -91,7 +93,8 @@ pub enum Message {
     PreCommitted(View),
     /// A request for the decision.
     Inquiry,
-    /// The sender has recovered without a logged decision. The flag is set if its log holds a pre-commit.
+    /// The sender has recovered without a logged decision. The flag is set if its log holds a
+    /// pre-commit.
     Undecided(bool),
 }
 
@@ -100,7 +103,8 @@ pub enum Message {
 pub enum Record {
     /// A participant has prepared, and can commit or abort even after a crash.
     Prepared,
-    /// All participants voted YES. The coordinator writes this record only under the simplified timeout rules.
+    /// All participants voted YES. The coordinator writes this record only under the simplified
+    /// timeout rules.
     PreCommitted,
     /// The transaction committed.
     Commit,
@@ -119,7 +123,8 @@ timers! {
         Acks: "acknowledgements", 1;
         /// A participant waits for the vote request.
         Request: "a request to vote", 1;
-        /// A process waits for the decision. The timer is long enough for the leader to time out once first.
+        /// A process waits for the decision. The timer is long enough for the leader to time out
+        /// once first.
         Decision: "the decision", 2;
         /// The current leader waits for state reports or acknowledgements.
         Answers: "the others' answers", 1;

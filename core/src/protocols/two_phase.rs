@@ -18,8 +18,9 @@
 //!                                   -> ABORTED (votes NO)   -> DONE (votes READ)
 //! ```
 //!
-//! `coordinator.rs` and `participant.rs` each begin with a `match` that has one arm per rule. `mistakes.rs` overrides
-//! rules for the known mistakes. The actions of GL06's module correspond to these methods:
+//! `coordinator.rs` and `participant.rs` each begin with a `match` that has one arm per rule.
+//! `mistakes.rs` overrides rules for the known mistakes. The actions of GL06's module correspond to
+//! these methods:
 //!
 //! | `TwoPhase` | coordinator | participant |
 //! | --- | --- | --- |
@@ -28,10 +29,10 @@
 //! | `TMCommit`, `TMAbort` | `commit`, `abort` | |
 //! | `RMRcvCommitMsg`, `RMRcvAbortMsg` | | `commit`, `abort` |
 //!
-//! The module itself is [`tla_models::TwoPhase`](crate::tla_models::TwoPhase). `tests/protocols/conformance/refinement.rs` checks
-//! that every step, in every schedule within a fault budget, is one of these actions or a stuttering step. In that
-//! test, participants in doubt ask only the coordinator, because cooperative termination has a rule that the module
-//! lacks.
+//! The module itself is [`tla_models::TwoPhase`](crate::tla_models::TwoPhase).
+//! `tests/protocols/conformance/refinement.rs` checks that every step, in every schedule within a
+//! fault budget, is one of these actions or a stuttering step. In that test, participants in doubt
+//! ask only the coordinator, because cooperative termination has a rule that the module lacks.
 //!
 //! **Costs.** With N participants and a separate coordinator, a commit takes 4N messages, including final ACKs, and
 //! 2N+1 forced writes. Presumed commit reduces this to 3N messages and N+2 forced writes.
@@ -97,9 +98,11 @@ pub enum Record {
     Collecting,
     /// A participant has prepared, and can commit or abort even after a crash.
     Prepared,
-    /// The transaction committed. The coordinator's record lists the participants that must acknowledge this.
+    /// The transaction committed. The coordinator's record lists the participants that must
+    /// acknowledge this.
     Commit(ProcessSet),
-    /// The transaction aborted. The coordinator's record lists the participants that must acknowledge this.
+    /// The transaction aborted. The coordinator's record lists the participants that must
+    /// acknowledge this.
     Abort(ProcessSet),
     /// Coordinator: every participant has acknowledged.
     End,

@@ -1,8 +1,9 @@
-//! Runs a saga workflow as a protocol: an orchestrator interprets the model, and calls one process per service.
+//! Runs a saga workflow as a protocol: an orchestrator interprets the model, and calls one process
+//! per service.
 //!
-//! Timeouts come from ordinary faults, such as a lost or delayed message. A deadline and a cancellation are timers.
-//! Error replies and the branches of choices come from the scenario's program, and a service that votes NO refuses its
-//! steps.
+//! Timeouts come from ordinary faults, such as a lost or delayed message. A deadline and a
+//! cancellation are timers. Error replies and the branches of choices come from the scenario's
+//! program, and a service that votes NO refuses its steps.
 
 mod orchestrator;
 mod reply;

@@ -35,7 +35,8 @@ pub struct WriteReport {
     pub column: u32,
     /// The text of the write statement.
     pub write: String,
-    /// One of `needed`, `lazy` (needed, but need not be forced), `unneeded`, `unreached` or `unknown`.
+    /// One of `needed`, `lazy` (needed, but need not be forced), `unneeded`, `unreached` or
+    /// `unknown`.
     pub need: &'static str,
     /// A sentence that explains `need`.
     pub sentence: String,
@@ -43,7 +44,8 @@ pub struct WriteReport {
     pub property: Option<&'static str>,
     /// A sentence explaining the violation.
     pub why: Option<String>,
-    /// A link to a counterexample for the modified program, if there is one and the program fits in a link.
+    /// A link to a counterexample for the modified program, if there is one and the program fits in
+    /// a link.
     pub link: Option<String>,
 }
 

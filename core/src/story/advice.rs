@@ -50,7 +50,8 @@ impl Advice {
 /// Formats the advice as a paragraph that begins with an empty line, or as nothing. Only the first safeguard has its link.
 impl fmt::Display for Advice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // The only mistake that has alternatives is to take no locks, and its fix is one of their rows.
+        // The only mistake that has alternatives is to take no locks, and its fix is one of their
+        // rows.
         let fix = self.fix.as_ref().filter(|_| self.alternatives.is_none());
         if let Some(Fix { wrong, right, link, sentence, .. }) = fix {
             writeln!(f, "\nThe fix:\n  - {wrong}\n  + {right}\n  {sentence}\n  Watch it: {link}")?;

@@ -212,7 +212,8 @@ impl Alternative {
         let victims = victims(run, &replay);
         let shards = trace.setup.participants;
 
-        // One order that ends well does not show that a level is enough. Locking every read is as strong as any level.
+        // One order that ends well does not show that a level is enough. Locking every read is as
+        // strong as any level.
         let is_enough = |harm: &Harm| match (level, harm.flaw.anomaly()) {
             (Some(level), Some(anomaly)) => anomaly.is_prevented_by(level, shards),
             (level, _) => level.is_none_or(|level| level == Level::Serialisable),
@@ -319,7 +320,8 @@ fn retry(run: &Store<'_>, replay: &Store<'_>, victims: ProcessSet) -> String {
     let harm = run.harm.as_ref().filter(|_| retried == run.history.committed());
     let right = harm.and_then(|harm| harm.measure.as_ref()?.expected_text(run));
     let then = right.map(|value| format!("; then {value}")).unwrap_or_default();
-    // Without an anomaly the row compares outcomes, so a client that it leaves out would seem to commit.
+    // Without an anomaly the row compares outcomes, so a client that it leaves out would seem to
+    // commit.
     let who = if run.harm.is_some() { victims } else { replay.aborted() };
     format!("{} must retry{then}", replay.clients(who))
 }

@@ -111,7 +111,8 @@ pub(super) fn is_open(trace: &Trace, verdict: &Verdict) -> bool {
     }
 }
 
-/// Returns whether a replay violates a property. The anomalies that a store's level allows do not count.
+/// Returns whether a replay violates a property. The anomalies that a store's level allows do not
+/// count.
 fn is_broken(replay: &Trace) -> bool {
     let is_store = !replay.setup.script.transactions.is_empty();
     let has_mistake = mistake::enabled(&replay.scenario).next().is_some()
@@ -177,8 +178,8 @@ impl Repairs {
         }
     }
 
-    /// Returns the repairs that reach a goal alone, or else a minimal set that reaches it together. Returns `None` if
-    /// the replays do not show that.
+    /// Returns the repairs that reach a goal alone, or else a minimal set that reaches it together.
+    /// Returns `None` if the replays do not show that.
     fn needed(
         all: &[Fault],
         replayer: &mut Replayer<'_>,
@@ -231,8 +232,8 @@ impl Repairs {
     }
 }
 
-/// Returns the processes that a repair unblocked, the ticks for which all of them had been blocked, and the step of the
-/// repair. If that happens several times, it is the last one.
+/// Returns the processes that a repair unblocked, the ticks for which all of them had been blocked,
+/// and the step of the repair. If that happens several times, it is the last one.
 pub(super) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
     let [.., (start, who), (end, after)] = trace.blocked[..] else { return None };
     let ticks = trace.at(end).0.saturating_sub(trace.at(start).0);

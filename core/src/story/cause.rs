@@ -1,8 +1,10 @@
 //! Selects the faults and reactions that explain the outcome of a run.
 //!
-//! A cause consists of the events that decided the outcome, and the faults that they depend on. The built-in sagas and stores, Paxos
-//! Commit and three-phase commit give those events as a [`Chain`] in their own terms, and other protocols as ranked reactions. If they
-//! depend on no fault, the remaining places show how faults were survived. The statements are shown in the order of the run.
+//! A cause consists of the events that decided the outcome, and the faults that they depend on. The
+//! built-in sagas and stores, Paxos Commit and three-phase commit give those events as a [`Chain`]
+//! in their own terms, and other protocols as ranked reactions. If they depend on no fault, the
+//! remaining places show how faults were survived. The statements are shown in the order of the
+//! run.
 
 mod faults;
 mod selection;
@@ -180,7 +182,8 @@ pub(super) fn of(
     let mut survived = Vec::new();
     if !is_wrong && faults.iter().all(|step| is_repair(trace, *step)) {
         faults.clear();
-        // A wait for a repair depends on the faults, and so do the retries and restarts in the chain of a saga.
+        // A wait for a repair depends on the faults, and so do the retries and restarts in the
+        // chain of a saga.
         let are_needed = unblocked(trace).is_some() || saga::is_built_in(trace);
         let told = if are_needed { &mut faults } else { &mut survived };
         told.extend(harmful.iter().filter(|step| !futile.contains(step)));
@@ -235,7 +238,8 @@ fn chain<'a>(
             .or_else(of_store)
             .or_else(|| consensus::chain(run))
             .or_else(|| three_phase::chain(run, deviation, suspects)),
-        // The other chains rely on the rules of a built-in protocol, whereas every store reports its reads and writes.
+        // The other chains rely on the rules of a built-in protocol, whereas every store reports
+        // its reads and writes.
         RunKind::Custom | RunKind::Lab | RunKind::External(_) => of_store(),
         RunKind::Workflow(_) | RunKind::Design(_) => None,
     }

@@ -1,5 +1,5 @@
-//! Finds the faults that an outcome needs. A fault is a cause only if, without it, the outcome changes or is decided by
-//! another event.
+//! Finds the faults that an outcome needs. A fault is a cause only if, without it, the outcome
+//! changes or is decided by another event.
 
 mod comparison;
 mod replay;
@@ -24,14 +24,15 @@ use crate::{
 /// The results of the replays.
 #[derive(Default)]
 pub(super) struct Replays {
-    /// The steps of a minimal set of faults that produces the same outcome in the same way, and of the repairs that it needs. A fault
-    /// that could not be tested is included.
+    /// The steps of a minimal set of faults that produces the same outcome in the same way, and of
+    /// the repairs that it needs. A fault that could not be tested is included.
     pub(super) necessary: Vec<u32>,
     /// The steps of the losses and partitions that stopped nothing that would have arrived.
     pub(super) futile: Vec<u32>,
     /// The run without faults. A recording may cut it off.
     pub(super) calm: Option<Trace>,
-    /// Whether the run never finishes with only its necessary faults. A fault that is never repaired hides that from the verdict.
+    /// Whether the run never finishes with only its necessary faults. A fault that is never
+    /// repaired hides that from the verdict.
     pub(super) never_finishes: bool,
 }
 
@@ -63,7 +64,8 @@ impl Replays {
             all.iter().copied().filter(|step| is_known && is_doomed(trace, *step, &idle, replayer));
         let futile: Vec<u32> = doomed.chain(idle.iter().copied()).collect();
 
-        // If either of two faults is enough, the one that is tested last remains. That should be the one that acted first.
+        // If either of two faults is enough, the one that is tested last remains. That should be
+        // the one that acted first.
         let mut order = all.to_vec();
         order.sort_by_key(|step| {
             (is_repair(trace, *step), !idle.contains(step), !futile.contains(step), Reverse(*step))
@@ -77,17 +79,20 @@ impl Replays {
             let replay = is_known.then(|| replayer.without(&without)).flatten();
             let is_stuck = replay.as_ref().is_some_and(|replay| wanted.is_stuck_in(trace, replay));
             if !is_stuck && replay.is_none_or(|replay| !recurs(&replay)) {
-                // A futile loss can still shift the order of events, which is no reason to blame it.
+                // A futile loss can still shift the order of events, which is no reason to blame
+                // it.
                 let is_loss = matches!(fault(trace, step), Some(Fault::Drop(_)));
                 necessary.extend((!is_loss || !futile.contains(&step)).then_some(step));
             } else if !is_repair(trace, step) {
-                // Repairs stay in the replays. Otherwise a fault that was repaired could stand in for the real cause.
+                // Repairs stay in the replays. Otherwise a fault that was repaired could stand in
+                // for the real cause.
                 removed.push(step);
                 never_finishes = is_stuck;
             }
         }
 
-        // A loss that a retry made up for can only have shifted the faults that keep a run from finishing.
+        // A loss that a retry made up for can only have shifted the faults that keep a run from
+        // finishing.
         let is_stalled = matches!(wanted.ending, Ending::Blocked | Ending::Undecided);
         if is_stalled && necessary.iter().any(|step| !is_made_up_for(trace, *step)) {
             necessary.retain(|step| !is_made_up_for(trace, *step));
@@ -143,7 +148,8 @@ impl Outcome {
         }
     }
 
-    /// Returns whether a replay has this outcome. A violation recurs whatever else the replay violates.
+    /// Returns whether a replay has this outcome. A violation recurs whatever else the replay
+    /// violates.
     fn recurs_in(&self, replay: &Trace) -> bool {
         let verdict = Verdict::asking(replay, replay.len(), self.violated.as_slice());
         self.violated.map_or_else(
@@ -152,7 +158,8 @@ impl Outcome {
         )
     }
 
-    /// Returns whether this is the outcome of an undecided saga, and a replay stops for good after the same work.
+    /// Returns whether this is the outcome of an undecided saga, and a replay stops for good after
+    /// the same work.
     fn is_stuck_in(&self, trace: &Trace, replay: &Trace) -> bool {
         if self.ending != Ending::Undecided || !trace.scenario.info().family.info().has_steps {
             return false;
@@ -202,7 +209,8 @@ fn is_made_up_for(trace: &Trace, step: u32) -> bool {
     })
 }
 
-/// Returns whether a step drops a message that would have been lost anyway, even without the partitions in `idle`.
+/// Returns whether a step drops a message that would have been lost anyway, even without the
+/// partitions in `idle`.
 fn is_doomed(trace: &Trace, step: u32, idle: &[u32], replayer: &mut Replayer<'_>) -> bool {
     let Some(Fault::Drop(message)) = fault(trace, step) else { return false };
     let fate = |replay: Trace| Some(replay.messages[replay.message(message)?.index()].fate);

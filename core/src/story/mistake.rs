@@ -11,7 +11,8 @@ use crate::{
 /// The id of the option that enables a mistake.
 const OPTION: &str = "mistake";
 
-/// The settings that make a mistake without naming it: the protocol, the option, the choice and the mistake.
+/// The settings that make a mistake without naming it: the protocol, the option, the choice and the
+/// mistake.
 const ALIASES: [[&str; 4]; 3] = [
     ["3pc", "rule", "naive", "M8"],
     ["3pc", "view-rule", "accepted", "M10"],

@@ -53,7 +53,8 @@ impl OneShard {
             && Ending::of(&trace, &verdict).is_settled()
             && Flaw::even_if_blocked(&trace, &verdict).is_none();
 
-        // A fault or a refusal hits other transactions on one shard, which could remove the anomaly by itself.
+        // A fault or a refusal hits other transactions on one shard, which could remove the anomaly
+        // by itself.
         let is_calm = scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done)
             && scenario.interventions.iter().all(|own| own.fault.nature() == Nature::Order);
         let is_comparable =

@@ -1,4 +1,5 @@
-//! Splits a run into reactions: one input of a process, and the effects that its handler carried out.
+//! Splits a run into reactions: one input of a process, and the effects that its handler carried
+//! out.
 
 use alloc::{collections::BTreeMap, vec, vec::Vec};
 
@@ -140,7 +141,8 @@ impl<'a> Reaction<'a> {
                 || self.has(|event| matches!(event, Event::Noted { note: Note::Ended { .. }, .. })))
     }
 
-    /// Returns the step that best shows the reaction: its decision, or else its last effect or its input.
+    /// Returns the step that best shows the reaction: its decision, or else its last effect or its
+    /// input.
     pub(super) fn main_step(&self) -> u32 {
         let decides =
             |(_, event): &&(u32, &Event)| self.decision.is_some() && event.new_decision().is_some();
@@ -148,8 +150,8 @@ impl<'a> Reaction<'a> {
         step.map_or(self.step, |(step, _)| step)
     }
 
-    /// Returns the line of the first effect in the handler's own text, or else that of the handler. An effect in a
-    /// helper function does not show why it was chosen.
+    /// Returns the line of the first effect in the handler's own text, or else that of the handler.
+    /// An effect in a helper function does not show why it was chosen.
     pub(super) fn line(&self, trace: &Trace) -> Option<u32> {
         let has_failed = |(_, event): &&(u32, &Event)| {
             matches!(event, Event::Noted { note: Note::Broken { .. }, .. })
@@ -160,7 +162,8 @@ impl<'a> Reaction<'a> {
         failure.or_else(own).or(self.handler).or_else(|| self.effects().find_map(line))
     }
 
-    /// Returns the line of the first effect, if a helper function of the handler requested all effects.
+    /// Returns the line of the first effect, if a helper function of the handler requested all
+    /// effects.
     pub(super) fn helper_line(&self, trace: &Trace) -> Option<u32> {
         let line = self.effects().find_map(|(step, _)| trace.steps[step as usize].line)?;
         (self.line(trace) == self.handler && self.handler != Some(line)).then_some(line)

@@ -89,7 +89,8 @@ fn learned(
     })
 }
 
-/// Returns the index of the restart or the timeout at which a process asked for the decision that it learns in a reaction.
+/// Returns the index of the restart or the timeout at which a process asked for the decision that
+/// it learns in a reaction.
 fn question(reactions: &[Reaction<'_>], reaction: &Reaction<'_>) -> Option<usize> {
     let index = reactions[reaction.trigger?].trigger?;
     let question = &reactions[index];
@@ -98,7 +99,8 @@ fn question(reactions: &[Reaction<'_>], reaction: &Reaction<'_>) -> Option<usize
     (is_own && (question.is_restart() || question.is_timeout())).then_some(index)
 }
 
-/// Returns the first timeout after a step at which either end of a missing message sends something to the other, unless it gives up.
+/// Returns the first timeout after a step at which either end of a missing message sends something
+/// to the other, unless it gives up.
 fn retried<'a>(
     Run { trace, reactions, .. }: Run<'a>,
     missing: &MessageView,

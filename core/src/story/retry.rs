@@ -32,8 +32,8 @@ pub struct Retry {
 impl Retry {
     /// Retries each aborted transaction that fits in the script and then commits.
     ///
-    /// Returns `None` if there is no such transaction, or unless the run is one of a built-in store that has finished
-    /// without an anomaly.
+    /// Returns `None` if there is no such transaction, or unless the run is one of a built-in store
+    /// that has finished without an anomaly.
     pub fn of(trace: &Trace) -> Option<Self> {
         let run = settled(trace)?;
         let mut replay = None;
@@ -55,7 +55,8 @@ impl Retry {
 
     /// Returns a run without the retries that end its script, which other rules may not need.
     ///
-    /// Returns `None` if it has none, if a fault involves one, or unless the run has finished without an anomaly.
+    /// Returns `None` if it has none, if a fault involves one, or unless the run has finished
+    /// without an anomaly.
     pub fn removed_from(trace: &Trace) -> Option<Trace> {
         let shorter = trace.setup.workload()?.without_retries()?;
         settled(trace)?;
@@ -86,7 +87,8 @@ fn settled(trace: &Trace) -> Option<Store<'_>> {
         .filter(|run| run.harm.is_none() && Ending::of(trace, &verdict).is_settled())
 }
 
-/// Replays a run with one more retry. Returns `None` unless it commits, and the other transactions end as before.
+/// Replays a run with one more retry. Returns `None` unless it commits, and the other transactions
+/// end as before.
 fn with_retry(trace: &Trace, client: ProcessId) -> Option<Trace> {
     let ordered = in_order(trace)?;
     let longer = Workload::of(&ordered.setup())?.with_retry(client.index())?;
@@ -105,7 +107,8 @@ fn values(transaction: &Transaction) -> Vec<Option<i64>> {
     transaction.statements.iter().map(|statement| statement.value).collect()
 }
 
-/// Runs `scenario` with another script. Returns `None` unless it has as many faults as the `original` run.
+/// Runs `scenario` with another script. Returns `None` unless it has as many faults as the
+/// `original` run.
 fn replayed(original: &Trace, scenario: &Scenario, workload: Workload) -> Option<Trace> {
     // The number of clients determines the ids of the shards, so the faults must be converted.
     let scripted = scenario.draft().with_workload(workload).ok()?;

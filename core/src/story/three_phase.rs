@@ -1,4 +1,5 @@
-//! Explains three-phase commit by who knew of PRE-COMMIT when a participant had to decide without the coordinator.
+//! Explains three-phase commit by who knew of PRE-COMMIT when a participant had to decide without
+//! the coordinator.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -23,11 +24,13 @@ pub(super) enum Fact {
     Informed(ProcessSet),
     /// The coordinator committed without the acknowledgements of these participants.
     Suspected { who: ProcessId, silent: ProcessSet },
-    /// A process took over, and decided from its own state and those of the processes that answered.
+    /// A process took over, and decided from its own state and those of the processes that
+    /// answered.
     Terminated { who: ProcessId, heard: ProcessSet, knew: ProcessSet, decision: Decision },
 }
 
-/// Returns the account of a run in which every participant voted YES, and a timeout or a restart then mattered.
+/// Returns the account of a run in which every participant voted YES, and a timeout or a restart
+/// then mattered.
 pub(super) fn chain<'a>(
     run: Run<'a>,
     deviation: Option<Deviation<'a>>,
@@ -119,7 +122,8 @@ fn knew(trace: &Trace, id: ProcessId, step: u32) -> bool {
         || trace.events_until(step).iter().any(logs)
 }
 
-/// Returns the last reaction, up to this one and since its last restart, in which a process asked for the others' states.
+/// Returns the last reaction, up to this one and since its last restart, in which a process asked
+/// for the others' states.
 fn poll(Run { reactions, .. }: Run<'_>, index: usize) -> Option<usize> {
     let asks = |event: &Event| match event {
         Event::Sent { name, again: false, .. } => Keyword::of(name) == Some(Keyword::Poll),
@@ -131,7 +135,8 @@ fn poll(Run { reactions, .. }: Run<'_>, index: usize) -> Option<usize> {
         .find(|earlier| reactions[*earlier].has(asks))
 }
 
-/// Describes a decision that follows from who knew of PRE-COMMIT. Under quorum rules, a newer PRE-ABORT can outweigh that.
+/// Describes a decision that follows from who knew of PRE-COMMIT. Under quorum rules, a newer
+/// PRE-ABORT can outweigh that.
 fn terminated(run: Run<'_>, index: usize) -> Option<Link<'_>> {
     let trace = run.trace;
     let reaction = &run.reactions[index];
@@ -161,7 +166,8 @@ fn reports_pre_commit(answer: &str) -> bool {
         && answer.split(' ').nth(1).is_none_or(|state| state == QUORUM_PRE_COMMITTED)
 }
 
-/// Describes a coordinator that commits when its wait for the acknowledgements of PRE-COMMIT times out.
+/// Describes a coordinator that commits when its wait for the acknowledgements of PRE-COMMIT times
+/// out.
 fn suspected(Run { trace, reactions, .. }: Run<'_>, index: usize) -> Option<Link<'_>> {
     let reaction = &reactions[index];
     let who = reaction.process;

@@ -1,7 +1,8 @@
 //! Replays a run with other options and the same faults.
 //!
-//! A trigger that counts events, such as "the 2nd log write", can name another moment or none once the rules change.
-//! Each fault is therefore tied to what its process was doing, and the replay is checked for every one of them.
+//! A trigger that counts events, such as "the 2nd log write", can name another moment or none once
+//! the rules change. Each fault is therefore tied to what its process was doing, and the replay is
+//! checked for every one of them.
 
 mod difference;
 
@@ -23,7 +24,8 @@ use crate::{
 };
 pub(super) use difference::{Difference, differences};
 
-/// The limit on a run's steps times its interventions. Carrying one intervention to other rules replays the run.
+/// The limit on a run's steps times its interventions. Carrying one intervention to other rules
+/// replays the run.
 const MAX_CARRIED_STEPS: u64 = 100_000;
 
 /// The faults of a run, in a form that other rules can replay.
@@ -37,14 +39,17 @@ pub(super) struct Faults<'a> {
 
 /// A run under other options.
 pub(super) struct Variation {
-    /// The replay. It has the display names of the original run, and every intervention of its scenario takes effect.
+    /// The replay. It has the display names of the original run, and every intervention of its
+    /// scenario takes effect.
     pub(super) trace: Trace,
     /// The verdict at the end of the replay.
     pub(super) verdict: Verdict,
     pub(super) ending: Ending,
-    /// The steps in the original run of the faults whose trigger or message does not occur in the replay.
+    /// The steps in the original run of the faults whose trigger or message does not occur in the
+    /// replay.
     pub(super) untriggered: Vec<u32>,
-    /// Whether every other fault and repair happens in the replay. If not, the replay says nothing about them.
+    /// Whether every other fault and repair happens in the replay. If not, the replay says nothing
+    /// about them.
     pub(super) has_other_faults: bool,
     /// An estimate of the work that the replay took, in the unit of [`simulate_to_end`].
     pub(super) work: u64,
@@ -58,7 +63,8 @@ impl Variation {
 
     /// Replays a run without its mistakes. Returns `None` if it has none, or is too long.
     ///
-    /// The right rules may be slower, so a crash at a given time is tied to the event before it where that is possible.
+    /// The right rules may be slower, so a crash at a given time is tied to the event before it
+    /// where that is possible.
     pub(super) fn without_mistakes(trace: &Trace) -> Option<Self> {
         mistake::enabled(&trace.scenario).next()?;
         let faults = Faults::of(trace)?;
@@ -71,7 +77,8 @@ impl Variation {
 }
 
 impl<'a> Faults<'a> {
-    /// Returns the faults of a run, or `None` if the run is too long or its protocol is not built in.
+    /// Returns the faults of a run, or `None` if the run is too long or its protocol is not built
+    /// in.
     pub(super) fn of(trace: &'a Trace) -> Option<Self> {
         let taken = Taken::in_scenario_order(trace);
         let size = u64::from(trace.len()) * taken.len() as u64;
@@ -86,12 +93,14 @@ impl<'a> Faults<'a> {
         Some(Self { trace, scenario: anchored(&draft.build().ok()?), steps })
     }
 
-    /// Like [`Self::under`], with each crash at a given time tied to an event. Returns `None` if there is no such crash.
+    /// Like [`Self::under`], with each crash at a given time tied to an event. Returns `None` if
+    /// there is no such crash.
     pub(super) fn aligned_under(&self, choices: &Draft) -> Option<Variation> {
         self.with_anchored_crashes()?.under(choices)
     }
 
-    /// Returns the same faults with each crash at a given time tied to an event, or `None` if there is no such crash.
+    /// Returns the same faults with each crash at a given time tied to an event, or `None` if there
+    /// is no such crash.
     fn with_anchored_crashes(&self) -> Option<Self> {
         let mut draft = self.scenario.draft();
         for (intervention, step) in draft.interventions.iter_mut().zip(&self.steps) {
@@ -113,7 +122,8 @@ impl<'a> Faults<'a> {
         self.steps.iter().copied().zip(faults).filter(|(_, fault)| !is_scheduling(fault))
     }
 
-    /// Replays the faults with the protocol and options of `choices`. Returns `None` if those are invalid.
+    /// Replays the faults with the protocol and options of `choices`. Returns `None` if those are
+    /// invalid.
     pub(super) fn under(&self, choices: &Draft) -> Option<Variation> {
         let choices = Draft { notes: Notes::default(), ..choices.clone() };
         let carried = edited(&self.scenario, |draft| *draft = choices);
@@ -161,7 +171,8 @@ impl<'a> Faults<'a> {
         Some(Variation { trace: replay, verdict, ending, untriggered, has_other_faults, work })
     }
 
-    /// Returns whether the trigger of the intervention at index `place` of a replay names another moment than that of its `origin`.
+    /// Returns whether the trigger of the intervention at index `place` of a replay names another
+    /// moment than that of its `origin`.
     fn is_displaced(&self, origin: usize, replay: &Trace, place: usize) -> bool {
         let here = self.steps[origin];
         let Some(there) = step_of(replay, place) else { return false };
@@ -183,7 +194,8 @@ fn to_end(replay: Trace) -> Trace {
     continued(&replay).map_or(replay, |longer| simulate_to_end(&longer).0)
 }
 
-/// Returns whether the fault at index `place` does not happen because its trigger or its message never occurs.
+/// Returns whether the fault at index `place` does not happen because its trigger or its message
+/// never occurs.
 fn lacks_trigger(replay: &Trace, place: usize) -> bool {
     let Intervention { trigger, mut fault } = replay.scenario.interventions[place].clone();
     let is_unsent = fault.message_mut().is_some_and(|message| replay.message(*message).is_none());
@@ -212,7 +224,8 @@ pub(super) fn step_of(trace: &Trace, place: usize) -> Option<u32> {
         .map(bounded)
 }
 
-/// Removes the interventions that have no effect, because the command line rejects a link that has one.
+/// Removes the interventions that have no effect, because the command line rejects a link that has
+/// one.
 pub(super) fn without_idle_interventions(replay: Trace) -> Option<Trace> {
     if replay.refused.is_empty() {
         return Some(replay);
@@ -226,7 +239,8 @@ pub(super) fn without_idle_interventions(replay: Trace) -> Option<Trace> {
     Some(simulate_to_end(&draft.build().ok()?).0)
 }
 
-/// Identifies the messages of an intervention by name, including one that its trigger finds by counting sends.
+/// Identifies the messages of an intervention by name, including one that its trigger finds by
+/// counting sends.
 fn portable(trace: &Trace, intervention: &Intervention) -> Intervention {
     let mut named = by_name(trace, intervention);
     if let Trigger::AfterSend { process, nth } = named.trigger {

@@ -1,7 +1,8 @@
 //! Writes and reads the lines of an index.
 //!
-//! The first line is the number of documents. Every other line is a term, followed by groups of documents, with tabs
-//! between them. A group is a letter for an impact, and the documents in which the term has that impact.
+//! The first line is the number of documents. Every other line is a term, followed by groups of
+//! documents, with tabs between them. A group is a letter for an impact, and the documents in which
+//! the term has that impact.
 
 use alloc::{collections::BTreeMap, format, string::String, vec::Vec};
 use core::fmt::Write as _;
@@ -23,13 +24,15 @@ pub(super) const NAME: usize = 1;
 /// The bit in the impact of a [`PHRASE`] that marks a title, or one of a list of symptoms.
 pub(super) const TITLE: usize = 2;
 
-/// The weighted frequency, in hundredths of an occurrence, at which a term has half the greatest impact. It is BM25's k1.
+/// The weighted frequency, in hundredths of an occurrence, at which a term has half the greatest
+/// impact. It is BM25's k1.
 const SATURATION: usize = 220;
 
 /// The terms of one document.
 #[derive(Default)]
 struct Document {
-    /// The heaviest field of each stem apart from the body, and its number of occurrences in the body.
+    /// The heaviest field of each stem apart from the body, and its number of occurrences in the
+    /// body.
     stems: BTreeMap<String, (usize, usize)>,
     /// The impact of each name and title.
     phrases: BTreeMap<String, usize>,
@@ -64,7 +67,8 @@ impl Document {
         document
     }
 
-    /// Returns each term with its impact, which is the part of BM25F that does not depend on the query.
+    /// Returns each term with its impact, which is the part of BM25F that does not depend on the
+    /// query.
     fn impacts(self, average_length: usize) -> impl Iterator<Item = (String, usize)> {
         let dilution = 50 + 50 * self.length / average_length;
         let stems = self.stems.into_iter().map(move |(stem, (field, occurrences))| {

@@ -1,4 +1,5 @@
-//! Turns a text into search terms. Documents and queries go through the same steps, so a stem need not be a word.
+//! Turns a text into search terms. Documents and queries go through the same steps, so a stem need
+//! not be a word.
 
 use alloc::{string::String, vec::Vec};
 
@@ -10,7 +11,8 @@ const STOP_WORDS: &str = "a about actually after also am an and any anybody anyo
     then there these they this those to us use used uses using ve versus vs want was we were what whats when where \
     which while who why will with without won would you your";
 
-/// Multi-word phrases, each with the single term that replaces it. A phrase precedes those that it begins with.
+/// Multi-word phrases, each with the single term that replaces it. A phrase precedes those that it
+/// begins with.
 const PHRASES: &[(&str, &str)] = &[
     ("compensating transaction", "compensation"),
     ("compensating transactions", "compensation"),
@@ -152,7 +154,8 @@ fn is_stop_word(word: &str) -> bool {
         .any(|(start, _)| is_boundary(start.wrapping_sub(1)) && is_boundary(start + word.len()))
 }
 
-/// Returns the stem that the forms and spellings of an ASCII word share. The steps are a small subset of Porter's (1980).
+/// Returns the stem that the forms and spellings of an ASCII word share. The steps are a small
+/// subset of Porter's (1980).
 fn stem(word: &str) -> String {
     let mut word = String::from(word);
     for (spelling, common) in SPELLINGS {

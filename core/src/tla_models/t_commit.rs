@@ -1,11 +1,11 @@
 //! Module `TCommit`: the protocol-independent specification of transaction commit.
 //!
-//! Each resource manager prepares independently. A prepared one may commit if all are prepared or committed, and an
-//! undecided one may abort if none has committed. Both actions read the global state, which a distributed protocol has
-//! to replace with messages.
+//! Each resource manager prepares independently. A prepared one may commit if all are prepared or
+//! committed, and an undecided one may abort if none has committed. Both actions read the global
+//! state, which a distributed protocol has to replace with messages.
 //!
-//! With N resource managers there are 3ᴺ + 2ᴺ − 1 states, and the depth is 2N + 1. The count covers two cases: any mix
-//! of working, prepared and aborted, and any mix of prepared and committed.
+//! With N resource managers there are 3ᴺ + 2ᴺ − 1 states, and the depth is 2N + 1. The count covers
+//! two cases: any mix of working, prepared and aborted, and any mix of prepared and committed.
 
 use alloc::{string::String, vec::Vec};
 use core::fmt;

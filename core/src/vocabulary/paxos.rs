@@ -79,7 +79,8 @@ impl Votes {
         Some(Self { ballot: ballot.parse().ok()?, are_yes: values == " prepared" })
     }
 
-    /// Returns the word for the values. A later leader proposes Abort in place of a vote that it cannot find.
+    /// Returns the word for the values. A later leader proposes Abort in place of a vote that it
+    /// cannot find.
     const fn word(self) -> &'static str {
         match (self.are_yes, self.ballot) {
             (true, _) => "YES",

@@ -107,8 +107,9 @@ mod tests {
 
     #[test]
     fn an_orchestrated_saga_that_completes() {
-        // A step takes 4 ticks for the saga log, 10 for the request, 2 of work, 4 for the effect and 10 for the reply.
-        // So T1 takes effect at 20, T2 at 50 and T3 at 80. O gets the last reply at 90 and logs the end at 94.
+        // A step takes 4 ticks for the saga log, 10 for the request, 2 of work, 4 for the effect
+        // and 10 for the reply. So T1 takes effect at 20, T2 at 50 and T3 at 80. O gets the last
+        // reply at 90 and logs the end at 94.
         assert_eq!(spans(draft("saga-orchestrated")), [94 - 20, 94 - 50, 94 - 80]);
     }
 
@@ -122,8 +123,8 @@ mod tests {
 
     #[test]
     fn a_choreographed_saga() {
-        // An event takes 10 ticks and a step 6, so T1 takes effect at 6, T2 at 22 and T3 at 38. The bus gets the last
-        // event at 48 and logs the end at 52.
+        // An event takes 10 ticks and a step 6, so T1 takes effect at 6, T2 at 22 and T3 at 38. The
+        // bus gets the last event at 48 and logs the end at 52.
         assert_eq!(spans(draft("saga-choreographed")), [52 - 6, 52 - 22, 52 - 38]);
         // T3 is refused at 38, C2 is written at 54, C1 at 70.
         assert_eq!(spans(refused_at(draft("saga-choreographed"), 3)), [70 - 6, 54 - 22, 0]);

@@ -90,7 +90,8 @@ impl Diagram {
         out
     }
 
-    /// Returns the markup of the arrows and labels of the wanted messages that overlap a range of x coordinates.
+    /// Returns the markup of the arrows and labels of the wanted messages that overlap a range of x
+    /// coordinates.
     pub fn messages(&self, window: &Range<i32>, is_wanted: impl Fn(MessageId) -> bool) -> String {
         let mut out = self.arrows(window, &is_wanted);
         for label in self.labels.iter().filter(|label| overlaps(window, &label.extent)) {

@@ -8,7 +8,8 @@ pub(super) const MAX_LABEL: i32 = 260;
 
 /// The widths of the ASCII characters from the space on, in tenths of a pixel.
 ///
-/// They are those of the widest common system font, `DejaVu Sans`, at 12 px, so text fits in the others too.
+/// They are those of the widest common system font, `DejaVu Sans`, at 12 px, so text fits in the
+/// others too.
 const WIDTHS: [u8; 95] = [
     38, 48, 55, 101, 76, 114, 94, 33, 47, 47, 60, 101, 38, 43, 38, 40, 76, 76, 76, 76, 76, 76, 76,
     76, 76, 76, 40, 40, 101, 101, 101, 64, 120, 82, 82, 84, 92, 76, 69, 93, 90, 35, 35, 79, 67,

@@ -42,12 +42,14 @@ impl Program {
         )
     }
 
-    /// Returns whether the program is written in another language than the Lab's, whether it is running or recorded.
+    /// Returns whether the program is written in another language than the Lab's, whether it is
+    /// running or recorded.
     pub fn is_external(&self) -> bool {
         self.external().is_some()
     }
 
-    /// Returns whether the program is a recording, which contains only the replies that one run needs.
+    /// Returns whether the program is a recording, which contains only the replies that one run
+    /// needs.
     pub fn is_recording(&self) -> bool {
         self.external().is_some_and(|it| it.is_recording)
     }
@@ -57,8 +59,9 @@ impl Program {
         self.external()?.declarations.source.as_ref()
     }
 
-    /// Describes the logs that the runs and searches of this program have not covered so far, if there are any. That is the
-    /// case if a repeated record was omitted, or if a search reached its limit on the copies of a record.
+    /// Describes the logs that the runs and searches of this program have not covered so far, if
+    /// there are any. That is the case if a repeated record was omitted, or if a search reached its
+    /// limit on the copies of a record.
     ///
     /// The text is a clause without a full stop, which belongs to the bounds of a pass.
     pub fn log_bound(&self) -> Option<String> {
@@ -74,10 +77,12 @@ impl Program {
         if let Content::External(external) = &self.0.content { Some(external) } else { None }
     }
 
-    /// Returns whether a label without fields, such as `DO`, also refers to messages such as `DO(0)`.
+    /// Returns whether a label without fields, such as `DO`, also refers to messages such as
+    /// `DO(0)`.
     ///
-    /// It does not if a recording has a message with exactly that name, because earlier releases counted only those
-    /// messages. The messages of a workflow have no fields, but their names may contain parentheses.
+    /// It does not if a recording has a message with exactly that name, because earlier releases
+    /// counted only those messages. The messages of a workflow have no fields, but their names may
+    /// contain parentheses.
     pub(crate) fn is_type_label(&self, label: &str) -> bool {
         let is_bare = |it: &External| it.bare_messages.iter().any(|name| name == label);
         self.is_lab() || self.external().is_some_and(|it| !is_bare(it))
@@ -88,7 +93,8 @@ impl Program {
         self.external().map_or(0, |it| it.replies.misses())
     }
 
-    /// Calls `work`, and returns a recording of the replies that it needed. Returns `None` for a Lab program.
+    /// Calls `work`, and returns a recording of the replies that it needed. Returns `None` for a
+    /// Lab program.
     pub(crate) fn record(&self, with_source: bool, work: &mut dyn FnMut()) -> Option<Self> {
         let external = self.external()?;
         let mut greeting: Value = serde_json::from_str(external.text.lines().next()?).ok()?;

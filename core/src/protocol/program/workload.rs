@@ -12,7 +12,8 @@ use coordinator_lab as lab;
 use super::{ANY_PROGRAM, Content, Program};
 use crate::protocol::{Script, Workload};
 
-/// A workload with its text and its script, which every build of a scenario needs without linking their code.
+/// A workload with its text and its script, which every build of a scenario needs without linking
+/// their code.
 pub(super) struct Stored {
     workload: Workload,
     pub(super) text: String,

@@ -5,7 +5,8 @@ use core::sync::atomic::{AtomicU8, AtomicU32, Ordering::Relaxed};
 
 use super::{External, LogMode};
 
-/// The number of copies of a record that a search keeps in a full log. A log with this many stands for those with more.
+/// The number of copies of a record that a search keeps in a full log. A log with this many stands
+/// for those with more.
 pub(crate) const MAX_RECORD_COPIES: usize = 5;
 /// The numbers of copies with which a restart is compared when the log has [`MAX_RECORD_COPIES`].
 pub(crate) const PROBED_COPIES: [usize; 4] = [6, 7, 8, 256];
@@ -30,7 +31,8 @@ pub(crate) enum Repeat {
 /// The observations about a program since it was started.
 #[derive(Default)]
 pub(crate) struct Repeats {
-    /// For each kind of [`Repeat`], the index of the latest record type plus one, or 0 if there is none.
+    /// For each kind of [`Repeat`], the index of the latest record type plus one, or 0 if there is
+    /// none.
     records: [AtomicU8; 4],
     /// The number of [`Repeat::Counted`] observations. It wraps around.
     counted: AtomicU32,
@@ -54,7 +56,8 @@ impl External {
         self.record_type(name).into_iter().for_each(|it| self.observe(Repeat::Omitted, it));
     }
 
-    /// Returns a number that changes with each [`Repeat::Counted`] observation. A search proves nothing if it changes.
+    /// Returns a number that changes with each [`Repeat::Counted`] observation. A search proves
+    /// nothing if it changes.
     pub(crate) fn counted_restarts(&self) -> u32 {
         self.repeats.counted.load(Relaxed)
     }
@@ -86,7 +89,8 @@ impl External {
         })
     }
 
-    /// Returns the reason why a search within a fault budget is inconclusive, if a restart counts records.
+    /// Returns the reason why a search within a fault budget is inconclusive, if a restart counts
+    /// records.
     pub(crate) fn why_counted(&self) -> Option<String> {
         Some(format!(
             "the search keeps at most {MAX_RECORD_COPIES} copies of the record `{}` in a log, but the process restarts \
@@ -95,7 +99,8 @@ impl External {
         ))
     }
 
-    /// Returns the reason why there is no proof without a fault budget, if a record keeps repeating.
+    /// Returns the reason why there is no proof without a fault budget, if a record keeps
+    /// repeating.
     pub(crate) fn why_unproved(&self) -> Option<String> {
         Some(format!(
             "the record `{}` can be written {MAX_RECORD_COPIES} or more times, and a proof cannot cover logs of every \

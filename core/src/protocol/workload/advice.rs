@@ -23,7 +23,8 @@ pub(super) fn comment(line: &str) -> Option<Problem> {
     (has_mark || line.starts_with("--")).then_some(Problem::Comment)
 }
 
-/// Returns the end of the error for an unexpected token, which is empty unless the token is from another notation.
+/// Returns the end of the error for an unexpected token, which is empty unless the token is from
+/// another notation.
 pub(super) fn for_token(tokens: Tokens<'_>) -> &'static str {
     let word = tokens.peek();
     let rest = tokens.0.trim_start();

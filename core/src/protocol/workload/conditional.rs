@@ -24,8 +24,8 @@ impl Workload {
         self.transactions[write.transaction][write.place].formula()?.condition()
     }
 
-    /// Returns a key that a condition tests after its transaction has read it without a lock. A write's own key is
-    /// preferred, because that is how a version is checked.
+    /// Returns a key that a condition tests after its transaction has read it without a lock. A
+    /// write's own key is preferred, because that is how a version is checked.
     pub(crate) fn key_tested_after_read(&self) -> Option<u8> {
         let mut tested = Vec::new();
         for write in self.conditional_writes() {
@@ -40,7 +40,8 @@ impl Workload {
         tested.into_iter().min_by_key(|(_, is_own)| !is_own).map(|(key, _)| key)
     }
 
-    /// Names a write, as in `write of child`, or `write of child (operation 3)` if its transaction has several.
+    /// Names a write, as in `write of child`, or `write of child (operation 3)` if its transaction
+    /// has several.
     pub(crate) fn write_name(&self, write: ConditionalWrite) -> String {
         let statements = &self.transactions[write.transaction];
         let key = statements[write.place].key();
@@ -51,8 +52,8 @@ impl Workload {
         }
     }
 
-    /// Returns a copy without an order, in which the `skipped` writes match no row. Returns `None` if a transaction
-    /// would have too many statements.
+    /// Returns a copy without an order, in which the `skipped` writes match no row. Returns `None`
+    /// if a transaction would have too many statements.
     pub(crate) fn without_writes(&self, skipped: &[ConditionalWrite]) -> Option<Self> {
         let remaining = |(transaction, statements): (usize, &Vec<Statement>)| {
             let kept = self.remaining(transaction, statements.len(), skipped);
@@ -71,8 +72,9 @@ impl Workload {
 
     /// Returns the first `count` statements of a transaction, without the `skipped` writes.
     ///
-    /// A skipped atomic update must still look at its row, so it becomes a read, and no transaction becomes empty. It
-    /// leaves no lock and gives the client no value, so the next statement on its key may be an atomic update too.
+    /// A skipped atomic update must still look at its row, so it becomes a read, and no transaction
+    /// becomes empty. It leaves no lock and gives the client no value, so the next statement on its
+    /// key may be an atomic update too.
     pub(crate) fn remaining(
         &self,
         transaction: usize,
@@ -89,7 +91,8 @@ impl Workload {
                 continue;
             }
 
-            // After the read that replaces a skipped update, a write is atomic only with a lock of its own.
+            // After the read that replaces a skipped update, a write is atomic only with a lock of
+            // its own.
             if is_update && !statement.is_update(&kept) {
                 kept.push(Statement::ReadForUpdate(key));
             }

@@ -8,8 +8,8 @@ use thiserror::Error;
 use super::Workload;
 use crate::protocol::ScriptError;
 
-/// An error from parsing a script or changing a [`Workload`]. It is displayed as a position and a sentence without a
-/// full stop.
+/// An error from parsing a script or changing a [`Workload`]. It is displayed as a position and a
+/// sentence without a full stop.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("{place}{problem}")]
 pub struct WorkloadError {

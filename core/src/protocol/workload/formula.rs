@@ -4,8 +4,9 @@ use alloc::vec::Vec;
 
 /// The value that a write stores.
 ///
-/// A key in a formula stands for the value that the same transaction last read or wrote. The parser ensures that there
-/// is one, except for the key of an [atomic update](super::Statement::Write), which stands for the value in the store.
+/// A key in a formula stands for the value that the same transaction last read or wrote. The parser
+/// ensures that there is one, except for the key of an [atomic update](super::Statement::Write),
+/// which stands for the value in the store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Formula {
     pub(super) key: u8,
@@ -80,12 +81,14 @@ impl Formula {
         &self.sum
     }
 
-    /// Returns the condition. If it is false, the write stores the value that the transaction last saw in the key.
+    /// Returns the condition. If it is false, the write stores the value that the transaction last
+    /// saw in the key.
     pub const fn condition(&self) -> Option<&Condition> {
         self.condition.as_ref()
     }
 
-    /// Returns the value that the write stores. `value_of` gives the value that the transaction last saw in a key.
+    /// Returns the value that the write stores. `value_of` gives the value that the transaction
+    /// last saw in a key.
     pub fn evaluate(&self, value_of: &dyn Fn(u8) -> i64) -> i64 {
         if self.condition.as_ref().is_none_or(|it| it.holds(value_of)) {
             self.sum.evaluate(value_of)

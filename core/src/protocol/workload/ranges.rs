@@ -1,7 +1,9 @@
-//! Bounds the values of a script by interval arithmetic, to find the conditions that are true in every run.
+//! Bounds the values of a script by interval arithmetic, to find the conditions that are true in
+//! every run.
 //!
-//! A key in a formula may stand for any value that the key has had so far. This covers every isolation level, aborts and
-//! skipped writes, provided that no statement is computed from its own result.
+//! A key in a formula may stand for any value that the key has had so far. This covers every
+//! isolation level, aborts and skipped writes, provided that no statement is computed from its own
+//! result.
 
 use alloc::{collections::BTreeMap, vec::Vec};
 
@@ -15,7 +17,8 @@ type Ranges = [Range; Workload::MAX_KEYS];
 type Progress = [usize; Workload::MAX_TRANSACTIONS];
 
 impl Workload {
-    /// Returns the writes with `if`, except those whose conditions are true in every order of the statements.
+    /// Returns the writes with `if`, except those whose conditions are true in every order of the
+    /// statements.
     pub(crate) fn possibly_false_writes(&self) -> Vec<ConditionalWrite> {
         let end: Progress =
             core::array::from_fn(|index| self.transactions.get(index).map_or(0, Vec::len));
@@ -31,7 +34,8 @@ impl Workload {
         writes
     }
 
-    /// Returns the ranges of all values that the keys can have had, in any order of the statements up to `progress`.
+    /// Returns the ranges of all values that the keys can have had, in any order of the statements
+    /// up to `progress`.
     fn ranges(&self, progress: Progress, known: &mut BTreeMap<Progress, Ranges>) -> Ranges {
         if let Some(ranges) = known.get(&progress) {
             return *ranges;

@@ -13,8 +13,8 @@ impl Workload {
         self.originals.iter().position(|original| *original == Some(transaction))
     }
 
-    /// Returns a copy that ends with a retry of `original`. Returns `None` if the script is full, or if `original` is a
-    /// retry or already has one.
+    /// Returns a copy that ends with a retry of `original`. Returns `None` if the script is full,
+    /// or if `original` is a retry or already has one.
     pub(crate) fn with_retry(&self, original: usize) -> Option<Self> {
         let statements = self.transactions.get(original)?;
         if self.original_of(original).or_else(|| self.retry_of(original)).is_some() {
@@ -27,7 +27,8 @@ impl Workload {
         Some(copy)
     }
 
-    /// Returns a copy without the retries at the end of the script, or `None` if it does not end with one.
+    /// Returns a copy without the retries at the end of the script, or `None` if it does not end
+    /// with one.
     pub(crate) fn without_retries(&self) -> Option<Self> {
         let count = self.transactions.len();
         let kept = self.originals[..count].iter().rposition(Option::is_none)? + 1;

@@ -202,7 +202,8 @@ impl Client {
         }
     }
 
-    /// Handles a completed operation. A shard in a new incarnation has forgotten earlier operations.
+    /// Handles a completed operation. A shard in a new incarnation has forgotten earlier
+    /// operations.
     fn done(
         &mut self,
         cx: Cx<'_>,
@@ -244,8 +245,8 @@ impl Client {
         out.arm(Wait::Votes);
     }
 
-    /// BHG 3.4: under the policy "timeout" this may be a deadlock. Under wait-die it can only be a failure, or a lock
-    /// that is held for long.
+    /// BHG 3.4: under the policy "timeout" this may be a deadlock. Under wait-die it can only be a
+    /// failure, or a lock that is held for long.
     fn no_answer(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         if cx.locking.deadlock == Deadlock::Timeout {
             return self.abort(cx, ProcessSet::EMPTY, out);
@@ -263,7 +264,8 @@ impl Client {
         out.arm(Wait::Answer);
     }
 
-    /// PD 2.2: the commit timestamp is taken once every write is prepared. Without writes, there is nothing to date.
+    /// PD 2.2: the commit timestamp is taken once every write is prepared. Without writes, there is
+    /// nothing to date.
     fn voted(&mut self, cx: Cx<'_>, out: &mut Out) {
         out.disarm(Wait::Votes);
 
@@ -297,7 +299,8 @@ impl Client {
         }
     }
 
-    /// R* 3, presumed abort: nothing is written or acknowledged. A shard that has aborted its part is not told.
+    /// R* 3, presumed abort: nothing is written or acknowledged. A shard that has aborted its part
+    /// is not told.
     fn abort(&mut self, cx: Cx<'_>, undone: ProcessSet, out: &mut Out) {
         out.disarm(Wait::Answer);
         out.disarm(Wait::Votes);

@@ -1,5 +1,5 @@
-//! Key locks and their wait queue (BHG 3.5, strict two-phase locking). A transaction is identified by its client, and
-//! lower numbers are older.
+//! Key locks and their wait queue (BHG 3.5, strict two-phase locking). A transaction is identified
+//! by its client, and lower numbers are older.
 
 use alloc::{vec, vec::Vec};
 
@@ -50,9 +50,9 @@ impl Locks {
         Self { held: vec![Held::default(); NAMES.len()], queue: vec![] }
     }
 
-    /// Returns the transactions that a request must wait for: conflicting holders and earlier requesters. An upgrade
-    /// bypasses the queue, because all queued requests already wait for its holder. Requests that wait without
-    /// needing a lock do not delay others.
+    /// Returns the transactions that a request must wait for: conflicting holders and earlier
+    /// requesters. An upgrade bypasses the queue, because all queued requests already wait for its
+    /// holder. Requests that wait without needing a lock do not delay others.
     pub(super) fn in_the_way(&self, wish: Wish, needs_lock: impl Fn(Wish) -> bool) -> ProcessSet {
         let held = self.held[usize::from(wish.key())];
         let holders =

@@ -1,4 +1,5 @@
-//! The store at three isolation levels that keep several versions of each key, so that readers take no locks.
+//! The store at three isolation levels that keep several versions of each key, so that readers take
+//! no locks.
 //!
 //! - **BBG**: Berenson, Bernstein, Gray, Melton, E. O'Neil, P. O'Neil, "A Critique of ANSI SQL Isolation Levels",
 //!   SIGMOD 1995, for snapshot isolation.
@@ -7,8 +8,9 @@
 //! - **PD**: Peng, Dabek, "Large-scale Incremental Processing Using Distributed Transactions and Notifications", OSDI
 //!   2010 (Percolator), for the timestamp service and the reader's wait.
 //!
-//! The client, the shard and the commit are those of the [locking store](super). At every level, a write or a read
-//! `FOR UPDATE` locks its key until the transaction ends, and a timeout resolves deadlocks.
+//! The client, the shard and the commit are those of the [locking store](super). At every level, a
+//! write or a read `FOR UPDATE` locks its key until the transaction ends, and a timeout resolves
+//! deadlocks.
 //!
 //! **Read committed.** A read returns the transaction's own write, or else the latest version that the shard has
 //! committed.

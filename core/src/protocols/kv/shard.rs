@@ -1,4 +1,5 @@
-//! A shard, which stores keys, grants locks and votes. After voting YES, it waits indefinitely for the decision.
+//! A shard, which stores keys, grants locks and votes. After voting YES, it waits indefinitely for
+//! the decision.
 
 mod statements;
 
@@ -58,8 +59,8 @@ enum Branch {
 }
 
 impl Shard {
-    /// R* 2.2, restart: finds committed and in-doubt transactions in the log, and first reacquires the locks of the
-    /// latter.
+    /// R* 2.2, restart: finds committed and in-doubt transactions in the log, and first reacquires
+    /// the locks of the latter.
     pub(super) fn boot(cx: Cx<'_>, log: &[Entry], out: &mut Out) -> Self {
         let mut this = Self {
             life: 0,
@@ -104,7 +105,8 @@ impl Shard {
         }
         self.locks.take_again(client, keys);
 
-        // The frozen record lists only writes, but a prepared branch has run all of its reads `FOR UPDATE` too.
+        // The frozen record lists only writes, but a prepared branch has run all of its reads
+        // `FOR UPDATE` too.
         for operation in operations(cx.setup, client) {
             let is_here = shard_of(cx.setup, operation.object) == cx.me;
             if operation.is_for_update() && is_here && cx.level != Level::NoIsolation {
@@ -197,8 +199,8 @@ impl Shard {
         self.life.saturating_add(u8::from(self.restarted))
     }
 
-    /// Logs a new incarnation before the first request after a restart. Unprepared work is forgotten, so new replies
-    /// must be distinguishable from earlier ones.
+    /// Logs a new incarnation before the first request after a restart. Unprepared work is
+    /// forgotten, so new replies must be distinguishable from earlier ones.
     fn log_incarnation(&mut self, out: &mut Out) {
         if !self.restarted {
             return;
@@ -233,7 +235,8 @@ impl Shard {
         }
     }
 
-    /// R* 2.1, phase 1: the prepare record is on disk before YES leaves. The branch may have been aborted meanwhile.
+    /// R* 2.1, phase 1: the prepare record is on disk before YES leaves. The branch may have been
+    /// aborted meanwhile.
     fn prepared(&mut self, cx: Cx<'_>, outcome: WorkOutcome, out: &mut Out) {
         if self.preparing.is_empty() {
             return;
@@ -263,7 +266,8 @@ impl Shard {
         }
     }
 
-    /// R* 2.1, phase 2: the commit record is on disk before ACK leaves. BHG 3.5: only then are the locks free.
+    /// R* 2.1, phase 2: the commit record is on disk before ACK leaves. BHG 3.5: only then are the
+    /// locks free.
     fn commit(&mut self, cx: Cx<'_>, client: ProcessId, time: Option<Timestamp>, out: &mut Out) {
         match self.branch(client) {
             Branch::Ready => {
@@ -285,8 +289,8 @@ impl Shard {
         self.give_up(cx, client, Message::No.into(), out);
     }
 
-    /// Undoes a branch unilaterally and notifies the client. Before the vote this is not a decision: no YES was sent,
-    /// and the client may ask again if a crash loses the abort.
+    /// Undoes a branch unilaterally and notifies the client. Before the vote this is not a
+    /// decision: no YES was sent, and the client may ask again if a crash loses the abort.
     fn give_up(&mut self, cx: Cx<'_>, client: ProcessId, reply: Packet, out: &mut Out) {
         match self.branch(client) {
             Branch::Ready | Branch::Ended(Decision::Commit) => return,
@@ -352,7 +356,8 @@ impl Shard {
         self.snapshots.release(client);
     }
 
-    /// BHG 7.4, timeout actions: before READY the client's part may be undone; after it, the shard asks.
+    /// BHG 7.4, timeout actions: before READY the client's part may be undone; after it, the shard
+    /// asks.
     fn time_out(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         match timer.kind {
             Wait::Decision(client) if self.clients_in(Branch::Ready).contains(client) => {

@@ -5,9 +5,11 @@ use alloc::{vec, vec::Vec};
 use super::wire::Timestamp;
 use crate::{protocol::ProcessId, vocabulary::store::StoreFact};
 
-/// The time of each transaction at a shard, indexed by client. Only the levels with snapshots record any.
+/// The time of each transaction at a shard, indexed by client. Only the levels with snapshots
+/// record any.
 ///
-/// Times come from the timestamp service. Without one, the shard's clock counts the writers that it has committed.
+/// Times come from the timestamp service. Without one, the shard's clock counts the writers that it
+/// has committed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Snapshots(Vec<Time>);
 
@@ -34,7 +36,8 @@ impl Snapshots {
         self.0[client.index()] = Time::Started(time.unwrap_or_else(|| self.now()));
     }
 
-    /// Dates a transaction's versions, with its commit timestamp or else after every existing snapshot.
+    /// Dates a transaction's versions, with its commit timestamp or else after every existing
+    /// snapshot.
     pub(super) fn commit(&mut self, client: ProcessId, time: Option<Timestamp>) {
         self.0[client.index()] = Time::Committed(time.unwrap_or_else(|| self.now() + 1));
     }

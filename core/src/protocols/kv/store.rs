@@ -1,13 +1,13 @@
-//! The values of a shard's keys. Each value records only the transaction that wrote it, which is enough to determine
-//! which transaction read from which.
+//! The values of a shard's keys. Each value records only the transaction that wrote it, which is
+//! enough to determine which transaction read from which.
 
 use alloc::{vec, vec::Vec};
 
 use super::keys::NAMES;
 use crate::protocol::{FactValue, ProcessId, ProcessSet};
 
-/// A stack of writers for each key, newest last: the committed writers that a read may still need, followed by those
-/// that may be undone.
+/// A stack of writers for each key, newest last: the committed writers that a read may still need,
+/// followed by those that may be undone.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Store(Vec<Vec<ProcessId>>);
 
@@ -16,7 +16,8 @@ impl Store {
         Self(vec![vec![]; NAMES.len()])
     }
 
-    /// Returns the last writer of a key that satisfies a condition. `None` stands for the initial value.
+    /// Returns the last writer of a key that satisfies a condition. `None` stands for the initial
+    /// value.
     pub(super) fn latest(
         &self,
         key: u8,

@@ -1,7 +1,7 @@
 //! The messages and records that the client and the shard use at every level.
 //!
-//! The released [`Message`] and [`Record`] are frozen, so these types extend them. The locking store uses only their
-//! `Plain` variants, without timestamps.
+//! The released [`Message`] and [`Record`] are frozen, so these types extend them. The locking
+//! store uses only their `Plain` variants, without timestamps.
 
 use alloc::{borrow::Cow, format};
 
@@ -17,10 +17,11 @@ pub(super) type Timestamp = u8;
 /// A message at any level.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Packet {
-    /// A message of the locking store. With a timestamp service, a request carries the transaction's start timestamp,
-    /// and COMMIT its commit timestamp.
+    /// A message of the locking store. With a timestamp service, a request carries the
+    /// transaction's start timestamp, and COMMIT its commit timestamp.
     Plain(Message, Option<Timestamp>),
-    /// An instruction to abort, because the row has a version that was committed after the snapshot.
+    /// An instruction to abort, because the row has a version that was committed after the
+    /// snapshot.
     Conflict,
     /// A request for a timestamp.
     TimestampRequest(Point),
@@ -31,8 +32,8 @@ pub(crate) enum Packet {
 /// A log record at any level.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Entry {
-    /// A record of the locking store. With a timestamp service, a prepare record holds the transaction's start
-    /// timestamp, and a commit record its commit timestamp.
+    /// A record of the locking store. With a timestamp service, a prepare record holds the
+    /// transaction's start timestamp, and a commit record its commit timestamp.
     Plain(Record, Option<Timestamp>),
     /// The service has issued the next timestamp to this client.
     Issued(ProcessId, Point),

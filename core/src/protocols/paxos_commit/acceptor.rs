@@ -17,8 +17,8 @@ pub struct Acceptor {
     pub mbal: u8,
     /// The last accepted ballot and values (`bal` and `val`).
     pub accepted: Accepted,
-    /// The ballot 0 votes that are buffered until the batch is complete. In the paper's model, these messages are still
-    /// in flight.
+    /// The ballot 0 votes that are buffered until the batch is complete. In the paper's model,
+    /// these messages are still in flight.
     pub waiting: Values,
 }
 
@@ -90,8 +90,8 @@ impl RoleMachine<PaxosCommit> for Acceptor {
 }
 
 impl Acceptor {
-    /// `Phase2b` for an RM's ballot 0. GL06 4.2: the acceptor answers once for all instances, as soon as it has every
-    /// vote or one that determines the outcome.
+    /// `Phase2b` for an RM's ballot 0. GL06 4.2: the acceptor answers once for all instances, as
+    /// soon as it has every vote or one that determines the outcome.
     fn vote(&mut self, cx: Cx<'_>, values: Values, out: &mut Out) {
         let late = self.mbal > 0 && !cx.config.makes(Mistake::IgnoresMbal);
         let known = self.accepted.values.and(self.waiting);

@@ -63,9 +63,10 @@ fn messages(case: &Case, config: Config) -> Formula {
     }
 }
 
-/// Returns five delays, or four with co-location, and one fewer for the faster variant. Small cases need fewer: with F
-/// = 0 the only acceptor is on the leader's machine; a sole participant has no others to ask; and with two co-located
-/// participants and F = 1, each shares a machine with the acceptor that hears from it last.
+/// Returns five delays, or four with co-location, and one fewer for the faster variant. Small cases
+/// need fewer: with F = 0 the only acceptor is on the leader's machine; a sole participant has no
+/// others to ask; and with two co-located participants and F = 1, each shares a machine with the
+/// acceptor that hears from it last.
 fn delays(case: &Case, config: Config) -> Formula {
     let colocated = config.machines == Machines::Colocated;
     let begin = u32::from(!colocated);

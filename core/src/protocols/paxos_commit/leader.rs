@@ -1,5 +1,6 @@
-//! A leader, which starts the commit and waits for the result of ballot 0. If it has to start a new ballot, it first
-//! asks the acceptors which values may already have been chosen, and proposes those.
+//! A leader, which starts the commit and waits for the result of ballot 0. If it has to start a new
+//! ballot, it first asks the acceptors which values may already have been chosen, and proposes
+//! those.
 
 use alloc::{vec, vec::Vec};
 
@@ -48,7 +49,8 @@ pub enum Leading {
 }
 
 impl RoleMachine<PaxosCommit> for Leader {
-    /// GL06 4.2: restores only the highest ballot used, which is enough to avoid leading a ballot twice.
+    /// GL06 4.2: restores only the highest ballot used, which is enough to avoid leading a ballot
+    /// twice.
     fn boot(_cx: Cx<'_>, log: &[Record], _out: &mut Out) -> Self {
         let ballot = log.iter().rev().find_map(|record| match record {
             Record::Ballot(ballot) => Some(*ballot),
@@ -66,7 +68,8 @@ impl RoleMachine<PaxosCommit> for Leader {
                 out.arm(Wait::Votes);
             }
             (Leading::Standby, Input::Start) => self.ask(cx, cx.participants(), out),
-            // GL06 4.2: an answer is missing, so the leader starts its own ballot with all acceptors.
+            // GL06 4.2: an answer is missing, so the leader starts its own ballot with all
+            // acceptors.
             (Leading::Initial | Leading::Voting, Input::Timeout(_)) => self.phase_1a(cx, out),
             (Leading::Phase1, Input::Timeout(timer)) => {
                 out.repeat(self.silent(cx), &Message::Phase1a { ballot: self.ballot });
@@ -86,7 +89,8 @@ impl RoleMachine<PaxosCommit> for Leader {
         let (state, outcome_status) = match self.state {
             Leading::Standby => ("STANDBY", OutcomeStatus::NotInvolved),
             Leading::Initial => (leading::INITIAL, OutcomeStatus::Undecided),
-            // The acceptors report directly to the participants, so the leader does not learn the outcome.
+            // The acceptors report directly to the participants, so the leader does not learn the
+            // outcome.
             Leading::Voting if cx.config.tells_participants() => {
                 (leading::VOTING, OutcomeStatus::NotInvolved)
             }
@@ -119,7 +123,8 @@ impl Leader {
                 out.send(from, Message::announcing(decision));
             }
             (Leading::Decided(_), _) => {}
-            // GL06 4.2: the initiator has prepared, so the leader asks the other participants to prepare.
+            // GL06 4.2: the initiator has prepared, so the leader asks the other participants to
+            // prepare.
             (Leading::Initial, Message::BeginCommit) => {
                 self.ask(cx, cx.participants().without(ProcessSet::one(INITIATOR)), out);
             }
@@ -153,8 +158,9 @@ impl Leader {
                 self.leave(Leading::Superseded, out);
                 self.ballot = mbal;
             }
-            // GL06 4.2, the abort short cut. An RM that has aborted by itself never proposes anything else, and no
-            // other process proposes `prepared` for it: its instance can choose only `aborted`.
+            // GL06 4.2, the abort short cut. An RM that has aborted by itself never proposes
+            // anything else, and no other process proposes `prepared` for it: its instance can
+            // choose only `aborted`.
             (_, Message::Aborted) => {
                 self.decide(cx, Decision::Abort, ProcessSet::one(from), out);
             }
@@ -171,8 +177,8 @@ impl Leader {
         }
     }
 
-    /// GL06 4.2: asks participants to prepare. In Faster Paxos Commit the acceptors then tell the participants,
-    /// and the leader has no more part in it unless it gets an inquiry.
+    /// GL06 4.2: asks participants to prepare. In Faster Paxos Commit the acceptors then tell the
+    /// participants, and the leader has no more part in it unless it gets an inquiry.
     fn ask(&mut self, cx: Cx<'_>, participants: ProcessSet, out: &mut Out) {
         self.state = Leading::Voting;
         out.broadcast(participants, &Message::Prepare);
@@ -183,8 +189,9 @@ impl Leader {
         }
     }
 
-    /// `Phase1a`: starts this leader's lowest ballot above all known ones, in every instance. The ballot is logged
-    /// first, so that it is never led twice. A leader with no ballots left stops leading.
+    /// `Phase1a`: starts this leader's lowest ballot above all known ones, in every instance. The
+    /// ballot is logged first, so that it is never led twice. A leader with no ballots left stops
+    /// leading.
     fn phase_1a(&mut self, cx: Cx<'_>, out: &mut Out) {
         let Some(ballot) = self.next_ballot(cx) else {
             return;
@@ -203,8 +210,8 @@ impl Leader {
         above.find(|ballot| owner(cx.setup, *ballot) == cx.me)
     }
 
-    /// `Phase2a`, once a majority has promised: proposes every value that may have been chosen. Any other instance is
-    /// free, and `aborted` is the only safe value for it.
+    /// `Phase2a`, once a majority has promised: proposes every value that may have been chosen. Any
+    /// other instance is free, and `aborted` is the only safe value for it.
     fn phase_2a(&mut self, cx: Cx<'_>, out: &mut Out) {
         if self.answers.len() < cx.majority() {
             return;
@@ -224,7 +231,8 @@ impl Leader {
         out.arm(Wait::Majority);
     }
 
-    /// `Decide`: notifies the participants that lack the outcome and, after this leader's own ballot, the other leader.
+    /// `Decide`: notifies the participants that lack the outcome and, after this leader's own
+    /// ballot, the other leader.
     fn decide(&mut self, cx: Cx<'_>, decision: Decision, knows: ProcessSet, out: &mut Out) {
         self.leave(Leading::Decided(decision), out);
 

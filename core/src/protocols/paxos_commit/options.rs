@@ -88,7 +88,8 @@ choices! {
     pub enum Machines {
         /// The leader shares a machine with the first acceptor.
         Shared: "shared", "the leader with acceptor a1";
-        /// As in GL06, the leader shares a machine with p1, and each active acceptor shares one with a participant.
+        /// As in GL06, the leader shares a machine with p1, and each active acceptor shares one
+        /// with a participant.
         Colocated: "colocated",
             "the leader with p1, and each active acceptor with a participant";
         /// Every process has a machine of its own.
@@ -99,7 +100,8 @@ choices! {
 choices! {
     /// The processes that a participant notifies of a unilateral abort.
     pub enum Aborting {
-        /// The participant notifies the leader, which announces the abort without consulting the acceptors.
+        /// The participant notifies the leader, which announces the abort without consulting the
+        /// acceptors.
         ShortCut: "leader", "the leader (faster abort)";
         /// The participant sends its abort to the acceptors, like any other vote.
         Acceptors: "acceptors", "the acceptors";
@@ -155,8 +157,8 @@ impl Config {
         Ok(())
     }
 
-    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the other conventions
-    /// assume that the coordinator does.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the
+    /// other conventions assume that the coordinator does.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.machines = if described.colocated { Machines::Colocated } else { Machines::Shared };

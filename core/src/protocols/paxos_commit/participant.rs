@@ -1,5 +1,5 @@
-//! A participant, called a resource manager (RM) in the paper. It proposes its vote in ballot 0 of its own instance,
-//! and waits for the outcome of all instances.
+//! A participant, called a resource manager (RM) in the paper. It proposes its vote in ballot 0 of
+//! its own instance, and waits for the outcome of all instances.
 
 use alloc::vec;
 
@@ -23,8 +23,8 @@ pub struct Participant {
 /// The states of an RM.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RmState {
-    /// Has no record of the transaction, either because it has not begun or because the RM crashed before voting. Such
-    /// a crash counts as an abort.
+    /// Has no record of the transaction, either because it has not begun or because the RM crashed
+    /// before voting. Such a crash counts as an abort.
     Unknown,
     /// Has done its part of the work; may still abort by itself.
     Working,
@@ -107,7 +107,8 @@ impl Participant {
             // `RMRcvCommitMsg`, `RMRcvAbortMsg`.
             (_, Message::Commit) => self.decide(Decision::Commit, out),
             (_, Message::Abort) => self.decide(Decision::Abort, out),
-            // GL06 5, Faster Paxos Commit: the participant learns the outcome directly from the acceptors.
+            // GL06 5, Faster Paxos Commit: the participant learns the outcome directly from the
+            // acceptors.
             (_, Message::Phase2b(accepted)) if accepted.ballot == 0 => {
                 self.said.insert(from, accepted);
                 if let Some(outcome) = chosen(cx, &self.said).outcome(cx.participants()) {
@@ -124,8 +125,8 @@ impl Participant {
         out.perform(Work::Prepare);
     }
 
-    /// `RMPrepare`: ballot 0 of its instance is its own, so it needs no phase 1. The record is on disk before
-    /// the first 2a leaves.
+    /// `RMPrepare`: ballot 0 of its instance is its own, so it needs no phase 1. The record is on
+    /// disk before the first 2a leaves.
     fn rm_prepare(&mut self, cx: Cx<'_>, out: &mut Out) {
         self.state = RmState::Prepared;
         out.force(Record::Prepared);
@@ -145,8 +146,8 @@ impl Participant {
         out.arm(Wait::Outcome);
     }
 
-    /// `RMChooseToAbort`, which is allowed until the RM has prepared. A crash may lose the record, because an empty log
-    /// also means abort.
+    /// `RMChooseToAbort`, which is allowed until the RM has prepared. A crash may lose the record,
+    /// because an empty log also means abort.
     fn rm_choose_to_abort(&mut self, cx: Cx<'_>, out: &mut Out) {
         self.decide(Decision::Abort, out);
         if cx.config.aborting == Aborting::ShortCut {

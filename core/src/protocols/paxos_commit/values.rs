@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 use super::Cx;
 use crate::protocol::{Decision, ProcessId, ProcessSet};
 
-/// The value of each consensus instance, keyed by its RM. An instance that is in neither set has no value yet.
+/// The value of each consensus instance, keyed by its RM. An instance that is in neither set has no
+/// value yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Values {
     /// Instances with the value `prepared`.
@@ -53,7 +54,8 @@ impl Values {
         if self.aborted.is_empty() { "prepared" } else { "aborted" }
     }
 
-    /// Returns the outcome if these values are chosen: commit if all instances are prepared, abort if any is aborted.
+    /// Returns the outcome if these values are chosen: commit if all instances are prepared, abort
+    /// if any is aborted.
     pub(super) fn outcome(self, participants: ProcessSet) -> Option<Decision> {
         if !self.aborted.is_empty() {
             Some(Decision::Abort)
@@ -104,8 +106,8 @@ pub(super) fn chosen(cx: Cx<'_>, answers: &Answers) -> Values {
     }
 }
 
-/// Returns the values that may have been chosen: for each instance, the one with the highest ballot among a majority's
-/// reports.
+/// Returns the values that may have been chosen: for each instance, the one with the highest ballot
+/// among a majority's reports.
 pub(super) fn found(reported: &Answers) -> Values {
     let highest = reported.replies().map(|accepted| accepted.ballot).max().unwrap_or(0);
     let of_highest = reported.replies().filter(|accepted| accepted.ballot == highest);

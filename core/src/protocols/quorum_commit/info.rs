@@ -45,7 +45,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     script: None,
     participants: (1, 64),
     check: |_, _| Ok(()),
-    // Every cost convention that covers this protocol assumes a separate coordinator, so no option needs to change.
+    // Every cost convention that covers this protocol assumes a separate coordinator, so no option
+    // needs to change.
     describe: |_, _| {},
     costs,
 };

@@ -8,8 +8,8 @@ use super::{
 use crate::protocol::{ProcessId, ProcessSet, Timer};
 
 impl Site {
-    /// Sk82 and KD98, termination: leads the election just called. If the site made an attempt in this election before
-    /// a crash, it repeats that attempt, so that an election never has two.
+    /// Sk82 and KD98, termination: leads the election just called. If the site made an attempt in
+    /// this election before a crash, it repeats that attempt, so that an election never has two.
     pub(super) fn lead(&mut self, cx: Cx<'_>, stand: Stand, out: &mut Out) {
         if let Stand { lean: Some(lean), attempt } = stand
             && attempt == self.election
@@ -26,7 +26,8 @@ impl Site {
         out.arm(Wait::Answers);
     }
 
-    /// Handles a reply, ignoring those to earlier elections. Decides once a quorum has acknowledged.
+    /// Handles a reply, ignoring those to earlier elections. Decides once a quorum has
+    /// acknowledged.
     pub(super) fn receive_as_leader(
         &mut self,
         cx: Cx<'_>,
@@ -90,7 +91,8 @@ impl Site {
             return;
         };
 
-        // Q3PC: sites that already lean this way count towards the quorum, and only sites in W can join them.
+        // Q3PC: sites that already lean this way count towards the quorum, and only sites in W can
+        // join them.
         let (mut with, to) = match (cx.config.is_e3pc(), lean) {
             (true, _) => (ProcessSet::EMPTY, poll.heard()),
             (false, Lean::Commit) => (poll.pc, poll.w),

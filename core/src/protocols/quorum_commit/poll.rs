@@ -20,7 +20,8 @@ pub(super) struct Poll {
     pub(super) w: ProcessSet,
     pub(super) pc: ProcessSet,
     pub(super) pa: ProcessSet,
-    /// E3PC: the latest attempt reported (`Max_Attempt`), and whether any site that reported it is in PA.
+    /// E3PC: the latest attempt reported (`Max_Attempt`), and whether any site that reported it is
+    /// in PA.
     attempt: Election,
     disputed: bool,
 }
@@ -49,8 +50,9 @@ impl Poll {
         if cx.config.is_e3pc() { self.keidar_dolev(cx) } else { self.skeen(cx) }
     }
 
-    /// Sk82: no site changes from PC to PA or back. A site that answers again after a restart may count twice here.
-    /// That is safe, because the decision itself still needs a quorum of distinct sites.
+    /// Sk82: no site changes from PC to PA or back. A site that answers again after a restart may
+    /// count twice here. That is safe, because the decision itself still needs a quorum of distinct
+    /// sites.
     fn skeen(&self, cx: Cx<'_>) -> Option<Lean> {
         if !self.pc.is_empty() && is_quorum(cx, self.pc.len() + self.w.len()) {
             Some(Lean::Commit)

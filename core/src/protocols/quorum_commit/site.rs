@@ -28,14 +28,15 @@ pub struct Site {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum State {
-    /// Has no record of the transaction: it has not begun, or the process crashed before voting YES.
+    /// Has no record of the transaction: it has not begun, or the process crashed before voting
+    /// YES.
     Unknown,
     /// Has done its part of the work, and waits to be asked for its vote.
     Initial,
     /// Prepares: its local work decides the vote.
     Preparing,
-    /// Has voted YES, and may be in PC or PA. The coordinator logs no vote, and enters this state when it requests the
-    /// votes.
+    /// Has voted YES, and may be in PC or PA. The coordinator logs no vote, and enters this state
+    /// when it requests the votes.
     Voted(Stand),
     Decided(Decision),
 }
@@ -55,8 +56,8 @@ pub(super) enum Part {
 const W: Stand = Stand { lean: None, attempt: 0 };
 
 impl RoleMachine<QuorumCommit> for Site {
-    /// Restart: resumes from the log. The coordinator logs nothing before PC, so with an empty log it has sent no
-    /// PRE-COMMIT and has aborted.
+    /// Restart: resumes from the log. The coordinator logs nothing before PC, so with an empty log
+    /// it has sent no PRE-COMMIT and has aborted.
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let mut state = State::Unknown;
         let mut last_elected = 0;
@@ -180,7 +181,8 @@ impl Site {
         self.election = next.unwrap_or(self.election);
 
         if owner(cx, self.election) == cx.me {
-            // If no election is left, this happens only after a crash made the site forget that it was elected.
+            // If no election is left, this happens only after a crash made the site forget that it
+            // was elected.
             self.lead(cx, stand, out);
         } else if next.is_some() {
             out.arm(Wait::Decision);
@@ -190,9 +192,9 @@ impl Site {
         }
     }
 
-    /// E3PC: an inquiring site has reached the last election and ignores earlier ones, so the leader of an earlier one
-    /// must catch up. A follower gets there by itself. In Q3PC, sites forget their election in a crash, so none
-    /// overtakes an election that is being led.
+    /// E3PC: an inquiring site has reached the last election and ignores earlier ones, so the
+    /// leader of an earlier one must catch up. A follower gets there by itself. In Q3PC, sites
+    /// forget their election in a crash, so none overtakes an election that is being led.
     fn catch_up(&mut self, cx: Cx<'_>, stand: Stand, out: &mut Out) {
         let last = last_election(cx);
         let leads_in_vain = matches!(self.part, Part::Leads(_)) && self.election < last;
@@ -257,7 +259,8 @@ impl Site {
         out.send(COORDINATOR, Message::No);
     }
 
-    /// Counts a vote at the coordinator. The last YES ends phase 1, and phase 2 moves the sites to PC.
+    /// Counts a vote at the coordinator. The last YES ends phase 1, and phase 2 moves the sites to
+    /// PC.
     fn count(&mut self, cx: Cx<'_>, stand: Stand, from: ProcessId, yes: bool, out: &mut Out) {
         let Part::Collects { yes: votes } = &mut self.part else {
             return;
@@ -274,8 +277,8 @@ impl Site {
         }
     }
 
-    /// Adopts and acknowledges PRE-COMMIT or PRE-ABORT, unless it is from an earlier election. Sk82: a site never
-    /// switches between PC and PA.
+    /// Adopts and acknowledges PRE-COMMIT or PRE-ABORT, unless it is from an earlier election.
+    /// Sk82: a site never switches between PC and PA.
     fn prepare(
         &mut self,
         cx: Cx<'_>,

@@ -1,5 +1,5 @@
-//! The bus, which forwards events without buffering them. It stores and acknowledges only the events that end the saga.
-//! All other events are acknowledged by the service that consumes them.
+//! The bus, which forwards events without buffering them. It stores and acknowledges only the
+//! events that end the saga. All other events are acknowledged by the service that consumes them.
 
 use alloc::vec;
 
@@ -75,8 +75,8 @@ impl Bus {
         receipt(event, out);
     }
 
-    /// Collects the events that together end the saga. The bus does not log them, so they stay in their outboxes until
-    /// the outcome is durable.
+    /// Collects the events that together end the saga. The bus does not log them, so they stay in
+    /// their outboxes until the outcome is durable.
     fn gather(&mut self, event: Event, out: &mut Out) {
         if event.what == What::Failed {
             self.failed = Some(event.step);
@@ -97,7 +97,8 @@ impl Bus {
 
     fn end(&mut self, decision: Decision, out: &mut Out) {
         self.ended = Some(decision);
-        // The record must be durable before the receipt is sent, because an acknowledged event is never resent.
+        // The record must be durable before the receipt is sent, because an acknowledged event is
+        // never resent.
         out.force(Record::Ended(decision));
         out.note(Note::Ended { transaction: 0, decision });
     }

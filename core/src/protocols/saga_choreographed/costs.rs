@@ -55,7 +55,8 @@ fn failure_fanned_out(k: u32, through_bus: bool) -> Costs {
         Formula::new("(k−1) + k + (k−1)", format!("({k}−1) + {k} + ({k}−1)"), 3 * k - 2)
     };
 
-    // Every compensation is two messages away from the failure. If the first step fails, nothing is compensated.
+    // Every compensation is two messages away from the failure. If the first step fails, nothing is
+    // compensated.
     let delays = match (k, through_bus) {
         (1, _) => Formula::constant(1),
         (_, false) => Formula::new("(k−1) + 2", format!("({k}−1) + 2"), k + 1),

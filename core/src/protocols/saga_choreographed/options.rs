@@ -26,7 +26,8 @@ options! {
             kind: OptionKind::Number { least: 0, greatest: 8 },
             default: 2,
         };
-        /// The number of attempts to reach the next service before its step is cancelled, or 0 for no limit.
+        /// The number of attempts to reach the next service before its step is cancelled, or 0 for
+        /// no limit.
         stuck: u8 = OptionInfo {
             id: "stuck",
             name: "Attempts before cancelling",

@@ -1,4 +1,5 @@
-//! A service, which consumes an event, executes or compensates its step, and publishes the next event.
+//! A service, which consumes an event, executes or compensates its step, and publishes the next
+//! event.
 
 use alloc::vec;
 
@@ -25,7 +26,8 @@ pub struct Service {
     tries: u8,
 }
 
-/// The state of the step. It also serves as the inbox, because it implies which events were consumed.
+/// The state of the step. It also serves as the inbox, because it implies which events were
+/// consumed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Row {
     Empty,
@@ -202,7 +204,8 @@ impl Service {
         self.answer(cx, job, event, out);
     }
 
-    /// GS87 5, backward recovery: refuses the step, and publishes the event that triggers earlier compensations.
+    /// GS87 5, backward recovery: refuses the step, and publishes the event that triggers earlier
+    /// compensations.
     fn refuse(&mut self, cx: Cx<'_>, job: Job, out: &mut Out) {
         let event = Event::new(self.step, What::Failed);
         self.row = Row::Failed;
@@ -226,8 +229,9 @@ impl Service {
         out.arm(Wait::Receipt);
     }
 
-    /// Resends the outgoing event, or cancels the next step if its service stays silent. The rollback starts only after
-    /// that service has handled the cancellation, because it may have executed its step.
+    /// Resends the outgoing event, or cancels the next step if its service stays silent. The
+    /// rollback starts only after that service has handled the cancellation, because it may have
+    /// executed its step.
     fn relay(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         let Some(event) = self.outbox else {
             return;

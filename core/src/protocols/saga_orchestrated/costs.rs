@@ -1,4 +1,5 @@
-//! The failure-free costs of an orchestrated saga: a command and a reply for each step and compensation.
+//! The failure-free costs of an orchestrated saga: a command and a reply for each step and
+//! compensation.
 
 use alloc::format;
 

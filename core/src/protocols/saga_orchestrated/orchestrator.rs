@@ -1,4 +1,5 @@
-//! The orchestrator, which logs each command before sending it, retries it, and rolls back if a step fails.
+//! The orchestrator, which logs each command before sending it, retries it, and rolls back if a
+//! step fails.
 
 use alloc::{vec, vec::Vec};
 
@@ -104,7 +105,8 @@ impl Orchestrator {
     fn receive_reply(&mut self, cx: Cx<'_>, body: Body, out: &mut Out) {
         match (self.at, body) {
             (At::Step(step), Body::Done) => self.go_to(cx, step + 1, out),
-            // GS87 5, backward recovery. A refused step has no effect: only the steps before it are undone.
+            // GS87 5, backward recovery. A refused step has no effect: only the steps before it are
+            // undone.
             (At::Step(step), Body::Refused) => {
                 out.disarm(Wait::Reply);
                 self.roll_back(cx, step, out);
@@ -123,9 +125,10 @@ impl Orchestrator {
         }
     }
 
-    /// Retries after a timeout. GS87 6, forward recovery: a pivot or retriable step is retried until it is answered.
-    /// Any other step eventually causes a rollback, which includes that step because it may have taken effect. GS87 7:
-    /// a compensation that does not succeed is handed to an operator.
+    /// Retries after a timeout. GS87 6, forward recovery: a pivot or retriable step is retried
+    /// until it is answered. Any other step eventually causes a rollback, which includes that step
+    /// because it may have taken effect. GS87 7: a compensation that does not succeed is handed to
+    /// an operator.
     fn time_out(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         let retries = cx.config.retries;
         match self.at {
@@ -145,7 +148,8 @@ impl Orchestrator {
             }
             At::Undo { step, last } => {
                 let gives_up = cx.config.makes(Mistake::GivesUp);
-                // A limit of 0 means retrying forever. Those retries are not counted, which keeps the state finite.
+                // A limit of 0 means retrying forever. Those retries are not counted, which keeps
+                // the state finite.
                 let limit = if gives_up { retries + 1 } else { cx.config.dead_letter };
                 if limit == 0 || self.tries + 1 < limit {
                     self.tries += u8::from(limit != 0);

@@ -131,7 +131,8 @@ impl Service {
             (Direction::Forward, Row::Refused | Row::Undone | Row::Tombstone) => {
                 reply_again(call, Body::Refused, out);
             }
-            // Without a direction in the idempotency key, the compensation is mistaken for a retry of the step.
+            // Without a direction in the idempotency key, the compensation is mistaken for a retry
+            // of the step.
             (Direction::Backward, Row::Executed) if cx.config.makes(Mistake::NoDirectionInKey) => {
                 out.note(Note::Settled { saga: call.saga, step: call.step });
                 reply_again(call, Body::Done, out);
@@ -220,7 +221,8 @@ impl Service {
         reply(call, Body::Refused, out);
     }
 
-    /// Empty rollback (Seata): with nothing to undo, writes a tombstone so that a late step has no effect.
+    /// Empty rollback (Seata): with nothing to undo, writes a tombstone so that a late step has no
+    /// effect.
     fn empty_rollback(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
         if !cx.config.makes(Mistake::NoTombstone) {
             out.force(Record::Tombstone(call.forward()));

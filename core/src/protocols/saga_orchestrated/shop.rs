@@ -1,10 +1,11 @@
-//! The business logic of a checkout. Its three services manage stock, account balances and shipments. Abstract steps
-//! have no business logic.
+//! The business logic of a checkout. Its three services manage stock, account balances and
+//! shipments. Abstract steps have no business logic.
 //!
-//! The inventory service saves the stock level before each reservation, and restores that level to compensate. This is
-//! correct only if no other saga has changed the stock in the meantime. The semantic lock (Ri18 4.3.2) guarantees that:
-//! while a reservation is pending, other sagas must retry later. Compensating by incrementing the stock would avoid
-//! lost updates without a lock, but other sagas could still see a reservation that is later undone.
+//! The inventory service saves the stock level before each reservation, and restores that level to
+//! compensate. This is correct only if no other saga has changed the stock in the meantime. The
+//! semantic lock (Ri18 4.3.2) guarantees that: while a reservation is pending, other sagas must
+//! retry later. Compensating by incrementing the stock would avoid lost updates without a lock, but
+//! other sagas could still see a reservation that is later undone.
 
 use alloc::{vec, vec::Vec};
 

@@ -57,7 +57,8 @@ impl RoleMachine<ThreePhase> for Coordinator {
             (Some(Record::End), Some(decision)) => this.state = State::End(decision),
             // A participant that missed the decision will ask for it.
             (Some(_), Some(decision)) => this.state = State::Decided(decision),
-            // Simple timeouts: a participant may already have committed on PRE-COMMIT, so only `CourseAbort` aborts.
+            // Simple timeouts: a participant may already have committed on PRE-COMMIT, so only
+            // `CourseAbort` aborts.
             (Some(_), None) if cx.config.on_timeout() == Rule::CourseAbort => {
                 this.decide(cx, Decision::Abort, out);
             }
@@ -76,8 +77,9 @@ impl RoleMachine<ThreePhase> for Coordinator {
                 self.state = State::Initial;
                 out.arm(Wait::Votes);
             }
-            // BHG 7.5, timeout actions: abort if a vote is missing. Commit if an ACK is missing, because a silent
-            // participant has failed and will ask for the decision when it restarts.
+            // BHG 7.5, timeout actions: abort if a vote is missing. Commit if an ACK is missing,
+            // because a silent participant has failed and will ask for the decision when it
+            // restarts.
             (State::Initial | State::Wait, Input::Timeout(_)) => {
                 self.decide(cx, Decision::Abort, out);
             }
@@ -148,7 +150,8 @@ impl Coordinator {
                 self.acknowledge(cx, from, out);
             }
             (State::Initial | State::Wait | State::PreCommit, told) => {
-                // As the leader, the coordinator must broadcast even a decision that it learned from another process.
+                // As the leader, the coordinator must broadcast even a decision that it learned
+                // from another process.
                 if let Some(decision) = decision_of(told) {
                     self.decide(cx, decision, out);
                 }
@@ -158,8 +161,8 @@ impl Coordinator {
         }
     }
 
-    /// BHG 7.5, phases 2 and 3: commits once all have acknowledged PRE-COMMIT, and ends once all have acknowledged the
-    /// decision.
+    /// BHG 7.5, phases 2 and 3: commits once all have acknowledged PRE-COMMIT, and ends once all
+    /// have acknowledged the decision.
     fn acknowledge(&mut self, cx: Cx<'_>, from: ProcessId, out: &mut Out) {
         if !self.silent.remove(from) || !self.silent.is_empty() {
             return;
@@ -198,8 +201,8 @@ impl Coordinator {
         self.state = State::PreCommit;
         self.silent = cx.setup.with_role(Role::Participant);
 
-        // BHG leaves the order open. Sending in reverse order of succession lets a crash during the broadcast leave the
-        // next coordinator uncertain while another participant is committable.
+        // BHG leaves the order open. Sending in reverse order of succession lets a crash during the
+        // broadcast leave the next coordinator uncertain while another participant is committable.
         let mut recipients: Vec<ProcessId> = self.silent.into_iter().collect();
         recipients.reverse();
         for to in recipients {
@@ -208,8 +211,8 @@ impl Coordinator {
         out.arm(Wait::Acks);
     }
 
-    /// BHG 7.5, phase 3, or an abort: forces the decision, then sends it to every participant that has not aborted
-    /// unilaterally.
+    /// BHG 7.5, phase 3, or an abort: forces the decision, then sends it to every participant that
+    /// has not aborted unilaterally.
     fn decide(&mut self, cx: Cx<'_>, decision: Decision, out: &mut Out) {
         out.disarm(Wait::Votes);
         out.disarm(Wait::Acks);
@@ -231,8 +234,8 @@ impl Coordinator {
         self.state = State::End(decision);
     }
 
-    /// Answers a process that asks for the decision. Under simple timeouts a coordinator without a record of
-    /// PRE-COMMIT has sent none, so no participant has committed.
+    /// Answers a process that asks for the decision. Under simple timeouts a coordinator without a
+    /// record of PRE-COMMIT has sent none, so no participant has committed.
     fn answer_inquiry(cx: Cx<'_>, state: State, from: ProcessId, out: &mut Out) {
         match state {
             State::Decided(decision) | State::End(decision) => out.send(from, telling(decision)),

@@ -46,8 +46,8 @@ pub(super) fn costs(case: &Case) -> Costs {
     }
 }
 
-/// Counts three rounds of requests and replies, and every forced write: the decision, and each participant's prepare,
-/// pre-commit and outcome.
+/// Counts three rounds of requests and replies, and every forced write: the decision, and each
+/// participant's prepare, pre-commit and outcome.
 fn r_star(case: &Case, config: Config) -> Costs {
     let n = case.participants;
     let forced_writes = if config.pre_commit_unforced {
@@ -74,8 +74,8 @@ fn bernstein(case: &Case) -> Costs {
     }
 }
 
-/// Applies GL06's convention, although the paper does not cover three phases. It counts the initiator's first message
-/// and the writes needed before the outcome is known.
+/// Applies GL06's convention, although the paper does not cover three phases. It counts the
+/// initiator's first message and the writes needed before the outcome is known.
 fn gray_lamport(case: &Case, config: Config) -> Costs {
     let n = case.participants;
     let messages = if config.colocated {

@@ -1,5 +1,5 @@
-//! Coordinator election, and recovery after all processes have crashed (BHG 7.5). Tracks the states reported to a new
-//! coordinator, and which processes have recovered.
+//! Coordinator election, and recovery after all processes have crashed (BHG 7.5). Tracks the states
+//! reported to a new coordinator, and which processes have recovered.
 
 use alloc::{vec, vec::Vec};
 
@@ -34,8 +34,8 @@ pub(super) fn owner(cx: Cx<'_>, view: View) -> ProcessId {
     }
 }
 
-/// Returns the next view, or `None` after 2N views. The bound keeps the state space finite, and only false suspicion
-/// can reach it.
+/// Returns the next view, or `None` after 2N views. The bound keeps the state space finite, and
+/// only false suspicion can reach it.
 pub(super) fn next_view(cx: Cx<'_>, view: View) -> Option<View> {
     (view + 1 < 2 * cx.setup.participants).then_some(view + 1)
 }
@@ -69,8 +69,9 @@ impl Lead {
 
 /// The replies that a passively recovered process has received from other recovered processes.
 ///
-/// BHG 7.5, total failure: no process may decide until the last one to fail has recovered. The processes do not know
-/// which one that was, so they wait for all to recover. If none has decided, their logs determine the outcome.
+/// BHG 7.5, total failure: no process may decide until the last one to fail has recovered. The
+/// processes do not know which one that was, so they wait for all to recover. If none has decided,
+/// their logs determine the outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Roll {
     undecided: ProcessSet,

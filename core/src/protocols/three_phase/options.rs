@@ -57,11 +57,14 @@ choices! {
     pub enum Rule {
         /// Participants elect the next coordinator (Skeen; Bernstein, Hadzilacos, Goodman).
         Elected: "elected", "elect a new coordinator (as published)";
-        /// A participant decides on its own: it aborts if it is in READY, and commits if it is in PRECOMMITTED.
+        /// A participant decides on its own: it aborts if it is in READY, and commits if it is in
+        /// PRECOMMITTED.
         Naive: "naive", "commit if pre-committed, otherwise abort (naive)";
-        /// A participant in PRECOMMITTED commits and notifies the others. A participant in READY keeps waiting.
+        /// A participant in PRECOMMITTED commits and notifies the others. A participant in READY
+        /// keeps waiting.
         Course: "course", "commit and tell the others if pre-committed, otherwise wait";
-        /// Like `Course`, but a coordinator that recovers without a logged decision aborts, whatever it had sent.
+        /// Like `Course`, but a coordinator that recovers without a logged decision aborts,
+        /// whatever it had sent.
         CourseAbort: "course-abort", "wait unless pre-committed; the coordinator aborts on restart";
     }
 }
@@ -167,8 +170,8 @@ impl Config {
         }
     }
 
-    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the other conventions
-    /// assume that the coordinator does.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the
+    /// other conventions assume that the coordinator does.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.colocated = described.colocated;

@@ -1,4 +1,5 @@
-//! A participant, which votes and then follows the coordinator, or replaces the coordinator if it is elected.
+//! A participant, which votes and then follows the coordinator, or replaces the coordinator if it
+//! is elected.
 
 use alloc::vec;
 
@@ -26,7 +27,8 @@ pub struct Participant {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum State {
-    /// Has no record of the transaction: it has not begun, or the process crashed before voting YES.
+    /// Has no record of the transaction: it has not begun, or the process crashed before voting
+    /// YES.
     Unknown,
     /// Has done its part of the work, and waits to be asked for its vote.
     Initial,
@@ -76,7 +78,8 @@ impl RoleMachine<ThreePhase> for Participant {
     fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => self.start(cx, out),
-            // BHG 7.5, timeout actions: abort before voting; after voting, run the termination protocol.
+            // BHG 7.5, timeout actions: abort before voting; after voting, run the termination
+            // protocol.
             (State::Initial, Input::Timeout(_)) => self.decide(Decision::Abort, out),
             (State::Preparing, Input::Finished { outcome, .. }) => self.vote(outcome, out),
             (State::Ready | State::PreCommitted, Input::Timeout(timer)) => {
@@ -203,8 +206,8 @@ impl Participant {
         out.send(COORDINATOR, Message::No);
     }
 
-    /// BHG 7.5, phase 2: pre-commits and acknowledges, except for an earlier coordinator (view rule) or after a crash
-    /// (passive recovery).
+    /// BHG 7.5, phase 2: pre-commits and acknowledges, except for an earlier coordinator (view
+    /// rule) or after a crash (passive recovery).
     fn pre_commit(&mut self, cx: Cx<'_>, from: ProcessId, view: View, out: &mut Out) {
         let outdated = cx.config.keeps_to_views() && self.view().is_some_and(|newer| view < newer);
         if outdated || matches!(self.part, Part::Asks(_)) {
@@ -239,7 +242,8 @@ impl Participant {
         }
     }
 
-    /// BHG 7.5, termination: answers an elected coordinator with its state. If it has not voted, it aborts first.
+    /// BHG 7.5, termination: answers an elected coordinator with its state. If it has not voted, it
+    /// aborts first.
     fn report_state(&mut self, cx: Cx<'_>, from: ProcessId, view: View, out: &mut Out) {
         let report = match self.state {
             State::Ready => Message::Uncertain(view),

@@ -1,4 +1,5 @@
-//! The termination protocol. An elected participant collects the others' states and applies rules TR1 to TR4.
+//! The termination protocol. An elected participant collects the others' states and applies rules
+//! TR1 to TR4.
 
 use super::{
     Cx, Message, Out, View, Wait,
@@ -56,8 +57,8 @@ impl Participant {
         }
     }
 
-    /// Applies TR3 or TR4 once every participant has replied or is presumed to have failed. TR1 and TR2 apply earlier,
-    /// because a participant that has decided replies with its decision.
+    /// Applies TR3 or TR4 once every participant has replied or is presumed to have failed. TR1 and
+    /// TR2 apply earlier, because a participant that has decided replies with its decision.
     pub(super) fn conclude(&mut self, cx: Cx<'_>, out: &mut Out) {
         let Part::Leads(lead) = &mut self.part else {
             return;

@@ -1,5 +1,5 @@
-//! The coordinator, which collects votes, decides once, and resends its decision until it has every required
-//! acknowledgement.
+//! The coordinator, which collects votes, decides once, and resends its decision until it has every
+//! required acknowledgement.
 
 use alloc::vec;
 
@@ -37,8 +37,8 @@ pub(super) enum State {
     Wait,
     /// Has decided, and waits for acknowledgements.
     Decided(Decision),
-    /// Has forgotten the transaction: an inquiry is answered by the presumption. The decision, if one was made, is
-    /// kept for observers only.
+    /// Has forgotten the transaction: an inquiry is answered by the presumption. The decision, if
+    /// one was made, is kept for observers only.
     End(Option<Decision>),
 }
 
@@ -47,7 +47,8 @@ impl Coordinator {
     pub(super) fn rule(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => self.start(cx, out),
-            // GL06 3.1: a participant initiates, with its vote or, under presumed commit, with a request.
+            // GL06 3.1: a participant initiates, with its vote or, under presumed commit, with a
+            // request.
             (State::Initial, Input::Message { message: Begin, .. }) => self.ask(cx, out),
             (State::Initial, Input::Message { from, message: vote @ (Yes | Read) }) => {
                 self.count(from, &vote);
@@ -76,8 +77,8 @@ impl Coordinator {
                 out.repeat(self.silent, &Message::telling(decision));
                 out.arm(timer.again());
             }
-            // R* 2.2, inquiries: reply with the decision, or with the presumption if the transaction is forgotten.
-            // There is no reply while votes are missing.
+            // R* 2.2, inquiries: reply with the decision, or with the presumption if the
+            // transaction is forgotten. There is no reply while votes are missing.
             (State::Decided(decision), Input::Message { from, message: Inquiry }) => {
                 out.send(from, Message::telling(decision));
             }
@@ -136,8 +137,9 @@ impl Coordinator {
         }
     }
 
-    /// R* 2.1, phase 1: asks every participant that has not voted. R* 4: presumed commit first forces the participant
-    /// list, because otherwise an inquiry after a crash would be answered with "commit".
+    /// R* 2.1, phase 1: asks every participant that has not voted. R* 4: presumed commit first
+    /// forces the participant list, because otherwise an inquiry after a crash would be answered
+    /// with "commit".
     fn ask(&mut self, cx: Cx<'_>, out: &mut Out) {
         if cx.config.presumption == Presumption::Commit {
             out.force(Record::Collecting);
@@ -180,8 +182,8 @@ impl Coordinator {
         self.asked.without(self.voted())
     }
 
-    /// Returns the participants that are told the decision: one that voted NO has aborted already, and one that voted
-    /// READ has left the transaction (R* 3).
+    /// Returns the participants that are told the decision: one that voted NO has aborted already,
+    /// and one that voted READ has left the transaction (R* 3).
     fn told(&self) -> ProcessSet {
         self.asked.without(self.no).without(self.read)
     }
@@ -195,7 +197,8 @@ impl Coordinator {
         }
     }
 
-    /// `TMCommit` of GL06's module. R* 2.1, phase 2: the commit record is on disk before COMMIT leaves.
+    /// `TMCommit` of GL06's module. R* 2.1, phase 2: the commit record is on disk before COMMIT
+    /// leaves.
     pub(super) fn commit(&mut self, cx: Cx<'_>, out: &mut Out) {
         out.disarm(Wait::Votes);
         let to = self.told();
@@ -215,8 +218,9 @@ impl Coordinator {
         self.state = State::End(None);
     }
 
-    /// `TMAbort` of GL06's module. R* 2.1, phase 2: the abort record is on disk before ABORT leaves. R* 3 and 4:
-    /// under a presumption it is not needed, since an empty log, or one with a list and no commit, means abort.
+    /// `TMAbort` of GL06's module. R* 2.1, phase 2: the abort record is on disk before ABORT
+    /// leaves. R* 3 and 4: under a presumption it is not needed, since an empty log, or one with a
+    /// list and no commit, means abort.
     fn abort(&mut self, cx: Cx<'_>, out: &mut Out) {
         out.disarm(Wait::Votes);
         let to = self.told();
@@ -226,7 +230,8 @@ impl Coordinator {
         self.announce(cx, Decision::Abort, to, out);
     }
 
-    /// Sends the decision for the first time, and forgets it at once if it needs no acknowledgement (R* 3 and 4).
+    /// Sends the decision for the first time, and forgets it at once if it needs no acknowledgement
+    /// (R* 3 and 4).
     fn announce(&mut self, cx: Cx<'_>, decision: Decision, to: ProcessSet, out: &mut Out) {
         out.broadcast(to, &Message::telling(decision));
         if cx.config.presumption.acknowledges(decision) {
@@ -236,7 +241,8 @@ impl Coordinator {
         }
     }
 
-    /// R* 2.2, restart: the log holds a decision and no end record, so a participant may not know the decision.
+    /// R* 2.2, restart: the log holds a decision and no end record, so a participant may not know
+    /// the decision.
     fn resume(&mut self, cx: Cx<'_>, decision: Decision, to: ProcessSet, out: &mut Out) {
         if cx.config.presumption.acknowledges(decision) {
             out.repeat(to, &Message::telling(decision));

@@ -200,7 +200,8 @@ impl Participant {
         match (mistake, prepares) {
             // The effect after the forced write is the YES vote.
             (Mistake::YesBeforeForce, Some(place)) => effects.swap(place, place + 1),
-            // This mistake needs a timeout, which is not otherwise armed when there is no termination protocol.
+            // This mistake needs a timeout, which is not otherwise armed when there is no
+            // termination protocol.
             (Mistake::AbortsInDoubt, Some(_)) if cx.config.termination == Termination::Nobody => {
                 out.arm(Wait::Decision);
             }

@@ -58,11 +58,13 @@ options! {
 choices! {
     /// The outcome that the coordinator assumes for a transaction that is not in its log (R*).
     pub enum Presumption {
-        /// Every decision is logged and acknowledged. An unknown transaction counts as aborted (2P in R*, section 2).
+        /// Every decision is logged and acknowledged. An unknown transaction counts as aborted (2P
+        /// in R*, section 2).
         Nothing: "nothing", "presumed nothing";
         /// Aborts are neither forced to the log nor acknowledged (PA in R*, section 3).
         Abort: "abort", "presumed abort";
-        /// Commits are not acknowledged, and the participant list is logged before voting (PC in R*, section 4).
+        /// Commits are not acknowledged, and the participant list is logged before voting (PC in
+        /// R*, section 4).
         Commit: "commit", "presumed commit";
     }
 }
@@ -74,7 +76,8 @@ choices! {
         Coordinator: "coordinator", "the coordinator only";
         /// The participant asks the coordinator and every other participant (BHG 7.4).
         Cooperative: "cooperative", "everybody (cooperative termination)";
-        /// The participant never asks. As in XA, it waits for the transaction manager to contact it.
+        /// The participant never asks. As in XA, it waits for the transaction manager to contact
+        /// it.
         Nobody: "nobody", "nobody (like an XA resource manager)";
     }
 }
@@ -84,14 +87,16 @@ choices! {
     pub enum Recovery {
         /// R* 2.2: the participant recovers before it handles messages.
         First: "first", "recover before accepting messages";
-        /// The participant handles messages during recovery, and knows of no transaction until it has read its log.
+        /// The participant handles messages during recovery, and knows of no transaction until it
+        /// has read its log.
         Serving: "serving", "accept messages while recovering";
     }
 }
 
 impl Presumption {
-    /// Returns the outcome assumed for a transaction that is not in the log. Presumed nothing also answers abort: it
-    /// retains each decision until all have acknowledged it, so only undecided transactions are unknown.
+    /// Returns the outcome assumed for a transaction that is not in the log. Presumed nothing also
+    /// answers abort: it retains each decision until all have acknowledged it, so only undecided
+    /// transactions are unknown.
     pub(super) const fn answer(self) -> Decision {
         match self {
             Self::Nothing | Self::Abort => Decision::Abort,
@@ -99,8 +104,8 @@ impl Presumption {
         }
     }
 
-    /// Returns whether participants acknowledge this decision, and the coordinator retains it until they have. A
-    /// presumed decision never needs resending.
+    /// Returns whether participants acknowledge this decision, and the coordinator retains it until
+    /// they have. A presumed decision never needs resending.
     pub(super) fn acknowledges(self, decision: Decision) -> bool {
         match self {
             Self::Nothing => true,
@@ -136,8 +141,8 @@ impl Config {
         }
     }
 
-    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the other conventions
-    /// assume that the coordinator does.
+    /// Sets the options for a convention. Gray and Lamport assume that a participant initiates; the
+    /// other conventions assume that the coordinator does.
     pub(super) fn describe(&mut self, described: Described) {
         self.initiator = Initiator::of_convention(described.convention);
         self.colocated = described.colocated;

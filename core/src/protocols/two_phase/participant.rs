@@ -27,7 +27,8 @@ pub struct Participant {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum State {
-    /// Has no record of the transaction: it has not begun, or the process crashed before voting YES.
+    /// Has no record of the transaction: it has not begun, or the process crashed before voting
+    /// YES.
     Unknown,
     /// Has done its part of the work, and waits to be asked for its vote.
     Initial,
@@ -64,8 +65,8 @@ impl Participant {
                 self.abort(cx, out);
                 self.acknowledge(cx, from, Decision::Abort, out);
             }
-            // R* 2.2: the decision was resent because the ACK was lost. After a crash, an abort may have left no
-            // record.
+            // R* 2.2: the decision was resent because the ACK was lost. After a crash, an abort may
+            // have left no record.
             (State::Decided(Decision::Commit), Input::Message { from, message: Commit }) => {
                 self.acknowledge(cx, from, Decision::Commit, out);
             }
@@ -73,8 +74,8 @@ impl Participant {
                 State::Unknown | State::Decided(Decision::Abort) | State::Done,
                 Input::Message { from, message: Abort },
             ) => self.acknowledge(cx, from, Decision::Abort, out),
-            // BHG 7.4, timeout actions: abort before voting. After voting YES, ask for the decision; `Termination`
-            // determines whom to ask.
+            // BHG 7.4, timeout actions: abort before voting. After voting YES, ask for the
+            // decision; `Termination` determines whom to ask.
             (State::Initial, Input::Timeout(_)) => self.abort(cx, out),
             (State::Ready, Input::Timeout(timer)) => Self::inquire(cx, timer, out),
             // BHG 7.4, cooperative termination.
@@ -84,7 +85,8 @@ impl Participant {
                 self.state = State::Ready;
                 Self::inquire(cx, Wait::Decision.into(), out);
             }
-            // XA: a decision for a transaction that has not been recovered yet gets an error, which is not an ACK.
+            // XA: a decision for a transaction that has not been recovered yet gets an error, which
+            // is not an ACK.
             (State::Restarting, Input::Message { from: COORDINATOR, message: Commit | Abort }) => {
                 out.send(COORDINATOR, Unknown);
             }
@@ -145,7 +147,8 @@ impl Participant {
         }
     }
 
-    /// `RMPrepare` of GL06's module. R* 2.1, phase 1: the prepare record is on disk before YES leaves.
+    /// `RMPrepare` of GL06's module. R* 2.1, phase 1: the prepare record is on disk before YES
+    /// leaves.
     fn vote_yes(&mut self, cx: Cx<'_>, out: &mut Out) {
         self.voted = true;
         self.state = State::Ready;
@@ -157,8 +160,8 @@ impl Participant {
         }
     }
 
-    /// `RMChooseToAbort` of GL06's module: a participant that votes NO has aborted. R* 3: under presumed abort the
-    /// record need not be forced.
+    /// `RMChooseToAbort` of GL06's module: a participant that votes NO has aborted. R* 3: under
+    /// presumed abort the record need not be forced.
     fn vote_no(&mut self, cx: Cx<'_>, out: &mut Out) {
         self.voted = true;
         self.close(Decision::Abort);
@@ -205,7 +208,8 @@ impl Participant {
         Self::record(cx, Decision::Commit, out);
     }
 
-    /// `RMRcvAbortMsg` of GL06's module, or a unilateral abort, which is allowed unless the participant is in doubt.
+    /// `RMRcvAbortMsg` of GL06's module, or a unilateral abort, which is allowed unless the
+    /// participant is in doubt.
     pub(super) fn abort(&mut self, cx: Cx<'_>, out: &mut Out) {
         out.disarm(Wait::Request);
         out.disarm(Wait::Decision);
@@ -218,8 +222,8 @@ impl Participant {
         self.locks = false;
     }
 
-    /// R* 2.1, phase 2: an ACK says that the decision is on disk. R* 3 and 4: a decision that equals the presumption
-    /// is not acknowledged, so its record need not be forced.
+    /// R* 2.1, phase 2: an ACK says that the decision is on disk. R* 3 and 4: a decision that
+    /// equals the presumption is not acknowledged, so its record need not be forced.
     fn record(cx: Cx<'_>, decision: Decision, out: &mut Out) {
         let record = match decision {
             Decision::Commit => Record::Commit(ProcessSet::EMPTY),
@@ -252,8 +256,8 @@ impl Participant {
         }
     }
 
-    /// Asks for the decision: the coordinator (R* 2.2), every process (BHG 7.4, cooperative termination), or none
-    /// (XA).
+    /// Asks for the decision: the coordinator (R* 2.2), every process (BHG 7.4, cooperative
+    /// termination), or none (XA).
     fn inquire(cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         let me = ProcessSet::one(cx.me);
         let others = match cx.config.termination {
@@ -270,9 +274,9 @@ impl Participant {
         out.arm(timer.again());
     }
 
-    /// BHG 7.4, cooperative termination: answers a participant in doubt. A participant that has not voted aborts first,
-    /// and so knows the outcome. One with no record after a crash stays silent: it may have voted READ, which is not
-    /// logged, and the others may have committed.
+    /// BHG 7.4, cooperative termination: answers a participant in doubt. A participant that has not
+    /// voted aborts first, and so knows the outcome. One with no record after a crash stays silent:
+    /// it may have voted READ, which is not logged, and the others may have committed.
     fn answer_inquiry(&mut self, cx: Cx<'_>, from: ProcessId, out: &mut Out) {
         match self.state {
             State::Initial => self.abort(cx, out),

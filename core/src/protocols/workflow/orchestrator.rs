@@ -1,5 +1,5 @@
-//! The orchestrator of a workflow, which saves its whole state before it calls a service. A plain function
-//! saves nothing.
+//! The orchestrator of a workflow, which saves its whole state before it calls a service. A plain
+//! function saves nothing.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -21,7 +21,8 @@ pub(super) struct Orchestrator {
     next_number: u16,
     /// The attempts so far at each task, counted only as far as the scenario prescribes failures.
     attempts: Vec<(TaskId, u16)>,
-    /// The visits so far to each choice, counted only until the scenario prescribes no more branches.
+    /// The visits so far to each choice, counted only until the scenario prescribes no more
+    /// branches.
     visits: Vec<(StateId, u16)>,
 }
 
@@ -119,7 +120,8 @@ impl Orchestrator {
                 .is_some_and(|execution| execution.may_interrupt(&plan.workflow, interruption))
     }
 
-    /// Takes the prescribed branch of each pending choice, or else the default one. A lookup's answer overrides both.
+    /// Takes the prescribed branch of each pending choice, or else the default one. A lookup's
+    /// answer overrides both.
     fn choose(&mut self, plan: &Plan, mut answer: Option<u8>, events: &mut Vec<Event>) {
         let Some(execution) = &mut self.execution else { return };
         for _ in 0..MAX_CHOICES {
@@ -198,12 +200,14 @@ impl Orchestrator {
         }
 
         if let Some(decision) = self.decision(workflow) {
-            // The monitor cannot see choices, so it is told which steps the saga must and must not have.
+            // The monitor cannot see choices, so it is told which steps the saga must and must not
+            // have.
             let Completion { required, replaced } =
                 execution.completion(workflow).unwrap_or_default();
             required.iter().for_each(|step| out.note(Note::Marked { saga: 0, step: step.0 }));
             replaced.iter().for_each(|step| out.note(Note::Unmarked { saga: 0, step: step.0 }));
-            // A workflow has one saga, so that field holds the limit, which is 0 for a replaced step.
+            // A workflow has one saga, so that field holds the limit, which is 0 for a replaced
+            // step.
             for &(step, limit) in execution.limits(workflow) {
                 out.note(Note::Unmarked { saga: limit, step: step.0 });
             }

@@ -1,4 +1,5 @@
-//! The names of a service's replies. A trace keeps only a message's name, so this is also where they are recognised.
+//! The names of a service's replies. A trace keeps only a message's name, so this is also where
+//! they are recognised.
 
 use alloc::string::String;
 

@@ -60,7 +60,8 @@ impl Service {
         }
     }
 
-    /// Replies with the call's failure, or else with the task's closest one. If the task has none, there is no reply.
+    /// Replies with the call's failure, or else with the task's closest one. If the task has none,
+    /// there is no reply.
     fn fail(&self, workflow: &Workflow, call: Call, kind: FailureKind, out: &mut Out) {
         let failures = (0..=u8::MAX).zip(&workflow.task(call.task).failures);
         let may_refuse = self.ledger.may_refuse(workflow, call.task);

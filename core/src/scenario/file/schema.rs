@@ -1,7 +1,8 @@
 //! Generates the JSON Schema of scenario files from their Rust types.
 //!
-//! This module is compiled only for tests, to keep it out of the web app. The tests compare its output with
-//! `docs/scenario.schema.json`, which `UPDATE_SCHEMA=1 cargo test -p coordinator-core schema` regenerates.
+//! This module is compiled only for tests, to keep it out of the web app. The tests compare its
+//! output with `docs/scenario.schema.json`, which
+//! `UPDATE_SCHEMA=1 cargo test -p coordinator-core schema` regenerates.
 
 use alloc::{borrow::Cow, collections::BTreeMap, string::String, vec::Vec};
 

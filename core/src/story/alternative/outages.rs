@@ -1,7 +1,7 @@
 //! Keeps the crashes and partitions of a store's replay after the commits that they followed.
 //!
-//! Another level changes the timing. A crash that then came before such a commit would abort or block its transaction, and
-//! the level would get the blame.
+//! Another level changes the timing. A crash that then came before such a commit would abort or
+//! block its transaction, and the level would get the blame.
 
 use alloc::{collections::BTreeMap, vec::Vec};
 
@@ -15,7 +15,8 @@ use crate::{
     trace::Trace,
 };
 
-/// The maximum number of crashes, partitions and repairs to keep in place. Each costs up to two simulations.
+/// The maximum number of crashes, partitions and repairs to keep in place. Each costs up to two
+/// simulations.
 const MAX_OUTAGES: usize = 16;
 
 /// A stage in the end of a transaction.
@@ -26,8 +27,8 @@ enum Stage {
     EndedAt(ProcessId),
 }
 
-/// Postpones each crash or partition of `draft` that would overtake a commit of `run`, together with the later repairs.
-/// Returns `None` if there are too many, or the result is invalid.
+/// Postpones each crash or partition of `draft` that would overtake a commit of `run`, together
+/// with the later repairs. Returns `None` if there are too many, or the result is invalid.
 pub(super) fn after_same_commits(run: &Store<'_>, draft: &Draft) -> Option<Draft> {
     let outages = Some(outages(run.trace, draft)).filter(|all| all.len() <= MAX_OUTAGES)?;
     let committed = run.history.committed();
@@ -60,7 +61,8 @@ pub(super) fn after_same_commits(run: &Store<'_>, draft: &Draft) -> Option<Draft
     draft.clone().build().is_ok().then_some(draft)
 }
 
-/// Returns the step in `run` and the index in `draft` of each crash, partition and repair, in the order of the run.
+/// Returns the step in `run` and the index in `draft` of each crash, partition and repair, in the
+/// order of the run.
 fn outages(run: &Trace, draft: &Draft) -> Vec<(u32, usize)> {
     let key = |fault: Fault| (fault.kind(), fault.process().copied());
     let mut originals = run.scenario.interventions.iter().enumerate();

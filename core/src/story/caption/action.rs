@@ -40,7 +40,8 @@ pub(super) enum Action<'a> {
     TimeOut(u8),
     /// Local work ends, and no [`Action::Change`] describes it.
     Work(Work, WorkOutcome),
-    /// Local work succeeds, but its change is not saved in this beat. A crash may prevent it altogether.
+    /// Local work succeeds, but its change is not saved in this beat. A crash may prevent it
+    /// altogether.
     Unsaved {
         work: Work,
         is_saved_later: bool,
@@ -255,7 +256,8 @@ fn work_end(
     }
 }
 
-/// Returns the action in the first of these steps as it appears after the last, when unsaved work may still be saved or lost.
+/// Returns the action in the first of these steps as it appears after the last, when unsaved work
+/// may still be saved or lost.
 pub(super) fn without_hindsight<'a>(
     trace: &Trace,
     steps: Range<u32>,
@@ -271,7 +273,8 @@ pub(super) fn without_hindsight<'a>(
     }
 }
 
-/// Returns the step that saves the effect or the refusal of the work that ends in `at`, unless a crash comes first.
+/// Returns the step that saves the effect or the refusal of the work that ends in `at`, unless a
+/// crash comes first.
 pub(super) fn settling_step(trace: &Trace, at: u32, work: Work, is_done: bool) -> Option<u32> {
     let ends =
         |event: &&Event| matches!(event, Event::WorkEnded { work: ended, .. } if *ended == work);

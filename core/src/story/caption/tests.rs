@@ -15,7 +15,8 @@ use crate::{
     vocabulary::paxos::PaxosMessage,
 };
 
-/// Checks every beat of each library run, as it is and with random losses, a crash and perhaps a restart.
+/// Checks every beat of each library run, as it is and with random losses, a crash and perhaps a
+/// restart.
 fn for_each_beat(check: impl Fn(&Trace, &Beat, &Caption<'_>) -> bool) {
     for (seed, entry) in (0..).zip(LIBRARY) {
         let scenario = entry.scenario();

@@ -1,8 +1,8 @@
 //! Replays a run without some of its interventions, and keeps the others on their targets.
 //!
-//! "The 1st message" or "the 2nd log write" can mean something else once a fault is gone. Messages are therefore
-//! identified by name, and a trigger that counts events is aimed again at the event that it meant. An intervention whose
-//! target does not exist in the replay has no effect there.
+//! "The 1st message" or "the 2nd log write" can mean something else once a fault is gone. Messages
+//! are therefore identified by name, and a trigger that counts events is aimed again at the event
+//! that it meant. An intervention whose target does not exist in the replay has no effect there.
 
 use alloc::vec::Vec;
 
@@ -58,7 +58,8 @@ enum Kind<'a> {
 
 impl<'a> Replayer<'a> {
     pub(in crate::story) fn of(trace: &'a Trace) -> Self {
-        // A trigger that names an event, unlike a step number, keeps its meaning when other faults are removed.
+        // A trigger that names an event, unlike a step number, keeps its meaning when other faults
+        // are removed.
         let scenario = anchored(&trace.scenario);
         let pin = |Taken { index, step }| {
             let intervention = by_name(trace, &scenario.interventions[usize::from(index)]);
@@ -69,8 +70,8 @@ impl<'a> Replayer<'a> {
         Self { trace, pins, budget: MAX_WORK }
     }
 
-    /// Replays the run without the interventions of these steps. Returns `None` if the budget is spent, or if another
-    /// intervention cannot be kept on its target.
+    /// Replays the run without the interventions of these steps. Returns `None` if the budget is
+    /// spent, or if another intervention cannot be kept on its target.
     pub(in crate::story) fn without(&mut self, steps: &[u32]) -> Option<Trace> {
         let mut pins = self.pins.clone();
         pins.retain(|pin| !steps.contains(&pin.step));
@@ -108,7 +109,8 @@ impl<'a> Replayer<'a> {
         Some(replay.named_like(self.trace))
     }
 
-    /// Returns whether every intervention is on its target, and otherwise corrects the earliest one that is not.
+    /// Returns whether every intervention is on its target, and otherwise corrects the earliest one
+    /// that is not.
     fn settle(&self, pins: &mut [Pin<'a>], replay: &Trace) -> Option<bool> {
         let mut place = 0;
         let mut order: Vec<(usize, Option<u32>)> = Vec::new();
@@ -138,7 +140,8 @@ impl<'a> Replayer<'a> {
         Some(true)
     }
 
-    /// Returns whether an intervention that took effect in a step of a replay had its original target.
+    /// Returns whether an intervention that took effect in a step of a replay had its original
+    /// target.
     fn hits(&self, pin: &Pin<'_>, replay: &Trace, step: u32) -> bool {
         if is_message_fault(&pin.intervention) {
             return message_name(self.trace, pin.step) == message_name(replay, step);
@@ -148,7 +151,8 @@ impl<'a> Replayer<'a> {
         pin.moment.is_none_or(|(mark, _)| there() == Some(mark))
     }
 
-    /// Returns a trigger for an intervention that had no effect, if its target exists in the replay.
+    /// Returns a trigger for an intervention that had no effect, if its target exists in the
+    /// replay.
     fn aim(&self, pin: &Pin<'_>, replay: &Trace) -> Option<Trigger> {
         let Intervention { trigger, fault } = &pin.intervention;
         let then = Trigger::Tick(self.trace.at(pin.step + 1).0);
@@ -189,7 +193,8 @@ fn message_name(trace: &Trace, step: u32) -> Option<&str> {
     Some(&trace.messages[trace.events_of(step).iter().find_map(Event::message)?.index()].name)
 }
 
-/// Returns the event that triggered the fault of a step, unless its trigger is a time or its target is a message.
+/// Returns the event that triggered the fault of a step, unless its trigger is a time or its target
+/// is a message.
 fn moment<'a>(
     trace: &'a Trace,
     step: u32,

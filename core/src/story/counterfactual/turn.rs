@@ -1,4 +1,5 @@
-//! Identifies the timeouts and restarts that decided a run, so that they can be looked for in its replays.
+//! Identifies the timeouts and restarts that decided a run, so that they can be looked for in its
+//! replays.
 
 use alloc::{collections::BTreeMap, vec::Vec};
 
@@ -19,13 +20,15 @@ pub(super) struct Turn<'a> {
     process: ProcessId,
     /// `None` for a restart.
     timer: Option<u8>,
-    /// The last message that the process sent before a timeout. It distinguishes the waits that share a timer.
+    /// The last message that the process sent before a timeout. It distinguishes the waits that
+    /// share a timer.
     request: Option<&'a str>,
     decision: Option<Decision>,
 }
 
 impl<'a> Turn<'a> {
-    /// Returns the turns in the causal past of the reactions that decided a run, and those that ended a transaction.
+    /// Returns the turns in the causal past of the reactions that decided a run, and those that
+    /// ended a transaction.
     pub(super) fn deciding(run: Run<'a>) -> Vec<Self> {
         let Run { trace, reactions, .. } = run;
         let past = run.suspects(None).past;

@@ -5,12 +5,14 @@ use alloc::{borrow::Cow, vec::Vec};
 use super::{Crash, CrashMap, CrashMapError, MAX_WORK, Moment, anchored_run, moment, process_of};
 use crate::{fault::Fault, trace::Trace};
 
-/// The limit on the number of moments times the length of the run. Runs of up to 500 steps get every moment.
+/// The limit on the number of moments times the length of the run. Runs of up to 500 steps get
+/// every moment.
 const MAX_PLANNED_STEPS: u32 = 250_000;
 /// The number of moments to try first.
 const FIRST_MOMENTS: u32 = 8;
 
-/// An unfinished [`CrashMap`], for a caller that has other work to do between replays. It is not part of the stable API.
+/// An unfinished [`CrashMap`], for a caller that has other work to do between replays. It is not
+/// part of the stable API.
 #[doc(hidden)]
 #[derive(Debug)]
 pub struct CrashMapper<'a> {
@@ -37,7 +39,8 @@ impl<'a> CrashMapper<'a> {
         let crash = Crash::new(process_of(trace, process)?, restart);
         let trace = anchored_run(trace).map_or(Cow::Borrowed(trace), Cow::Owned);
 
-        // The command line and the JavaScript module print this map, and have the whole sentence instead.
+        // The command line and the JavaScript module print this map, and have the whole sentence
+        // instead.
         Ok(Self { names_harm: false, ..Self::of_crash(trace, crash) })
     }
 
@@ -59,13 +62,14 @@ impl<'a> CrashMapper<'a> {
         }
     }
 
-    /// Replays one more moment and returns its work, of which an optimised build does ten to twenty million units in a
-    /// second. Returns `None` if no moment is left.
+    /// Replays one more moment and returns its work, of which an optimised build does ten to twenty
+    /// million units in a second. Returns `None` if no moment is left.
     ///
     /// # Errors
     /// If the run cannot take another fault.
     pub fn advance(&mut self) -> Result<Option<u64>, CrashMapError> {
-        // Each round halves the stride, so a map that reaches the limit is coarse rather than incomplete.
+        // Each round halves the stride, so a map that reaches the limit is coarse rather than
+        // incomplete.
         while self.next > self.trace.len() {
             if self.stride <= self.finest || self.work > MAX_WORK / 2 {
                 return Ok(None);

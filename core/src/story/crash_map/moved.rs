@@ -12,8 +12,9 @@ use crate::{
     trace::Trace,
 };
 
-/// The only crash of a run, taken out so that it can be tried at every moment. Its restart moves with it, and so does any damage
-/// to the log in between. In a design, the crash of a single handler counts too.
+/// The only crash of a run, taken out so that it can be tried at every moment. Its restart moves
+/// with it, and so does any damage to the log in between. In a design, the crash of a single
+/// handler counts too.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MovedCrash {
     /// The run without the crash.
@@ -23,8 +24,9 @@ pub struct MovedCrash {
 }
 
 impl MovedCrash {
-    /// Takes the crash out of a run. Returns `None` unless the run has exactly one, or if it is that of a program in another
-    /// language, whose recording lacks the replies for a run without the crash.
+    /// Takes the crash out of a run. Returns `None` unless the run has exactly one, or if it is
+    /// that of a program in another language, whose recording lacks the replies for a run without
+    /// the crash.
     pub fn of(trace: &Trace) -> Option<Self> {
         let is_crash = |fault: &Fault| {
             matches!(fault, Fault::Crash(_) | Fault::FailWrite(_) | Fault::UncertainWrite(_))
@@ -83,7 +85,8 @@ impl MovedCrash {
         self.step
     }
 
-    /// Computes the result of the crash at each moment. Play a moment with [`Self::scenario`], not [`CrashMap::scenario`].
+    /// Computes the result of the crash at each moment. Play a moment with [`Self::scenario`], not
+    /// [`CrashMap::scenario`].
     ///
     /// # Errors
     /// If a moment is not a valid scenario.

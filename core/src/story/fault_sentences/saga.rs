@@ -188,7 +188,8 @@ pub(super) fn find<'a>(
     })
 }
 
-/// Returns the call that an act advances. An orchestrator knows only its commands and their replies.
+/// Returns the call that an act advances. An orchestrator knows only its commands and their
+/// replies.
 fn progress(activity: &Activity<'_>, act: &Act<'_>) -> Option<(Call, Stage)> {
     let setup = &activity.trace.setup;
     match act.verb {

@@ -36,7 +36,8 @@ impl Taken {
     }
 }
 
-/// Identifies the messages of an intervention by name. Their positions change if a replay sends other messages.
+/// Identifies the messages of an intervention by name. Their positions change if a replay sends
+/// other messages.
 pub(in crate::story) fn by_name(trace: &Trace, intervention: &Intervention) -> Intervention {
     let named =
         |message: MessageRef| trace.message(message).map_or(message, |id| trace.labelled(id));

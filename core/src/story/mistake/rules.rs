@@ -1,6 +1,7 @@
 //! The wrong rule and the right rule of each mistake.
 //!
-//! The table is separate from the protocols' metadata, so that the page's first load does not include it.
+//! The table is separate from the protocols' metadata, so that the page's first load does not
+//! include it.
 
 use super::Rules;
 

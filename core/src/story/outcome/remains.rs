@@ -50,7 +50,8 @@ pub(in crate::story) fn sentence(
     split.unwrap_or(remains)
 }
 
-/// Adds a split decision to what a commit protocol leaves behind. It names the sides unless the data shows them.
+/// Adds a split decision to what a commit protocol leaves behind. It names the sides unless the
+/// data shows them.
 fn of_split(trace: &Trace, verdict: &Verdict, remains: &str) -> String {
     let setup = &trace.setup;
     let sides = [Decision::Commit, Decision::Abort].map(|decision| {
@@ -201,7 +202,8 @@ fn of_sagas(trace: &Trace, verdict: &Verdict) -> String {
     sentences.join(" ")
 }
 
-/// Returns the steps that remain in effect, and the first that did not take effect exactly once, as a predicate.
+/// Returns the steps that remain in effect, and the first that did not take effect exactly once, as
+/// a predicate.
 fn steps_left(trace: &Trace, saga: u8) -> String {
     let setup = &trace.setup;
     let steps: Vec<u8> = match setup.workflow() {

@@ -29,7 +29,8 @@ pub(in crate::story) struct Predicate<'a> {
     pub(in crate::story) response: Response<'a>,
 }
 
-/// An input. A `state` is given only for a program, whose reader needs it to find the branch that ran.
+/// An input. A `state` is given only for a program, whose reader needs it to find the branch that
+/// ran.
 #[derive(Clone, PartialEq, Eq)]
 pub(in crate::story) enum Input<'a> {
     /// `refusal` is an earlier NO and its senders, if that is why the process aborts on this vote.
@@ -196,7 +197,8 @@ fn earlier_refusal<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<(&'a
     Some((&first.name, senders.collect()))
 }
 
-/// Returns whether a process that decides on its own has seen PRE-COMMIT, which its decision depends on.
+/// Returns whether a process that decides on its own has seen PRE-COMMIT, which its decision
+/// depends on.
 fn pre_commit<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Knew<'a>> {
     // In a program, a reply that leads to a commit is reason enough.
     let is_alone = match reaction.message(trace) {
@@ -222,7 +224,8 @@ fn pre_commit<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Knew<'a>>
     })
 }
 
-/// Returns whether an effect of a built-in protocol is bookkeeping that no fault of the run makes relevant.
+/// Returns whether an effect of a built-in protocol is bookkeeping that no fault of the run makes
+/// relevant.
 fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
     let crashes = |event: &Event| match event {
         Event::Crashed { process, .. } => *process == reaction.process,
@@ -270,7 +273,8 @@ pub(in crate::story) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> V
         .any(|(_, event)| !matches!(event, Event::Sent { phase: Phase::Receipt, .. }));
     let leads = trace.setup.leaders().contains(reaction.process);
     let decided = reaction.decision.map(|decision| Action::Decided { decision, leads });
-    // Beside another record, a program's decision record would seem to be missing unless it is named.
+    // Beside another record, a program's decision record would seem to be missing unless it is
+    // named.
     let mut writes =
         reaction.events.iter().filter(|(_, event)| matches!(event, Event::Wrote { .. }));
     let names_records = trace.setup.has_source() && writes.nth(1).is_some();
@@ -288,7 +292,8 @@ pub(in crate::story) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> V
                 None
             }
             Event::Changed { .. } if event.new_decision().is_some() => decided.clone(),
-            // The state changes only after the handler's last write, but this record is what decides.
+            // The state changes only after the handler's last write, but this record is what
+            // decides.
             Event::Wrote { purpose: Purpose::Decision, forced: true, .. }
                 if decided.is_some() && !names_records =>
             {
@@ -296,7 +301,8 @@ pub(in crate::story) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> V
             }
             Event::Wrote { name, forced, purpose, .. } => {
                 push_new(&mut all, Action::Logged { name, is_forced: *forced });
-                // A saga has no decision records, so its program is taken to name the record after the state.
+                // A saga has no decision records, so its program is taken to name the record after
+                // the state.
                 let is_decision =
                     *purpose == Purpose::Decision || name.eq_ignore_ascii_case(reaction.states.1);
                 decided.clone().filter(|_| is_decision && trace.setup.has_source())
@@ -343,7 +349,8 @@ fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'
             && name == wanted
         {
             receivers.insert(*to);
-            // A dropped message has a statement of its own if it matters, and a process that is down misses everything.
+            // A dropped message has a statement of its own if it matters, and a process that is
+            // down misses everything.
             let is_lost = is_cut_off(trace, &trace.messages[message.index()]);
             lost.set(*to, is_lost && matches!(phase, Phase::Decision | Phase::PreCommit));
             is_retry &= *again && *phase != Phase::Receipt;

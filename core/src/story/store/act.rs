@@ -9,7 +9,8 @@ use crate::{
     story::words::agree,
 };
 
-/// The number of statements up to which the playback bar has room for `Client 1` in each title, rather than `T1`.
+/// The number of statements up to which the playback bar has room for `Client 1` in each title,
+/// rather than `T1`.
 const MAX_LONG_TITLES: usize = 6;
 
 /// One thing that happens to a statement.
@@ -275,7 +276,8 @@ pub(super) fn hidden_write(store: &Store<'_>, read: Place) -> Option<Place> {
         .pop()
 }
 
-/// Returns whether a statement that waits is a read that needs no lock, and so waits for a prepared writer.
+/// Returns whether a statement that waits is a read that needs no lock, and so waits for a prepared
+/// writer.
 fn waits_for_commit(store: &Store<'_>, place: Place) -> bool {
     store.statement(place).verb == Verb::Read && store.level.is_multiversion()
 }
@@ -348,7 +350,8 @@ pub(super) fn abort(store: &Store<'_>, place: Place, failure: Failure, tense: Te
     }
 }
 
-/// Returns the client whose write of a statement's key was the latest to be committed by the step of that statement.
+/// Returns the client whose write of a statement's key was the latest to be committed by the step
+/// of that statement.
 fn first_updater(store: &Store<'_>, place: Place) -> Option<ProcessId> {
     let row = store.history.row(store.statement(place).key?)?;
     let is_earlier = |writer: &ProcessId| {

@@ -67,7 +67,8 @@ enum Reason {
 }
 
 impl<'a> Store<'a> {
-    /// Returns the account of the harm, or else of what prevented any. `deviation` is the reaction that a mistake changed.
+    /// Returns the account of the harm, or else of what prevented any. `deviation` is the reaction
+    /// that a mistake changed.
     pub(in crate::story) fn chain(&'a self, deviation: Option<Deviation<'a>>) -> Chain<'a> {
         let link = |(step, reason, is_harmful)| {
             Link::State(step, statement::Statement::Store(Fact { store: self, reason, is_harmful }))
@@ -155,7 +156,8 @@ impl<'a> Store<'a> {
         }
     }
 
-    /// Returns a reason for each conflict of a cycle. The latest one closes the cycle, so it is the harmful one.
+    /// Returns a reason for each conflict of a cycle. The latest one closes the cycle, so it is the
+    /// harmful one.
     fn edges(&self, cycle: &[Conflict]) -> Vec<(u32, Reason, bool)> {
         let step = |who, key, writes| {
             self.accesses(who, key, writes).first().map(|place| self.step(*place))

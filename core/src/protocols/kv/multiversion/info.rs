@@ -1,4 +1,5 @@
-//! Metadata of the multiversion store. It shares its scripts, timers and states with the locking store.
+//! Metadata of the multiversion store. It shares its scripts, timers and states with the locking
+//! store.
 
 use super::{
     super::info,

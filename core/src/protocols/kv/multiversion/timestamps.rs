@@ -22,8 +22,8 @@ impl Timestamps {
         Self(issued.collect())
     }
 
-    /// Logs a timestamp before sending it, so that timestamps also increase across restarts. A repeated request gets
-    /// the same one, which bounds the state.
+    /// Logs a timestamp before sending it, so that timestamps also increase across restarts. A
+    /// repeated request gets the same one, which bounds the state.
     pub(super) fn step(&mut self, input: &Input<Packet, Wait>, out: &mut Out) {
         let &Input::Message { from, message: Packet::TimestampRequest(point) } = input else {
             return;

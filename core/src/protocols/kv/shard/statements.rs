@@ -1,4 +1,5 @@
-//! How a shard executes a statement at each isolation level: what it waits for, when it fails, and what it reads.
+//! How a shard executes a statement at each isolation level: what it waits for, when it fails, and
+//! what it reads.
 
 use super::{
     super::{
@@ -12,7 +13,8 @@ use super::{
 use crate::protocol::{Decision, Level, Note, ProcessId, ProcessSet, Timer};
 
 impl Shard {
-    /// Handles a request, which carries its transaction's start timestamp if there is a timestamp service.
+    /// Handles a request, which carries its transaction's start timestamp if there is a timestamp
+    /// service.
     pub(super) fn asked(
         &mut self,
         cx: Cx<'_>,
@@ -36,7 +38,8 @@ impl Shard {
                 out.arm(heard_again(client));
                 out.repeat(ProcessSet::one(client), &self.answer(request, by));
             }
-            // The client has moved on, and ignores any answer. Links replay the one that the locking store sends.
+            // The client has moved on, and ignores any answer. Links replay the one that the
+            // locking store sends.
             Branch::Active { place, .. } if request.place < place => {
                 out.arm(heard_again(client));
                 if !cx.level.is_multiversion() {
@@ -54,8 +57,8 @@ impl Shard {
         }
     }
 
-    /// BHG 3.5: an operation waits for its lock. Under wait-die (RSL78), it dies rather than wait for an older
-    /// transaction.
+    /// BHG 3.5: an operation waits for its lock. Under wait-die (RSL78), it dies rather than wait
+    /// for an older transaction.
     fn admit(&mut self, cx: Cx<'_>, wish: Wish, out: &mut Out) {
         let client = wish.client;
         if self.is_outdated(wish) {
@@ -78,7 +81,8 @@ impl Shard {
         out.arm(Wait::Word(client));
     }
 
-    /// Fails the waiting operations that a commit has outdated, and carries out those that need not wait any more.
+    /// Fails the waiting operations that a commit has outdated, and carries out those that need not
+    /// wait any more.
     pub(super) fn serve(&mut self, cx: Cx<'_>, out: &mut Out) {
         if let Some(wish) = self.locks.first_waiting(|wish| self.is_outdated(wish)) {
             // This serves the others in turn.
@@ -92,8 +96,8 @@ impl Shard {
         }
     }
 
-    /// PG, the first updater wins: returns whether an operation needs the lock on a key that has a committed version
-    /// outside its snapshot.
+    /// PG, the first updater wins: returns whether an operation needs the lock on a key that has a
+    /// committed version outside its snapshot.
     fn is_outdated(&self, wish: Wish) -> bool {
         let is_later = |writer| self.snapshots.is_later(writer, wish.client);
         wish.is_exclusive() && self.store.latest(wish.key(), is_later).is_some()
@@ -108,7 +112,8 @@ impl Shard {
             return ProcessSet::EMPTY;
         }
 
-        // PD 2.2: a prepared writer may already have a commit timestamp, which is later than its start.
+        // PD 2.2: a prepared writer may already have a commit timestamp, which is later than its
+        // start.
         let may_precede = |writer| {
             self.branch(writer) == Branch::Ready
                 && self.snapshots.started(writer) < self.snapshots.started(wish.client)
@@ -138,7 +143,8 @@ impl Shard {
         out.arm(Wait::Word(client));
     }
 
-    /// Returns the writer that the answer to an operation names. The answer to a write or an update names none.
+    /// Returns the writer that the answer to an operation names. The answer to a write or an update
+    /// names none.
     fn returned(&self, cx: Cx<'_>, wish: Wish) -> Option<ProcessId> {
         self.version(cx, wish).filter(|_| !wish.request.operation.writes())
     }
@@ -166,7 +172,8 @@ impl Cx<'_> {
     }
 }
 
-/// Returns a timer long enough that the shard does not abandon a client between retries, which back off.
+/// Returns a timer long enough that the shard does not abandon a client between retries, which back
+/// off.
 fn heard_again(client: ProcessId) -> Timer<Wait> {
     Timer::from(Wait::Word(client)).again().again()
 }

@@ -9,8 +9,8 @@ use crate::{
 
 /// Returns the anomalies of a history, each as `ID reader writer keys @step`.
 ///
-/// `w1x` is a write of x by T1, `r2x1` a read by T2 of the value from T1, and `r2x0` a read of the initial value. `c1`
-/// commits T1, `a1` aborts it, and `u1` undoes its operations, as a crash does.
+/// `w1x` is a write of x by T1, `r2x1` a read by T2 of the value from T1, and `r2x0` a read of the
+/// initial value. `c1` commits T1, `a1` aborts it, and `u1` undoes its operations, as a crash does.
 fn anomalies(history: &str) -> Vec<String> {
     let draft = entry("kv-no-locks").expect("it is in the library").scenario().draft();
     let run =
