@@ -1,11 +1,12 @@
 //! A sharded key-value store with strict two-phase locking and two-phase commit across shards.
 //!
-//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987, for
-//!   deadlocks (section 3.4), strict two-phase locking (3.5) and the commit (7.4).
-//! - **RSL78**: Rosenkrantz, Stearns, Lewis, "System Level Concurrency Control for Distributed Database Systems", ACM
-//!   TODS 3(2), 1978, for wait-die.
-//! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database Management System", ACM
-//!   TODS 11(4), 1986, for presumed abort (section 3).
+//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database
+//!   Systems", 1987, for deadlocks (section 3.4), strict two-phase locking (3.5) and the commit
+//!   (7.4).
+//! - **RSL78**: Rosenkrantz, Stearns, Lewis, "System Level Concurrency Control for Distributed
+//!   Database Systems", ACM TODS 3(2), 1978, for wait-die.
+//! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database
+//!   Management System", ACM TODS 11(4), 1986, for presumed abort (section 3).
 //!
 //! Each transaction in the script has a client, which sends operations to the shards one at a time
 //! and then coordinates the commit among the shards involved. Key k is stored on shard k mod N.
@@ -17,8 +18,9 @@
 //!                  waiting | active | preparing -> aborted
 //! ```
 //!
-//! **Rules.** A read takes a shared lock, and a write or a read `FOR UPDATE` an exclusive lock. A transaction's work
-//! at one shard is called a *branch*. An atomic update takes the exclusive lock, and then reads and writes in one step.
+//! **Rules.** A read takes a shared lock, and a write or a read `FOR UPDATE` an exclusive lock. A
+//! transaction's work at one shard is called a *branch*. An atomic update takes the exclusive lock,
+//! and then reads and writes in one step.
 //!
 //! A branch holds its locks until it commits or aborts, even while it is in READY. A shard writes
 //! in place and undoes aborted writes. After a restart it reacquires the write locks of every READY
@@ -27,15 +29,16 @@
 //! began before its last restart. Read locks need not be reacquired, because a transaction makes no
 //! further requests once any of its branches is ready.
 //!
-//! **Deadlock.** Under wait-die, a transaction aborts if it requests a lock held by an older one. Only older
-//! transactions wait for younger ones, so no cycle can form. T1 is the oldest. Under the timeout policy, a client
-//! aborts when it times out. In both cases the victim is notified and aborts, and is not retried.
+//! **Deadlock.** Under wait-die, a transaction aborts if it requests a lock held by an older one.
+//! Only older transactions wait for younger ones, so no cycle can form. T1 is the oldest. Under the
+//! timeout policy, a client aborts when it times out. In both cases the victim is notified and
+//! aborts, and is not retried.
 //!
-//! **Costs.** Each operation takes one request and one reply. The commit uses presumed abort, and takes 4N messages and
-//! 2N+1 forced writes for N shards.
+//! **Costs.** Each operation takes one request and one reply. The commit uses presumed abort, and
+//! takes 4N messages and 2N+1 forced writes for N shards.
 //!
-//! **How it fails.** Like two-phase commit, the store can block. A shard in READY holds its locks while the client is
-//! unreachable, and transactions that request the same keys wait too.
+//! **How it fails.** Like two-phase commit, the store can block. A shard in READY holds its locks
+//! while the client is unreachable, and transactions that request the same keys wait too.
 
 mod client;
 mod info;

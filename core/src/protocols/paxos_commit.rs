@@ -1,8 +1,9 @@
 //! Paxos Commit and Faster Paxos Commit.
 //!
-//! **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, sections 4 and 5, and its TLA+
-//! module `PaxosCommit`. The phases are named 1a, 1b, 2a and 2b, as in the paper. The paper's resource managers (RMs)
-//! are called participants here. Rules are named after the module's actions:
+//! **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, sections 4 and
+//! 5, and its TLA+ module `PaxosCommit`. The phases are named 1a, 1b, 2a and 2b, as in the paper.
+//! The paper's resource managers (RMs) are called participants here. Rules are named after the
+//! module's actions:
 //!
 //! | TLA+ action | Implemented in |
 //! | --- | --- |
@@ -27,21 +28,23 @@
 //!              STANDBY | SUPERSEDED -> PHASE 1 (ballot b) -> PHASE 2 -> COMMIT | ABORT
 //! ```
 //!
-//! **Batching.** Once an acceptor has received every RM's vote, it answers for all instances with one write and one
-//! message. A leader starts a ballot in all instances at once. If an instance has already chosen a value, the leader
-//! proposes that value again. An acceptor therefore stores only two ballot numbers for all instances: the highest seen
-//! (`mbal`) and the last accepted (`bal`). It also stores each instance's accepted value, if any.
+//! **Batching.** Once an acceptor has received every RM's vote, it answers for all instances with
+//! one write and one message. A leader starts a ballot in all instances at once. If an instance has
+//! already chosen a value, the leader proposes that value again. An acceptor therefore stores only
+//! two ballot numbers for all instances: the highest seen (`mbal`) and the last accepted (`bal`).
+//! It also stores each instance's accepted value, if any.
 //!
-//! **The normal case** uses F+1 acceptors. If a reply is missing or a participant asks for the outcome, the leader
-//! starts a new ballot with all acceptors. It proposes `aborted` for any RM whose vote reached no acceptor, so an
-//! unresponsive RM cannot block the others.
+//! **The normal case** uses F+1 acceptors. If a reply is missing or a participant asks for the
+//! outcome, the leader starts a new ballot with all acceptors. It proposes `aborted` for any RM
+//! whose vote reached no acceptor, so an unresponsive RM cannot block the others.
 //!
-//! **Costs.** Paxos Commit takes (N+1)(F+3)−4 messages, five delays and N+F+1 stable writes; Faster Paxos Commit takes
-//! 2NF+3N−1 messages and four delays. With F = 0 these are the costs of two-phase commit, with the single acceptor as
-//! the coordinator's log.
+//! **Costs.** Paxos Commit takes (N+1)(F+3)−4 messages, five delays and N+F+1 stable writes; Faster
+//! Paxos Commit takes 2NF+3N−1 messages and four delays. With F = 0 these are the costs of
+//! two-phase commit, with the single acceptor as the coordinator's log.
 //!
-//! **How it fails.** The protocol is always safe, but waits while no leader can reach F+1 acceptors. Competing leaders
-//! could interrupt each other forever, so a leader that sees a higher ballot stops until it receives another inquiry.
+//! **How it fails.** The protocol is always safe, but waits while no leader can reach F+1
+//! acceptors. Competing leaders could interrupt each other forever, so a leader that sees a higher
+//! ballot stops until it receives another inquiry.
 
 mod acceptor;
 mod costs;

@@ -1,8 +1,8 @@
 //! Three-phase commit with quorums: Skeen's Q3PC, and Keidar and Dolev's E3PC.
 //!
 //! - **Sk82**: Skeen, "A Quorum-Based Commit Protocol", 6th Berkeley Workshop, 1982.
-//! - **KD98**: Keidar, Dolev, "Increasing the Resilience of Distributed and Replicated Database Systems", JCSS 57(3),
-//!   1998.
+//! - **KD98**: Keidar, Dolev, "Increasing the Resilience of Distributed and Replicated Database
+//!   Systems", JCSS 57(3), 1998.
 //!
 //! ```text
 //! coordinator                     WAIT -> PC -> COMMITTED
@@ -21,12 +21,12 @@
 //!
 //! The protocols differ in how an elected coordinator acts on the reported states:
 //!
-//! - **Q3PC** (Sk82): a site never switches between PC and PA. If some site is in PC and a quorum is in PC or W, the
-//!   coordinator sends PRE-COMMIT to those in W. Otherwise, if a quorum is in PA or W, it sends PRE-ABORT. Otherwise it
-//!   waits.
-//! - **E3PC** (KD98): every PRE-COMMIT and PRE-ABORT carries its election number, the *attempt*. If all sites that know
-//!   of the latest attempt are in PC, the coordinator sends PRE-COMMIT to all, and otherwise PRE-ABORT. A site may
-//!   switch between PC and PA.
+//! - **Q3PC** (Sk82): a site never switches between PC and PA. If some site is in PC and a quorum
+//!   is in PC or W, the coordinator sends PRE-COMMIT to those in W. Otherwise, if a quorum is in PA
+//!   or W, it sends PRE-ABORT. Otherwise it waits.
+//! - **E3PC** (KD98): every PRE-COMMIT and PRE-ABORT carries its election number, the *attempt*. If
+//!   all sites that know of the latest attempt are in PC, the coordinator sends PRE-COMMIT to all,
+//!   and otherwise PRE-ABORT. A site may switch between PC and PA.
 //!
 //! E3PC adds the following variables to each site's log and to the leader's poll of the sites:
 //!
@@ -38,11 +38,13 @@
 //! | `Max_Attempt` | `Poll::attempt` |
 //! | `Is_Max_Attempt_Committable` | `Poll::keidar_dolev` |
 //!
-//! **Costs.** Like three-phase commit, both take 6N messages and 6 delays for N participants, including final ACKs.
+//! **Costs.** Like three-phase commit, both take 6N messages and 6 delays for N participants,
+//! including final ACKs.
 //!
-//! **How it fails.** Both protocols are always safe, and block any site that is not connected to a quorum. Q3PC can
-//! also block a connected quorum, such as one site in PC and one in PA. E3PC never blocks a connected quorum unless it
-//! runs out of elections, which this implementation limits with an option.
+//! **How it fails.** Both protocols are always safe, and block any site that is not connected to a
+//! quorum. Q3PC can also block a connected quorum, such as one site in PC and one in PA. E3PC never
+//! blocks a connected quorum unless it runs out of elections, which this implementation limits with
+//! an option.
 
 mod costs;
 mod info;

@@ -1,8 +1,8 @@
 //! Sagas without an orchestrator: services that react to each other's events.
 //!
 //! - **GS87**: Garcia-Molina, Salem, "Sagas", SIGMOD 1987, for the model.
-//! - **Ri18**: Richardson, "Microservices Patterns", 2018, for choreography (section 4.2.1), the transactional outbox
-//!   (3.3.7) and the idempotent consumer (3.3.6).
+//! - **Ri18**: Richardson, "Microservices Patterns", 2018, for choreography (section 4.2.1), the
+//!   transactional outbox (3.3.7) and the idempotent consumer (3.3.6).
 //!
 //! ```text
 //! service  IDLE -> WORKING -> DONE -> WORKING -> COMPENSATED
@@ -22,15 +22,16 @@
 //! in one local transaction. It resends the outgoing event until it receives an acknowledgement,
 //! called a *receipt*.
 //!
-//! **Costs.** A saga of n steps takes n events and n forced writes, or 2k−1 events if step k is refused. Routing
-//! through the bus takes two messages for every event but the last, which has no subscriber. The totals are then 2n−1
-//! and 4k−3 messages. With fan-out, k−1 events precede the failure, the failure goes to k subscribers, and k−1 events
-//! report the compensations. The total is 3k−2 messages, or 4k−3 through the bus. The rollback takes 2 message delays
-//! instead of k.
+//! **Costs.** A saga of n steps takes n events and n forced writes, or 2k−1 events if step k is
+//! refused. Routing through the bus takes two messages for every event but the last, which has no
+//! subscriber. The totals are then 2n−1 and 4k−3 messages. With fan-out, k−1 events precede the
+//! failure, the failure goes to k subscribers, and k−1 events report the compensations. The total
+//! is 3k−2 messages, or 4k−3 through the bus. The rollback takes 2 message delays instead of k.
 //!
-//! **How it fails.** Like every saga, it has no isolation and stays half done while a service is down. No process knows
-//! the overall progress. If the next service crashes, its predecessor can detect this only by timing out. It can then
-//! cancel the step, but the rollback cannot start until the crashed service recovers and receives the cancellation.
+//! **How it fails.** Like every saga, it has no isolation and stays half done while a service is
+//! down. No process knows the overall progress. If the next service crashes, its predecessor can
+//! detect this only by timing out. It can then cancel the step, but the rollback cannot start until
+//! the crashed service recovers and receives the cancellation.
 
 mod bus;
 mod costs;

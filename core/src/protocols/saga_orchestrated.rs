@@ -1,12 +1,13 @@
 //! Orchestrated sagas: a sequence of local transactions and their compensations.
 //!
-//! - **GS87**: Garcia-Molina, Salem, "Sagas", SIGMOD 1987, for the model: steps T1..Tn, compensations C1..Cn, and the
-//!   guarantee that either all steps take effect or those that did are undone in reverse order (section 5, backward
-//!   recovery; 6, forward recovery; 7, a compensation that cannot be done).
-//! - **Ri18**: Richardson, "Microservices Patterns", 2018, for the orchestrator (section 4.2.2), the pivot, the
-//!   retriable steps and the semantic lock (4.3.2), and repeated messages (3.3.6).
-//! - **Seata**: the fence of its TCC mode (`CommonFenceHandler`), for the record that keeps a late step from taking
-//!   effect: *empty rollback* and *suspended try*.
+//! - **GS87**: Garcia-Molina, Salem, "Sagas", SIGMOD 1987, for the model: steps T1..Tn,
+//!   compensations C1..Cn, and the guarantee that either all steps take effect or those that did
+//!   are undone in reverse order (section 5, backward recovery; 6, forward recovery; 7, a
+//!   compensation that cannot be done).
+//! - **Ri18**: Richardson, "Microservices Patterns", 2018, for the orchestrator (section 4.2.2),
+//!   the pivot, the retriable steps and the semantic lock (4.3.2), and repeated messages (3.3.6).
+//! - **Seata**: the fence of its TCC mode (`CommonFenceHandler`), for the record that keeps a late
+//!   step from taking effect: *empty rollback* and *suspended try*.
 //!
 //! ```text
 //! orchestrator  PENDING -> EXECUTING (step 1..n) -> COMPLETED
@@ -23,11 +24,12 @@
 //! *pivot* is the saga's point of no return and cannot be compensated. The orchestrator retries the
 //! pivot and the retriable steps after it until it gets a reply.
 //!
-//! **Costs.** A saga of n steps takes 2n messages and n + (n+1) forced writes, or 4k−2 messages if step k is refused.
+//! **Costs.** A saga of n steps takes 2n messages and n + (n+1) forced writes, or 4k−2 messages if
+//! step k is refused.
 //!
-//! **How it fails.** Each step is visible at once, with no isolation beyond what the services provide. No lock outlives
-//! a local transaction, so no process is ever blocked, but a saga stays half done while its orchestrator or a service
-//! is down.
+//! **How it fails.** Each step is visible at once, with no isolation beyond what the services
+//! provide. No lock outlives a local transaction, so no process is ever blocked, but a saga stays
+//! half done while its orchestrator or a service is down.
 
 mod costs;
 mod info;

@@ -3,8 +3,9 @@
 //! The rules cite sections of these sources:
 //!
 //! - **Sk81**: Skeen, "Nonblocking Commit Protocols", SIGMOD 1981, for the states and the theorem.
-//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section
-//!   7.5, for the centralised protocol, its timeout actions and the termination rules TR1 to TR4.
+//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database
+//!   Systems", 1987, section 7.5, for the centralised protocol, its timeout actions and the
+//!   termination rules TR1 to TR4.
 //!
 //! ```text
 //! coordinator  INITIAL -> WAIT -> PRECOMMIT -> COMMIT -> END
@@ -13,10 +14,10 @@
 //!                                   -> ABORTED (votes NO)
 //! ```
 //!
-//! **Why it does not block.** The protocol adds the state PRECOMMITTED between READY, where an abort is still possible,
-//! and COMMITTED. No process decides unilaterally in that state. After a crash, the survivors can therefore use their
-//! own states to choose an outcome that no crashed process has contradicted. They elect a new coordinator, which
-//! collects their states:
+//! **Why it does not block.** The protocol adds the state PRECOMMITTED between READY, where an
+//! abort is still possible, and COMMITTED. No process decides unilaterally in that state. After a
+//! crash, the survivors can therefore use their own states to choose an outcome that no crashed
+//! process has contradicted. They elect a new coordinator, which collects their states:
 //!
 //! - TR1: if any process has aborted or has not voted, abort.
 //! - TR2: if any process has committed, commit.
@@ -31,11 +32,12 @@
 //! processes fail, none decides until all have recovered, and then their logs determine the
 //! outcome.
 //!
-//! **Costs.** With N participants, and counting final ACKs, a commit takes 6N messages, 6 delays and 3N+1 forced
-//! writes.
+//! **Costs.** With N participants, and counting final ACKs, a commit takes 6N messages, 6 delays
+//! and 3N+1 forced writes.
 //!
-//! **How it fails.** The protocol relies on distinguishing a crashed process from a silent one. A partition, two lost
-//! messages or a slow network can produce two coordinators that decide differently.
+//! **How it fails.** The protocol relies on distinguishing a crashed process from a silent one. A
+//! partition, two lost messages or a slow network can produce two coordinators that decide
+//! differently.
 
 mod coordinator;
 mod costs;

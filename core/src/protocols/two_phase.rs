@@ -2,15 +2,17 @@
 //!
 //! The rules cite sections of these sources:
 //!
-//! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database Management System", ACM
-//!   TODS 11(4), 1986, for the phases and records (2.1), restart and inquiries (2.2), presumed abort (3) and presumed
-//!   commit (4).
-//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section
-//!   7.4, for the timeout actions and cooperative termination.
-//! - **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3, for commits initiated
-//!   by a participant, and for the actions of the paper's TLA+ module `TwoPhase`.
-//! - **XA**: X/Open, "Distributed Transaction Processing: The XA Specification", 1991, for resource managers that never
-//!   ask for the decision, and for the error that they return for an unknown transaction.
+//! - **R\***: Mohan, Lindsay, Obermarck, "Transaction Management in the R* Distributed Database
+//!   Management System", ACM TODS 11(4), 1986, for the phases and records (2.1), restart and
+//!   inquiries (2.2), presumed abort (3) and presumed commit (4).
+//! - **BHG**: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database
+//!   Systems", 1987, section 7.4, for the timeout actions and cooperative termination.
+//! - **GL06**: Gray, Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3,
+//!   for commits initiated by a participant, and for the actions of the paper's TLA+ module
+//!   `TwoPhase`.
+//! - **XA**: X/Open, "Distributed Transaction Processing: The XA Specification", 1991, for resource
+//!   managers that never ask for the decision, and for the error that they return for an unknown
+//!   transaction.
 //!
 //! ```text
 //! coordinator  WAIT -> COMMIT | ABORT -> END             (INITIAL -> WAIT if a participant initiates)
@@ -34,12 +36,13 @@
 //! fault budget, is one of these actions or a stuttering step. In that test, participants in doubt
 //! ask only the coordinator, because cooperative termination has a rule that the module lacks.
 //!
-//! **Costs.** With N participants and a separate coordinator, a commit takes 4N messages, including final ACKs, and
-//! 2N+1 forced writes. Presumed commit reduces this to 3N messages and N+2 forced writes.
+//! **Costs.** With N participants and a separate coordinator, a commit takes 4N messages, including
+//! final ACKs, and 2N+1 forced writes. Presumed commit reduces this to 3N messages and N+2 forced
+//! writes.
 //!
-//! **How it fails.** A participant in READY may not decide unilaterally. If the coordinator is unreachable and every
-//! reachable process is also in doubt, the participant holds its locks and waits for the coordinator. Two-phase commit
-//! is safe, but it can block.
+//! **How it fails.** A participant in READY may not decide unilaterally. If the coordinator is
+//! unreachable and every reachable process is also in doubt, the participant holds its locks and
+//! waits for the coordinator. Two-phase commit is safe, but it can block.
 
 mod coordinator;
 mod costs;

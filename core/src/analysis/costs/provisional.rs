@@ -143,7 +143,8 @@ mod tests {
     #[test]
     fn nobody_ends_it_while_the_orchestrator_is_gone() {
         let gone = ProcessId(0);
-        // The orchestrator crashes at 34, after logging that it will request T2, and restarts at 134.
+        // The orchestrator crashes at 34, after logging that it will request T2, and restarts
+        // at 134.
         let crashed = draft("saga-orchestrated")
             .with(Trigger::AfterWrite { process: gone, nth: 2 }, Fault::Crash(gone));
         let back = crashed.clone().with(Trigger::Tick(134), Fault::Recover(gone));

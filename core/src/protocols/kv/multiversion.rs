@@ -1,28 +1,29 @@
 //! The store at three isolation levels that keep several versions of each key, so that readers take
 //! no locks.
 //!
-//! - **BBG**: Berenson, Bernstein, Gray, Melton, E. O'Neil, P. O'Neil, "A Critique of ANSI SQL Isolation Levels",
-//!   SIGMOD 1995, for snapshot isolation.
-//! - **PG**: the `PostgreSQL` manual, "Transaction Isolation", for read committed and for the rule that the first
-//!   updater wins.
-//! - **PD**: Peng, Dabek, "Large-scale Incremental Processing Using Distributed Transactions and Notifications", OSDI
-//!   2010 (Percolator), for the timestamp service and the reader's wait.
+//! - **BBG**: Berenson, Bernstein, Gray, Melton, E. O'Neil, P. O'Neil, "A Critique of ANSI SQL
+//!   Isolation Levels", SIGMOD 1995, for snapshot isolation.
+//! - **PG**: the `PostgreSQL` manual, "Transaction Isolation", for read committed and for the rule
+//!   that the first updater wins.
+//! - **PD**: Peng, Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
+//!   Notifications", OSDI 2010 (Percolator), for the timestamp service and the reader's wait.
 //!
 //! The client, the shard and the commit are those of the [locking store](super). At every level, a
 //! write or a read `FOR UPDATE` locks its key until the transaction ends, and a timeout resolves
 //! deadlocks.
 //!
-//! **Read committed.** A read returns the transaction's own write, or else the latest version that the shard has
-//! committed.
+//! **Read committed.** A read returns the transaction's own write, or else the latest version that
+//! the shard has committed.
 //!
-//! **Snapshot per shard.** A shard takes a snapshot when the transaction's first statement arrives there, and reads
-//! return the versions in it. A statement that needs the lock fails with CONFLICT as soon as its key has a committed
-//! version that is not in the snapshot.
+//! **Snapshot per shard.** A shard takes a snapshot when the transaction's first statement arrives
+//! there, and reads return the versions in it. A statement that needs the lock fails with CONFLICT
+//! as soon as its key has a committed version that is not in the snapshot.
 //!
-//! **Snapshot.** The client asks a service for a start timestamp before its first statement, and for a commit timestamp
-//! after the last vote. Its snapshot holds the versions with an earlier commit timestamp. A shard does not know the
-//! commit timestamp of a prepared writer, so a reader that started after that writer waits for its outcome. A writer
-//! that is not prepared yet will get a later timestamp than any reader that has already arrived.
+//! **Snapshot.** The client asks a service for a start timestamp before its first statement, and
+//! for a commit timestamp after the last vote. Its snapshot holds the versions with an earlier
+//! commit timestamp. A shard does not know the commit timestamp of a prepared writer, so a reader
+//! that started after that writer waits for its outcome. A writer that is not prepared yet will get
+//! a later timestamp than any reader that has already arrived.
 
 mod info;
 mod options;
