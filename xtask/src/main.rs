@@ -50,8 +50,8 @@ cargo xtask test --all                 also run the long tests, all end-to-end t
 cargo xtask test STEP...               run only the named steps
 cargo xtask test --changed [REVISION]  run the checks for the files that differ from REVISION (default: main)
 cargo xtask fuzz [TARGET...] [--seconds 300]
-                                       fuzz the parsers of links, scenarios, goals, lab, wire, sagas, recordings
-                                       and designs, each for that long; needs a C++ compiler
+                                       fuzz the parsers of links, scenarios, goals, lab, wire, sagas, recordings,
+                                       designs and pasted, each for that long; needs a C++ compiler
 cargo xtask bench                      benchmark the simulator and the site
 cargo xtask bench page [PART...]       benchmark the existing build of the site, or only the named parts
 cargo xtask bench checker              compare the checker with stateright
