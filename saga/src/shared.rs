@@ -196,11 +196,12 @@ impl Attachment {
         let found = review.report.defects.len();
         if let Some(known) = known.filter(|it| !it.has_passed) {
             let is_certain = |it: &FindingReport| known.certain.contains(&(it.kind, it.line));
-            let mut kept = review.report.defects.iter().map(is_certain);
-            review.findings.retain(|_| kept.next() == Some(true));
-            let mut kept = review.report.defects.iter().map(is_certain);
-            review.defect_tasks.retain(|_| kept.next() == Some(true));
-            review.report.defects.retain(is_certain);
+            let kept: Vec<bool> = review.report.defects.iter().map(is_certain).collect();
+            retain_kept(&mut review.report.defects, &kept);
+            retain_kept(&mut review.findings, &kept);
+            retain_kept(&mut review.defect_tasks, &kept);
+            retain_kept(&mut review.accounts, &kept);
+            retain_kept(&mut review.subjects, &kept);
         }
 
         let has_passed = known.is_some_and(|it| it.has_passed) && self.questions.is_empty();
@@ -210,7 +211,7 @@ impl Attachment {
                 Conclusion::OneReading { questions: self.questions.len() }.write(review);
             }
             (defects, _) if defects < found => {
-                Conclusion::Defects { defects, coverage: Coverage::Complete }.write(review);
+                Conclusion::Defects { defects, coverage: Coverage::of(review) }.write(review);
             }
             _ => {}
         }
@@ -233,4 +234,10 @@ impl Attachment {
             *text = rewrite(text);
         }
     }
+}
+
+/// Removes the items for which `kept` is false. The items past its end stay.
+fn retain_kept<T>(items: &mut Vec<T>, kept: &[bool]) {
+    let mut kept = kept.iter();
+    items.retain(|_| kept.next() != Some(&false));
 }

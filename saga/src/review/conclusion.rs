@@ -168,9 +168,7 @@ fn judge<'a>(
     let accepted = review.accepted.len();
     let undecided = |reason| Conclusion::Undecided { reason, questions: review.questions.len() };
     if defects > 0 {
-        let coverage =
-            if review.stopped_early { Coverage::StoppedEarly } else { Coverage::Complete };
-        Conclusion::Defects { defects, coverage }
+        Conclusion::Defects { defects, coverage: Coverage::of(review) }
     } else if review.stopped_early {
         Conclusion::Unfinished { importer, accepted }
     } else if workflow.has_more_alternatives() {

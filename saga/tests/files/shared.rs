@@ -110,3 +110,42 @@ fn a_wrong_format_changes_only_the_advice() {
         }
     }
 }
+
+/// A saga that always leaves its stock reserved, and has another defect if `Frob` has an effect.
+const PARTLY_OPEN: &str = r#"{"StartAt": "Frob", "States": {
+  "Frob": {"Type": "Task", "Resource": "${Frob}", "TimeoutSeconds": 5, "Next": "ReserveStock"},
+  "ReserveStock": {"Type": "Task", "Resource": "${Reserve}", "TimeoutSeconds": 5, "Next": "ChargeCard"},
+  "ChargeCard": {"Type": "Task", "Resource": "${Charge}", "TimeoutSeconds": 5, "End": true,
+    "Catch": [{"ErrorEquals": ["States.ALL"], "ResultPath": null, "Next": "ReleaseStock"}]},
+  "ReleaseStock": {"Type": "Task", "Resource": "${Release}", "TimeoutSeconds": 5, "Next": "Failed",
+    "Retry": [{"ErrorEquals": ["States.ALL"]}]},
+  "Failed": {"Type": "Fail"}}}"#;
+
+/// Returns the author's review of `PARTLY_OPEN`, and the recipient's before it is qualified.
+fn share_partly_open() -> (MachineReview, MachineReview, Attachment) {
+    let (own, model, attachment) = share(PARTLY_OPEN, &Assumptions::default());
+    let checker = attachment.checker(model, Vec::new(), attachment.settings());
+    let received = checker.finish().machines.remove(0);
+    assert!((1..received.report.defects.len()).contains(&own.report.defects.len()));
+    (own, received, attachment)
+}
+
+#[test]
+fn findings_keep_their_subjects_when_uncertain_defects_are_withdrawn() {
+    let subjects = |review: &MachineReview| -> Vec<Option<String>> {
+        let count = review.report.defects.len() + review.report.requirements.len();
+        (0..count).map(|index| review.subject(index).map(str::to_owned)).collect()
+    };
+
+    let (own, mut received, attachment) = share_partly_open();
+    attachment.qualify(&mut received, attachment.settings());
+    assert_eq!(subjects(&received), subjects(&own));
+}
+
+#[test]
+fn an_unfinished_search_is_still_reported_when_uncertain_defects_are_withdrawn() {
+    let (_, mut received, attachment) = share_partly_open();
+    received.stopped_early = true;
+    attachment.qualify(&mut received, attachment.settings());
+    assert!(received.report.summary.contains("there may be more"), "{}", received.report.summary);
+}

@@ -41,6 +41,13 @@ pub(crate) enum Coverage {
     Gaps,
 }
 
+impl Coverage {
+    /// Returns the coverage of a review's search, without regard to gaps.
+    pub(crate) fn of(review: &MachineReview) -> Self {
+        if review.stopped_early { Self::StoppedEarly } else { Self::Complete }
+    }
+}
+
 /// The reason why the readings do not decide a verdict.
 #[derive(Clone, Copy)]
 pub(crate) enum Undecided {
