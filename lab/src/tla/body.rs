@@ -63,7 +63,7 @@ impl Body {
 
         let result = match steps.pop() {
             Some((name, last)) if name == scope.state => last,
-            // The last step binds a local that nothing can read, so it is dropped.
+            // The last step, if any, binds a local that nothing can read, so it is dropped.
             _ => scope.state.clone(),
         };
         if steps.is_empty() {

@@ -111,7 +111,8 @@ fn a_wrong_format_changes_only_the_advice() {
     }
 }
 
-/// A saga that always leaves its stock reserved, and has another defect if `Frob` has an effect.
+/// A saga that can leave its stock reserved in every reading, and has another defect if `Frob` has
+/// an effect.
 const PARTLY_OPEN: &str = r#"{"StartAt": "Frob", "States": {
   "Frob": {"Type": "Task", "Resource": "${Frob}", "TimeoutSeconds": 5, "Next": "ReserveStock"},
   "ReserveStock": {"Type": "Task", "Resource": "${Reserve}", "TimeoutSeconds": 5, "Next": "ChargeCard"},

@@ -193,7 +193,7 @@ impl Tabulation {
             }
         }
 
-        // Every visit delivers the messages that have joined the inbox since the last one.
+        // An idle state also gets the messages that have joined the inbox since its last visit.
         loop {
             let draft = &mut self.drafts[id.index()];
             let Some(given) = &mut draft.given[state] else { return true };

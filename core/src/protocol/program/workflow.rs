@@ -37,8 +37,8 @@ pub(crate) const ANY_WORKFLOW: ProtocolInfo = ProtocolInfo {
     ..ANY_PROGRAM
 };
 
-/// The duration of the deadline and cancellation timers, in timeouts. They fire only if nothing
-/// else can happen.
+/// The duration of the deadline and cancellation timers, in timeouts. It runs out only if nothing
+/// else can happen, but a run may fire them earlier.
 pub(crate) const INTERRUPT_TIMEOUTS: u8 = u8::MAX;
 
 /// The latest version of the model. Version 2 adds the reactions of recorded code, version 3 their

@@ -79,7 +79,7 @@ impl Body<'_, '_, '_, '_> {
             words.push(word.to_owned());
             words.len() - 1
         });
-        // The source has fewer words than bytes, so the index fits.
+        // A source has at most `MAX_LENGTH` bytes, and fewer words, so the index fits.
         Expression::Constant(Value::Word(u16::try_from(place).unwrap_or(u16::MAX)))
     }
 

@@ -322,8 +322,8 @@ impl State {
         }
 
         let (before, under) = (pane.state.clone(), pane.under.clone());
-        // A run that has ended before the others counts as playing, so that an action in it also
-        // interrupts them.
+        // A run that has ended before the others counts as playing, so that an action that pauses
+        // it, such as opening a menu, also pauses them.
         let mut after =
             Rc::new(RunState { playing: self.playing, ..(*before).clone() }).reduce(action);
         let goes_on = after.playing;

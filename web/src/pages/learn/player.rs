@@ -175,7 +175,8 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
 
     html! {
         <div ref={root} class={classes!("player", (!props.explains).then_some("is-question"))} role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
-            // Choosing another isolation level would reveal the fix, so exercises do not offer it.
+            // Another isolation level is a fix, so it is offered only where it cannot give away the
+            // answer to an exercise.
             if props.conclusion == Some(Offer::Fix) {
                 <Levels run={run.clone()} dispatch={dispatch.clone()} />
             }

@@ -5,7 +5,7 @@ use crate::{FindingKind, HalfDone, TaskSet, Workflow, execution::Cause, system::
 
 impl Collector {
     /// Adds a defect for each step that exceeds its limit in a final state. The defect names the
-    /// first surplus request.
+    /// request that follows the first failed one, or else the last request.
     pub(super) fn add_excesses(&mut self, workflow: &Workflow, system: &System, witness: Witness) {
         let execution = &system.execution;
         // A saga that simply fails must leave no request applied, which is a finding of its own.
