@@ -27,19 +27,22 @@ suite('the picture of a store', (test) => {
     }, { ...options, reducedMotion: 'reduce' });
   }
 
-  test("on a phone keeps its height when the clients' buttons arrive", async ({ page, open }) => {
-    await page.addInitScript(() => {
-      globalThis.heights = new Set();
-      const record = () => {
-        const frame = document.querySelector('.stage-frame:has(.store)');
-        if (frame) globalThis.heights.add(frame.clientHeight);
-      };
-      new MutationObserver(record).observe(document, { childList: true, subtree: true });
-    });
-    await open('#/play/kv-lost-update@0');
-    await page.getByRole('group', { name: 'Run next' }).waitFor();
-    await settled(page);
-    const heights = await page.evaluate(() => [...globalThis.heights]);
-    assert.equal(heights.length, 1, `the picture had the heights ${heights}`);
-  }, DEVICES.phone);
+  for (const viewport of [DEVICES.phone.viewport, { width: 375, height: 667 }]) {
+    test(`on a phone ${viewport.height}px high keeps its height when the clients' buttons arrive`, async ({ page, open }) => {
+      await page.addInitScript(() => {
+        globalThis.heights = new Set();
+        const record = () => {
+          // The prerendered run is hidden, and so has no height.
+          const height = document.querySelector('.stage-frame')?.clientHeight;
+          if (height) globalThis.heights.add(height);
+        };
+        new MutationObserver(record).observe(document, { childList: true, subtree: true });
+      });
+      await open('#/play/kv-lost-update@0');
+      await page.getByRole('group', { name: 'Run next' }).waitFor();
+      await settled(page);
+      const heights = await page.evaluate(() => [...globalThis.heights]);
+      assert.equal(heights.length, 1, `the picture had the heights ${heights}`);
+    }, { ...DEVICES.phone, viewport });
+  }
 });

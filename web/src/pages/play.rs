@@ -129,9 +129,11 @@ fn system_row(state: &State, dispatch: &Dispatch) -> Html {
 fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -> Html {
     let run = &state.run;
     let family = Family::of(run.scenario());
+    let is_store = family == Some(Family::Isolation);
+    let is_at_end = state.cursor == run.end();
 
     html! {
-        <div class={classes!("story", (state.cursor == run.end()).then_some("is-at-end"))}>
+        <div class={classes!("story", is_at_end.then_some("is-at-end"), is_store.then_some("is-store"))}>
             { dashboard(at, dispatch) }
             { lean_scene(state, at, dispatch) }
             if !is_wide && state.shows_outcome() {
@@ -146,7 +148,7 @@ fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -
                     { challenges(state, is_wide, dispatch) }
                 }
                 { lazy(Lazy::CrashMap(run.clone(), dispatch.clone())) }
-                if family == Some(Family::Isolation) {
+                if is_store {
                     { lazy(Lazy::RunNext(run.clone(), state.cursor, dispatch.clone())) }
                 }
             </div>
