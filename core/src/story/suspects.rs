@@ -189,8 +189,8 @@ impl Run<'_> {
         index
     }
 
-    /// Returns the reactions in the causal past of some others. What is missing from a stalled run
-    /// has no such past.
+    /// Returns the reactions in the causal past of `ends`. For a stalled run it also returns every
+    /// restart, because a reaction that never happened has no causal past.
     fn past(self, ends: &[usize], is_stalled: bool) -> Vec<usize> {
         let mut past: BTreeSet<u32> = ends.iter().map(|end| self.reactions[*end].step).collect();
         for step in (0..self.trace.len()).rev() {
