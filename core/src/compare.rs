@@ -25,15 +25,18 @@
 //! assert_eq!(parted[0].sentence, "p1, p2 and p3 are blocked.");
 //! ```
 
+mod absence;
 mod alignment;
 mod divergence;
 mod effects;
+mod fault_list;
 mod measures;
 mod script;
 
 pub use alignment::{Cursors, Lock, aligned};
 pub use divergence::{Parting, divergence};
 pub use effects::first_other_effect;
+pub use fault_list::FaultList;
 pub use measures::{Measure, Value, measures};
 pub(crate) use measures::{Run, measures_of};
 pub use script::{FaultFate, ListedFault, Side, Under, as_variant};

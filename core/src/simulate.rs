@@ -8,12 +8,11 @@ mod anchor;
 mod blocked;
 mod continuation;
 mod design;
+mod edit;
 mod inspect;
 mod interventions;
 mod local_work;
 mod order;
-mod other_family;
-mod other_rules;
 mod outlook;
 mod random;
 mod recording;
@@ -21,16 +20,18 @@ mod reorder;
 mod repairs;
 mod scheduler;
 mod to_interventions;
+mod translation;
 mod workflow;
 
 use alloc::{vec, vec::Vec};
 
-pub use anchor::{Edited, anchored, anchored_at, edited};
-pub(crate) use anchor::{Matching, edited_with};
+pub use anchor::{anchored, anchored_at};
+pub(crate) use anchor::{played, step_of};
 use blocked::Scope;
 pub use continuation::continued;
 pub(crate) use continuation::simulate_patiently;
 pub use design::{design_scenario, witness_scenario};
+pub use edit::{Edited, edited};
 pub(crate) use inspect::SourceLines;
 pub use inspect::{Variables, exchanges, simulate_first_run, simulate_prefix};
 use interventions::Interventions;
@@ -41,6 +42,7 @@ pub(crate) use reorder::{on_one_shard, without_order};
 pub use repairs::{Repair, repairs};
 use scheduler::{Due, Scheduler};
 pub use to_interventions::steer;
+pub(crate) use translation::{Translation, in_order_of_time};
 pub use workflow::workflow_scenario;
 
 use crate::{

@@ -1,14 +1,16 @@
 //! Applies the faults of one run to another, and reports which of them occur.
 
-use alloc::{string::String, vec::Vec};
+use alloc::{format, string::String, vec::Vec};
 
+use super::{FaultList, absence};
 use crate::{
     analysis::narrate,
-    fault::Nature,
+    fault::{Fault, Nature},
     num::bounded,
+    protocol::WorkOutcome,
     protocols::ProtocolId,
     scenario::{Draft, Invalid, Scenario},
-    simulate::{Edited, Matching, anchored, edited_with},
+    simulate::edited,
     trace::Trace,
 };
 
@@ -50,26 +52,20 @@ impl Under {
     /// # Errors
     /// If `choices` is not a valid scenario.
     pub fn new(faults_of: &Scenario, choices: &Draft) -> Result<Self, Invalid> {
-        let anchored = anchored(faults_of);
-        let Edited { draft, left_out } =
-            edited_with(&anchored, Matching::Exact, |draft| *draft = choices.clone());
-        let scenario = draft.build()?;
+        // Notes and a slow participant name processes too.
+        let mut choices = choices.clone();
+        if !choices.notes.list.is_empty() || choices.environment.slow.is_some() {
+            choices = edited(faults_of, |draft| *draft = choices).draft;
+        }
 
-        let names = anchored.setup();
-        let mut here = (0..).zip(interventions(&scenario));
-        // Omitted faults are listed at their original positions.
-        let mut left_out = left_out.into_iter().peekable();
-        let listed = anchored.interventions.iter().zip(interventions(&anchored));
-        let faults = listed.filter_map(|(it, words)| {
-            let nature = it.fault.nature();
-            if let Some(left_out) = left_out.next_if(|left_out| left_out.intervention == *it) {
-                let why = narrate::no_place(&names, choices.info(), &left_out.why);
-                return Some(ListedFault { words, nature, place: Err(why) });
-            }
-            let (place, words) = here.next()?;
-            Some(ListedFault { words, nature, place: Ok(place) })
-        });
-        Ok(Self { faults: faults.collect(), scenario })
+        let list = FaultList::of(faults_of);
+        let Self { scenario, faults: by_time } = list.applied_to(&choices)?;
+
+        let mut faults = by_time.clone();
+        for ((_, place), fault) in list.origins().zip(by_time) {
+            faults[place] = fault;
+        }
+        Ok(Self { scenario, faults })
     }
 }
 
@@ -121,6 +117,38 @@ impl Side<'_> {
     /// Returns the result of each fault in the list.
     pub fn fates(self) -> Vec<FaultFate> {
         self.faults.iter().map(|fault| self.fate(fault)).collect()
+    }
+
+    /// Returns a clause that says why this run is not the same test as `other`, such as
+    /// `2PC has no acceptors`. Returns `None` if it has every fault, repair and refusal that
+    /// `other` has. Both runs must have the same fault list.
+    pub fn difference_from(self, other: Side<'_>) -> Option<String> {
+        let mut faults = self.faults.iter().zip(other.faults);
+        let lacking = faults.find_map(|(own, theirs)| match (self.fate(own), other.fate(theirs)) {
+            (FaultFate::Absent(why), FaultFate::Happens(_)) => {
+                other.is_part_of_test(theirs).then_some(why)
+            }
+            _ => None,
+        });
+        lacking.or_else(|| self.lacking_refusal(other.trace))
+    }
+
+    /// Returns whether an intervention does more than choose among events that are due anyway.
+    fn is_part_of_test(self, fault: &ListedFault) -> bool {
+        let interventions = &self.trace.scenario.interventions;
+        let own = fault.place.as_ref().ok().and_then(|it| interventions.get(usize::from(*it)));
+        fault.nature != Nature::Order
+            || own.is_some_and(|it| matches!(it.fault, Fault::Delay { .. } | Fault::Fire { .. }))
+    }
+
+    fn lacking_refusal(self, other: &Trace) -> Option<String> {
+        let run = &self.trace.scenario;
+        let refuses = |run: &Scenario, nth| run.votes.get(nth) == Some(&WorkOutcome::Refused);
+        let mut workers = other.setup.workers().into_iter().enumerate();
+        let (_, id) =
+            workers.find(|(nth, _)| refuses(&other.scenario, *nth) && !refuses(run, *nth))?;
+
+        Some(format!("{} does not refuse in {}", other.setup.name(id), absence::name(run)))
     }
 
     fn fate(self, fault: &ListedFault) -> FaultFate {
@@ -211,7 +239,7 @@ mod tests {
     fn a_fault_without_a_place_says_why() {
         let saga = under("2pc-coordinator-recovers", "saga-choreographed").expect("it goes");
         assert_eq!(saga.scenario.interventions, []);
-        let why = "Saga, choreographed has no process C";
+        let why = "Saga (choreographed) has no coordinator";
         let absent = FaultFate::Absent(why.into());
         assert_eq!(fates(&saga), vec![absent.clone(), absent]);
         assert_eq!(saga.faults[0].words, "just before C's 1st log write: crash C");

@@ -3,10 +3,7 @@
 
 use alloc::vec::Vec;
 
-use super::{
-    anchor::{Edited, anchored, edited, played},
-    order::Order,
-};
+use super::{Edited, anchored, edited, order::Order, played};
 use crate::{
     event::{Event, MessageId},
     protocol::{Level, Note, Phase, ProcessId, ProcessSet, WorkOutcome, Workload},

@@ -33,13 +33,17 @@ fn switched(trace: &Trace, protocol: &str) -> Trace {
 }
 
 #[test]
-fn a_crash_at_any_step_matters_in_the_other_family() {
+fn a_crash_matters_in_the_other_family_unless_it_precedes_or_follows_the_order() {
     for (from, to, ending) in [("2pc", SAGA, Ending::Undecided), (SAGA, "2pc", Ending::Blocked)] {
         for run in [1, 3].map(|size| calm(from, size)) {
-            for cursor in 1..=run.len() {
-                let crashed = with_fault(&run, cursor, Fault::Crash(LEADER));
-                assert_eq!(Ending::of_run(&switched(&crashed, to)), ending, "{from}@{cursor}");
+            let crashed = |cursor| switched(&with_fault(&run, cursor, Fault::Crash(LEADER)), to);
+            let last = run.messages.iter().rfind(|it| it.from == LEADER).expect("it sends");
+
+            for cursor in run.messages[0].sent_in + 1..=last.sent_in + 1 {
+                assert_eq!(Ending::of_run(&crashed(cursor)), ending, "{from}@{cursor}");
             }
+            assert_eq!(crashed(1).messages, [], "{from}");
+            assert_eq!(Ending::of_run(&crashed(run.len())), Ending::of_run(&calm(to, 3)), "{from}");
         }
     }
 }
@@ -73,7 +77,22 @@ fn repairs_and_later_faults_follow_the_first_fault() {
 }
 
 #[test]
-fn a_comparison_keeps_the_families_apart() {
-    let saga = Under::new(&library("2pc-coordinator-crash"), &draft(SAGA, 3));
-    assert!(saga.expect("it is valid").scenario.is_undisturbed());
+fn a_comparison_translates_as_an_edit_does() {
+    let crash = library("2pc-coordinator-crash");
+    let saga = Under::new(&crash, &draft(SAGA, 3)).expect("it is valid");
+    assert_eq!(saga.scenario, switched(&simulate(&crash), SAGA).scenario);
+}
+
+#[test]
+fn a_crash_after_the_last_commit_blocks_nobody_at_any_size() {
+    let run = calm("2pc", 3);
+    let last = run.messages.iter().rfind(|message| message.name == "COMMIT").expect("it commits");
+    let crashed = with_fault(&run, last.sent_in + 1, Fault::Crash(LEADER));
+
+    for size in [2, 4, 5] {
+        let resized = edited(&crashed.scenario, |own| *own = draft("2pc", size));
+        let trace = simulate(&resized.draft.build().expect("it is valid"));
+        assert!(!trace.snapshot(trace.len()).processes[LEADER.index()].up);
+        assert_eq!(trace.blocked_at(trace.len()), ProcessSet::EMPTY, "{size}");
+    }
 }

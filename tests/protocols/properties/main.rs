@@ -22,6 +22,7 @@ mod sentences;
 mod store_story;
 mod strategies;
 mod three_phase;
+mod translation;
 mod two_phase;
 
 use coordinator_core::{

@@ -5,8 +5,8 @@ use crate::{
     analysis::narrate,
     protocol::{Decision, OutcomeStatus, WorkOutcome},
     protocols::ProtocolId,
-    scenario::{LIBRARY, Label, Link, NoPlace, entry},
-    simulate::simulate,
+    scenario::{Draft, LIBRARY, Label, Link, NoPlace, entry},
+    simulate::{edited, simulate},
 };
 
 fn words(scenario: &Scenario) -> Vec<String> {

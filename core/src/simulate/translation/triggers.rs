@@ -1,15 +1,133 @@
-//! Adapts triggers to another protocol, variant or program.
+//! Finds the same event or message in a run of another size, protocol, variant or program.
 
 use alloc::vec::Vec;
 
-use super::anchor::{cost, own_event, played, step_of};
 use crate::{
     event::Event,
     num::bounded,
     protocol::{ProcessId, Purpose},
-    scenario::{Intervention, Trigger},
-    trace::{Trace, after as trigger_after},
+    scenario::{Fault, Intervention, MessageRef, Named, NoPlace, Trigger},
+    simulate::anchor::{cost, own_event, played, step_of},
+    trace::{MessageView, Trace, after as trigger_after},
 };
+
+/// Returns the trigger that names the same event in `after`, for the intervention at index `place`
+/// of `before`. `fault` is its translated fault.
+pub(super) fn same_event(
+    (before, after): (&Trace, &Trace),
+    place: usize,
+    fault: Fault,
+    left: &mut u64,
+) -> Result<Trigger, NoPlace> {
+    let own = &before.scenario.interventions[place].trigger;
+    let trigger = renamed_trigger(before, after, own).or_else(|why| {
+        after_vote_elsewhere((before, after), place, fault.process().copied()).ok_or(why)
+    })?;
+
+    let there = Intervention { trigger, fault };
+    Ok(trigger_instead(before, after, place, &there, left).unwrap_or(there.trigger))
+}
+
+/// Returns a trigger with the processes and messages of `after`.
+pub(super) fn renamed_trigger(
+    before: &Trace,
+    after: &Trace,
+    trigger: &Trigger,
+) -> Result<Trigger, NoPlace> {
+    // `Heal` is a placeholder: it names no process or message, so it always converts.
+    let alone = Intervention { trigger: trigger.clone(), fault: Fault::Heal };
+    Ok(renamed(before, after, &alone)?.trigger)
+}
+
+/// Returns a fault with the processes, messages and timers of `after`.
+pub(super) fn renamed_fault(before: &Trace, after: &Trace, fault: Fault) -> Result<Fault, NoPlace> {
+    Ok(renamed(before, after, &Intervention { trigger: Trigger::Step(0), fault })?.fault)
+}
+
+fn renamed(before: &Trace, after: &Trace, own: &Intervention) -> Result<Intervention, NoPlace> {
+    let name = |original: &_, carried, named| {
+        counterpart(before, after, *original, carried, named).unwrap_or(carried)
+    };
+    before.scenario.carry(own, &after.scenario, &name)
+}
+
+/// Returns the trigger for the end of the same round, if an intervention follows the last vote, or
+/// crashes a leader after the last message of a broadcast. The round may have another length or
+/// order in `after`.
+pub(super) fn end_of_round(before: &Trace, after: &Trace, place: usize) -> Option<Trigger> {
+    let Intervention { trigger, fault } = &before.scenario.interventions[place];
+    let size = before.scenario.votes.len();
+
+    match (trigger, fault) {
+        (Trigger::AfterVote { process, nth }, _) if usize::from(*nth) == size => {
+            let process = before.setup.counterpart(*process, &after.setup)?;
+            Some(Trigger::AfterVote { process, nth: bounded(after.scenario.votes.len()) })
+        }
+        (Trigger::Sent(named), Fault::Crash(id)) if before.setup.share_host(named.from, *id) => {
+            let round = broadcast(before, *named)?;
+            let first = before.setup.workers().into_iter().next()?;
+            let to_first =
+                round.iter().find(|message| message.to == first && round.len() == size)?;
+
+            let sent = renamed_trigger(before, after, &Trigger::Sent(*to_first)).ok()?;
+            let Trigger::Sent(there) = sent else { return None };
+            broadcast(after, there)?.pop().map(Trigger::Sent)
+        }
+        _ => None,
+    }
+}
+
+/// Returns the messages to workers that have the same sender, name and time as this one.
+fn broadcast(trace: &Trace, named: MessageRef) -> Option<Vec<MessageRef>> {
+    let one = &trace.messages[trace.message(named)?.index()];
+    let workers = trace.setup.workers();
+    let is_alike = |other: &&MessageView| {
+        (other.from, &other.name, other.copy) == (one.from, &one.name, 0)
+            && workers.contains(other.to)
+            && trace.at(other.sent_in + 1) == trace.at(one.sent_in + 1)
+    };
+
+    let round = trace.messages.iter().filter(is_alike);
+    round.map(|message| Some(trace.labelled(trace.message(message.named())?))).collect()
+}
+
+/// Finds the message with the same phase, number, sender and receiver in another run. A trigger
+/// only marks a time, so it may fall back on the sender's first receiver in that phase. Returns
+/// `None` if there is no match, or if the message exists under its original name.
+fn counterpart(
+    before: &Trace,
+    after: &Trace,
+    original: MessageRef,
+    carried: MessageRef,
+    named: Named,
+) -> Option<MessageRef> {
+    original.label?;
+    if after.message(MessageRef { copy: 0, ..carried }).is_some() {
+        return None;
+    }
+
+    let id = before.message(MessageRef { copy: 0, ..original })?;
+    let message = &before.messages[id.index()];
+    let alike = |other: &&MessageView, from, to| {
+        (other.from, other.to, other.copy, other.phase) == (from, to, 0, message.phase)
+    };
+    let number = before.messages[..id.index()]
+        .iter()
+        .filter(|other| alike(other, message.from, message.to))
+        .count();
+
+    let there =
+        |to| after.messages.iter().filter(move |other| alike(other, carried.from, to)).nth(number);
+    let found = there(carried.to).or_else(|| {
+        let mut sent = after.messages.iter();
+        let first =
+            sent.find(|other| named == Named::ByTrigger && alike(other, carried.from, other.to));
+        first.and_then(|first| there(first.to))
+    });
+
+    let found = after.message(found?.named())?;
+    Some(MessageRef { copy: original.copy, ..after.labelled(found) })
+}
 
 /// Returns a replacement for a trigger whose event never occurs or has changed meaning, or `None`
 /// if none is needed. For example, the coordinator's first log write is its decision in one
@@ -18,7 +136,7 @@ use crate::{
 /// The replacement is the log write with the same purpose or, if the intervention directly followed
 /// a vote, the same number of received votes. Across protocols, votes take precedence. The fallback
 /// is the same tick. `left` is the remaining replay budget, in steps.
-pub(super) fn trigger_instead(
+fn trigger_instead(
     before: &Trace,
     after: &Trace,
     place: usize,
@@ -57,7 +175,7 @@ pub(super) fn trigger_instead(
 }
 
 /// Returns a trigger for a fault that followed a vote to a process without a counterpart.
-pub(super) fn after_vote_elsewhere(
+fn after_vote_elsewhere(
     (before, after): (&Trace, &Trace),
     place: usize,
     fault_at: Option<ProcessId>,

@@ -1,0 +1,58 @@
+//! Says why a compared run lacks a fault, in a clause such as `2PC has no acceptors`.
+
+use alloc::{format, string::String};
+
+use crate::{
+    fault::{ActionError, Fault, Label},
+    protocol::{ProcessId, Role, Setup},
+    scenario::{NoPlace, Scenario},
+};
+
+/// Explains why a fault from a run with the processes of `origin` has no meaning in `run`.
+pub(super) fn no_place(origin: &Setup, run: &Scenario, why: &NoPlace) -> String {
+    match why {
+        NoPlace::Process(id) => no_process(origin, *id, run),
+        NoPlace::Timer => format!("{} uses different timers", name(run)),
+        NoPlace::Senseless(why) => why.clone(),
+    }
+}
+
+/// Says that `run` has no counterpart for a process of `origin`.
+fn no_process(origin: &Setup, id: ProcessId, run: &Scenario) -> String {
+    let setup = run.setup();
+    let leaders = setup.with_role(Role::Coordinator).union(setup.with_role(Role::Orchestrator));
+
+    let missing = match origin.processes[id.index()].role {
+        _ if origin.acceptors().contains(id) && setup.acceptors().is_empty() => "acceptors".into(),
+        Role::Coordinator | Role::Orchestrator if leaders.is_empty() => origin.role_name(id).into(),
+        Role::Coordinator | Role::Orchestrator if leaders.len() == 1 => {
+            format!("second {}", origin.role_name(id))
+        }
+        _ => format!("process {}", origin.name(id)),
+    };
+    format!("{} has no {missing}", name(run))
+}
+
+/// Explains why a fault of `origin` does not happen in `run`, although it has a meaning there.
+pub(super) fn refused(origin: &Setup, fault: &Fault, run: &Scenario, why: ActionError) -> String {
+    match (fault.message(), why) {
+        (Some(message), ActionError::Untriggered | ActionError::NotSent(_)) => {
+            let label = message.label.as_ref().map_or("message", Label::as_str);
+            let (from, to) = (origin.name(message.from), origin.name(message.to));
+            format!("{} never sends that {label} from {from} to {to}", name(run))
+        }
+        (None, ActionError::Untriggered) => {
+            format!("{} never reaches the moment of the fault", name(run))
+        }
+        _ => why.words(&run.setup()),
+    }
+}
+
+/// Returns the name of a run's variant as the subject of a clause, such as `Saga (orchestrated)`.
+pub(super) fn name(run: &Scenario) -> String {
+    let name = run.info().variant_of(&run.options).name;
+    match name.split_once(", ") {
+        Some((protocol, rest)) if !rest.ends_with(')') => format!("{protocol} ({rest})"),
+        _ => name.into(),
+    }
+}

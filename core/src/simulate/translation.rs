@@ -1,0 +1,237 @@
+//! Translates faults to a run of another size, variant or family. Edits and comparisons both use
+//! this translation.
+//!
+//! [`processes`] says whom a fault affects there. Its moment is the same event ([`triggers`]). A
+//! crash, a partition or a repair needs no particular event, so between commit protocols and sagas
+//! it falls back on the same [`progress`] of its process, and then on the same delay. A replay
+//! confirms each choice.
+
+mod processes;
+mod progress;
+mod triggers;
+
+use alloc::{vec, vec::Vec};
+
+use super::anchor::{MAX_REPLAYED_STEPS, cost, played, step_of};
+use crate::{
+    fault::{ActionError, Nature},
+    protocol::ProtocolFamily,
+    scenario::{Draft, Fault, Intervention, MAX_TICK, NoPlace, Scenario, Trigger},
+    trace::Trace,
+};
+
+/// A run to which faults are added in the order in which they happen.
+pub(crate) struct Translation {
+    /// The translated interventions, in the order of the new scenario.
+    slots: Vec<Option<Intervention>>,
+    /// The latest replay. A fault changes later messages: a lost vote turns the decision into
+    /// ABORT.
+    trace: Trace,
+    /// The remaining replay budget, in steps.
+    left: u64,
+}
+
+impl Translation {
+    /// Starts from a scenario without interventions, with room for `count` of them.
+    pub(crate) fn new(calm: &Scenario, count: usize) -> Self {
+        Self { slots: vec![None; count], trace: played(calm), left: MAX_REPLAYED_STEPS }
+    }
+
+    /// Returns the scenario with the interventions so far.
+    pub(crate) fn draft(&self) -> Draft {
+        let interventions = self.slots.iter().flatten().cloned().collect();
+        Draft { interventions, ..self.trace.scenario.draft() }
+    }
+
+    /// Returns the index that a slot's intervention has in the scenario.
+    pub(crate) fn place_of(&self, slot: usize) -> usize {
+        self.slots[..slot].iter().flatten().count()
+    }
+
+    /// Fills a slot with the intervention at index `place` of an anchored run. If it happens at
+    /// none of its possible moments, it keeps the last.
+    pub(crate) fn add(&mut self, slot: usize, origin: &Trace, place: usize) -> Result<(), NoPlace> {
+        let fault = processes::translated(origin, place, &self.trace)?;
+
+        let mut replay = None;
+        for trigger in self.moments(origin, place, fault)? {
+            self.slots[slot] = Some(Intervention { trigger, fault });
+            replay = self.replay(self.draft());
+            if replay.as_ref().is_none_or(|replay| self.keeps_order(replay, slot, fault)) {
+                break;
+            }
+        }
+
+        if let Some(replay) = replay {
+            self.trace = replay;
+        }
+        Ok(())
+    }
+
+    /// Fills a slot with an unchanged intervention, if the run is the same as `origin` up to and
+    /// including it. Returns whether it is.
+    pub(crate) fn add_unchanged(&mut self, slot: usize, origin: &Trace, place: usize) -> bool {
+        let Some(step) = step_of(origin, place) else { return false };
+        self.slots[slot] = Some(origin.scenario.interventions[place].clone());
+
+        // The fault may have been made after its run was continued.
+        let mut draft = self.draft();
+        let patience = &mut draft.environment.patience_ticks;
+        *patience = origin.scenario.environment.patience_ticks.max(*patience);
+
+        match self.replay(draft) {
+            Some(replay) if replay.events.starts_with(origin.events_until(step + 1)) => {
+                self.trace = replay;
+            }
+            _ => self.slots[slot] = None,
+        }
+        self.slots[slot].is_some()
+    }
+
+    /// Empties a slot whose intervention does not happen, and returns the reason. Such an
+    /// intervention could still prolong the run.
+    pub(crate) fn remove_if_refused(&mut self, slot: usize) -> Option<ActionError> {
+        let place = self.place_of(slot);
+        let why = self.trace.refused.iter().find(|it| usize::from(it.intervention) == place)?.why;
+
+        self.slots[slot] = None;
+        self.trace = played(&self.draft().build().expect("a valid scenario has lost a fault"));
+        Some(why)
+    }
+
+    /// Translates a note's trigger: the same event, or the same step if the event's process no
+    /// longer exists.
+    pub(super) fn trigger_of_note(&self, origin: &Trace, trigger: &Trigger) -> Trigger {
+        triggers::renamed_trigger(origin, &self.trace, trigger)
+            .unwrap_or_else(|_| Trigger::Step(origin.cursor_of(trigger).unwrap_or(0)))
+    }
+
+    /// Simulates a draft, unless the budget is spent.
+    fn replay(&mut self, draft: Draft) -> Option<Trace> {
+        self.left = self.left.checked_sub(cost(&self.trace))?;
+        Some(played(&draft.build().ok()?))
+    }
+
+    /// Returns the triggers to try for a translated fault, best first.
+    fn moments(
+        &mut self,
+        origin: &Trace,
+        place: usize,
+        fault: Fault,
+    ) -> Result<Vec<Trigger>, NoPlace> {
+        let target = &self.trace;
+        let event = triggers::same_event((origin, target), place, fault, &mut self.left);
+        let can_move = is_outage(fault) && is_commit_or_saga(origin) && is_commit_or_saga(target);
+        let Some(step) = step_of(origin, place).filter(|_| can_move) else {
+            return Ok(vec![event?]);
+        };
+
+        let mut moments = Vec::new();
+        if !is_other_family(origin, target) {
+            moments.extend(triggers::end_of_round(origin, target, place));
+            moments.extend(event.ok().filter(|it| is_same_moment(origin, step, target, it)));
+        }
+
+        let is_other_protocol = origin.scenario.protocol != target.scenario.protocol;
+        if is_other_protocol && fault.nature() != Nature::Repair {
+            let earliest = outages(target).last().map_or(0, |(step, ..)| step);
+            let own = origin.scenario.interventions[place].fault;
+            let cursor = progress::same_cursor(origin, step, own, target);
+            moments.extend(cursor.filter(|it| *it > earliest).map(|it| target.trigger_at(it)));
+        }
+
+        moments.push(same_delay(origin, step, fault, target));
+        Ok(moments)
+    }
+
+    /// Returns whether a slot's fault happens in a replay, without preventing an earlier outage or
+    /// changing places with a repair.
+    fn keeps_order(&self, replay: &Trace, slot: usize, fault: Fault) -> bool {
+        let Some(step) = step_of(replay, self.place_of(slot)) else { return false };
+        let mut overtaken = outages(replay).filter(|(other, ..)| *other > step);
+        let is_repair = |fault: Fault| fault.nature() == Nature::Repair;
+
+        outages(replay).count() > outages(&self.trace).count()
+            && !overtaken.any(|(.., other)| is_repair(fault) || is_repair(other))
+    }
+}
+
+/// Returns the indexes of a run's interventions in the order in which they happen, followed by
+/// those that do not.
+pub(crate) fn in_order_of_time(trace: &Trace) -> Vec<usize> {
+    let mut places: Vec<usize> = (0..trace.scenario.interventions.len()).collect();
+    places.sort_by_key(|place| step_of(trace, *place).unwrap_or(u32::MAX));
+    places
+}
+
+/// Returns whether a fault starts or ends an outage of a machine or of the network.
+const fn is_outage(fault: Fault) -> bool {
+    matches!(fault, Fault::Crash(_) | Fault::Recover(_) | Fault::Cut { .. } | Fault::Heal)
+}
+
+/// Returns the step, the index and the fault of each start and end of an outage.
+fn outages(trace: &Trace) -> impl Iterator<Item = (u32, usize, Fault)> {
+    (0..).zip(&trace.steps).filter_map(|(number, step)| {
+        let place = usize::from(step.intervention?);
+        let fault = trace.scenario.interventions[place].fault;
+        is_outage(fault).then_some((number, place, fault))
+    })
+}
+
+/// Returns whether a run is one of a built-in commit protocol or saga.
+fn is_commit_or_saga(trace: &Trace) -> bool {
+    trace.setup.is_built_in() && trace.scenario.info().family != ProtocolFamily::Transactions
+}
+
+/// Returns whether one run is of a built-in commit protocol, and the other of a built-in saga.
+fn is_other_family(origin: &Trace, target: &Trace) -> bool {
+    let families = [origin, target].map(|trace| trace.scenario.info().family);
+    is_commit_or_saga(origin) && is_commit_or_saga(target) && families[0] != families[1]
+}
+
+/// Returns whether a translated trigger still names the moment of the intervention in `step`.
+fn is_same_moment(origin: &Trace, step: u32, target: &Trace, trigger: &Trigger) -> bool {
+    let (from, to) = (&origin.scenario, &target.scenario);
+    let Some(place) = origin.steps[step as usize].intervention else { return false };
+    let own = &from.interventions[usize::from(place)];
+    let is_same_protocol = from.protocol == to.protocol;
+
+    match trigger {
+        Trigger::Step(0 | 1) | Trigger::AfterCrash { .. } => true,
+        Trigger::Step(cursor) => {
+            let is_retimed = from.environment != to.environment || from.seed != to.seed;
+            let is_on_time = *cursor > target.len() || target.at(*cursor) == origin.at(step);
+            is_same_protocol && from.votes == to.votes && (is_retimed || is_on_time)
+        }
+        Trigger::Tick(_) => is_same_protocol || own.trigger == *trigger,
+        // Protocols retry at different times, and an outage must be equally long in each.
+        _ => is_same_protocol || own.fault.nature() != Nature::Repair,
+    }
+}
+
+/// Returns the time for the intervention in `step`: as long after the last outage that both runs
+/// have, or after the one that it repairs, as in `origin`.
+fn same_delay(origin: &Trace, step: u32, fault: Fault, target: &Trace) -> Trigger {
+    let is_reference = |earlier: &Fault| match (fault, *earlier) {
+        (Fault::Recover(id), Fault::Crash(other)) => target.setup.share_host(id, other),
+        (Fault::Heal, Fault::Cut { .. }) => true,
+        _ => fault.nature() != Nature::Repair,
+    };
+    let shared =
+        outages(origin).filter(|(here, ..)| *here < step).filter_map(|(here, place, _)| {
+            let earlier = processes::translated(origin, place, target).ok().filter(is_reference)?;
+            let (there, ..) = outages(target).filter(|(.., other)| *other == earlier).last()?;
+            Some((origin.at(here + 1).0, target.at(there + 1).0))
+        });
+    let (here, there) = shared.last().unwrap_or_default();
+
+    // A timed intervention precedes the events of its tick, so one that followed them all needs the
+    // next tick.
+    let now = origin.at(step + 1);
+    let mut rest = origin.steps[step as usize..].iter().take_while(|other| other.at == now);
+    let is_last = origin.at(step) == now && rest.all(|other| other.intervention.is_some());
+    let tick = there.saturating_add(now.0 - here + u32::from(is_last));
+
+    let earliest = outages(target).last().map_or(0, |(step, ..)| target.at(step + 1).0 + 1);
+    Trigger::Tick(tick.max(earliest).min(MAX_TICK))
+}

@@ -1,0 +1,144 @@
+//! Finds the processes that a fault affects in another run.
+
+use alloc::format;
+
+use super::{is_other_family, outages, triggers::renamed_fault};
+use crate::{
+    protocol::{ProcessId, ProcessSet, Role, Setup},
+    scenario::{Fault, NoPlace},
+    simulate::step_of,
+    trace::Trace,
+};
+
+/// Returns the fault at index `place` of `origin`, with the processes and messages of `target`.
+pub(super) fn translated(origin: &Trace, place: usize, target: &Trace) -> Result<Fault, NoPlace> {
+    let fault = origin.scenario.interventions[place].fault;
+    if origin.setup.processes == target.setup.processes {
+        return renamed_fault(origin, target, fault);
+    }
+
+    let counterparts = Counterparts::of(origin, target);
+    let translated = match fault {
+        Fault::Crash(id) => Fault::Crash(counterparts.on_machine(id)?),
+        Fault::Recover(id) => Fault::Recover(counterparts.on_machine(crashed(origin, place, id))?),
+        Fault::Cut { from, to, both_ways } => {
+            let [from, to] = counterparts.sides([from, to])?;
+            Fault::Cut { from, to, both_ways }
+        }
+        Fault::Heal => fault,
+        _ if counterparts.is_other_family => {
+            let why = match fault.message() {
+                Some(_) => "commit protocols and sagas send different messages",
+                None => "commit protocols and sagas share only crashes, partitions and refusals",
+            };
+            return Err(NoPlace::Senseless(why.into()));
+        }
+        _ => return renamed_fault(origin, target, fault),
+    };
+
+    translated.check(&target.setup, target.scenario.info()).map_err(NoPlace::Senseless)?;
+    Ok(translated)
+}
+
+/// Returns the process that was named by the crash which the restart at index `place` repairs. Two
+/// processes of one machine may have different machines in another run.
+fn crashed(trace: &Trace, place: usize, restarted: ProcessId) -> ProcessId {
+    let restart = step_of(trace, place);
+    let earlier = outages(trace).filter(|(step, ..)| Some(*step) < restart);
+    let named = earlier.filter_map(|(.., fault)| match fault {
+        Fault::Crash(id) if trace.setup.share_host(id, restarted) => Some(id),
+        _ => None,
+    });
+    named.last().unwrap_or(restarted)
+}
+
+/// Returns the first coordinator or orchestrator. A choreography and a store have none.
+pub(super) fn coordinator(setup: &Setup) -> Option<ProcessId> {
+    let leaders = setup.with_role(Role::Coordinator).union(setup.with_role(Role::Orchestrator));
+    leaders.into_iter().next()
+}
+
+/// The correspondence between the processes of two runs.
+#[derive(Clone, Copy)]
+pub(super) struct Counterparts<'a> {
+    from: &'a Setup,
+    to: &'a Setup,
+    is_other_family: bool,
+}
+
+impl<'a> Counterparts<'a> {
+    pub(super) fn of(origin: &'a Trace, target: &'a Trace) -> Self {
+        let is_other_family = is_other_family(origin, target);
+        Self { from: &origin.setup, to: &target.setup, is_other_family }
+    }
+
+    /// Returns the counterpart of a process.
+    pub(super) fn get(self, id: ProcessId) -> Option<ProcessId> {
+        let Self { from, to, is_other_family } = self;
+        if !is_other_family {
+            // A timestamp service only borrows the role of an acceptor.
+            let is_clock = from.timestamp_service() == Some(id);
+            let other = from.counterpart(id, to)?;
+            return (is_clock == (to.timestamp_service() == Some(other))).then_some(other);
+        }
+
+        if coordinator(from) == Some(id) {
+            return coordinator(to);
+        }
+        let nth = from.workers().into_iter().position(|worker| worker == id)?;
+        to.workers().into_iter().nth(nth)
+    }
+
+    /// Returns the counterpart of a process, or else that of another process on its machine.
+    fn on_machine(self, id: ProcessId) -> Result<ProcessId, NoPlace> {
+        let mut machine = [id].into_iter().chain(self.from.on_host_of(id));
+        machine.find_map(|id| self.get(id)).ok_or(NoPlace::Process(id))
+    }
+
+    /// Returns the counterparts of one side of a cut, which needs at least one.
+    fn side(self, side: ProcessSet) -> Result<ProcessSet, NoPlace> {
+        let found: ProcessSet = side.into_iter().filter_map(|id| self.get(id)).collect();
+        match side.into_iter().next() {
+            Some(id) if found.is_empty() => Err(NoPlace::Process(id)),
+            _ => Ok(found),
+        }
+    }
+
+    /// Returns the two sides of a cut. If they held every process, they still do.
+    fn sides(self, own: [ProcessSet; 2]) -> Result<[ProcessSet; 2], NoPlace> {
+        let mut sides = [self.side(own[0])?, self.side(own[1])?];
+        if own[1] != all(self.from).without(own[0]) {
+            return Ok(sides);
+        }
+
+        // If both sides are single machines, new processes join the coordinator.
+        let led = coordinator(self.from).map(|id| usize::from(own[1].contains(id)));
+        let order = if led == Some(0) { [1, 0] } else { [0, 1] };
+        let lone_machines = self.from.machines();
+        if let Some(alone) = order.into_iter().find(|side| lone_machines.contains(&own[*side])) {
+            sides[alone] = machines(self.to, sides[alone]);
+            sides[1 - alone] = all(self.to).without(sides[alone]);
+            return Ok(sides);
+        }
+
+        let divided = machines(self.to, sides[0]).intersection(machines(self.to, sides[1]));
+        if !divided.is_empty() && machines(self.from, own[0]) == own[0] {
+            let names = self.to.names(divided);
+            return Err(NoPlace::Senseless(format!("{names} share a machine, which cannot split")));
+        }
+
+        let main = led.unwrap_or_else(|| usize::from(sides[1].len() > sides[0].len()));
+        sides[1 - main] = machines(self.to, sides[1 - main]).without(sides[main]);
+        sides[main] = all(self.to).without(sides[1 - main]);
+        Ok(sides)
+    }
+}
+
+fn all(setup: &Setup) -> ProcessSet {
+    setup.ids().collect()
+}
+
+/// Returns every process that shares a machine with one of these.
+fn machines(setup: &Setup, ids: ProcessSet) -> ProcessSet {
+    ids.into_iter().flat_map(|id| setup.on_host_of(id)).collect()
+}

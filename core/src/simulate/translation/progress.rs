@@ -1,0 +1,192 @@
+//! Matches the moments of protocols that share no events, by the progress of the process that a
+//! fault affects.
+
+use alloc::vec::Vec;
+
+use super::processes::{Counterparts, coordinator};
+use crate::{
+    event::Event,
+    protocol::{Phase, ProcessId, ProcessSet, ProtocolFamily},
+    scenario::Fault,
+    trace::{Fate, MessageView, Trace},
+};
+
+/// The earliest cursor for a fault, because nothing precedes the step that starts a run.
+const START: u32 = 1;
+
+/// Returns the cursor of `target` at which the process that a crash or a partition affects has got
+/// as far as at `cursor` of `origin`. Returns `None` if it never does.
+pub(super) fn same_cursor(
+    origin: &Trace,
+    cursor: u32,
+    fault: Fault,
+    target: &Trace,
+) -> Option<u32> {
+    if end(origin).is_some_and(|end| end <= cursor) {
+        return end(target);
+    }
+
+    let counterparts = Counterparts::of(origin, target);
+    let mut affected = affected(origin, fault).into_iter();
+    let (here, there) = affected.find_map(|id| Some((id, counterparts.get(id)?)))?;
+    if coordinator(&origin.setup) == Some(here) {
+        let stage = Leader { trace: origin, id: here }.stage_at(cursor);
+        return Leader { trace: target, id: there }.cursor_in(stage);
+    }
+
+    let is_reached = |milestone: &Option<u32>| milestone.is_some_and(|it| it <= cursor);
+    milestones(target, there)[milestones(origin, here).iter().rposition(is_reached)?]
+}
+
+/// Returns the machine that crashes, or the side of a cut that loses touch with the rest.
+fn affected(trace: &Trace, fault: Fault) -> ProcessSet {
+    let setup = &trace.setup;
+    let Fault::Cut { from, to, .. } = fault else {
+        return fault.process().map_or(ProcessSet::EMPTY, |id| setup.on_host_of(*id));
+    };
+
+    let (near, far) = match coordinator(setup) {
+        Some(id) if from.contains(id) => (from, to),
+        Some(id) if to.contains(id) => (to, from),
+        _ => return if from.len() <= to.len() { from } else { to },
+    };
+    if setup.workers().without(far).is_empty() { near } else { far }
+}
+
+fn is_saga(trace: &Trace) -> bool {
+    trace.scenario.info().family == ProtocolFamily::Saga
+}
+
+/// Returns the cursor at which a saga has ended, or every participant has decided.
+fn end(trace: &Trace) -> Option<u32> {
+    let deciders = if is_saga(trace) { trace.setup.leaders() } else { trace.setup.workers() };
+    deciders.into_iter().try_fold(START, |end, id| Some(decision(trace, id)?.max(end)))
+}
+
+/// Returns the cursor after a process's first matching event.
+fn after_first(trace: &Trace, id: ProcessId, matches: fn(&Event) -> bool) -> Option<u32> {
+    let is_wanted = |event: &Event| event.process() == Some(id) && matches(event);
+    (1..=trace.len()).find(|cursor| trace.events_of(cursor - 1).iter().any(is_wanted))
+}
+
+fn decision(trace: &Trace, id: ProcessId) -> Option<u32> {
+    after_first(trace, id, |event| event.new_decision().is_some())
+}
+
+const fn after_send(message: &MessageView) -> u32 {
+    message.sent_in + 1
+}
+
+const fn after_delivery(message: &MessageView) -> Option<u32> {
+    match message.fate {
+        Fate::Received(step) => Some(step + 1),
+        _ => None,
+    }
+}
+
+/// Returns the cursors at which a participant or a service has yet to be asked, is being asked,
+/// works, has logged its work, has answered, has been heard, and has no further part to play.
+fn milestones(trace: &Trace, id: ProcessId) -> [Option<u32>; 7] {
+    let working = after_first(trace, id, |event| matches!(event, Event::WorkBegan { .. }));
+    let logged = after_first(trace, id, |event| matches!(event, Event::Wrote { .. }));
+    let finished = if is_saga(trace) { end(trace) } else { decision(trace, id) };
+
+    // A process that starts the order itself gets no request before it works.
+    let request = trace.messages.iter().find(|message| message.to == id).map(after_send);
+    let asked = request.into_iter().chain(working).min();
+
+    // An answer may go to several processes, as a vote does in Paxos Commit.
+    let mut sent = trace.messages.iter().filter(|it| it.from == id && it.copy == 0);
+    let first = sent
+        .find(|it| it.vote.is_some() || matches!(it.phase, Phase::Forward | Phase::Compensation));
+    let answer = first.map(|first| {
+        sent.take_while(|it| it.name == first.name && !it.again).last().unwrap_or(first)
+    });
+    let answered = answer.map(after_send);
+    let heard = answer.and_then(after_delivery);
+
+    // A participant that votes NO decides before it answers.
+    let finished = finished.zip(heard).map(|(finished, heard)| finished.max(heard));
+    [Some(START), asked, working, logged, answered, heard, finished]
+}
+
+/// The progress of a coordinator or an orchestrator.
+#[derive(Clone, Copy)]
+enum Stage {
+    /// It has sent no request.
+    Idle,
+    /// Votes have yet to be sent, or the saga is at its first step.
+    Early,
+    /// Every vote is sent, or the saga is between its first step and its last.
+    Middle,
+    /// The coordinator has decided, or the saga has reached its last step.
+    Late,
+    /// The coordinator has sent its decision. A saga is then still at its last step.
+    Announced,
+}
+
+/// The first coordinator or orchestrator of a run.
+#[derive(Clone, Copy)]
+struct Leader<'a> {
+    trace: &'a Trace,
+    id: ProcessId,
+}
+
+impl<'a> Leader<'a> {
+    /// Returns the cursor after each of its messages in these phases, not counting repetitions.
+    fn sends(self, phases: &[Phase]) -> Vec<u32> {
+        let own = self.trace.messages.iter().filter(|message| message.from == self.id);
+        let first = own.filter(|message| !message.again && message.copy == 0);
+        first.filter(|message| phases.contains(&message.phase)).map(after_send).collect()
+    }
+
+    fn requests(self) -> Vec<u32> {
+        self.sends(&[Phase::Voting, Phase::Forward])
+    }
+
+    fn votes(self) -> impl Iterator<Item = &'a MessageView> {
+        self.trace.messages.iter().filter(|message| message.vote.is_some())
+    }
+
+    fn stage_at(self, cursor: u32) -> Stage {
+        if self.sends(&[Phase::Decision]).first().is_some_and(|sent| *sent <= cursor) {
+            return Stage::Announced;
+        }
+        if decision(self.trace, self.id).is_some_and(|decided| decided <= cursor) {
+            return Stage::Late;
+        }
+
+        let workers = self.trace.setup.workers();
+        let voters = self.votes().filter(|vote| vote.sent_in < cursor).map(|vote| vote.from);
+        let have_all_voted = workers.without(voters.collect()).is_empty();
+
+        match (is_saga(self.trace), self.requests().partition_point(|sent| *sent <= cursor)) {
+            (false, _) if have_all_voted => Stage::Middle,
+            (_, 0) => Stage::Idle,
+            (false, _) | (true, 1) => Stage::Early,
+            (true, count) if count < workers.len() as usize => Stage::Middle,
+            (true, _) => Stage::Late,
+        }
+    }
+
+    fn cursor_in(self, stage: Stage) -> Option<u32> {
+        let requests = self.requests();
+        let decided = decision(self.trace, self.id);
+
+        match (is_saga(self.trace), stage) {
+            (_, Stage::Idle) => Some(START),
+            (true, Stage::Early) => requests.first().copied(),
+            // With two steps, the last request would let the saga do all its work.
+            (true, Stage::Middle) => requests.get(requests.len().checked_sub(1)? / 2).copied(),
+            (true, Stage::Late | Stage::Announced) | (false, Stage::Early) => {
+                requests.last().copied()
+            }
+            (false, Stage::Middle) => {
+                let arrivals = self.votes().filter_map(|vote| Some(vote.fate.step()? + 1));
+                arrivals.filter(|cursor| Some(*cursor) <= decided).max()
+            }
+            (false, Stage::Late) => decided,
+            (false, Stage::Announced) => self.sends(&[Phase::Decision]).pop().or(decided),
+        }
+    }
+}
