@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     analysis::verdict::Verdict,
-    compare::{MOST_RUNS, Under, as_variant},
+    compare::{MOST_RUNS, Side, Under, as_variant},
     protocols::ProtocolId,
     report::{Comparison, NOT_RECORDED, Played},
     scenario::{Invalid, Scenario},
@@ -46,7 +46,10 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
         None => input::protocol(&args.runs[0])?,
     };
 
+    let given = Under::its_own(model.clone());
+    let given = Side { trace: &simulate(&model), faults: &given.faults };
     let run = |(operand, text): (Operand<'_>, &String)| {
+        let is_translated = faults_of.is_some() || matches!(operand, Operand::Variant(_));
         let under = match (operand, &faults_of) {
             (Operand::Run(scenario), None) => Ok(Under::its_own(scenario)),
             (Operand::Run(scenario), Some(faults)) => Under::new(faults, &scenario),
@@ -61,17 +64,23 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
             return Err(Problem::new(NOT_RECORDED));
         }
         let trace = simulate(&under.scenario);
-        Ok((under, trace))
+        let side = Side { trace: &trace, faults: &under.faults };
+        let difference = side.difference_from(given).filter(|_| is_translated);
+        Ok(((under, trace), difference))
     };
 
-    let runs =
-        operands.into_iter().zip(&args.runs).map(run).collect::<Result<Vec<_>, Problem>>()?;
+    let (runs, differences): (Vec<_>, Vec<_>) =
+        operands.into_iter().zip(&args.runs).map(run).collect::<Result<_, Problem>>()?;
     let mut report = Comparison::new(&runs, args.convention);
     base.apply(report.runs.iter_mut().map(|run| &mut run.link));
 
     let violated =
         runs.iter().any(|(_, trace)| Verdict::at(trace, trace.len()).violated().is_some());
-    let text = if args.json { json(&report) } else { words(&report) };
+    let text = if args.json {
+        json(&with_differences(&report, differences))
+    } else {
+        words(&without_unfair_outcomes(report, differences))
+    };
     Ok(Answer { text, note: None, status: Status::failed_if(violated) })
 }
 
@@ -94,6 +103,29 @@ fn read(text: &str) -> Result<Scenario, Problem> {
     let link = input::read(text)?;
     link.scenario.capabilities().can_compare().map_err(Problem::new)?;
     Ok(Played::whole(link)?.trace.scenario)
+}
+
+/// Returns the JSON of a report, with the reason why each run is not the same test, or null.
+fn with_differences(report: &Comparison, differences: Vec<Option<String>>) -> serde_json::Value {
+    let mut value = serde_json::json!(report);
+    for (place, why) in differences.into_iter().enumerate() {
+        value["runs"][place]["not_same_test"] = why.into();
+    }
+    value
+}
+
+/// Replaces the outcome of each run that is not the same test with the reason.
+fn without_unfair_outcomes(mut report: Comparison, differences: Vec<Option<String>>) -> Comparison {
+    report.measures.sort_by_key(|row| row.id != "outcome");
+
+    let outcome = &mut report.measures[0];
+    for (value, why) in outcome.values.iter_mut().zip(differences) {
+        if let Some(why) = why {
+            value.text = format!("Not the same test: {why}");
+            outcome.differs = true;
+        }
+    }
+    report
 }
 
 fn words(report: &Comparison) -> String {

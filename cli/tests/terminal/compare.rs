@@ -42,8 +42,23 @@ fn a_fault_that_does_not_happen_says_why() {
     let fault = |run: usize| heard["runs"][run]["faults"][0].clone();
     assert!(fault(0)["step"].is_u64() && fault(0)["why"].is_null());
     let words = "just before C's 1st log write: crash C";
-    let why = "Saga, choreographed has no process C";
+    let why = "Saga (choreographed) has no coordinator";
     assert_eq!(fault(1), json!({ "words": words, "step": null, "why": why }));
+}
+
+#[test]
+fn a_run_that_lacks_a_fault_is_not_the_same_test() {
+    let runs = ["compare", "2pc-coordinator-crash", "saga-orchestrated", "saga-choreographed"];
+    let why = "Saga (choreographed) has no coordinator";
+
+    let report = say(&[&runs[..], &["--json"]].concat()).json();
+    let reasons = [0, 1, 2].map(|run| report["runs"][run]["not_same_test"].as_str());
+    assert_eq!(reasons, [None, None, Some(why)]);
+    assert_eq!(texts(&report, "outcome")[2], "completed");
+
+    let printed = say(&runs).out;
+    let row = printed.lines().find(|line| line.contains("Outcome")).expect("it is printed");
+    assert!(row.ends_with(&format!("Not the same test: {why}")) && !row.contains("completed"));
 }
 
 #[test]
