@@ -3,32 +3,29 @@
 //! Each entry is an encoded run, a library name or a variant ID. The first run supplies the shared
 //! fault list, unless `faults=` selects another; variants also inherit its other settings. `title=`
 //! sets the title, `screen=present` starts a presentation, and `runs=` requests a
-//! [batch](settings).
+//! [batch](settings). `origins=` replaces the fault list with faults that were made in other runs.
 //!
 //! `#/compare`, or no fragment at all, is the overview. `#/compare?cell=3pc.F4` selects a cell of
 //! its table. `#/compare?table=isolation` is the table of isolation levels, with `shards=2` and
 //! `cell=kv-snapshot.WRITE-SKEW`. `#/compare?table=cost` is the cost view, whose settings are in
 //! the module `cost`.
 
+mod address;
 pub(crate) mod cost;
 pub mod lineup;
+mod origins;
 pub mod settings;
 
 use coordinator_core::{
-    compare::{Lock, MOST_RUNS, as_variant},
     explore::{LevelCell, SearchSettings},
-    protocols::ProtocolId,
-    scenario::{
-        Draft, Link, Scenario,
-        query::{decoded, escaped, unescaped},
-    },
+    scenario::{Link, Scenario},
 };
 
 use super::{
-    COMPARE_PAGE, COMPARE_ROUTE, PLAY_PAGE, Screen, check, comparison, is_blank, lab, run_url,
+    COMPARE_PAGE, COMPARE_ROUTE, PLAY_PAGE, Screen, check, comparison, is_blank, run_url,
     table_cell, theme::Theme,
 };
-use lineup::Lineup;
+pub use address::Address;
 use settings::Settings;
 
 /// The fragment of the overview.
@@ -37,187 +34,6 @@ const OVERVIEW: &str = "#/compare";
 const ISOLATION: &str = "table=isolation";
 /// The cell of that table that is explained until the user selects another.
 const FIRST_LEVEL_CELL: &str = "kv-read-committed.LOST-UPDATE";
-/// The default comparison.
-const FIRST: &str = "2pc-coordinator-crash,3pc,paxos-commit";
-/// The number of participants if no run specifies it.
-const PARTICIPANTS: u8 = 3;
-
-/// A parsed comparison URL.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Address {
-    /// The runs.
-    pub lineup: Lineup,
-    /// The index of the current row.
-    pub row: usize,
-    /// The rule by which cursors are synchronised.
-    pub lock: Lock,
-    /// Whether sequence diagrams are shown instead of network views.
-    pub diagram: bool,
-    /// Whether presentation mode is on.
-    pub presented: bool,
-    /// The batch settings, if a batch is requested.
-    pub batch: Option<Settings>,
-}
-
-impl Address {
-    /// Returns the URL, relative to the site's root.
-    pub(crate) fn url(&self) -> String {
-        format!("{COMPARE_PAGE}{self}")
-    }
-
-    /// Parses a percent-encoded URL or fragment. Invalid parts are skipped, and a message is
-    /// returned for each.
-    pub fn parse(text: &str) -> (Self, Vec<String>) {
-        let text = text.split_once(COMPARE_ROUTE).map_or("", |(_, rest)| rest);
-        let (runs, query) = text.split_once('?').unwrap_or((text, ""));
-        let value = |key: &str| {
-            query.split('&').find_map(|pair| pair.split_once('=').filter(|it| it.0 == key))
-        };
-        let number = |key: &str| value(key).and_then(|(_, value)| value.parse::<usize>().ok());
-
-        let lock = value("by")
-            .and_then(|(_, id)| Lock::ALL.into_iter().find(|it| it.id().eq_ignore_ascii_case(id)));
-        let (mut lineup, mut complaints) = lineup(&decoded(runs), number("faults").unwrap_or(1));
-        let batch = Settings::of_query(query, lineup.faults_of());
-        if lineup.is_alone() && batch.is_none() {
-            lineup.add();
-        }
-
-        let title = value("title").map_or_else(String::new, |(_, title)| unescaped(title));
-        if let Err(why) = lineup.set_title(&title) {
-            complaints.push(format!("The title was ignored: {why}."));
-        }
-
-        let presented =
-            value("screen").is_some_and(|(_, screen)| screen.eq_ignore_ascii_case("present"));
-        let diagram = value("view").is_some_and(|(_, view)| view.eq_ignore_ascii_case("diagram"));
-        let row = number("at").unwrap_or(0);
-        let lock = lock.unwrap_or_default();
-
-        (Self { lineup, row, lock, diagram, presented, batch }, complaints)
-    }
-}
-
-/// Parses the list of runs, returning a message for each invalid one.
-fn lineup(text: &str, source: usize) -> (Lineup, Vec<String>) {
-    let text = if text.is_empty() { FIRST } else { text };
-    let texts: Vec<&str> = text.split(',').collect();
-    let source = source.checked_sub(1).filter(|it| *it < texts.len()).unwrap_or(0);
-
-    let mut complaints = vec![];
-    let model = read(texts[source]).unwrap_or_else(|why| {
-        complaints.push(why);
-        None
-    });
-
-    let mut runs = vec![];
-    let mut place = 0;
-    for (nth, text) in texts.iter().enumerate() {
-        if nth == source {
-            place = runs.len();
-            runs.extend(model.clone());
-            continue;
-        }
-        match other(text, model.as_ref()) {
-            Ok(run)
-                if !lineup::is_recorded_under(&run, model.as_ref().or_else(|| runs.first())) =>
-            {
-                complaints.push(complaint(
-                    text,
-                    "its recording does not cover the faults of this comparison",
-                ));
-            }
-            Ok(run) => runs.push(run),
-            Err(why) => complaints.push(why),
-        }
-    }
-
-    if texts.len() > MOST_RUNS {
-        complaints.push(format!("Only the first {MOST_RUNS} runs are compared."));
-    }
-
-    let place = if model.is_some() { place } else { 0 };
-    match Lineup::new(runs, place) {
-        Some(lineup) => (lineup, complaints),
-        // No run could be parsed, so fall back to the default comparison.
-        None => (lineup_of_first(), complaints),
-    }
-}
-
-fn lineup_of_first() -> Lineup {
-    let (lineup, complaints) = lineup(FIRST, 1);
-    debug_assert!(complaints.is_empty(), "{complaints:?}");
-    lineup
-}
-
-/// Parses the run that supplies the shared fault list.
-fn read(text: &str) -> Result<Option<Scenario>, String> {
-    match lab::without_lab_program(text) {
-        Ok(link) => match link.scenario.capabilities().can_compare() {
-            Ok(()) => Ok(Some(link.scenario)),
-            Err(why) => Err(format!("This run cannot be opened here, because {why}.")),
-        },
-        Err(why) => match ProtocolId::variant(text) {
-            Some((protocol, _)) => {
-                let plain = Draft::new(protocol, PARTICIPANTS);
-                Ok(as_variant(&plain, text).and_then(|it| it.build().ok()))
-            }
-            None => Err(complaint(text, &why)),
-        },
-    }
-}
-
-/// Parses another run: either a full scenario, or a variant that inherits its other settings from
-/// `model`.
-fn other(text: &str, model: Option<&Scenario>) -> Result<Scenario, String> {
-    let variant = model.and_then(|model| as_variant(model, text));
-    if let Some(variant) = variant {
-        let calm = Draft { interventions: vec![], ..variant };
-        return calm.build().map_err(|why| complaint(text, &why.to_string()));
-    }
-
-    match read(text)? {
-        Some(run) => Ok(run),
-        None => Err(complaint(text, "it does not describe a valid run")),
-    }
-}
-
-/// The length at which input is truncated in error messages.
-const MOST_LETTERS: usize = 40;
-
-fn complaint(text: &str, why: &str) -> String {
-    let cut: String = text.chars().take(MOST_LETTERS).collect();
-    let more = if cut.len() < text.len() { "…" } else { "" };
-    format!("“{cut}{more}” was skipped: {why}.")
-}
-
-impl core::fmt::Display for Address {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        let source = self.lineup.source();
-        let faults_of = self.lineup.faults_of();
-        let runs = self.lineup.runs().iter().enumerate().map(|(place, run)| {
-            let code = || Link::new(run.clone()).address().split_off("#/play/".len());
-            let id = run.info().variant_of(&run.options).id;
-            let plain = as_variant(faults_of, id).map(|it| Draft { interventions: vec![], ..it });
-            if place != source && plain.as_ref() == Some(&**run) { id.into() } else { code() }
-        });
-        write!(f, "{COMPARE_ROUTE}{}", runs.collect::<Vec<String>>().join(","))?;
-
-        let query = [
-            (source > 0).then(|| format!("faults={}", source + 1)),
-            (self.row > 0).then(|| format!("at={}", self.row)),
-            (self.lock != Lock::default()).then(|| format!("by={}", self.lock.id())),
-            self.diagram.then(|| "view=diagram".into()),
-            self.presented.then(|| "screen=present".into()),
-            Some(self.lineup.title())
-                .filter(|it| !it.is_empty())
-                .map(|it| format!("title={}", escaped(it))),
-            self.batch.map(|it| it.to_string()),
-        ];
-        let query: Vec<String> = query.into_iter().flatten().collect();
-        if query.is_empty() { Ok(()) } else { write!(f, "?{}", query.join("&")) }
-    }
-}
 
 /// Returns the URL of a comparison with a theme.
 pub(crate) fn in_theme(address: &Address, theme: Theme) -> String {

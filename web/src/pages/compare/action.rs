@@ -19,6 +19,10 @@ pub enum Action {
     Add,
     /// Removes a run.
     Remove(usize),
+    /// Removes the fault at an index of the shared list.
+    RemoveFault(usize),
+    /// Changes the number of participants of every run.
+    Resize(u8),
     /// Changes how the cursors are synchronised.
     Lock(Lock),
     /// Switches between sequence diagrams and network views.

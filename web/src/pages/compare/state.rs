@@ -1,5 +1,7 @@
 //! The state and reducer of the Compare page.
 
+mod edits;
+
 use std::rc::Rc;
 
 use coordinator_core::{
@@ -67,10 +69,15 @@ pub struct Pane {
     pub under: Rc<Under>,
     /// The effect of each shared fault in this run.
     pub fates: Rc<[FaultFate]>,
+    /// The reason why this run lacks a fault of another, such as `2PC has no acceptors`.
+    pub(crate) difference: Option<String>,
 }
 
-/// The maximum undo depth.
-const MOST_UNDONE: usize = 100;
+impl Pane {
+    fn side(&self) -> Side<'_> {
+        Side { trace: &self.state.run.trace, faults: &self.under.faults }
+    }
+}
 
 impl State {
     /// Builds the state from a URL, reporting any errors in a notice.
@@ -133,7 +140,7 @@ impl State {
         if !title.is_empty() {
             return title.into();
         }
-        let leading = &self.panes[self.lineup.source()];
+        let leading = &self.panes[self.lineup.origin(0)];
         match (&leading.under.faults[..], &leading.fates[..]) {
             ([only], [FaultFate::Happens(_)]) => labels::capitalized(&only.words),
             _ => self.names(),
@@ -215,12 +222,18 @@ impl State {
                 |same| same.state.clone(),
             );
             let fates = Side { trace: &state.run.trace, faults: &under.faults }.fates().into();
-            Pane { state, under: Rc::new(under), fates }
+            Pane { state, under: Rc::new(under), fates, difference: None }
         });
 
         let (panes, past) = (runs.collect(), self.past());
         self.panes = panes;
         self.show_past(past.as_ref());
+
+        for place in 0..self.panes.len() {
+            let own = self.panes[place].side();
+            let difference = self.panes.iter().find_map(|other| own.difference_from(other.side()));
+            self.panes[place].difference = difference.map(|why| self.with_display_names(&why));
+        }
 
         let traces: Vec<&Trace> = self.panes.iter().map(|it| &it.state.run.trace).collect();
         self.measures = Rc::new(measures(&traces));
@@ -229,12 +242,14 @@ impl State {
         self.align();
     }
 
+    /// Replaces the short names of the processes of any run.
+    fn with_display_names(&self, text: &str) -> String {
+        let setups = self.panes.iter().map(|pane| &pane.state.run.trace.setup);
+        setups.fold(text.into(), |text, setup| labels::with_display_names(setup, &text))
+    }
+
     fn align(&mut self) {
-        let sides: Vec<Side<'_>> = self
-            .panes
-            .iter()
-            .map(|it| Side { trace: &it.state.run.trace, faults: &it.under.faults })
-            .collect();
+        let sides: Vec<Side<'_>> = self.panes.iter().map(Pane::side).collect();
         self.rows = Rc::new(aligned(&sides, self.lock));
     }
 
@@ -266,119 +281,6 @@ impl State {
         let after = (0..=self.end()).find(|row| self.time_of(*row) > time);
         self.go(after.map_or_else(|| self.end(), |after| after.saturating_sub(1)));
     }
-
-    /// Edits the lineup and records the change for undo.
-    fn change(&mut self, change: impl FnOnce(&mut Lineup) -> Vec<String>) {
-        let mut next = (*self.lineup).clone();
-        let lost = change(&mut next);
-        if next == *self.lineup {
-            return;
-        }
-        if !next.is_recorded() {
-            self.notice = Some(Notice::that_stays(RunState::NOT_RECORDED));
-            return;
-        }
-
-        let before = core::mem::replace(&mut self.lineup, Rc::new(next));
-        if self.past.len() == MOST_UNDONE {
-            self.past.remove(0);
-        }
-        self.past.push(before.clone());
-        self.future.clear();
-        self.replay(&before);
-
-        if !lost.is_empty() {
-            let words = format!(
-                "These faults no longer apply, so they were removed from the comparison: {}. Use Undo to restore them.",
-                labels::with_display_names(&before.faults_of().setup(), &lost.join("; "))
-            );
-            self.notice = Some(Notice::that_stays(words));
-        }
-    }
-
-    /// Updates the runs after the lineup changed from `before`.
-    fn replay(&mut self, before: &Lineup) {
-        if self.lineup.plays_as(before) {
-            return;
-        }
-        let (time, at_end) = (self.at(), self.row == self.end() && self.row > 0);
-        self.play_lineup();
-        if at_end { self.go(self.end()) } else { self.stand_at(time) }
-    }
-
-    /// Applies an action to one run.
-    pub(super) fn act(&mut self, place: usize, action: RunAction) {
-        let Some(pane) = self.panes.get(place).filter(|pane| !pane.state.is_stale(&action)) else {
-            return;
-        };
-
-        if let RunAction::ShowPast(process) = action {
-            let of = process.map(|process| (pane.state.run.clone(), process));
-            self.diagram |= of.is_some();
-            return self.show_past(of.as_ref());
-        }
-        if matches!(action, RunAction::Select(_) | RunAction::OpenMenu(_) | RunAction::Seek(_)) {
-            self.front = place;
-        }
-
-        let (before, under) = (pane.state.clone(), pane.under.clone());
-        // A run that has ended before the others counts as playing, so that an action that pauses
-        // it, such as opening a menu, also pauses them.
-        let mut after =
-            Rc::new(RunState { playing: self.playing, ..(*before).clone() }).reduce(action);
-        let goes_on = after.playing;
-
-        // Move the pane's notice to the comparison, which shows one notice for all panes.
-        let notice = after.notice.clone();
-        if notice.is_some() {
-            Rc::make_mut(&mut after).notice = None;
-        }
-
-        if after.run.scenario() != before.run.scenario() {
-            let shown = self.panes.clone();
-            self.change(|lineup| lineup.act(place, &under, after.run.scenario()));
-            let lost = self.notice.take();
-            self.go(self.row_of(place, after.cursor));
-            self.notice = lost.or(notice).or_else(|| self.rewound(&shown, place));
-            self.playing = goes_on;
-            return self.stand(self.row);
-        }
-
-        if after.cursor != before.cursor {
-            self.go(self.row_of(place, after.cursor));
-        }
-        self.panes[place].state = after;
-        self.playing = goes_on;
-        self.stand(self.row);
-        self.notice = notice.or_else(|| self.notice.take());
-    }
-
-    /// Returns a notice if a fault in the pane `place` has changed steps that other panes had
-    /// already shown.
-    fn rewound(&self, shown: &[Pane], place: usize) -> Option<Notice> {
-        let has_changed = |(index, (old, new)): &(usize, (&Pane, &Pane))| {
-            let past = old.state.run.trace.events_until(old.state.cursor);
-            *index != place && !new.state.run.trace.events.starts_with(past)
-        };
-        let changed = shown.iter().zip(&self.panes).enumerate().filter(has_changed);
-        let names: Vec<_> = changed.map(|(_, (_, pane))| name_of(pane)).collect();
-
-        let words = format!(
-            "A fault happens at the same event in every run, so this rewound {}.",
-            names.join(" and ")
-        );
-        (!names.is_empty()).then(|| Notice::that_goes(words))
-    }
-
-    /// Undoes or redoes a change to the lineup.
-    pub(super) fn turn_back(&mut self, undo: bool) {
-        let from = if undo { &mut self.past } else { &mut self.future };
-        let Some(lineup) = from.pop() else { return };
-        let before = core::mem::replace(&mut self.lineup, lineup);
-        let to = if undo { &mut self.future } else { &mut self.past };
-        to.push(before.clone());
-        self.replay(&before);
-    }
 }
 
 impl Reducible for State {
@@ -401,22 +303,19 @@ impl Reducible for State {
             }
             // The protocol selector of a run that was just removed can still be on screen.
             Action::Choose(place, _) if place >= next.panes.len() => {}
-            Action::Choose(place, variant) => {
-                let mut refused = None;
-                next.change(|lineup| {
-                    lineup.choose(place, variant).unwrap_or_else(|why| {
-                        let words = format!("Cannot compare this protocol: {why}.");
-                        refused = Some(Notice::that_stays(words));
-                        vec![]
-                    })
-                });
-                next.notice = refused.or(next.notice);
-            }
+            Action::Choose(place, variant) => next.change(|lineup| {
+                let chosen = lineup.choose(place, variant);
+                chosen.map_err(|why| format!("Cannot compare this protocol: {why}."))
+            }),
             Action::Add => next.change(|lineup| {
                 lineup.add();
-                vec![]
+                Ok(vec![])
             }),
-            Action::Remove(place) => next.change(|lineup| lineup.remove(place)),
+            Action::Remove(place) => next.change(|lineup| Ok(lineup.remove(place))),
+            Action::RemoveFault(index) => next.change(|lineup| Ok(lineup.remove_fault(index))),
+            Action::Resize(size) => next.change(|lineup| {
+                lineup.resize(size).map_err(|why| format!("Cannot change N: {why}."))
+            }),
             Action::Lock(lock) => {
                 let time = next.at();
                 next.lock = lock;
@@ -426,16 +325,10 @@ impl Reducible for State {
             Action::Diagram(diagram) => next.diagram = diagram,
             Action::Batch(settings) => next.batch = Some(settings),
             Action::Front(place) => next.front = place.min(next.panes.len() - 1),
-            Action::Title(title) => {
-                let mut refused = None;
-                next.change(|lineup| {
-                    refused = lineup.set_title(&title).err();
-                    vec![]
-                });
-                let refused =
-                    refused.map(|why| Notice::that_stays(labels::sentence(&why.to_string())));
-                next.notice = refused.or(next.notice);
-            }
+            Action::Title(title) => next.change(|lineup| {
+                lineup.set_title(&title).map_err(|why| labels::sentence(&why.to_string()))?;
+                Ok(vec![])
+            }),
         }
         Rc::new(next)
     }

@@ -1,21 +1,33 @@
-//! The runs in a comparison, one of which supplies the shared fault list.
+//! The runs in a comparison, and the faults that they share.
+
+use std::ops::RangeInclusive;
 
 use coordinator_core::{
-    compare::{MOST_RUNS, Under, as_variant},
+    compare::{FaultList, MOST_RUNS, Under, as_variant},
+    num::bounded,
+    protocol::WorkOutcome,
     protocols::ProtocolId,
     scenario::{self, Draft, Invalid, InvalidNotes, Scenario},
-    simulate::{is_recorded, simulate},
+    simulate::{edited, is_recorded},
+    trace::Trace,
 };
 
+use super::origins::{self, MAX_ORIGINS};
 use crate::routes::lab::is_recording;
 
-/// Up to four runs that share the faults of one. There are at least two, unless [`Self::new`]
+/// Up to four runs that share a list of faults. There are at least two, unless [`Self::new`]
 /// received only one.
+///
+/// An edit drops the faults that no longer fit any run, and returns their descriptions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lineup {
     title: String,
+    /// The settings of each run, without faults.
     runs: Vec<Scenario>,
     source: usize,
+    faults: FaultList,
+    /// Each run with the faults.
+    translated: Vec<Under>,
 }
 
 /// The minimum number of runs in a comparison.
@@ -24,16 +36,24 @@ const FEWEST_RUNS: usize = 2;
 impl Lineup {
     /// Creates a lineup of at most [`MOST_RUNS`] runs that uses only the faults of run `source`.
     /// Returns `None` if `source` is out of range.
-    pub fn new(mut runs: Vec<Scenario>, source: usize) -> Option<Self> {
-        runs.truncate(MOST_RUNS);
-        runs.get(source)?;
-        for (place, run) in runs.iter_mut().enumerate() {
-            if place != source {
-                *run = undisturbed(run.draft())?;
-            }
-        }
+    pub fn new(runs: Vec<Scenario>, source: usize) -> Option<Self> {
+        let faults = FaultList::of(runs.get(source)?);
+        Self::with_faults(runs, source, faults)
+    }
 
-        Some(Self { title: String::new(), runs, source })
+    /// Like [`Self::new`], but with faults from other origins.
+    pub(super) fn with_faults(
+        runs: Vec<Scenario>,
+        source: usize,
+        faults: FaultList,
+    ) -> Option<Self> {
+        let runs = runs.into_iter().take(MOST_RUNS).map(|run| undisturbed(run.draft()));
+        let runs: Vec<Scenario> = runs.collect::<Option<_>>()?;
+        runs.get(source)?;
+
+        let mut lineup = Self { title: String::new(), runs, source, faults, translated: vec![] };
+        lineup.translate();
+        Some(lineup)
     }
 
     /// Returns the title, which may be empty.
@@ -52,31 +72,61 @@ impl Lineup {
 
     /// Returns whether two lineups are equal apart from their titles.
     pub fn plays_as(&self, other: &Self) -> bool {
-        (&self.runs, self.source) == (&other.runs, other.source)
+        (&self.translated, self.source) == (&other.translated, other.source)
     }
 
-    /// Returns the runs. Only [`Self::source`] includes the faults.
+    /// Returns the runs, without faults.
     pub fn runs(&self) -> &[Scenario] {
         &self.runs
     }
 
-    /// Returns the index of the run that supplies the shared faults.
+    /// Returns the index of the run that supplies the notes, and the settings of new runs.
     pub const fn source(&self) -> usize {
         self.source
     }
 
-    /// Returns the run that supplies the shared faults.
+    /// Returns the run at [`Self::source`], with the faults that fit it.
     pub fn faults_of(&self) -> &Scenario {
-        &self.runs[self.source]
+        &self.translated[self.source].scenario
+    }
+
+    pub(super) const fn faults(&self) -> &FaultList {
+        &self.faults
     }
 
     /// Returns run `place` with the shared faults applied.
     pub fn under(&self, place: usize) -> Under {
-        if place == self.source {
-            return Under::its_own(self.runs[place].clone());
-        }
-        Under::new(self.faults_of(), &self.runs[place])
-            .unwrap_or_else(|_| unreachable!("faults that do not fit valid choices are left out"))
+        self.translated[place].clone()
+    }
+
+    /// Returns the index of the run in which a fault was made, or else of the first that it fits.
+    pub(crate) fn origin(&self, fault: usize) -> usize {
+        let Some((origin, _)) = self.faults.origins().nth(fault) else { return self.source };
+        let fitting = (0..self.runs.len()).filter(|place| self.fits(fault, *place));
+        fitting
+            .min_by_key(|place| !is_same_variant(&self.runs[*place], origin))
+            .unwrap_or(self.source)
+    }
+
+    fn fits(&self, fault: usize, place: usize) -> bool {
+        self.translated[place].faults[fault].place.is_ok()
+    }
+
+    /// Returns the numbers of participants that every run supports.
+    pub(crate) fn sizes(&self) -> RangeInclusive<u8> {
+        let size: u8 = bounded(self.runs[self.source].votes.len());
+        let is_supported = |size: &u8| {
+            self.runs.iter().all(|run| {
+                let (least, greatest) = run.info().participants;
+                (least..=greatest).contains(size)
+                    && (run.info().check)(&run.options, *size).is_ok()
+                    && !is_recording(run)
+            })
+        };
+
+        let least = (1..size).rev().take_while(is_supported).last();
+        let greatest = (size..=u8::MAX).take_while(is_supported).last();
+        least.unwrap_or(size)..=greatest.unwrap_or(size)
     }
 
     /// Returns whether any run is a recording.
@@ -86,8 +136,7 @@ impl Lineup {
 
     /// Returns whether every recording covers the shared faults.
     pub fn is_recorded(&self) -> bool {
-        !self.has_recording()
-            || (0..self.runs.len()).all(|place| is_recorded(&self.under(place).scenario))
+        !self.has_recording() || self.translated.iter().all(|run| is_recorded(&run.scenario))
     }
 
     /// Returns whether there is only one run.
@@ -107,7 +156,7 @@ impl Lineup {
 
     /// Adds an unused protocol of the same family or, failing that, a variant.
     pub fn add(&mut self) {
-        let first = self.faults_of().clone();
+        let first = &self.runs[self.source];
         let family = first.info().family;
         let protocols: Vec<ProtocolId> =
             ProtocolId::all().filter(|it| it.info().family == family).collect();
@@ -115,118 +164,155 @@ impl Lineup {
         let variants = protocols.iter().flat_map(|it| it.info().variants);
 
         let added = plain.chain(variants).find_map(|variant| {
-            let choices = undisturbed(as_variant(&first, variant.id)?)?;
-            let alike =
-                |run: &Scenario| (run.protocol, run.options) == (choices.protocol, choices.options);
-            (!self.runs.iter().any(alike)).then_some(choices)
+            let choices = undisturbed(as_variant(first, variant.id)?)?;
+            (!self.runs.iter().any(|run| is_same_variant(run, &choices))).then_some(choices)
         });
 
         if self.can_grow() {
             self.runs.extend(added);
+            self.translate();
         }
     }
 
-    /// Changes the variant of run `place`. Returns descriptions of the faults that were dropped.
+    /// Changes the variant of run `place`.
     ///
     /// # Errors
     /// If the variant does not support the participants and votes.
     pub fn choose(&mut self, place: usize, variant: &str) -> Result<Vec<String>, Invalid> {
-        let Some(choices) = as_variant(self.faults_of(), variant) else { return Ok(vec![]) };
-        let under = Under::new(self.faults_of(), &choices)?;
-        if place == self.source {
-            return Ok(self.lead(place, under));
-        }
+        let source = &self.runs[self.source];
+        let Some(choices) = as_variant(source, variant) else { return Ok(vec![]) };
 
-        self.runs[place] = Draft { interventions: vec![], ..choices }.build()?;
-        Ok(vec![])
+        self.runs[place] = edited(source, |draft| *draft = choices).draft.build()?;
+        Ok(self.update())
     }
 
-    /// Removes a run. Returns descriptions of the faults that were dropped.
+    /// Removes a run. The faults that were made in it stay, if they fit another.
     pub fn remove(&mut self, place: usize) -> Vec<String> {
         if !self.can_shrink() || place >= self.runs.len() {
             return vec![];
         }
 
-        let mut lost = vec![];
-        if place == self.source {
-            let next = usize::from(place == 0);
-            lost = self.lead(next, self.under(next));
-        }
-
         self.runs.remove(place);
-        self.source -= usize::from(self.source > place);
-        lost
+        self.source = self.source.saturating_sub(usize::from(self.source >= place));
+        self.update()
     }
 
-    /// Propagates one run's edit, from `before` to `after`, to all runs. Returns the faults that
-    /// were dropped.
-    pub fn act(&mut self, place: usize, before: &Under, after: &Scenario) -> Vec<String> {
-        if after.votes != before.scenario.votes {
-            self.vote(after);
-        }
+    /// Gives every run this number of participants.
+    pub(crate) fn resize(&mut self, size: u8) -> Result<Vec<String>, Invalid> {
+        let resize = |draft: &mut Draft| draft.votes.resize(size.into(), WorkOutcome::Done);
+        let runs = self.runs.iter().map(|run| edited(run, resize).draft.build());
 
-        if place == self.source {
-            self.runs[place] = after.clone();
-            return vec![];
-        }
-
-        if let Some(run) = self.with_new_fault(after, before) {
-            let was = core::mem::replace(&mut self.runs[self.source], run);
-            // Keep the edit in the source run only if translating it back reproduces the edited
-            // pane's run.
-            if simulate(&self.under(place).scenario).digest() == simulate(after).digest() {
-                return vec![];
-            }
-            self.runs[self.source] = was;
-        }
-
-        let faults = before.faults.clone();
-        self.lead(place, Under { scenario: after.clone(), faults })
+        self.runs = runs.collect::<Result<_, _>>()?;
+        Ok(self.update())
     }
 
-    /// Copies the votes of one run to the others, where supported.
-    fn vote(&mut self, of: &Scenario) {
+    /// Sets the vote of the nth participant or service in every run. A run that has no such vote
+    /// gets YES.
+    pub(crate) fn vote(&mut self, nth: usize, vote: WorkOutcome) -> Vec<String> {
         for run in &mut self.runs {
-            let draft = Draft { votes: of.votes.clone(), ..run.draft() };
-            if let Ok(voted) = draft.build() {
+            let with_vote = |vote| {
+                let mut draft = run.draft();
+                *draft.votes.get_mut(nth)? = vote;
+                draft.build().ok()
+            };
+            if let Some(voted) = with_vote(vote).or_else(|| with_vote(WorkOutcome::Done)) {
                 *run = voted;
             }
         }
+        self.update()
     }
 
-    /// Returns the source run with the new fault of `after` added, if nothing else has changed.
-    fn with_new_fault(&self, after: &Scenario, before: &Under) -> Option<Scenario> {
-        let source = self.faults_of();
-        if after.interventions == before.scenario.interventions {
-            return Some(source.clone());
-        }
+    /// Shares the fault that was just made in run `place`, and changed it from `before` to `after`.
+    ///
+    /// # Errors
+    /// Returns the reason if the comparison has no room for another fault.
+    pub fn act(
+        &mut self,
+        place: usize,
+        before: &Trace,
+        after: &Trace,
+    ) -> Result<Vec<String>, String> {
+        // The runs are the same up to the new fault.
+        let made = |trace: &Trace, step: usize| {
+            let place = usize::from(trace.steps.get(step)?.intervention?);
+            Some((place, trace.scenario.interventions[place].fault))
+        };
+        let new = (0..after.steps.len()).find_map(|step| {
+            let (new, fault) = made(after, step)?;
+            made(before, step).is_none_or(|(_, old)| old != fault).then_some((step, new))
+        });
+        let Some((step, new)) = new else { return Ok(vec![]) };
 
-        let old = &before.scenario.interventions;
-        let new =
-            old.iter().zip(&after.interventions).take_while(|(one, other)| one == other).count();
-        if *after.interventions.get(new + 1..)? != old[new..] {
-            return None;
-        }
+        // It follows the earlier faults of this run, and those that only other runs have had by then.
+        let listed = &self.translated[place].faults;
+        let earlier: Vec<u16> =
+            before.steps.iter().take(step).filter_map(|it| it.intervention).collect();
+        let last =
+            listed.iter().rposition(|it| it.place.as_ref().is_ok_and(|it| earlier.contains(it)));
+        let is_later = |index: &usize| {
+            self.fits(*index, place) || self.faults.time_of(*index) > Some(after.steps[step].at)
+        };
+        let index = (last.map_or(0, |last| last + 1)..listed.len()).find(is_later);
 
-        let there = Under::new(after, source).ok()?;
-        let place = there.faults.get(new)?.place.clone().ok()?;
-        let mut draft = source.draft();
-        draft.interventions.push(there.scenario.interventions.get(usize::from(place))?.clone());
-        draft.build().ok()
+        self.faults.insert(index.unwrap_or(listed.len()), &after.scenario, new)?;
+        if origins::count(&self.faults) > MAX_ORIGINS {
+            return Err(format!("at most {MAX_ORIGINS} faults can be added to a comparison"));
+        }
+        Ok(self.update())
     }
 
-    /// Makes a run the source of the shared faults.
-    fn lead(&mut self, place: usize, under: Under) -> Vec<String> {
-        if place != self.source
-            && let Some(run) = undisturbed(self.faults_of().draft())
-        {
-            self.runs[self.source] = run;
+    /// Removes a fault from every run.
+    pub(crate) fn remove_fault(&mut self, index: usize) -> Vec<String> {
+        self.faults.remove(index);
+        self.update()
+    }
+
+    /// Replaces run `place`. If it has other faults than before, they replace the shared ones.
+    pub(crate) fn replace(&mut self, place: usize, run: &Scenario) -> Vec<String> {
+        let Some(calm) = undisturbed(run.draft()) else { return vec![] };
+        self.runs[place] = calm;
+
+        let old = &self.translated[place];
+        if run.interventions == old.scenario.interventions {
+            return self.update();
         }
 
-        self.runs[place] = under.scenario;
-        self.source = place;
-        under.faults.into_iter().filter(|it| it.place.is_err()).map(|it| it.words).collect()
+        let lost = old.faults.iter().filter(|fault| fault.place.is_err());
+        let lost = lost.map(|fault| fault.words.clone()).collect();
+        self.faults = FaultList::of(run);
+        self.translate();
+        lost
     }
+
+    /// Translates the faults again, and drops those that fit no run.
+    fn update(&mut self) -> Vec<String> {
+        self.translate();
+
+        let mut lost = vec![];
+        let count = self.faults.origins().len();
+        for index in (0..count).rev() {
+            if !(0..self.runs.len()).any(|place| self.fits(index, place)) {
+                lost.insert(0, self.translated[0].faults[index].words.clone());
+                self.faults.remove(index);
+            }
+        }
+
+        if !lost.is_empty() {
+            self.translate();
+        }
+        lost
+    }
+
+    fn translate(&mut self) {
+        let translated = self.runs.iter().map(|run| {
+            self.faults.applied_to(run).expect("faults that do not fit a valid run are left out")
+        });
+        self.translated = translated.collect();
+    }
+}
+
+fn is_same_variant(one: &Scenario, other: &Scenario) -> bool {
+    (one.protocol, one.options) == (other.protocol, other.options)
 }
 
 /// Returns whether a run can be simulated with the faults of another, or with its own if there is

@@ -1,3 +1,5 @@
+mod shared_faults;
+
 use coordinator_core::{
     protocol::ProcessId,
     scenario::{Draft, Fault, Intervention, Trigger, entry},
@@ -88,10 +90,11 @@ fn the_keys_of_beats_and_messages_work_in_all_runs() {
 fn a_process_that_only_one_run_has_can_crash_there() {
     let state = open("#/compare/2pc-commit,paxos-commit");
     let setup = &state.panes[1].state.run.trace.setup;
-    let acceptor = setup.named("a1").expect("there is one");
+    let acceptor = setup.named("a2").expect("there is one");
     let acted = state.reduce(Action::In(1, RunAction::Intervene(Fault::Crash(acceptor))));
     assert!(matches!(acted.panes[1].fates[..], [FaultFate::Happens(_)]));
-    assert!(matches!(&acted.panes[0].fates[..], [FaultFate::Absent(why)] if why.contains("a1")));
+    assert_eq!(acted.panes[0].difference.as_deref(), Some("2PC has no acceptors"));
+    assert_eq!((&acted.panes[1].difference, acted.lineup.origin(0)), (&None, 1));
 }
 
 #[test]
