@@ -3,6 +3,7 @@
 pub(super) mod breach;
 pub(super) mod order;
 pub(super) mod remains;
+mod waiters;
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -12,7 +13,7 @@ use super::{
     design::DesignNarrator,
     store::{Flaw, Store},
     violation,
-    words::{agree, group},
+    words::{agree, group, subject},
 };
 use crate::{
     analysis::verdict::{
@@ -250,9 +251,14 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
     match Outcome::of(trace, verdict) {
         Outcome::Violated(property) => violation::sentence(trace, verdict, property),
         Outcome::Blocked { who, has_locks } => {
+            let is = agree(who, "is", "are");
+            if let Some(waiters) = waiters::clause(trace, who) {
+                return format!("{} {is} blocked, and {waiters}.", subject(setup, who));
+            }
+
             let locks = agree(who, ", and keeps its locks", ", and keep their locks");
             let locks = if has_locks { locks } else { "" };
-            let (is, who) = (agree(who, "is", "are"), group(setup, who));
+            let who = group(setup, who);
             format!("The transaction cannot finish: {who} {is} blocked{locks}.")
         }
         Outcome::Unlearned(who) => {

@@ -5,7 +5,7 @@ use coordinator_core::{
         script_warning::ScriptWarning,
         stored_votes::{Activity, StoredVotes},
     },
-    scenario::LIBRARY,
+    scenario::{LIBRARY, Scenario},
     simulate::simulate,
     story::{Explanation, Fix},
     trace::Trace,
@@ -69,4 +69,37 @@ fn no_library_run_has_a_warning_about_its_script() {
         let trace = in_shop(entry.id);
         assert_eq!(ScriptWarning::of_run(&trace, trace.len()), [], "{}", entry.id);
     }
+}
+
+/// Returns the outcome of a library run with more interventions.
+fn outcome_with(id: &str, lines: &str) -> String {
+    let scenario = Scenario::from_text(&(library(id).to_text() + lines)).expect("it is valid");
+    Explanation::of(&simulate(&scenario).with_shop_names()).outcome
+}
+
+#[test]
+fn a_blocked_outcome_names_the_transactions_that_wait() {
+    assert_eq!(
+        outcome_with("kv-coordinator-crash", ""),
+        "Shard 1 and Shard 2 are blocked, and Client 1 waits for x until the outcome is known."
+    );
+    assert_eq!(
+        outcome_with("checkout-2pc-queue", ""),
+        "Inventory, Payment and Shipping are blocked, and Customers 2, 3 and 4 gave up waiting for stock."
+    );
+    assert_eq!(
+        outcome_with(
+            "2pc-coordinator-crash",
+            "at tick 60: another transaction requests the rows of p2"
+        ),
+        "All three databases are blocked, and another transaction waits for rows at Payment until the outcome is known."
+    );
+}
+
+#[test]
+fn a_crashed_client_is_not_said_to_wait() {
+    let outcome = outcome_with("kv-coordinator-crash", "at tick 100: crash T1");
+    assert!(!outcome.contains("wait"), "{outcome}");
+    let outcome = outcome_with("checkout-2pc-queue", "at tick 100: crash T3");
+    assert!(outcome.contains("Customers 2 and 4 gave up"), "{outcome}");
 }

@@ -58,6 +58,7 @@ const STORES: &[Title] = &[
 pub(super) const SCRIPTS: &[Title] = &[
     ("checkout-2pc", "Checkout with two-phase commit"),
     ("checkout-2pc-last-item", "Two customers and one item, with two-phase commit"),
+    ("checkout-2pc-queue", "Four customers order the same item"),
     ("kv-two-transactions", "Two shards and two transactions that share y"),
     ("kv-deadlock-wait-die", "Two transactions write x and y in opposite orders"),
     ("kv-deadlock-timeout", "Two transactions write x and y in opposite orders"),
