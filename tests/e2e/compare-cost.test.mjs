@@ -76,6 +76,32 @@ suite('the costs in Compare', (test) => {
     await assertAccessible(page);
   });
 
+  test('show how long an item is locked, the price of a short lock, and a queue', async ({ page, open }) => {
+    await open(`${COST}&n=3`);
+    const locks = page.getByRole('region', { name: /^How long is the item locked/ }).getByRole('definition');
+    await shows(locks.first(), '164 ms: at most 6.1 orders a second');
+    await shows(locks.last(), '1 ms, but others see a half-done order for 164\u00a0ms');
+
+    await link(page, 'Watch a queue').click();
+    await page.getByRole('heading', { name: 'Three customers queue behind a crashed coordinator' }).waitFor();
+    await page.keyboard.press('End');
+    await page.getByText(/Customers 2, 3 and 4 gave up waiting for stock\.$/).first().waitFor();
+  });
+
+  for (const [valid, damaged] of [['table=cost', 'n=8…'], ['table=isolation', 'cell=kv-snapshot.WRITE-SK…'], ['cell=2pc.F1', 'ref=news']]) {
+    test(`name the setting ${damaged}, which cannot be read after ${valid}`, async ({ page, open }) => {
+      await open(`compare.html#/compare?${valid}&${damaged}`);
+      const notice = page.getByRole('alert');
+      await notice.getByText(`The setting “${damaged}” in this link is not valid`).waitFor();
+      await assertAccessible(page);
+      await button(notice, 'Close this message').click();
+      await notice.waitFor({ state: 'detached' });
+
+      await page.evaluate((hash) => { location.hash = hash; }, `#/compare?${valid}&other`);
+      await notice.getByText('“other”').waitFor();
+    });
+  }
+
   test('are one of four views, which share a switch', async ({ page, open }) => {
     await open(COST);
     const views = page.getByRole('navigation', { name: 'Comparisons' });

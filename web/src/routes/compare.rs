@@ -15,6 +15,7 @@ pub(crate) mod cost;
 pub mod lineup;
 mod origins;
 pub mod settings;
+pub(crate) mod table_settings;
 
 use coordinator_core::{
     explore::{LevelCell, SearchSettings},
@@ -23,7 +24,7 @@ use coordinator_core::{
 
 use super::{
     COMPARE_PAGE, COMPARE_ROUTE, PLAY_PAGE, Screen, check, comparison, is_blank, run_url,
-    table_cell, theme::Theme,
+    theme::Theme,
 };
 pub use address::Address;
 use settings::Settings;
@@ -87,7 +88,7 @@ pub(crate) fn matrix_cell(cell: &str) -> String {
 
 /// Returns the id of the cell that the overview's fragment selects.
 pub(crate) fn selected_cell(fragment: &str) -> Option<String> {
-    table_cell(fragment).map(String::from)
+    table_settings::value(fragment, "cell").map(String::from)
 }
 
 /// Returns the URL of the table of isolation levels.

@@ -126,10 +126,15 @@ fn warning(route: &Route) -> Option<String> {
         return overridden_setting(&route.query);
     };
 
+    Some(ignored_setting(word))
+}
+
+/// Returns the notice for a setting in a link that cannot be read.
+pub(crate) fn ignored_setting(word: &str) -> String {
     let word: String = word.chars().take(MAX_QUOTED).collect();
-    Some(format!(
+    format!(
         "The setting “{word}” in this link is not valid, so it is ignored. Check that you copied the whole link."
-    ))
+    )
 }
 
 /// Returns the error for a URL that does not contain a valid run.

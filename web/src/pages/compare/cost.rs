@@ -3,13 +3,14 @@
 mod charts;
 mod controls;
 mod counting;
+mod locks;
 mod survival;
 mod table;
 
 use yew::prelude::*;
 
 use super::{
-    overview::{self, use_page_title},
+    overview::{self, use_link_notice, use_page_title},
     views::View,
 };
 use crate::{
@@ -38,6 +39,7 @@ pub(super) fn CostView() -> Html {
     let setter = state.setter();
     let url = use_hash_change(move |fragment| setter.set(CostSettings::parse(&fragment)));
     use_pasted_link(follow);
+    let notice = use_link_notice(CostSettings::unfollowed);
 
     let settings = *state;
     let title = if settings.aborts { "What does an abort cost?" } else { TITLE };
@@ -60,11 +62,13 @@ pub(super) fn CostView() -> Html {
                     <p aria-live="polite">{ headline(settings, &rows) }</p>
                     { View::Cost.switch() }
                 </div>
+                { notice }
                 <Controls {settings} change={change.clone()} />
                 { table::table(settings, &rows, &curves) }
                 <div class="cost-charts">
-                    <GrowthChart participants={settings.participants} rows={rows.clone()} {curves} />
                     { times(settings, &rows) }
+                    { locks::locks(settings, &rows) }
+                    <GrowthChart participants={settings.participants} rows={rows.clone()} {curves} />
                 </div>
                 { counting::counting(settings, &change) }
                 { footer() }

@@ -8,7 +8,7 @@ use coordinator_core::{analysis::verdict::Anomaly, explore::LevelCell, protocol:
 use yew::prelude::*;
 
 use super::{
-    overview::{STYLE, order, show_selection, use_page_title},
+    overview::{STYLE, order, show_selection, use_link_notice, use_page_title},
     views::View,
 };
 use crate::{
@@ -42,6 +42,7 @@ pub(super) fn IsolationTable() -> Html {
     let url = use_hash_change(move |fragment| setter.set(compare::isolation_cell(&fragment)));
     use_pasted_link(follow);
     use_page_title(TITLE);
+    let notice = use_link_notice(compare::table_settings::of_isolation);
 
     let shown = *selected;
     let results = use_results(shown.shards);
@@ -74,6 +75,7 @@ pub(super) fn IsolationTable() -> Html {
                     </p>
                     { View::Isolation.switch() }
                 </div>
+                { notice }
                 { sizes(shown, &select) }
                 <section aria-labelledby="isolation-title">
                     { table(&results, shown, &select) }

@@ -3,6 +3,7 @@
 mod answer;
 mod cases;
 mod maps;
+mod notice;
 
 use yew::prelude::*;
 
@@ -20,6 +21,7 @@ use crate::{
 use answer::Answer;
 use cases::{FAILURES, PROTOCOLS};
 use maps::CrashMaps;
+pub(super) use notice::use_link_notice;
 
 /// The styles, bundled with this code to keep them out of the first load.
 pub(super) const STYLE: &str = include_str!("overview.css");
@@ -37,6 +39,12 @@ pub(super) fn Overview() -> Html {
     let url = use_hash_change(move |fragment| setter.set(compare::selected_cell(&fragment)));
     use_pasted_link(follow);
     use_page_title(TITLE);
+
+    let cells = answers.clone();
+    let notice = use_link_notice(move |fragment| {
+        let is_cell = |id: &str| cells.iter().any(|cell| cell.id.eq_ignore_ascii_case(id));
+        compare::table_settings::of_failures(fragment, is_cell)
+    });
 
     let find = |id: &str| answers.iter().find(|it| it.id.eq_ignore_ascii_case(id));
     let shown = selected.as_deref().and_then(find).or_else(|| find(FIRST_CELL));
@@ -73,6 +81,7 @@ pub(super) fn Overview() -> Html {
                     </p>
                     { View::Failures.switch() }
                 </div>
+                { notice }
                 <CrashMaps />
                 <section aria-labelledby="every-order">
                     <h3 id="every-order">{ "In every order of events" }</h3>

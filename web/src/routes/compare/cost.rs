@@ -8,7 +8,10 @@ use std::fmt::{self, Display, Formatter};
 
 use coordinator_core::protocol::Convention;
 
-use super::{OVERVIEW, names_overview, pairs};
+use super::{
+    OVERVIEW, names_overview, pairs,
+    table_settings::{self, Unfollowed},
+};
 
 /// The setting that opens the cost view.
 const COST: &str = "table=cost";
@@ -151,8 +154,7 @@ impl CostSettings {
     /// Parses a fragment. A number of participants that is out of range becomes the nearest valid
     /// one.
     pub(crate) fn parse(fragment: &str) -> Self {
-        let value =
-            |key: &str| pairs(fragment).find_map(|pair| pair.strip_prefix(key)?.strip_prefix('='));
+        let value = |key| table_settings::value(fragment, key);
         let is = |key, wanted| value(key).is_some_and(|found| found.eq_ignore_ascii_case(wanted));
         let default = Self::default();
 
@@ -173,6 +175,34 @@ impl CostSettings {
             counts_as_play: is("count", Convention::RStar.id()),
             added: OPTIONAL.map(|id| added.split(',').any(|found| found.eq_ignore_ascii_case(id))),
         }
+    }
+
+    /// Returns the first setting of a fragment that [`Self::parse`] does not follow.
+    pub(crate) fn unfollowed(fragment: &str) -> Option<Unfollowed> {
+        let shown = Self::parse(fragment);
+        table_settings::first(fragment, |setting, key, value| {
+            let is = |id: &str| value.eq_ignore_ascii_case(id);
+            let is_followed = match key {
+                "n" => match value.parse::<u64>() {
+                    Ok(number) if number != u64::from(shown.participants) => {
+                        return Some(Unfollowed::Clamped(format!("n={number}")));
+                    }
+                    number => number.is_ok(),
+                },
+                "add" => {
+                    let unknown = value.split(',').find(|id| !shown.has(&id.to_ascii_lowercase()));
+                    return unknown.map(|id| Unfollowed::Ignored(format!("add={id}")));
+                }
+                "network" => is(shown.network.id()),
+                "outcome" => is("commit") || is("abort"),
+                "count" => is(shown.convention().id()),
+                _ if Network::ALL.map(Network::id).contains(&key) => {
+                    Latencies::parse(value).is_some()
+                }
+                _ => setting.eq_ignore_ascii_case(COST),
+            };
+            (!is_followed).then(|| Unfollowed::Ignored(setting.into()))
+        })
     }
 
     /// Returns the durations of the selected network.

@@ -20,6 +20,7 @@ use coordinator_core::{
     trace::Trace,
 };
 
+use super::{labels, lock_time::LockTimes};
 use crate::routes::compare::cost::{CostSettings, Latencies, OPTIONAL, Time};
 pub(crate) use growth::Growth;
 pub(crate) use headline::headline;
@@ -109,8 +110,26 @@ pub(crate) struct Cost {
     /// The time until the last process learns the outcome, or until the last acknowledgement if
     /// those count.
     pub(crate) time: Time,
+    /// The time for which other buyers wait for the first database's row.
+    pub(crate) locked: Time,
+    /// The time for which others can see a half-done order, if they ever can.
+    pub(crate) half_done: Option<Time>,
     /// Whether the convention's source has no formula for the messages.
     pub(crate) is_formula_ours: bool,
+}
+
+impl Cost {
+    /// Formats the most orders a second that can lock one row in turn, with a decimal place below
+    /// ten. Returns `None` if the lock takes no time.
+    pub(crate) fn ceiling(self) -> Option<String> {
+        const SECOND: Time = Time(10_000);
+        let tenths = (10 * SECOND.0 + self.locked.0 / 2).checked_div(self.locked.0)?;
+        Some(if tenths < 100 {
+            format!("{}.{}", tenths / 10, tenths % 10)
+        } else {
+            labels::grouped(((tenths + 5) / 10).into())
+        })
+    }
 }
 
 impl Row {
@@ -122,15 +141,28 @@ impl Row {
     fn of(contender: &'static Contender, settings: CostSettings) -> Self {
         let convention = settings.convention();
         let trace = contender.simulate(settings);
+        let locks = LockTimes::at(&trace, trace.len()).expect("it is a commit protocol or a saga");
+        let time = |ticks: u32| Time(ticks * tick(settings.latencies()).0);
 
         let cost = contender.is_comparable(convention).then(|| Cost {
             counts: MeasuredCosts::of(&trace, trace.len(), convention).total,
-            time: Time(duration(&trace, convention) * tick(settings.latencies()).0),
+            time: time(duration(&trace, convention)),
+            locked: locks.locked.ticks().map_or(Time(0), time),
+            half_done: locks.half_done.ticks().map(time),
             is_formula_ours: formulas::are_derived(&trace.scenario, convention),
         });
         let view = View { convention, ..View::default() };
         Self { contender, link: Link { view, ..Link::new(trace.scenario) }, cost }
     }
+}
+
+/// Returns the lock time of a saga that puts a semantic lock on the whole item. Only the checkout
+/// does that, and it always has three steps.
+pub(crate) fn semantic_lock_time(settings: CostSettings) -> Time {
+    let checkout = contender("checkout", "Checkout", "Checkout");
+    let trace = checkout.simulate(settings.with_participants(3));
+    let ticks = LockTimes::at(&trace, trace.len()).and_then(|times| times.locked.ticks());
+    Time(ticks.expect("the checkout locks its item") * tick(settings.latencies()).0)
 }
 
 /// Returns the length of a tick: the longest time that divides both durations.

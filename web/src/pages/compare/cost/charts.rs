@@ -87,15 +87,15 @@ fn dashes(curve: &Growth) -> &'static str {
 pub(super) fn times(settings: CostSettings, rows: &[Row]) -> Html {
     let costs = || rows.iter().filter_map(|row| Some((row.contender, row.cost?)));
     let longest = costs().map(|(_, cost)| cost.time).max().unwrap_or(Time(0));
-    let title = if settings.convention().counts_acknowledgements() {
-        "Time until the outcome is known, and acknowledged if required"
+    let until = if settings.convention().counts_acknowledgements() {
+        "Until the outcome is known, and acknowledged if required. "
     } else {
-        "Time until the outcome is known"
+        "Until the outcome is known. "
     };
 
     html! {
         <section aria-labelledby="cost-time">
-            <h3 id="cost-time">{ title }</h3>
+            <h3 id="cost-time">{ "How long does this customer wait?" }</h3>
             <dl class="cost-times">
                 for (contender, cost) in costs() {
                     <div key={contender.variant} class={colour(contender)}>
@@ -104,7 +104,7 @@ pub(super) fn times(settings: CostSettings, rows: &[Row]) -> Html {
                     </div>
                 }
             </dl>
-            <p class="about">{ "Each block is one hop, and the pale end is disk writes. Simulated, without queues or local work." }</p>
+            <p class="about">{ until }{ "Each block is one hop, and the pale end is disk writes. Simulated, without queues or local work." }</p>
         </section>
     }
 }

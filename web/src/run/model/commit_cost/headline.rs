@@ -1,14 +1,32 @@
-//! The sentence that compares one variant with two-phase commit.
+//! The sentences that compare other protocols with two-phase commit.
 
 use std::cmp::Ordering;
 
 use super::{Cost, Row};
 use crate::routes::compare::cost::{CostSettings, Time};
 
+/// Compares 2PC with another commit protocol, and with a saga.
+pub(crate) fn headline(settings: CostSettings, rows: &[Row]) -> String {
+    let sentences = [Some(of_commit(settings, rows)), of_saga(rows)];
+    sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+fn cost_of(rows: &[Row], variant: &str) -> Option<Cost> {
+    rows.iter().find(|row| row.contender.variant == variant)?.cost
+}
+
+/// States what a saga gains over 2PC, if its lock is shorter.
+fn of_saga(rows: &[Row]) -> Option<String> {
+    let saga = cost_of(rows, "saga-orchestrated")?;
+    let base = cost_of(rows, "2pc").filter(|base| saga.locked < base.locked)?;
+    let longer = if saga.time > base.time { "takes longer than 2PC, but " } else { "" };
+    Some(format!("A saga {longer}locks a row for {} ms instead of {}.", saga.locked, base.locked))
+}
+
 /// Compares 2PC with Paxos Commit if that is comparable, or else with the cheaper presumption, or
 /// else with 3PC.
-pub(crate) fn headline(settings: CostSettings, rows: &[Row]) -> String {
-    let cost = |variant: &str| rows.iter().find(|row| row.contender.variant == variant)?.cost;
+fn of_commit(settings: CostSettings, rows: &[Row]) -> String {
+    let cost = |variant: &str| cost_of(rows, variant);
     let named = |(variant, name)| Some((name, cost(variant)?));
     let base = cost("2pc").expect("2PC is always shown and comparable");
     let opening = format!("With {} databases", settings.participants);

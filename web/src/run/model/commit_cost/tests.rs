@@ -26,6 +26,7 @@ fn check_rows(query: &str) {
     let Latencies { hop, write } = settings.latencies();
     let ending = if settings.aborts { Ending::Aborted } else { Ending::Committed };
 
+    assert!(semantic_lock_time(settings).0 >= 6 * hop.0, "{query}");
     for Row { contender, link, cost } in Row::all(settings) {
         let which = format!("{} with {query}", contender.variant);
         let link = Link::parse(&link.address()).expect("the link is valid");
@@ -36,7 +37,8 @@ fn check_rows(query: &str) {
             "{which}"
         );
 
-        let Some(Cost { counts, time, .. }) = cost else { continue };
+        let Some(Cost { counts, time, half_done, .. }) = cost else { continue };
+        assert_eq!(half_done.is_some(), contender.variant.starts_with("saga"), "{which}");
         assert_eq!(
             MeasuredCosts::of(&trace, trace.len(), link.view.convention).total,
             counts,
@@ -138,9 +140,32 @@ fn the_headline_names_only_comparable_rows() {
         ),
     ] {
         let settings = settings(query);
-        assert_eq!(
-            headline(settings, &Row::all(settings)),
-            format!("With 5 databases, {expected}.")
-        );
+        let headline = headline(settings, &Row::all(settings));
+        assert!(headline.starts_with(&format!("With 5 databases, {expected}. ")), "{headline}");
     }
+}
+
+#[test]
+fn the_headline_calls_a_saga_slower_only_if_it_is() {
+    for (query, expected) in [
+        ("n=3", "A saga takes longer than 2PC, but locks a row for 1 ms instead of 164."),
+        ("n=2&regions=40,0", "A saga locks a row for 0 ms instead of 160."),
+    ] {
+        let headline = headline(settings(query), &Row::all(settings(query)));
+        assert!(headline.ends_with(expected), "{headline}");
+    }
+}
+
+#[test]
+fn a_lock_time_limits_the_orders_for_one_item() {
+    let costs = |query| Row::all(settings(query)).into_iter().filter_map(|row| row.cost);
+    let text = |cost: Cost| format!("{} {}", cost.locked, cost.ceiling().unwrap());
+    let locks: Vec<_> = costs("n=3").map(text).collect();
+    assert_eq!(locks, ["164 6.1", "245 4.1", "203 4.9", "1 1,000"]);
+
+    assert_eq!(semantic_lock_time(settings("")), Time(6 * 400 + 7 * 10));
+
+    // Each of the two later steps takes two hops and two writes.
+    assert_eq!(costs("n=3").next_back().unwrap().half_done, Some(Time(2 * 820)));
+    assert_eq!(costs("regions=40,0").next_back().unwrap().ceiling(), None);
 }
