@@ -61,6 +61,17 @@ suite('the tab "Is it safe?"', (test) => {
     await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-commit@12/2'));
   });
 
+  test('says that a saga can stall, and plays such a run', async ({ page, open }) => {
+    await open();
+    await family(page, 'Saga').click();
+    await tab(page, SAFE).click();
+    await answers(page, BLOCK, 'Can stall half done');
+    await question(page, BLOCK).getByText('The order is unfinished, and Checkout is down.').waitFor();
+    await button(question(page, BLOCK), 'Watch it happen').click();
+    await button(page, 'Back to your run').waitFor();
+    await answers(page, BLOCK, 'Can stall half done');
+  });
+
   test('drops its answers with the protocol, and can be stopped and continued', async ({ page, open }) => {
     await open('#/play/2pc-commit@0/2');
     await answers(page, BLOCK, 'Yes');

@@ -5,6 +5,7 @@
 //! answer.
 
 mod cases;
+mod stall;
 #[cfg(test)]
 pub(super) mod tests;
 mod words;
@@ -22,6 +23,7 @@ use coordinator_core::{
 use coordinator_worker::messages::{Checked, with_options};
 
 use super::search_state::{Preset, Question};
+use stall::Stall;
 
 /// The memory limit of each search, in MiB. One click should not exhaust the memory of a phone.
 const MEMORY: u32 = 512;
@@ -81,7 +83,10 @@ impl Answer {
         match short {
             ShortAnswer::Depends => statement.clone(),
             ShortAnswer::Inconclusive => format!("{}: {statement}", short.name()),
-            ShortAnswer::Yes | ShortAnswer::No | ShortAnswer::InPart => {
+            ShortAnswer::Yes
+            | ShortAnswer::No
+            | ShortAnswer::InPart
+            | ShortAnswer::Stalls { .. } => {
                 format!("{}. {statement}", short.name())
             }
         }
@@ -97,6 +102,10 @@ pub(crate) enum ShortAnswer {
     InPart,
     /// A script passes as written, but has a caveat with a counterexample.
     Depends,
+    /// A saga finishes only once its failure is repaired.
+    Stalls {
+        is_half_done: bool,
+    },
     Inconclusive,
 }
 
@@ -107,6 +116,8 @@ impl ShortAnswer {
             Self::No => "No",
             Self::InPart => "Only in part",
             Self::Depends => "It depends",
+            Self::Stalls { is_half_done: true } => "Can stall half done",
+            Self::Stalls { is_half_done: false } => "Can stall",
             Self::Inconclusive => "Inconclusive",
         }
     }
@@ -122,7 +133,7 @@ pub(super) enum Sizes {
 /// The meaning of an answer, whichever way the question is put.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AnswerKind {
-    /// A run is unsafe or blocks.
+    /// A run is unsafe, blocks or stalls.
     Problem,
     /// Every search finished and found nothing.
     Pass,
@@ -290,7 +301,14 @@ impl<'a> Inquiry<'a, '_> {
         }
 
         let attempt = self.attempt(if is_saga { &REPAIRED } else { &PERMANENT })?;
-        Ok(words::answer(self.question, run, attempt.as_ref()))
+        let answer = words::answer(self.question, run, attempt.as_ref());
+        if is_saga
+            && matches!(answer.kind, AnswerKind::Pass | AnswerKind::QualifiedPass)
+            && let Some(stall) = attempt.and_then(|attempt| Stall::find(run, &attempt.case))
+        {
+            return Ok(words::with_stall(answer, stall));
+        }
+        Ok(answer)
     }
 
     /// Searches the largest case in which every search is conclusive. Returns `None` if there is no

@@ -8,6 +8,7 @@ use coordinator_core::{
     protocols::ProtocolId,
     report::CellReport,
     scenario::{Draft, LIBRARY, entry},
+    story::Ending,
 };
 use coordinator_worker::messages::{Figures, split_options};
 
@@ -62,6 +63,12 @@ fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
         for question in [Question::Safety, Question::Blocking] {
             let answer = ask(question, variant(id));
             let headline = answer.headline();
+            // The fault matrix does not say whether a saga finishes.
+            if question == Question::Blocking && variant(id).info().family == ProtocolFamily::Saga {
+                assert_eq!(answer.kind, AnswerKind::Problem, "{id}: {headline}");
+                continue;
+            }
+
             let has_problem = answer.kind == AnswerKind::Problem;
             let is_yes = has_problem == (question == Question::Blocking);
             let is_weak =
@@ -182,5 +189,37 @@ fn a_workflow_never_passes_because_its_task_errors_are_not_searched() {
         let preset = Preset { question, scenario: scenario.clone(), results: results.clone() };
         let Status::Answered(answer) = status(&preset) else { panic!("four results suffice") };
         assert_eq!(answer.kind, AnswerKind::Inconclusive, "{answer:?}");
+    }
+}
+
+#[test]
+fn a_saga_that_needs_a_repair_gets_a_stalled_run_instead_of_a_pass() {
+    let stalled = entry("saga-orchestrator-gone").unwrap().scenario();
+    let answer = ask(Question::Blocking, stalled.clone());
+    assert_eq!((answer.kind, answer.short.name()), (AnswerKind::Problem, "Can stall half done"));
+    assert_eq!(answer.link, Some(Link::new(stalled).to_string()));
+    assert!(answer.remarks[0].ends_with("once the failure is repaired."), "{answer:?}");
+    assert_eq!(answer.evidence.len(), REPAIRED.len());
+
+    let mut single = draft("saga-orchestrated");
+    single.votes.truncate(1);
+    let answer = ask(Question::Blocking, single.build().unwrap());
+    assert_eq!(answer.short.name(), "Can stall");
+    let offered = Link::parse(&answer.link.unwrap()).unwrap().scenario;
+    assert_eq!(Ending::of_run(&simulate(&offered)), Ending::Undecided);
+}
+
+#[test]
+fn every_built_in_saga_can_stall_half_done() {
+    let variants = ProtocolId::all().flat_map(|protocol| protocol.info().variants);
+    let library = LIBRARY.iter().map(|entry| (entry.id, entry.scenario()));
+    for (id, saga) in variants.map(|it| (it.id, variant(it.id))).chain(library) {
+        if saga.info().family != ProtocolFamily::Saga || cases::is_users_saga(&saga) {
+            continue;
+        }
+        for case in cases::all(&saga, Question::Blocking) {
+            let stall = Stall::find(&simulate(&saga), &case).expect(id);
+            assert_eq!(stall.is_half_done, saga.votes.len() > 1, "{id}");
+        }
     }
 }

@@ -10,7 +10,7 @@ use coordinator_core::{
     trace::Trace,
 };
 
-use super::{Answer, AnswerKind, Attempt, ShortAnswer, cases, witness};
+use super::{Answer, AnswerKind, Attempt, ShortAnswer, Stall, cases, witness};
 use crate::run::model::{
     labels,
     search_state::{Question, differences},
@@ -115,6 +115,19 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
     answer
 }
 
+/// Turns a saga's pass, which assumes a repair, into the answer that it stalls without one.
+pub(super) fn with_stall(mut pass: Answer, Stall { scenario, is_half_done }: Stall) -> Answer {
+    let state = if is_half_done { "half done" } else { "unfinished" };
+    pass.remarks.insert(0, pass.statement);
+    Answer {
+        kind: AnswerKind::Problem,
+        short: ShortAnswer::Stalls { is_half_done },
+        statement: format!("An order can stay {state} for as long as a failure lasts."),
+        link: Some(Link::new(scenario).to_string()),
+        ..pass
+    }
+}
+
 /// Adds the caveats and warnings of a store's script to an answer that shows no run. A run has
 /// warnings of its own.
 pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
@@ -179,8 +192,10 @@ fn pass(question: Question, run: &Trace, size: &str, faults: &str) -> Answer {
             "This assumes that at least one process stays up, and that no timer fires early.",
         ),
         (Question::Blocking, true) => (
-            format!("With {size}, {subject} can always finish after {faults}."),
-            "This assumes that the failure is repaired. Until then, the saga may stay half done, and it is not isolated.",
+            format!(
+                "With {size}, {subject} can always finish after {faults}, once the failure is repaired."
+            ),
+            "Meanwhile, others can see the steps that are done, and any semantic lock stays in place.",
         ),
     };
 
