@@ -85,7 +85,7 @@ suite('the costs in Compare', (test) => {
     await link(page, 'Watch a queue').click();
     await page.getByRole('heading', { name: 'Three customers queue behind a crashed coordinator' }).waitFor();
     await page.keyboard.press('End');
-    await page.getByText(/Customers 2, 3 and 4 gave up waiting for stock\.$/).first().waitFor();
+    await page.getByText(/Clients 2, 3 and 4 gave up waiting for stock\.$/).first().waitFor();
   });
 
   for (const [valid, damaged] of [['table=cost', 'n=8…'], ['table=isolation', 'cell=kv-snapshot.WRITE-SK…'], ['cell=2pc.F1', 'ref=news']]) {

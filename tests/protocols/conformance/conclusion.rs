@@ -85,7 +85,7 @@ fn a_blocked_outcome_names_the_transactions_that_wait() {
     );
     assert_eq!(
         outcome_with("checkout-2pc-queue", ""),
-        "Inventory, Payment and Shipping are blocked, and Customers 2, 3 and 4 gave up waiting for stock."
+        "Shard 1, Shard 2 and Shard 3 are blocked, and Clients 2, 3 and 4 gave up waiting for stock."
     );
     assert_eq!(
         outcome_with(
@@ -101,5 +101,5 @@ fn a_crashed_client_is_not_said_to_wait() {
     let outcome = outcome_with("kv-coordinator-crash", "at tick 100: crash T1");
     assert!(!outcome.contains("wait"), "{outcome}");
     let outcome = outcome_with("checkout-2pc-queue", "at tick 100: crash T3");
-    assert!(outcome.contains("Customers 2 and 4 gave up"), "{outcome}");
+    assert!(outcome.contains("Clients 2 and 4 gave up"), "{outcome}");
 }
