@@ -91,6 +91,9 @@ suite('the benchmarks', (test) => {
     await measure.compareWith(page, url, ['3pc']);
     await eventually(async () => assert.equal(await card(page, 'p1', '.*').count(), 2));
     assert.equal(await card(page, 'p2', '.*').count(), 0);
+    const crashInAll = await measure.sharedFaultTimer(page);
+    assertTimes(await crashInAll(), await crashInAll());
+    await page.getByRole('slider').fill('0');
     await measure.play(page);
     await eventually(async () => assert.notEqual(await page.getByRole('slider', { name: 'Position in all runs' }).inputValue(), '0'));
 

@@ -16,12 +16,14 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 const pane = (page, nth) => page.getByRole('main').getByRole('region').nth(nth);
 const process = (page, nth, name) => pane(page, nth).getByRole('button', { name: new RegExp(`^Process ${name}, `) });
 const slider = (page) => page.getByRole('slider', { name: 'Position in all runs' });
+const details = (page, nth) => page.getByRole('group', { name: /^Details of / }).nth(nth);
 const outcomes = (page) => page.getByRole('row', { name: /^Outcome / });
 
 suite('runs beside each other', (test) => {
   test('says where they part, and goes there', async ({ page, open }) => {
     await open(CRASH);
-    const parting = pane(page, 0).getByRole('button', { name: BLOCKED });
+    await button(page, 'All measures').click();
+    const parting = details(page, 0).getByRole('button', { name: BLOCKED });
     await parting.click();
     await eventually(async () => assert.notEqual(await slider(page).inputValue(), '0'));
     await cardsShow(pane(page, 0), 'Blocked');
@@ -30,14 +32,13 @@ suite('runs beside each other', (test) => {
 
   test('shows live counters, the outcomes and Present without scrolling', async ({ page, open }) => {
     await open(CALM);
-    const messages = () => page.locator('.pane .live-counters > :first-child dd b').allTextContents();
+    const messages = () => page.locator('.pane-rows > :first-child dd').allTextContents();
     assert.deepEqual(await messages(), ['0', '0']);
     assert.equal(await page.getByRole('button', { name: /^Next / }).count(), 1, 'one pair of arrows');
     await page.keyboard.press('End');
-    await eventually(async () => assert.deepEqual(await messages(), ['9', '15']));
-    await pane(page, 0).getByText('+ 3 final ACKs').waitFor();
+    await eventually(async () => assert.deepEqual(await messages(), ['9 + 3 final ACKs', '15 + 3 final ACKs']));
     await open(`${CRASH}?at=999`);
-    const counters = page.locator('.pane .live-counters').first();
+    const counters = page.locator('.pane-rows').first();
     const [row, main] = [await counters.boundingBox(), await page.getByRole('main').boundingBox()];
     assert.ok(row.y + row.height <= main.y + main.height);
     await button(page, 'Present').waitFor();
@@ -72,8 +73,9 @@ suite('runs beside each other', (test) => {
 
   test('begins with one crash at the same moment in each, and leads there', async ({ page, open }) => {
     await open('compare.html#/compare/');
+    await button(page, 'All measures').click();
     for (const nth of [0, 1, 2]) {
-      const moment = pane(page, nth).getByRole('listitem').filter({ hasText: /crash [A-Z][a-z]+/ });
+      const moment = details(page, nth).getByRole('listitem').filter({ hasText: /crash [A-Z][a-z]+/ });
       await moment.getByRole('button', { name: /^Show step \d+ \(tick 26\)$/ }).click();
       await card(pane(page, nth), '(C|L)', 'Crashed').waitFor();
     }
@@ -87,7 +89,7 @@ suite('runs beside each other', (test) => {
     }
     await button(page, 'Play').waitFor();
     assert.equal(await slider(page).inputValue(), '0', 'nothing plays under reduced motion');
-    await page.getByText('Other scenarios').click();
+    await button(page, 'Examples').click();
     await link(page, 'The network splits after the votes').click();
     await page.getByRole('heading', { name: 'The network splits after the votes' }).waitFor();
     await link(page, 'One participant votes NO').waitFor({ state: 'hidden' });
@@ -116,16 +118,10 @@ suite('runs beside each other', (test) => {
     await note.blur();
     await page.locator('.caption').filter({ hasText: 'Nobody may decide.' }).waitFor();
     await compareRun(page);
-    await pane(page, 0).getByRole('listitem').getByRole('button', { name: /^Show step 23/ }).click();
+    await button(page, 'Checkout crashes').click();
     await pane(page, 0).getByText('Nobody may decide.').waitFor();
     assert.equal(await page.locator('.panes').getByText('Nobody may decide.').count(), 1);
   }, { reducedMotion: 'reduce' });
-
-  test('says in a pane why a fault does not happen there', async ({ page, open }) => {
-    await open('compare.html#/compare/2pc-coordinator-crash,saga-choreographed');
-    await pane(page, 1).getByText(/Skipped: the fault .*has no process C/).waitFor();
-    await page.getByRole('columnheader', { name: /choreographed.*1 of 1 faults skipped/ }).waitFor();
-  });
 
   test('is all in its link', async ({ page, open, browserContext }) => {
     await open(CALM);
@@ -235,6 +231,7 @@ suite('runs beside each other', (test) => {
     await open('#/play/2pc-abort');
     await compareRun(page);
     await page.waitForURL(/compare\.html#\/compare\//);
+    await button(page, 'All measures').click();
     await outcomes(page).or(page.getByText(/^Identical in all/)).first().waitFor();
     await open('#/compare/2pc-abort,2pc-pa');
     await page.waitForURL(/compare\.html#\/compare\/2pc-abort,2pc-pa/);
@@ -267,7 +264,11 @@ suite('runs beside each other', (test) => {
       await open(CRASH);
       await page.keyboard.press('End');
       await assertAccessible(page);
+      await button(page, 'All measures').click();
+      await details(page, 0).waitFor();
+      await assertAccessible(page);
       if (device === 'phone') return;
+      await button(page, 'View').click();
       await page.getByRole('combobox', { name: 'Show' }).selectOption('sequence');
       await assertAccessible(page);
     }, { ...options, reducedMotion: 'reduce' });

@@ -123,6 +123,7 @@ suite('a journey', (test) => {
     for (const text of ['24 of 39', 'none of 54', 'none of 43']) await page.getByText(`Blocks at ${text} moments`).waitFor();
 
     await link(page, 'Side by side').click();
+    await button(page, 'All measures').click();
     await page.getByRole('row', { name: /^Outcome / }).filter({ hasText: /undecided.*aborted.*committed/ }).waitFor();
   });
 

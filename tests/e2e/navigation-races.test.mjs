@@ -36,18 +36,18 @@ suite('a navigation that the page has not handled yet', (test) => {
     await page.addInitScript(fireTimersBeforeHashChange, WRITE_DELAY_MS);
     await open('compare.html#/compare/2pc-commit,3pc');
     await page.waitForFunction(() => window.heldTimers.size > 0);
-    await page.getByText('Other scenarios').click();
+    await button(page, 'Examples').click();
     await link(page, 'One participant votes NO').click();
     const kept = await page.waitForFunction(() => window.fragmentAfterTimers);
     assert.equal(await kept.jsonValue(), '#/compare/2pc-abort,2pc-pa');
-    await page.getByRole('columnheader', { name: /presumed abort/i }).first().waitFor();
+    await page.getByRole('region', { name: /presumed abort/i }).first().waitFor();
   }, { reducedMotion: 'reduce' });
 
   test('is not overwritten when a presentation starts', async ({ page, open }) => {
     await open('compare.html#/compare/2pc-commit,3pc');
     const kept = await clickDuringNavigation(button(page, 'Present'), '#/compare/2pc-abort,2pc-pa');
     assert.equal(kept, '#/compare/2pc-abort,2pc-pa');
-    await page.getByRole('columnheader', { name: /presumed abort/i }).first().waitFor();
+    await page.getByRole('region', { name: /presumed abort/i }).first().waitFor();
     // Later changes still reach the URL.
     await page.keyboard.press('Shift+ArrowRight');
     await eventually(async () => assert.match(await fragment(page), /2pc-abort,2pc-pa\?at=1$/));

@@ -34,7 +34,7 @@ suite('the picture', (test) => {
     }
 
     await choose(page, faultButton(page, 'Partition'), 'Isolate Shipping');
-    await chipsAre(page, ['Shipping cut off']);
+    await chipsAre(page, ['Shipping cut off from Checkout, Inventory and Payment']);
     assert.equal(await button(page, 'Pause').count(), 0, 'a paused run stays paused');
     await page.keyboard.press('End');
     await cardsShow(page, 'Blocked', ['p3']);
@@ -103,12 +103,12 @@ suite('the picture', (test) => {
     await page.mouse.move(x + 50, y);
     await page.mouse.down();
     await page.mouse.move(x - 20, y, { steps: 3 });
-    await stage(page).getByText('Payment cut off').waitFor();
+    await stage(page).getByText('Payment cut off from Checkout, Inventory and Shipping').waitFor();
     await page.mouse.up();
 
-    await chipsAre(page, ['Payment cut off']);
+    await chipsAre(page, ['Payment cut off from Checkout, Inventory and Shipping']);
     await stage(page).getByText('Partition: tap to heal').click();
-    await chipsAre(page, ['Payment cut off', 'Network heals']);
+    await chipsAre(page, ['Payment cut off from Checkout, Inventory and Shipping', 'Network heals']);
   });
 
   test('freezes at the previous stop while messages land, and plays on after the fault', async ({ page, open }) => {

@@ -223,6 +223,7 @@ suite('the scope of other results', (test) => {
     await open('#/table/2pc-commit');
     await page.getByText(/safety properties hold when every participant votes YES/).waitFor();
     await open('compare.html#/compare/2pc-commit,3pc,paxos-commit');
+    await button(page, 'All measures').click();
     await page.getByText(/counted using the R\* convention.*Paxos Commit leaves out final ACKs.*Checkout starts this commit/).waitFor();
   }, STILL);
 });

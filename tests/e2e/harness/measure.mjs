@@ -210,6 +210,35 @@ export async function compareWith(page, url, protocols) {
   await page.goto(`${url}compare.html#/compare/${[run, ...protocols].join(',')}?at=0`);
 }
 
+/**
+ * Returns a function that crashes the coordinator of a comparison at its start, times the frame in which every pane
+ * shows the crash, and undoes it.
+ * @param {Page} page
+ * @returns {Promise<() => Promise<number>>}
+ */
+export async function sharedFaultTimer(page) {
+  await button(page, 'Break it').waitFor();
+  await page.evaluate(definePaintedWhen);
+
+  const press = async (/** @type {HTMLElement} */ entry, /** @type {string} */ crashed) => {
+    const panes = [...document.querySelectorAll('.pane')];
+    const start = performance.now();
+    entry.click();
+    return (await globalThis.paintedWhen(() => panes.every((pane) => pane.querySelector(crashed)))) - start;
+  };
+
+  return async () => {
+    await page.getByRole('slider').fill('0');
+    await button(page, 'Break it').click();
+    await button(page, 'Crash a process').click();
+    const ms = await patiently('the crash in every pane', page.getByRole('menuitem').first().evaluate(press, CRASHED));
+
+    await button(page, 'Undo').click();
+    await page.locator(CRASHED).first().waitFor({ state: 'detached' });
+    return ms;
+  };
+}
+
 /** Starts playback in Play or Compare. */
 export const play = (/** @type {Page} */ page) => button(page, 'Play').click();
 

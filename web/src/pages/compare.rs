@@ -3,8 +3,10 @@
 
 pub mod action;
 pub mod batch;
+mod chips;
 mod controls;
 mod cost;
+mod details;
 mod examples;
 pub mod frame;
 mod headline;
@@ -14,10 +16,12 @@ mod live_line;
 mod measures;
 mod overview;
 mod pane;
+mod rows;
 mod showing;
 mod shown;
 pub mod state;
 mod table;
+mod toolbar;
 mod views;
 mod walk;
 
@@ -32,7 +36,7 @@ use crate::{
     routes::{compare::settings::Settings, lab::is_recording},
     run::store::Dispatch,
     widgets::{
-        conclusion::Look,
+        conclusion::outcome_tag,
         controls::{footer::footer, help::Help, notices::notice_with},
         elsewhere::lab_link,
         parting,
@@ -41,6 +45,7 @@ use crate::{
 use batch::ManyRuns;
 use controls::{choices, top_bar, transport};
 use cost::CostView;
+use details::AllMeasures;
 use headline::headline;
 use hooks::{first_state, use_address, use_playback};
 use isolation::IsolationTable;
@@ -48,11 +53,13 @@ use live_line::live_line;
 use overview::Overview;
 use pane::PaneView;
 use state::{Action, State};
-use table::table;
+use toolbar::toolbar;
 use views::View;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("compare/compare.css");
+/// The words that replace the outcome of a run that lacks one of the shared faults.
+const NOT_THE_SAME: &str = "Not the same test";
 
 /// Renders the Compare page.
 #[component]
@@ -92,9 +99,8 @@ fn SideBySide() -> Html {
     }
 
     let pane = |(place, pane): (usize, &state::Pane)| {
-        let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
         html! {
-            <PaneView key={place} {place} pane={pane.clone()} {parting} diagram={state.diagram}
+            <PaneView key={place} {place} pane={pane.clone()} diagram={state.diagram}
                 in_front={place == state.front} removable={state.lineup.can_shrink()}
                 leads={place == state.lineup.source()}
                 dispatch={dispatch.clone()} />
@@ -102,27 +108,29 @@ fn SideBySide() -> Html {
     };
 
     let like: Vec<_> = state.panes.iter().map(|it| it.under.clone()).collect();
+    let caveats: Vec<_> = state.panes.iter().map(caveat).collect();
     let settings = state.batch.unwrap_or_else(|| Settings::of(state.lineup.faults_of()));
     html! {
         <div class="app compare">
             <style>{ STYLE }{ parting::STYLE }</style>
             { top_bar(&state, theme, &on_theme, &in_all) }
-            <main class="comparison" tabindex="-1">
+            <main class="comparison" tabindex="-1" style={format!("--runs:{}", state.panes.len())}>
                 if let Some(said) = &state.notice {
                     <div role="alert">{ notice_with(&said.words, lab_link(state.lab_url(), None), &in_all) }</div>
                 }
-                { headline(&state) }
-                if state.panes.len() > 1 {
-                    { tabs(&state) }
-                }
-                <div class="panes" style={format!("--runs:{}", state.panes.len())}>
-                    { for state.panes.iter().enumerate().map(pane) }
-                    { table(&state) }
+                <div class="first-screen">
+                    { headline(&state) }
+                    { toolbar(&state, &in_all) }
+                    if state.panes.len() > 1 {
+                        { tabs(&state) }
+                    }
+                    <div class="panes">{ for state.panes.iter().enumerate().map(pane) }</div>
                 </div>
+                <AllMeasures state={state.clone()} />
                 if state.lineup.has_recording() {
                     <p class="about">{ "A recording covers only its own run, so it cannot be searched or simulated with random faults." }</p>
                 } else {
-                    <ManyRuns {like} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
+                    <ManyRuns {like} {caveats} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
                 }
                 { footer() }
             </main>
@@ -143,17 +151,25 @@ fn name_of(pane: &state::Pane) -> String {
     }
 }
 
+/// Returns the sentence that says why a pane is not comparable with the others, if it is not.
+fn caveat(pane: &state::Pane) -> Option<String> {
+    pane.difference.as_ref().map(|why| format!("{NOT_THE_SAME}: {why}."))
+}
+
 /// Renders the tabs that select the visible run on narrow screens.
 fn tabs(state: &UseReducerHandle<State>) -> Html {
     let tab = |(place, pane): (usize, &state::Pane)| {
         let dispatch = state.dispatcher();
         let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Front(place)));
         let pressed = (place == state.front).to_string();
-        let run = &pane.state.run;
-        let Look { class, word, .. } = Look::of_run(run);
         html! {
             <button key={place} type="button" aria-pressed={pressed} {onclick}>
-                { name_of(pane) }{ " " }<span class={classes!("tag", class)}>{ word }</span>
+                { name_of(pane) }{ " " }
+                if pane.difference.is_some() {
+                    <span class="caveat">{ NOT_THE_SAME }</span>
+                } else {
+                    { outcome_tag(&pane.state.run) }
+                }
             </button>
         }
     };

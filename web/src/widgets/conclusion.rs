@@ -108,6 +108,9 @@ pub(crate) struct ConclusionProps {
     /// Whether only the outcome and the primary action are shown until the user asks for the rest.
     #[prop_or_default]
     pub(crate) brief: bool,
+    /// Whether the tag is left out, because the page shows it elsewhere.
+    #[prop_or_default]
+    pub(crate) untagged: bool,
     /// Shows a line of the run's source, if that is on the page.
     #[prop_or_default]
     pub(crate) on_line: Option<Callback<u32>>,
@@ -138,9 +141,8 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let warning = (*warning).as_ref().filter(|_| *offer == Offer::Everything);
 
     let explanation = run.explanation();
-    let Look { class, word, .. } = Look::of_run(run);
-    let word = explanation.anomaly_label().unwrap_or_else(|| labels::capitalized(word));
-    let tag = html! { <span class={classes!("tag", class)}>{ word }</span> };
+    let class = Look::of_run(run).class;
+    let tag = if props.untagged { Html::default() } else { outcome_tag(run) };
     let terms = Terms::new(run, *offer == Offer::Fix);
 
     let (asides, events): (Vec<_>, Vec<_>) =
@@ -205,6 +207,13 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
             }
         </div>
     }
+}
+
+/// Renders the outcome of a run as a coloured word.
+pub(crate) fn outcome_tag(run: &Run) -> Html {
+    let Look { class, word, .. } = Look::of_run(run);
+    let word = run.explanation().anomaly_label().unwrap_or_else(|| labels::capitalized(word));
+    html! { <span class={classes!("tag", class)}>{ word }</span> }
 }
 
 /// Returns the fix of a run, if it is wanted and there is one.

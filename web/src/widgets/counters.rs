@@ -3,7 +3,7 @@
 pub(crate) mod convention;
 pub(crate) mod definition;
 pub(crate) mod paxos_commit;
-mod tally;
+pub(crate) mod tally;
 
 use std::rc::Rc;
 

@@ -21,9 +21,9 @@ use crate::{
 };
 
 /// The styles, bundled with this code to keep them out of the first load.
-const STYLE: &str = include_str!("fault_chips.css");
+pub(crate) const STYLE: &str = include_str!("fault_chips.css");
 /// The maximum number of chips. *More settings* lists every fault.
-const MAX_CHIPS: usize = 6;
+pub(crate) const MAX_CHIPS: usize = 6;
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct FaultChipsProps {
@@ -58,7 +58,7 @@ pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) ->
         <>
             <style>{ STYLE }</style>
             <ul ref={list} class="fault-chips" aria-label="Faults in this run">
-                { for chips.into_iter().take(MAX_CHIPS).map(|chip| chip.render(dispatch)) }
+                { for chips.into_iter().take(MAX_CHIPS).map(|chip| chip.render(dispatch, dispatch)) }
                 if omitted > 0 {
                     <li class="is-idle"><button type="button" class="more-faults" onclick={list_all}>{ format!("{omitted} more") }</button></li>
                 }
@@ -67,12 +67,13 @@ pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) ->
     }
 }
 
-struct Chip {
+/// A fault, a repair or a NO vote.
+pub(crate) struct Chip {
     label: String,
     /// The full description, if the label is short for one.
     title: Option<String>,
     /// The step in which it happens.
-    step: Option<u32>,
+    pub(crate) step: Option<u32>,
     is_repair: bool,
     removal: Action,
 }
@@ -90,7 +91,7 @@ impl Chip {
     }
 
     /// Returns the chip of an intervention, unless that only chooses the order of events.
-    fn of_fault(run: &Run, place: usize) -> Option<Self> {
+    pub(crate) fn of_fault(run: &Run, place: usize) -> Option<Self> {
         let intervention = &run.scenario().interventions[place];
         let fault = &intervention.fault;
         if fault.nature() == Nature::Order && !matches!(fault, Fault::Delay { .. }) {
@@ -107,7 +108,7 @@ impl Chip {
         })
     }
 
-    fn of_vote(run: &Run, vote: Vote) -> Self {
+    pub(crate) fn of_vote(run: &Run, vote: Vote) -> Self {
         Self {
             label: vote.label(run),
             title: None,
@@ -117,26 +118,27 @@ impl Chip {
         }
     }
 
-    fn render(self, dispatch: &Dispatch) -> Html {
+    /// Renders the chip. `on_seek` receives the jump to its moment, and `on_remove` its removal.
+    pub(crate) fn render(&self, on_seek: &Dispatch, on_remove: &Dispatch) -> Html {
         let Self { label, title, step, is_repair, removal } = self;
         let class = match step {
             None => "is-idle",
-            Some(_) if is_repair => "is-repair",
+            Some(_) if *is_repair => "is-repair",
             Some(_) => "is-fault",
         };
 
         // The button disappears with its fault.
-        let remove = dispatch.on_click(removal).reform(|event| {
+        let remove = on_remove.on_click(removal.clone()).reform(|event| {
             focus::give_first(".fault-buttons button");
             event
         });
 
         html! {
-            <li {class} {title}>
+            <li {class} title={title.clone()}>
                 if let Some(step) = step {
-                    <button type="button" onclick={dispatch.on_click(Action::Seek(step + 1))}>{ &label }</button>
+                    <button type="button" onclick={on_seek.on_click(Action::Seek(step + 1))}>{ label }</button>
                 } else {
-                    <span>{ &label }{ " (does not happen)" }</span>
+                    <span>{ label }{ " (does not happen)" }</span>
                 }
                 <IconButton icon={Icon::Cross} name={format!("Remove “{label}”")} onclick={remove} />
             </li>

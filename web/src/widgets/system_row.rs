@@ -46,6 +46,7 @@ pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
         update.force_update();
         change
     });
+    let on_resize = on_change.reform(Change::Participants);
     let variants = acts.map_or_else(
         || Variants { entries: vec![(family.label(run.protocol()), None)], chosen: 0 },
         |acts| (acts.variants)(run, family),
@@ -58,7 +59,7 @@ pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
             if family == Family::Isolation {
                 { lazy(Lazy::LevelHelp(run.clone())) }
             }
-            { participants(run, family, &on_change, dispatch) }
+            { size_field(run.trace.setup.participants, run.scenario().info().participants, family.participant(), &on_resize, dispatch) }
         </fieldset>
     }
 }
@@ -117,20 +118,18 @@ fn variant(family: Family, variants: Variants, on_change: &Callback<Change>) -> 
     }
 }
 
-fn participants(
-    run: &Run,
-    family: Family,
-    on_change: &Callback<Change>,
+/// Renders the field of N within inclusive bounds. `noun` is the word for one participant.
+pub(crate) fn size_field(
+    count: u8,
+    (least, greatest): (u8, u8),
+    noun: &'static str,
+    on_change: &Callback<u8>,
     dispatch: &Dispatch,
 ) -> Html {
-    let count = run.trace.setup.participants;
-    let (least, greatest) = run.scenario().info().participants;
-    let noun = family.participant();
-
     let button = |verb: &str, sign: &'static str, to: u8| {
         // A disabled button would lose the focus on reaching its limit.
         let is_allowed = (least..=greatest).contains(&to);
-        let onclick = is_allowed.then(|| on_change.reform(move |_| Change::Participants(to)));
+        let onclick = is_allowed.then(|| on_change.reform(move |_| to));
         html! {
             <button type="button" aria-label={format!("{verb} a {noun}")}
                 aria-disabled={(!is_allowed).then_some("true")} {onclick}>{ sign }</button>
@@ -140,7 +139,7 @@ fn participants(
     let on_change = on_change.clone();
     let dispatch = dispatch.clone();
     let on_typed = Callback::from(move |typed: Result<u32, String>| match typed {
-        Ok(number) => on_change.emit(Change::Participants(bounded(number))),
+        Ok(number) => on_change.emit(bounded(number)),
         Err(why) => dispatch.dispatch(Action::Complain(labels::sentence(&why).into())),
     });
 

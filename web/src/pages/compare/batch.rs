@@ -24,6 +24,8 @@ use state::Counts;
 pub(super) struct ManyRunsProps {
     /// The runs that are compared.
     pub(super) like: Vec<Rc<Under>>,
+    /// For each run, the statement that it lacks one of the faults, if it does.
+    pub(super) caveats: Vec<Option<String>>,
     /// The batch settings.
     pub(super) settings: Settings,
     /// Whether the URL requests a batch.
@@ -34,8 +36,10 @@ pub(super) struct ManyRunsProps {
 /// Renders the batch form and its results.
 #[component]
 pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
-    let ManyRunsProps { like, settings, asked, dispatch } = props.clone();
+    let ManyRunsProps { like, caveats, settings, asked, dispatch } = props.clone();
     let batch = use_batch();
+    // The results outlast changes to the comparison, so they keep their own caveats.
+    let counted_caveats = use_state_eq(Vec::new);
     let wrong = use_state_eq(|| None);
     use_effect_with((), move |()| {
         if asked {
@@ -54,8 +58,10 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
         ("Stop".into(), Callback::from(move |_: MouseEvent| batch.stop()))
     } else {
         let (batch, like, dispatch) = (batch.clone(), like.clone(), dispatch.clone());
+        let counted_caveats = counted_caveats.setter();
         let start = Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::Batch(settings));
+            counted_caveats.set(caveats.clone());
             batch.start(settings, &like);
         });
         (format!("Simulate {} runs of each", grouped(settings.runs.into())), start)
@@ -77,7 +83,7 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
                 <p class="about">{ note }</p>
             }
             if counts.done() > 0 {
-                { results(counts) }
+                { results(counts, &counted_caveats) }
             }
             for failed in counts.protocols.iter().filter_map(|it| it.failed.as_ref()) {
                 <p class="error" role="alert">{ failed }</p>

@@ -10,13 +10,14 @@ use super::{
     state::{Action, State},
 };
 use crate::{
+    platform::focus,
     routes::theme::Theme,
     run::store::{Action as RunAction, Dispatch},
     widgets::controls::{
         exports::{present, present_button},
         field::SelectField,
         header::header,
-        icon::{Icon, IconButton},
+        icon::{Icon, IconButton, icon},
         screens::screens,
         transport::{buttons, stepper},
     },
@@ -92,7 +93,8 @@ fn slider(state: &State, in_all: &Dispatch) -> Html {
     }
 }
 
-/// Renders the selectors for cursor synchronisation and the drawing.
+/// Renders the shortcuts to the sections below the panes, and the selectors for cursor
+/// synchronisation and the drawing.
 pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
     let locks = ["time", "phase", "fault"].map(AttrValue::from).to_vec();
     let chosen = Lock::ALL.iter().position(|it| *it == state.lock).unwrap_or(0);
@@ -105,19 +107,42 @@ pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
     };
 
     let drawings = ["network", "sequence"].map(AttrValue::from).to_vec();
-    let ondrawing = {
-        let dispatch = dispatch.clone();
-        Callback::from(move |place: usize| dispatch.dispatch(Action::Diagram(place == 1)))
-    };
+    let ondrawing = move |place: usize| dispatch.dispatch(Action::Diagram(place == 1));
 
-    let add = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Add));
-    html! {
-        <div class="choices">
-            <label for="lock">{ "Align by" }</label>
-            <SelectField id="lock" choices={locks} {chosen} onchange={onlock} />
+    let selectors = html! {
+        <>
             <label for="drawing">{ "Show" }</label>
             <SelectField id="drawing" choices={drawings} chosen={usize::from(state.diagram)} onchange={ondrawing} />
-            <button type="button" disabled={!state.lineup.can_grow()} onclick={add}>{ "Add a run" }</button>
+            <label for="lock">{ "Align by" }</label>
+            <SelectField id="lock" choices={locks} {chosen} onchange={onlock} />
+        </>
+    };
+    html! {
+        <div class="choices">
+            <button type="button" class="plain" onclick={|_| reveal("#all-measures")}>{ "All measures" }</button>
+            if !state.lineup.has_recording() {
+                <button type="button" class="plain" onclick={|_| reveal("#many-runs")}>{ "Many runs" }</button>
+            }
+            { drop_down("view-choices", "View", selectors) }
         </div>
+    }
+}
+
+/// Focuses the heading of a section, unfolds that section and scrolls it to the top.
+fn reveal(selector: &str) {
+    let Some(heading) = focus::give_first(selector).then(focus::active).flatten() else { return };
+    if let Ok(Some(section)) = heading.closest("details") {
+        _ = section.set_attribute("open", "");
+    }
+    heading.scroll_into_view();
+}
+
+/// Renders a button and the popover that it opens.
+pub(super) fn drop_down(id: &'static str, name: &'static str, content: Html) -> Html {
+    html! {
+        <>
+            <button type="button" class="drop-down" popovertarget={id}>{ name }{ icon(Icon::Down) }</button>
+            <div {id} class="popover" popover="auto">{ content }</div>
+        </>
     }
 }

@@ -2,12 +2,15 @@
 
 use yew::prelude::*;
 
-use crate::{routes::compare::of_runs, run::model::run::Run};
+use super::state::State;
+use crate::routes::compare::of_runs;
 
 /// The headline of each example, and its runs. The first run is the library run that supplies the
 /// faults.
-const EXAMPLES: [(&str, &[&str]); 5] = [
+const EXAMPLES: [(&str, &[&str]); 7] = [
     ("The coordinator crashes after the votes", &["2pc-coordinator-crash", "3pc", "paxos-commit"]),
+    ("A run without faults", &["2pc-commit", "paxos-commit", "saga-orchestrated"]),
+    ("2PC or a saga?", &["2pc-coordinator-crash", "saga-orchestrated"]),
     ("The network splits after the votes", &["3pc-split-brain", "2pc"]),
     ("One participant votes NO", &["2pc-abort", "2pc-pa"]),
     ("The last step of a saga is refused", &["saga-refused-late", "saga-choreographed"]),
@@ -19,10 +22,17 @@ pub(super) fn first_url() -> String {
     of_runs(EXAMPLES[0].1)
 }
 
-/// Returns the headline of the example whose faults `run` supplies.
-pub(super) fn headline(run: &Run) -> Option<&'static str> {
-    let id = run.entry?.id;
-    EXAMPLES.iter().find(|(_, runs)| runs[0] == id).map(|(headline, _)| *headline)
+/// Returns the headline of the example that has exactly the faults of a comparison. If several do,
+/// the one with the same protocols is preferred.
+pub(super) fn headline(state: &State) -> Option<&'static str> {
+    let source = &state.panes[state.lineup.source()];
+    let has_all_faults = source.fates.len() == state.lineup.faults_of().interventions.len();
+    let id = source.state.run.entry.filter(|_| has_all_faults)?.id;
+
+    let others = state.lineup.runs().iter().skip(1);
+    let variants: Vec<_> = others.map(|run| run.info().variant_of(&run.options).id).collect();
+    let examples = EXAMPLES.iter().filter(|(_, runs)| runs[0] == id);
+    examples.min_by_key(|(_, runs)| runs[1..] != variants).map(|(headline, _)| *headline)
 }
 
 /// Renders a list of links to the examples.

@@ -1,66 +1,53 @@
 //! The headline of the side-by-side view, which names its scenario.
 
 use coordinator_core::{compare::FaultFate, fault::Nature, scenario::Fault};
-use web_sys::Element;
 use yew::prelude::*;
 
-use super::{
-    examples,
-    state::{Pane, State},
-    views::View,
-};
-use crate::{platform::focus, run::model::labels};
+use super::{examples, state::State, views::View};
+use crate::run::model::labels;
 
 /// The maximum number of faults that a headline names.
 const MAX_CLAUSES: usize = 3;
 
-/// Renders the headline, the list of other scenarios and the switch of views.
+/// Renders the headline and the switch of views.
 pub(super) fn headline(state: &State) -> Html {
-    let close = Callback::from(|event: MouseEvent| {
-        if let Ok(Some(list)) = event.target_unchecked_into::<Element>().closest("details") {
-            _ = list.remove_attribute("open");
-        }
-        focus::give_first(".comparison");
-    });
     html! {
         <div class="comparison-head">
             <h2>{ scenario(state) }</h2>
-            <details>
-                <summary>{ "Other scenarios" }</summary>
-                <div onclick={close}>{ examples::links() }</div>
-            </details>
             { View::SideBySide.switch() }
         </div>
     }
 }
 
-/// Returns the author's title, or else describes the run that supplies the faults.
+/// Returns the author's title, or else describes the shared faults.
 fn scenario(state: &State) -> String {
     let title = state.lineup.title();
     if !title.is_empty() {
         return title.into();
     }
 
-    let source = &state.panes[state.lineup.source()];
-    if let Some(headline) = examples::headline(&source.state.run) {
+    if let Some(headline) = examples::headline(state) {
         return headline.into();
     }
 
-    let mut clauses = clauses(source);
+    let mut clauses = clauses(state);
     if clauses.is_empty() {
-        return source.state.run.title();
+        return state.panes[state.lineup.source()].state.run.title();
     }
     let more = if clauses.len() > MAX_CLAUSES { ", and more" } else { "" };
     clauses.truncate(MAX_CLAUSES);
     labels::capitalized(&clauses.join(", then ")) + more
 }
 
-/// Describes the faults and repairs that happen in a run, in their order.
-fn clauses(pane: &Pane) -> Vec<String> {
-    let run = &pane.state.run;
-    let name = |id| run.trace.setup.display_name(id);
-    let happened = pane.under.faults.iter().zip(&*pane.fates).filter_map(|(listed, fate)| {
-        let FaultFate::Happens(step) = fate else { return None };
+/// Describes the faults and repairs in their order, each as it happens in the pane where it was made.
+fn clauses(state: &State) -> Vec<String> {
+    let happened = (0..state.panes[0].fates.len()).filter_map(|fault| {
+        let pane = &state.panes[state.lineup.origin(fault)];
+        let run = &pane.state.run;
+        let name = |id| run.trace.setup.display_name(id);
+
+        let FaultFate::Happens(step) = pane.fates[fault] else { return None };
+        let listed = &pane.under.faults[fault];
         let place = usize::from(*listed.place.as_ref().ok()?);
         let clause = match run.scenario().interventions.get(place)?.fault {
             Fault::Crash(id) => format!("{} crashes", name(id)),
@@ -74,11 +61,11 @@ fn clauses(pane: &Pane) -> Vec<String> {
             _ if listed.nature == Nature::Order => return None,
             _ => listed.words.clone(),
         };
-        Some((*step, clause))
+        Some(((run.trace.at(step + 1), step), clause))
     });
 
     let mut happened: Vec<_> = happened.collect();
-    happened.sort_by_key(|(step, _)| *step);
+    happened.sort_by_key(|(moment, _)| *moment);
     let repeats = happened.chunk_by(|a, b| a.1 == b.1);
     let counted = repeats.map(|same| match same.len() {
         1 => same[0].1.clone(),

@@ -3,15 +3,15 @@
 use coordinator_core::analysis::narrate;
 use yew::prelude::*;
 
-use super::{name_of, state::State};
+use super::{caveat, name_of, state::State};
 
 /// Renders the polite live region.
 pub(super) fn live_line(state: &State) -> Html {
     html! { <p class="visually-hidden" role="status" aria-live="polite">{ spoken(state) }</p> }
 }
 
-/// Describes each run's latest step, the author's note and the first difference. Returns nothing
-/// during playback, when announcements would interrupt each other.
+/// Describes each run's latest step, the author's note, the first difference and any missing fault.
+/// Returns nothing during playback, when announcements would interrupt each other.
 fn spoken(state: &State) -> String {
     if state.playing {
         return String::new();
@@ -28,7 +28,7 @@ fn spoken(state: &State) -> String {
         let parted = parted.filter(|it| state.row_of(place, it.cursor) == state.row);
         let parted = parted.map(|it| format!("First difference: {}", it.sentence));
 
-        let words: Vec<String> = [step, note, parted].into_iter().flatten().collect();
+        let words: Vec<String> = [step, note, parted, caveat(pane)].into_iter().flatten().collect();
         (!words.is_empty()).then(|| format!("{}: {}", name_of(pane), words.join(" ")))
     };
 

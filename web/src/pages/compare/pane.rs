@@ -1,42 +1,35 @@
-//! One pane of a comparison: a run with its counters, faults and first difference.
+//! One pane of a comparison: a run's outcome, its picture and its main measures.
 
-use coordinator_core::{
-    compare::{FaultFate, ListedFault, Parting},
-    fault::Nature,
-    protocol::Variant,
-    protocols::ProtocolId,
-};
-use coordinator_worker::messages::CONVENTION;
+use coordinator_core::{protocol::Variant, protocols::ProtocolId};
 use yew::prelude::*;
 
 use super::{
-    name_of,
+    caveat, name_of,
+    rows::rows,
     state::{Action, Pane, State},
 };
 use crate::{
     run::{
-        model::{at_cursor::AtCursor, labels},
+        model::at_cursor::AtCursor,
         store::{Action as RunAction, Dispatch},
     },
     widgets::{
         causal_past::{self, PastOf},
-        conclusion::Conclusion,
+        conclusion::{Conclusion, outcome_tag},
         controls::{
             field::SelectField,
-            icon::{Icon, IconButton, icon},
-            ordering::ordering,
+            icon::{Icon, IconButton},
         },
-        counters::Counters,
         menu::ActionMenu,
-        parting,
         scene::{caption, summary},
         space_time::SpaceTime,
         stage::Stage,
     },
 };
 
-/// The maximum number of faults listed per run.
-const MOST_FAULTS: usize = 12;
+/// The reply to a menu entry that asks for one of Play's panels.
+const NO_PANELS: &str =
+    "To change the settings of this run, choose Open in Play under All measures.";
 
 /// The properties of a [`PaneView`].
 #[derive(Clone, PartialEq, Properties)]
@@ -45,14 +38,12 @@ pub(super) struct PaneProps {
     /// The index of the run.
     pub(super) place: usize,
     pub(super) pane: Pane,
-    /// The run's behaviour at the first difference.
-    pub(super) parting: Option<Parting>,
     /// Whether to show the sequence diagram instead of the network view.
     pub(super) diagram: bool,
     /// Whether this is the visible pane on narrow screens.
     pub(super) in_front: bool,
     pub(super) removable: bool,
-    /// Whether this run supplies the shared fault list, and therefore the title and notes.
+    /// Whether this run supplies the title and notes.
     pub(super) leads: bool,
     pub(super) dispatch: UseReducerDispatcher<State>,
 }
@@ -68,26 +59,41 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
     let on_run = {
         let dispatch = dispatch.clone();
         use_callback(place, move |action: RunAction, place| {
-            dispatch.dispatch(Action::In(*place, action));
+            dispatch.dispatch(match action {
+                RunAction::ShowPanel(_) => Action::All(RunAction::Say(NO_PANELS.into())),
+                action => Action::In(*place, action),
+            });
         })
     };
     let on_run = Dispatch::Pane(on_run);
 
     let past = PastOf::shown(state);
-    let name = name_of(&pane);
+    let is_under_way = cursor < run.end() && (cursor > 0 || state.playing);
+    let class = classes!(
+        "pane",
+        props.in_front.then_some("in-front"),
+        is_under_way.then_some("is-under-way")
+    );
+
     html! {
-        <section class={classes!("pane", props.in_front.then_some("in-front"))} aria-label={name}
-            style={format!("--column:{}", place + 1)}>
-            <div class="pane-live">
-                { head(props) }
-                <Conclusion run={run.clone()} folded=true dispatch={on_run.clone()} />
+        <section {class} aria-label={name_of(&pane)}>
+            { head(props) }
+            <div class="pane-words">
+                if let Some(caveat) = caveat(&pane) {
+                    <p class="caveat">{ caveat }</p>
+                }
+                { said(props) }
+                <Conclusion run={run.clone()} folded=true untagged=true dispatch={on_run.clone()} />
+                { caption(&at, state.playing) }
+            </div>
+            <div class="pane-picture">
                 { summary(&at) }
-                <div class="pane-drawing">
+                <div class="stage-slot">
                     if props.diagram {
                         <SpaceTime run={run.clone()} {cursor} selection={state.selection}
                             over={past.as_ref().map(causal_past::over)} dispatch={on_run.clone()} />
                     } else {
-                        <Stage at={at.clone()} playing={state.playing}
+                        <Stage at={at.clone()} playing={state.playing} whole=true
                             speed_percent={state.speed.percent()} selection={state.selection}
                             dispatch={on_run.clone()} />
                     }
@@ -95,19 +101,17 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
                 if let Some(past) = &past {
                     { causal_past::words(past, &on_run) }
                 }
-                { caption(&at, state.playing) }
-                <Counters at={at.clone()} convention={CONVENTION} is_split=true />
-                { said(props) }
             </div>
-            <div class="pane-details">{ parted(props) }{ faults(props) }</div>
+            { rows(&at) }
             if let Some(request) = state.menu {
-                <ActionMenu run={run.clone()} {cursor} {request} past_of={state.past_of} dispatch={on_run} />
+                <ActionMenu run={run.clone()} {cursor} {request} past_of={state.past_of}
+                    button={state.fault_button} dispatch={on_run} />
             }
         </section>
     }
 }
 
-/// Renders the pane's header, with its protocol and actions.
+/// Renders the pane's header, with its protocol and its outcome.
 fn head(props: &PaneProps) -> Html {
     let PaneProps { place, pane, dispatch, .. } = props.clone();
     let scenario = pane.state.run.scenario();
@@ -135,26 +139,19 @@ fn head(props: &PaneProps) -> Html {
         <header class="pane-head">
             <label class="visually-hidden" for={id.clone()}>{ name }</label>
             <SelectField {id} {choices} {chosen} {onchange} />
-            <a href={pane.state.address()} title="Open this run in Play">{ "Play" }</a>
+            <p class="pane-outcome">
+                if pane.difference.is_none() {
+                    if pane.state.cursor < pane.state.run.end() {
+                        <small>{ "In the end: " }</small>
+                    }
+                    { outcome_tag(&pane.state.run) }
+                }
+            </p>
             if props.removable {
                 <IconButton icon={Icon::Cross} name={format!("Remove {}", name_of(&pane))} onclick={remove} />
             }
         </header>
     }
-}
-
-/// Renders the first difference as a button that jumps to it.
-fn parted(props: &PaneProps) -> Html {
-    let Some(Parting { cursor, sentence }) = props.parting.clone() else { return html! {} };
-    let seen = props.pane.state.cursor >= cursor;
-    let onclick = {
-        let (dispatch, place) = (props.dispatch.clone(), props.place);
-        Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::In(place, RunAction::Seek(cursor)));
-        })
-    };
-    let what = format!("Step {cursor}: {sentence}");
-    parting::button(html! { what }, " First difference".into(), seen, onclick)
 }
 
 /// Renders the author's title.
@@ -164,67 +161,7 @@ fn said(props: &PaneProps) -> Html {
     let title = &run.scenario().notes.title;
     html! {
         if *leads && !title.is_empty() {
-            <p class="pane-said"><strong>{ title }</strong></p>
-        }
-    }
-}
-
-/// Lists each fault with a link to its step, or the reason that it does not occur in this run.
-fn faults(props: &PaneProps) -> Html {
-    let PaneProps { place, pane, dispatch, .. } = props;
-    let trace = &pane.state.run.trace;
-    let fault = |(fault, fate): (&ListedFault, &FaultFate)| match fate {
-        FaultFate::Absent(why) => html! {
-            <span><strong>{ "Skipped: " }</strong>{ format!("the fault “{}” does not occur in this run, because {why}.", fault.words) }</span>
-        },
-        FaultFate::Happens(step) => {
-            let (cursor, place, dispatch) = (step + 1, *place, dispatch.clone());
-            let seek = Callback::from(move |_: MouseEvent| {
-                dispatch.dispatch(Action::In(place, RunAction::Seek(cursor)));
-            });
-            html! {
-                <span>
-                    { labels::capitalized(&labels::with_display_names(&trace.setup, &fault.words)) }{ ". " }
-                    <button type="button" class="plain" onclick={seek}>
-                        { format!("Show step {cursor} (tick {})", trace.at(cursor).0) }
-                    </button>
-                </span>
-            }
-        }
-    };
-
-    let (order, faults): (Vec<_>, Vec<_>) =
-        pane.under.faults.iter().zip(&*pane.fates).partition(|(it, _)| it.nature == Nature::Order);
-    let glyph = |it: &(&ListedFault, &FaultFate)| match it {
-        (_, FaultFate::Absent(_)) => Icon::Warning,
-        (it, _) if it.nature == Nature::Order => Icon::On,
-        _ => Icon::Bolt,
-    };
-
-    let listed = |these: &[(&ListedFault, &FaultFate)]| {
-        html! {
-            <ul>
-                for (nth, it) in these.iter().take(MOST_FAULTS).enumerate() {
-                    <li key={nth} class={classes!(matches!(it.1, FaultFate::Absent(_)).then_some("is-absent"))}>
-                        { icon(glyph(it)) }
-                        { fault(*it) }
-                    </li>
-                }
-                if let Some(more @ 1..) = these.len().checked_sub(MOST_FAULTS) {
-                    <li>{ format!("and {more} more") }</li>
-                }
-            </ul>
-        }
-    };
-
-    html! {
-        if !pane.fates.is_empty() {
-            <div class="faults">
-                if !faults.is_empty() {
-                    { listed(&faults) }
-                }
-                { ordering(order.len(), listed(&order)) }
-            </div>
+            <p><strong>{ title }</strong></p>
         }
     }
 }

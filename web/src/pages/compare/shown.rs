@@ -5,7 +5,7 @@ use std::rc::Rc;
 use coordinator_core::{compare::Parting, num::bounded, protocol::Level};
 use yew::prelude::*;
 
-use super::state::State;
+use super::{caveat, state::State};
 use crate::{
     run::{
         model::{at_cursor::AtCursor, caption::Caption},
@@ -65,7 +65,8 @@ pub(super) type OnRun = Callback<(usize, RunAction)>;
 pub(super) fn runs(state: &State, on_run: Option<&OnRun>) -> Html {
     let run = |(place, pane): (usize, &super::state::Pane)| {
         let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
-        html! { <ShownRun key={place} {place} run={pane.state.clone()} note={state.note_of(place)} {parting} on_run={on_run.cloned()} /> }
+        html! { <ShownRun key={place} {place} run={pane.state.clone()} note={state.note_of(place)} {parting}
+        caveat={caveat(pane)} on_run={on_run.cloned()} /> }
     };
     html! {
         <div class={format!("shown of-{}", state.panes.len())}>
@@ -83,10 +84,13 @@ struct ShownRunProps {
     note: String,
     /// The run's behaviour at the first difference.
     parting: Option<Parting>,
+    /// The statement that the run lacks one of the faults, if it does.
+    caveat: Option<String>,
     on_run: Option<OnRun>,
 }
 
-/// Renders one run. Once reached, the first difference remains visible.
+/// Renders one run. Once reached, the first difference remains visible, unless the run lacks a
+/// fault and has to say that instead.
 #[component]
 fn ShownRun(props: &ShownRunProps) -> Html {
     let ShownRunProps { run: state, note, parting, .. } = props;
@@ -123,7 +127,9 @@ fn ShownRun(props: &ShownRunProps) -> Html {
             </div>
             <div class="shown-words">
                 <p class={classes!("shown-caption", long)}>{ caption }</p>
-                if let Some(Parting { sentence, .. }) = parted {
+                if let Some(caveat) = &props.caveat {
+                    <p class="shown-caveat">{ caveat }</p>
+                } else if let Some(Parting { sentence, .. }) = parted {
                     <p class="shown-parting">
                         { icon(Icon::Branch) }
                         <span><small>{ "First difference" }</small>{ sentence }</span>

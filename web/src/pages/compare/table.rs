@@ -1,13 +1,11 @@
 //! The table of final outcomes and costs. Values shared by all runs are collapsed.
 
-use coordinator_core::{
-    compare::{FaultFate, Measure, Value},
-    fault::Nature,
-};
+use coordinator_core::compare::{Measure, Value};
 use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
 use super::{
+    caveat,
     measures::is_numeric,
     name_of,
     state::{Pane, State},
@@ -27,6 +25,7 @@ pub(super) fn table(state: &State) -> Html {
             if !alone {
                 { differences(state, &differ) }
             }
+            <p class="about">{ "These times are summed over all processes, whereas a pane times the lock of one row." }</p>
             { counting(state) }
             if !same.is_empty() {
                 <details>
@@ -75,17 +74,13 @@ fn counting(state: &State) -> Html {
     }
 }
 
-/// Renders a column header. A run that missed a shared fault is not directly comparable with the
-/// others.
-fn head(pane: &Pane) -> Html {
-    let faults = pane.under.faults.iter().zip(&*pane.fates);
-    let faults: Vec<_> = faults.filter(|(it, _)| it.nature == Nature::Fault).collect();
-    let absent = faults.iter().filter(|(_, fate)| matches!(fate, FaultFate::Absent(_))).count();
+/// Renders the header of a run's column, with the reason why that run is not comparable, if any.
+pub(super) fn column_head(name: &str, caveat: Option<&str>) -> Html {
     html! {
         <th scope="col">
-            { name_of(pane) }
-            if absent > 0 {
-                <small>{ format!("{absent} of {} faults skipped", faults.len()) }</small>
+            { name }
+            if let Some(caveat) = caveat {
+                { " " }<small>{ caveat }</small>
             }
         </th>
     }
@@ -112,7 +107,7 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
                     <thead>
                         <tr>
                             <th scope="col">{ "Final results" }</th>
-                            { for state.panes.iter().map(head) }
+                            { for state.panes.iter().map(|pane| column_head(&name_of(pane), caveat(pane).as_deref())) }
                         </tr>
                     </thead>
                     <tbody>{ for differ.iter().copied().map(row) }</tbody>

@@ -67,6 +67,7 @@ pub(super) fn conclusion(state: &State, is_wide: bool, dispatch: &Dispatch) -> H
         offer: Offer::Everything,
         folded: false,
         brief: !is_wide,
+        untagged: false,
         on_line: None,
     }))
 }

@@ -37,17 +37,18 @@ fn machine(setup: &Setup, id: ProcessId) -> String {
 
 fn cut(setup: &Setup, from: ProcessSet, to: ProcessSet, both_ways: bool) -> String {
     let names = |side: ProcessSet| match side.len() {
-        ..=MAX_NAMES => labels::names(setup, side),
-        count => format!("{count} processes"),
+        ..=MAX_NAMES => setup.display_names(side),
+        count => {
+            let first = side.into_iter().take(1).collect();
+            format!("{} and {} others", setup.display_names(first), count - 1)
+        }
     };
 
     if !both_ways {
-        format!("Link from {} to {} cut", names(from), names(to))
-    } else if from.union(to) == setup.ids().collect() {
-        format!("{} cut off", names(if to.len() < from.len() { to } else { from }))
-    } else {
-        format!("{} cut off from {}", names(from), names(to))
+        return format!("Link from {} to {} cut", names(from), names(to));
     }
+    let (smaller, larger) = if to.len() < from.len() { (to, from) } else { (from, to) };
+    format!("{} cut off from {}", names(smaller), names(larger))
 }
 
 /// Names a message and its ends. A sole leader is at one end of most messages, and is left out.

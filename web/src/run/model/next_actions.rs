@@ -14,7 +14,7 @@ use super::{markers::MarkerKind, run::Run};
 use crate::routes;
 
 /// The maximum number of repairs to offer.
-const MAX_REPAIRS: usize = 2;
+pub(crate) const MAX_REPAIRS: usize = 2;
 
 /// Returns the restarts and the heal that apply at a cursor, with their labels. Those that unblock
 /// a process come first.

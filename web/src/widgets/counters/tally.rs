@@ -130,7 +130,8 @@ impl SoFar {
     }
 }
 
-fn retries(trace: &Trace, cursor: u32) -> u32 {
+/// Returns the number of messages that were sent again before `cursor`.
+pub(crate) fn retries(trace: &Trace, cursor: u32) -> u32 {
     let is_retry = |message: &&MessageView| {
         message.again && !message.local && message.copy == 0 && message.sent_in < cursor
     };

@@ -119,7 +119,7 @@ fn highlight(messages: &[MessageId]) -> String {
     };
     let all: Vec<_> = messages.iter().map(selector).collect();
     format!(
-        ":is(.play, .player):has(.message-menu) .stage :is({}) {{ --offered: 1; }}",
+        ":is(.play, .player, .pane):has(.message-menu) .stage :is({}) {{ --offered: 1; }}",
         all.join(",")
     )
 }

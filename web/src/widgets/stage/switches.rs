@@ -30,6 +30,8 @@ const OVERLAP: i32 = 7;
 /// only their menu.
 const POWER_CARD: i32 = 60;
 const VOTE_CARD: i32 = 144;
+/// The least width of an acceptor's card with a power button, which stands beside its text.
+const POWER_ROW: i32 = 150;
 
 /// The controls of one process.
 #[derive(Clone, Debug, PartialEq)]
@@ -67,8 +69,10 @@ impl SwitchesModel {
 }
 
 fn power(input: &Input<'_>, id: ProcessId) -> Option<Switch<Fault>> {
-    let card = Some(input.layout.card(id)).filter(|card| card.size.width >= POWER_CARD)?;
     let run = &input.at.run;
+    let is_row = input.picture.is_some() && run.trace.setup.acceptors().contains(id);
+    let least_width = if is_row { POWER_ROW } else { POWER_CARD };
+    let card = Some(input.layout.card(id)).filter(|card| card.size.width >= least_width)?;
 
     let (verb, change) = if !input.at.snapshot.processes[id.index()].up {
         ("Restart", Fault::Recover(id))
@@ -84,7 +88,7 @@ fn power(input: &Input<'_>, id: ProcessId) -> Option<Switch<Fault>> {
 
     // The acceptors' cards are the rows of a table, where a button on an edge would belong to two
     // of them.
-    let place = if input.picture.is_some() && run.trace.setup.acceptors().contains(id) {
+    let place = if is_row {
         let side = POWER.height.min(card.size.height);
         Rect::around(
             Point { x: card.right() - side / 2, ..card.center() },

@@ -16,10 +16,10 @@ use super::{
     search::EverySchedule,
     state::{Counted, Counts, Runs},
 };
-use crate::{platform::focus, run::model::labels::grouped};
+use crate::{pages::compare::table::column_head, platform::focus, run::model::labels::grouped};
 
-/// Renders a table with one column per protocol.
-pub(super) fn results(counts: &Counts) -> Html {
+/// Renders a table with one column per protocol. `caveats` has an entry for each.
+pub(super) fn results(counts: &Counts, caveats: &[Option<String>]) -> Html {
     let protocols = &counts.protocols;
     let rates = counts.settings.map(|it| it.rates).unwrap_or_default();
     let costs: BTreeSet<&Quantity> =
@@ -31,7 +31,7 @@ pub(super) fn results(counts: &Counts) -> Html {
                 <thead>
                     <tr>
                         <td></td>
-                        { for protocols.iter().map(|it| html! { <th scope="col">{ it.name() }</th> }) }
+                        { for protocols.iter().zip(caveats).map(|(it, caveat)| column_head(it.name(), caveat.as_deref())) }
                     </tr>
                 </thead>
                 <tbody>

@@ -85,7 +85,14 @@ fn a_lost_vote_keeps_a_later_partition_and_its_repair() {
 
     let drop = Action::Intervene(Fault::Drop(MessageRef::new(P1, CHECKOUT, 1)));
     let state = after(state, [Action::Seek(19), drop]);
-    assert_eq!(labels(&state), ["Network heals", "Shipping cut off", "YES from Inventory lost"]);
+    assert_eq!(
+        labels(&state),
+        [
+            "Network heals",
+            "Shipping cut off from Checkout, Inventory and Payment",
+            "YES from Inventory lost"
+        ]
+    );
     assert_eq!(state.run.trace.refused, []);
 }
 

@@ -1,0 +1,176 @@
+//! The folded section *All measures*: the final results, and each run's counters, first difference
+//! and faults.
+
+use coordinator_core::{
+    compare::{FaultFate, ListedFault, Parting},
+    fault::Nature,
+};
+use coordinator_worker::messages::CONVENTION;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::{
+    name_of,
+    state::{Action, Pane, State},
+    table::table,
+};
+use crate::{
+    platform::focus,
+    run::{
+        model::{at_cursor::AtCursor, labels},
+        store::Action as RunAction,
+    },
+    widgets::{
+        controls::{
+            icon::{Icon, icon},
+            ordering::ordering,
+        },
+        counters::Counters,
+        parting,
+    },
+};
+
+/// The maximum number of faults listed per run.
+const MOST_FAULTS: usize = 12;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct AllMeasuresProps {
+    pub(super) state: UseReducerHandle<State>,
+}
+
+/// Renders the section. It is empty while it is folded, so that it does not slow playback down.
+#[component]
+pub(super) fn AllMeasures(AllMeasuresProps { state }: &AllMeasuresProps) -> Html {
+    let section = use_node_ref();
+    let is_open = use_state_eq(|| false);
+    let ontoggle = {
+        let section = section.clone();
+        let is_open = is_open.setter();
+        move |_| is_open.set(section.cast::<Element>().is_some_and(|it| it.has_attribute("open")))
+    };
+    use_effect_with((section.clone(), *is_open), |(section, is_open)| {
+        if let Some(section) = section.cast::<Element>().filter(|_| *is_open) {
+            section.scroll_into_view();
+        }
+    });
+
+    let details = |(place, pane): (usize, &Pane)| {
+        let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
+        html! { <Details key={place} {place} pane={pane.clone()} {parting} dispatch={state.dispatcher()} /> }
+    };
+
+    html! {
+        <details ref={section} class="all-measures" {ontoggle}>
+            <summary id="all-measures">{ "All measures" }</summary>
+            if *is_open {
+                { table(state) }
+                <div class="run-details">{ for state.panes.iter().enumerate().map(details) }</div>
+            }
+        </details>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct DetailsProps {
+    /// The index of the run.
+    place: usize,
+    pane: Pane,
+    /// The run's behaviour at the first difference.
+    parting: Option<Parting>,
+    dispatch: UseReducerDispatcher<State>,
+}
+
+impl DetailsProps {
+    /// Returns a click handler that moves to a cursor of this run, and scrolls back to the panes.
+    fn seek(&self, cursor: u32) -> Callback<MouseEvent> {
+        let place = self.place;
+        let dispatch = self.dispatch.clone();
+        Callback::from(move |_| {
+            dispatch.dispatch(Action::In(place, RunAction::Seek(cursor)));
+            focus::show_first(".panes");
+        })
+    }
+}
+
+/// Renders the details of one run.
+#[component]
+fn Details(props: &DetailsProps) -> Html {
+    let state = &props.pane.state;
+    let at =
+        use_memo((state.run.clone(), state.cursor), |(run, cursor)| AtCursor::new(run, *cursor));
+    let name = name_of(&props.pane);
+
+    html! {
+        <div role="group" aria-label={format!("Details of {name}")}>
+            <header><h3>{ name }</h3><a href={state.address()}>{ "Open in Play" }</a></header>
+            <Counters {at} convention={CONVENTION} is_split=true />
+            { parted(props) }
+            { faults(props) }
+        </div>
+    }
+}
+
+/// Renders the first difference as a button that jumps to it.
+fn parted(props: &DetailsProps) -> Html {
+    let Some(Parting { cursor, sentence }) = props.parting.clone() else { return html! {} };
+    let seen = props.pane.state.cursor >= cursor;
+    let what = format!("Step {cursor}: {sentence}");
+    parting::button(html! { what }, " First difference".into(), seen, props.seek(cursor))
+}
+
+/// Lists each fault with a link to its step, or the reason that it does not occur in this run.
+fn faults(props: &DetailsProps) -> Html {
+    let pane = &props.pane;
+    let trace = &pane.state.run.trace;
+    let fault = |(fault, fate): (&ListedFault, &FaultFate)| match fate {
+        FaultFate::Absent(why) => html! {
+            <span><strong>{ "Skipped: " }</strong>{ format!("the fault “{}” does not occur in this run, because {why}.", fault.words) }</span>
+        },
+        FaultFate::Happens(step) => {
+            let cursor = step + 1;
+            html! {
+                <span>
+                    { labels::capitalized(&labels::with_display_names(&trace.setup, &fault.words)) }{ ". " }
+                    <button type="button" class="plain" onclick={props.seek(cursor)}>
+                        { format!("Show step {cursor} (tick {})", trace.at(cursor).0) }
+                    </button>
+                </span>
+            }
+        }
+    };
+
+    let (order, faults): (Vec<_>, Vec<_>) =
+        pane.under.faults.iter().zip(&*pane.fates).partition(|(it, _)| it.nature == Nature::Order);
+    let glyph = |it: &(&ListedFault, &FaultFate)| match it {
+        (_, FaultFate::Absent(_)) => Icon::Warning,
+        (it, _) if it.nature == Nature::Order => Icon::On,
+        _ => Icon::Bolt,
+    };
+
+    let listed = |these: &[(&ListedFault, &FaultFate)]| {
+        html! {
+            <ul>
+                for (nth, it) in these.iter().take(MOST_FAULTS).enumerate() {
+                    <li key={nth} class={classes!(matches!(it.1, FaultFate::Absent(_)).then_some("is-absent"))}>
+                        { icon(glyph(it)) }
+                        { fault(*it) }
+                    </li>
+                }
+                if let Some(more @ 1..) = these.len().checked_sub(MOST_FAULTS) {
+                    <li>{ format!("and {more} more") }</li>
+                }
+            </ul>
+        }
+    };
+
+    html! {
+        if !pane.fates.is_empty() {
+            <div class="faults">
+                if !faults.is_empty() {
+                    { listed(&faults) }
+                }
+                { ordering(order.len(), listed(&order)) }
+            </div>
+        }
+    }
+}
