@@ -107,6 +107,10 @@ suite('the faults of side by side', (test) => {
     assert.equal(left, right);
     assert.equal(await page.locator('.pane .now-words').filter({ visible: true }).count(), 0, 'no caption repeats the outcome');
     assert.equal(await page.getByRole('table').count(), 0);
+
+    await button(page, 'All measures').click();
+    await page.getByRole('table').waitFor();
+    assert.equal(await page.getByText(/the same outcome/).count(), 0);
   }, LAPTOP);
 
   test('an acceptor crashes through its menu, and the other panes say that they have none', async ({ page, open }) => {

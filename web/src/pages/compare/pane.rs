@@ -18,7 +18,7 @@ use crate::{
         conclusion::{Conclusion, outcome_tag},
         controls::{
             field::SelectField,
-            icon::{Icon, IconButton},
+            icon::{Icon, IconButton, icon},
         },
         menu::ActionMenu,
         scene::{caption, summary},
@@ -27,6 +27,8 @@ use crate::{
     },
 };
 
+/// The length of a protocol's name above which a smaller font is used.
+const LONG_NAME: usize = 20;
 /// The reply to a menu entry that asks for one of Play's panels.
 const NO_PANELS: &str =
     "To change the settings of this run, choose Open in Play under All measures.";
@@ -133,12 +135,17 @@ fn head(props: &PaneProps) -> Html {
     };
     let remove = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Remove(place)));
 
+    let protocol = choices[chosen].clone();
+    let is_long = protocol.len() > LONG_NAME;
     let id = AttrValue::from(format!("protocol-{}", place + 1));
     let name = format!("Protocol of run {}", place + 1);
     html! {
         <header class="pane-head">
             <label class="visually-hidden" for={id.clone()}>{ name }</label>
-            <SelectField {id} {choices} {chosen} {onchange} />
+            <div class={classes!("pane-name", is_long.then_some("is-long"))} data-name={protocol}>
+                { icon(Icon::Down) }
+                <SelectField {id} {choices} {chosen} {onchange} />
+            </div>
             <p class="pane-outcome">
                 if pane.difference.is_none() {
                     if pane.state.cursor < pane.state.run.end() {
