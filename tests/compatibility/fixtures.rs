@@ -13,6 +13,7 @@ pub(crate) const V0_1_3: Release = Release(Cow::Borrowed("fe747e2b"));
 pub(crate) const V0_1_4: Release = Release(Cow::Borrowed("51396db6"));
 pub(crate) const V0_1_5: Release = Release(Cow::Borrowed("00fc7335"));
 pub(crate) const V0_1_6: Release = Release(Cow::Borrowed("d49b9469"));
+pub(crate) const V0_1_7: Release = Release(Cow::Borrowed("c4e6ebd8"));
 
 /// The fixture directory of one release, which is named after its commit.
 pub(crate) struct Release(pub(crate) Cow<'static, str>);

@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exercises } from '../compatibility/exercises.mjs';
+import { paneRun } from '../compatibility/panes.mjs';
 import { releasesWith } from '../compatibility/releases.mjs';
 import { source } from './harness/editor.mjs';
 import { block, live } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button, card, fragment, library, showPanel, stage } from './harness/play.mjs';
+import { button, card, fragment, library, seek, showPanel, stage } from './harness/play.mjs';
 import { file, restoreBackup, run, showsSource } from './harness/programs.mjs';
 import { DEFECTS, SAGA, calls, cards, findings, verdict } from './harness/saga.mjs';
 import { DIST, suite } from './harness/suite.mjs';
@@ -34,12 +35,16 @@ const restoreStorage = (page, storage) =>
     Object.assign(sessionStorage, saved.session);
   }, storage);
 
+async function loadEngine() {
+  const engine = await import('../../js/pkg/coordinator.js');
+  await engine.default({ module_or_path: read('../../js/pkg/coordinator_bg.wasm') });
+  return engine;
+}
+
 for (const { commit: release } of releasesWith('client.mjs')) {
   nodeTest(`the JavaScript client of ${release} runs`, async () => {
-    const engine = await import('../../js/pkg/coordinator.js');
-    await engine.default({ module_or_path: read('../../js/pkg/coordinator_bg.wasm') });
     const { default: client } = await import(`../compatibility/${release}/client.mjs`);
-    client(engine);
+    client(await loadEngine());
   });
 }
 
@@ -342,5 +347,58 @@ suite('data saved by 0.1.6', (test) => {
     await page.goto(`${url}learn/index.html`);
     await page.getByRole('link', { name: /^Continue: / }).click();
     await page.waitForURL(/fast-track\//);
+  }, STILL);
+});
+
+suite('data saved by 0.1.7', (test) => {
+  const text = (name) => read(`../compatibility/c4e6ebd8/${name}`).toString();
+  const { comparisons, local, session } = JSON.parse(text('site.json'));
+
+  async function showsMarks(page) {
+    const challenge = (name) => page.getByRole('region', { name: 'Challenges' }).getByRole('button', { name });
+    await challenge(/order abort.*Solved by you/).waitFor();
+    await challenge(/disagree.*No run within the bounds/).click();
+    await challenge(/^What if/).click();
+    await challenge(/Solved by the checker/).waitFor();
+  }
+
+  /** Returns every step of a run. `simulate` stops at a link's position, so Play first moves that to the end. */
+  async function wholeStory(page, link) {
+    const { explain, simulate } = await loadEngine();
+    const end = explain(link).beats.at(-1).last_step;
+    await page.goto('about:blank');
+    await page.goto(link);
+    await seek(page, end);
+    await becomes(() => simulate(page.url()).steps, end);
+    return simulate(page.url()).story;
+  }
+
+  // Each owner is also in a `runs.jsonl`, so `saved_data.rs` compares its trace with the released one.
+  test('the run that owns the faults of a comparison keeps its trace', async ({ page, url }) => {
+    assert.ok(comparisons.length > 0);
+    for (const { link, owner } of comparisons) {
+      await page.goto('about:blank');
+      await page.goto(url + link);
+      const pane = await paneRun(page, Number(/faults=(\d)/.exec(link)?.[1] ?? 1));
+      assert.deepEqual(await wholeStory(page, url + pane), await wholeStory(page, url + owner), link);
+    }
+  }, STILL);
+
+  test('the challenges stay hidden, and keep their marks', async ({ page, url }) => {
+    // The open sequence diagram would take the place of the challenges.
+    const entries = Object.entries(local).filter(([key]) => key !== 'coordinator-details');
+    await restoreStorage(page, { local: Object.fromEntries(entries), session });
+    await page.goto(`${url}#/play/2pc-commit@0`);
+    await button(page, 'Show challenges').click();
+    await showsMarks(page);
+  }, STILL);
+
+  test('exported progress brings its marks', async ({ page, url }) => {
+    await page.goto(`${url}learn/index.html`);
+    await page.getByText('Export, import or reset your progress').click();
+    await page.getByLabel('Import a file').setInputFiles(file('progress.json', text('coordinator-progress.json')));
+    await shows(page, /Imported/);
+    await page.goto(`${url}#/play/2pc-commit@0`);
+    await showsMarks(page);
   }, STILL);
 });

@@ -17,7 +17,7 @@ const env = { ...process.env, COORDINATOR_BASE_URL: '', PYTHONDONTWRITEBYTECODE:
 const IDENTIFIERS = new RegExp(`^(${[
   'id|aliases|protocol|result|ruling|property|blocked|convention|ending|need|class|goal|limit|specification|[A-Z]|[ps]\\d',
   'format|verdict|kind|machine|task|role|undoes|refusals|visited|applied|missing|repeated|kit|file|process|claim|interrupt',
-  'ruleId|level|uri|\\$schema|tasks|mistake|rule|check_status',
+  'ruleId|level|uri|\\$schema|tasks|mistake|rule|check_status|checker',
 ].join('|')})$`);
 /** Fields whose numbers depend on the machine or on how a search is implemented. */
 const STATISTICS = /^(states|transitions|depth|complete_depth|bytes|bytes_per_state|seconds|searches|calls)$/;

@@ -10,11 +10,12 @@ import { setSource, source } from '../../e2e/harness/editor.mjs';
 import { sharedLink } from '../../e2e/harness/header.mjs';
 import { block, live, predict } from '../../e2e/harness/learn.mjs';
 import { PATIENCE_MS, setTimeLimits } from '../../e2e/harness/patience.mjs';
-import { addressAfter, button, fragment, link, seek, showPanel } from '../../e2e/harness/play.mjs';
+import { addressAfter, button, choose, faultButton, fragment, link, seek, showPanel } from '../../e2e/harness/play.mjs';
 import { STILL, check, download, file, run, showsSource } from '../../e2e/harness/programs.mjs';
 import { DEFECTS, SAGA, findings, pick, verdict } from '../../e2e/harness/saga.mjs';
 import { serve } from '../../e2e/harness/server.mjs';
 import { exercises } from '../exercises.mjs';
+import { paneRun } from '../panes.mjs';
 import { releasesWith } from '../releases.mjs';
 import { PASTED, accept, declare } from './pasted.mjs';
 
@@ -35,6 +36,11 @@ const links = {};
  * @type {Record<string, string>}
  */
 const sources = {};
+/**
+ * Each side-by-side link, with the link in Play of the run that owns its faults.
+ * @type {{ link: string, owner: string }[]}
+ */
+const comparisons = [];
 
 /** Returns a fixture of this release, or else of an earlier one. */
 const read = (/** @type {string} */ name) =>
@@ -259,6 +265,45 @@ async function typing() {
   await page.waitForFunction(() => sessionStorage.getItem('coordinator-saga-typed'));
 }
 
+/** Leaves each kind of mark on a challenge, and the challenges hidden. */
+async function challenges() {
+  const challenge = (/** @type {RegExp} */ name) => page.getByRole('region', { name: 'Challenges' }).getByRole('button', { name });
+  await open('#/play/2pc-commit@0');
+  await choose(page, faultButton(page, 'Vote NO'), /Payment/);
+  await page.keyboard.press('End');
+  await challenge(/Solved by you/).waitFor();
+
+  await open('#/play/2pc-commit@0');
+  await challenge(/Make two of them disagree/).click();
+  await button(page, 'Let the checker try').click();
+  await challenge(/^What if/).click();
+  await button(page, 'Let the checker try').click();
+  await challenge(/Solved by the checker/).waitFor();
+
+  await open('#/play/2pc-commit@0');
+  await button(page, 'Hide challenges').click();
+  await page.waitForFunction(() => 'coordinator-challenges-hidden' in localStorage);
+}
+
+/** Records comparisons with a partition in the second run, and across families in both directions. */
+async function sideBySide() {
+  const runs = releasesWith('runs.jsonl').flatMap((it) => it.read('runs.jsonl').trim().split('\n')).map((line) => JSON.parse(line));
+  const code = (/** @type {string} */ title) => runs.find((it) => it.file.title === title).link.replace('#/play/', '');
+  const lineups = [
+    { entries: ['paxos-commit', code('partition.run.json'), '3pc'], faults: 2 },
+    { entries: ['2pc-coordinator-crash', 'saga-orchestrated'], faults: 1 },
+    { entries: ['2pc', code('m30-log-not-resumed.txt')], faults: 2 },
+  ];
+
+  for (const { entries, faults } of lineups) {
+    await open(`compare.html#/compare/${entries.join(',')}?faults=${faults}`);
+    // After a move, the page writes the URL in its own form.
+    await page.getByRole('slider').first().fill('3');
+    await page.waitForURL(/at=3/);
+    comparisons.push({ link: relative(page.url()), owner: await paneRun(page, faults) });
+  }
+}
+
 /** Returns the JSON in the attachment of each link that has one. */
 function attachments() {
   const codes = Object.entries(links).map(([name, url]) => [name, url.split('?review=1')[1]]).filter(([, code]) => code);
@@ -266,11 +311,13 @@ function attachments() {
 }
 
 try {
-  const steps = [fastTrack, stages, programs, customTask, progress, stores, details, costs, cautions, saga, acceptances, designs, typing];
+  const steps = [
+    fastTrack, stages, programs, customTask, challenges, progress, stores, details, costs, sideBySide, cautions, saga, acceptances, designs, typing,
+  ];
   for (const step of steps) await step();
   const storage = await page.evaluate(() => ({ local: { ...localStorage }, session: { ...sessionStorage } }));
   const pages = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.html')).sort();
-  const site = { links, attachments: attachments(), sources, ...storage, pages, exercises: exercises(dist) };
+  const site = { links, comparisons, attachments: attachments(), sources, ...storage, pages, exercises: exercises(dist) };
   writeFileSync(join(fixtures, 'site.json'), `${JSON.stringify(site, null, 2)}\n`);
 } finally {
   await browser.close();

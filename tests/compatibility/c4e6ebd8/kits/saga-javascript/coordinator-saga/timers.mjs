@@ -1,0 +1,150 @@
+// Makes timers, clocks and random numbers virtual during an execution. At other times they work as usual.
+import { globals } from './values.mjs';
+
+/** @import { Execution } from './execution.mjs' */
+
+/** @typedef {(owner: any, key: string, virtual: (execution: Execution, ...args: any[]) => unknown) => void} Replace */
+
+const MAX_READINGS = 1_000;
+
+export class Timer {
+  due = 0;
+  /** Whether it is a pause after a failure, rather than a limit on a call. */
+  isBackoff = false;
+
+  /** @param {Execution} execution @param {() => void} callback @param {number} delay @param {string} kind */
+  constructor(execution, callback, delay, kind) {
+    this.execution = execution;
+    this.callback = callback;
+    this.kind = kind;
+    this.number = execution.timersCreated++;
+    this.delay = kind === 'Immediate' ? 0 : Math.max(Number(delay) || 1, 1);
+    this.line = execution.recorder.lineIn(new Error().stack);
+    this.refresh();
+  }
+
+  refresh() {
+    this.due = this.execution.clock + this.delay;
+    this.execution.timers.add(this);
+    return this;
+  }
+
+  close() {
+    this.execution.timers.delete(this);
+  }
+
+  ref() {
+    return this;
+  }
+
+  unref() {
+    return this;
+  }
+}
+
+/** Notes that the code reads a value that replays vary. @param {Execution} execution @param {string} source */
+function read({ recorder, trace: { variation, readings, inputs } }, source) {
+  if (!variation && readings.length < MAX_READINGS) readings.push({ source, line: recorder.lineIn(new Error().stack), after: inputs.length });
+  return variation ?? {};
+}
+
+/** @param {() => Execution | undefined} running @param {Replace} replace */
+function installClocks(running, replace) {
+  const elapsed = (/** @type {Execution} */ execution) => {
+    const { at = 0, leap = 0 } = read(execution, 'the clock');
+    return execution.clock + (execution.trace.inputs.length > at ? leap : 0);
+  };
+  // The clocks start at their real values, so that an argument that depends on them differs between the two recordings.
+  for (const clock of [Date, globals.performance]) {
+    const start = Math.floor(clock.now());
+    replace(clock, 'now', (execution) => start + elapsed(execution));
+  }
+  replace(globals.process, 'uptime', (execution) => elapsed(execution) / 1000);
+  replace(globals.process?.hrtime, 'bigint', (execution) => BigInt(Math.round(elapsed(execution) * 1e6)));
+  replace(globals.process, 'hrtime', (execution, [seconds, nanoseconds] = [0, 0]) => {
+    const time = elapsed(execution) - seconds * 1000 - nanoseconds / 1e6;
+    return [Math.floor(time / 1000), Math.round((time % 1000) * 1e6)];
+  });
+  globals.Date = new Proxy(Date, { construct: (real, args, target) => Reflect.construct(real, args.length === 0 && running() ? [real.now()] : args, target) });
+  Date.prototype.constructor = Date;
+}
+
+/** Returns the next number of a sequence that is the same in every run (SplitMix32). @param {Execution} execution */
+function draw(execution) {
+  let bits = Math.imul((execution.randomDraws += 1), 0x9e3779b9);
+  bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
+  bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);
+  return ((bits ^ (bits >>> 16)) >>> 0) / 2 ** 32;
+}
+
+/** @param {() => number} random */
+const uuid = (random) => 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => Math.floor(random() * 16).toString(16));
+
+/** Replaces the sources of random values that an object has. @param {Replace} replace @param {unknown} owner */
+function seed(replace, owner) {
+  /** @param {Execution} execution @param {ArrayBufferView} array */
+  const fill = (execution, array) => {
+    new Uint8Array(array.buffer, array.byteOffset, array.byteLength).forEach((_, index, bytes) => (bytes[index] = draw(execution) * 256));
+    return array;
+  };
+  replace(owner, 'random', (execution) => {
+    const { random } = read(execution, '`Math.random`');
+    return random === undefined ? draw(execution) : random + draw(execution) / 1e6;
+  });
+  replace(owner, 'getRandomValues', fill);
+  replace(owner, 'randomUUID', (execution) => uuid(() => draw(execution)));
+  replace(owner, 'randomBytes', (execution, size, callback) => {
+    const bytes = fill(execution, globals.Buffer.alloc(size));
+    return callback ? globals.queueMicrotask(() => callback(null, bytes)) : bytes;
+  });
+}
+
+/**
+ * @param {() => Execution | undefined} running
+ * @param {(replacePromises: (promises: any, crypto: any) => void) => void} changed Lets the host update its modules.
+ */
+export function installTimers(running, changed) {
+  /** @type {Replace} */
+  const replace = (owner, key, virtual) => {
+    if (!owner?.[key] || Object.getOwnPropertyDescriptor(owner, key)?.get) return;
+    owner[key] = new Proxy(owner[key], {
+      apply(real, self, args) {
+        const execution = running();
+        return execution ? virtual(execution, ...args) : Reflect.apply(real, self, args);
+      },
+    });
+  };
+  for (const kind of ['Timeout', 'Interval', 'Immediate']) {
+    replace(globals, `set${kind}`, (execution, callback, ...args) => {
+      const delay = kind === 'Immediate' ? 0 : args.shift();
+      return new Timer(execution, () => callback(...args), delay, kind);
+    });
+    const clear = globals[`clear${kind}`];
+    if (clear) globals[`clear${kind}`] = (/** @type {unknown} */ timer) => (timer instanceof Timer ? timer.close() : clear(timer));
+  }
+  installClocks(running, replace);
+  // The page's sandbox is not a secure context, so it lacks this function.
+  globals.crypto.randomUUID ??= () => uuid(Math.random);
+  seed(replace, Math);
+  seed(replace, globals.crypto);
+  replace(globals.AbortSignal, 'timeout', (execution, delay) => {
+    const controller = new globals.AbortController();
+    new Timer(execution, () => controller.abort(new globals.DOMException('The operation timed out', 'TimeoutError')), delay, 'Timeout');
+    return controller.signal;
+  });
+  /** @param {Execution} execution @param {number} delay @param {unknown} value @param {any} options */
+  const sleep = (execution, delay, value, options, kind = 'Timeout') => new Promise((resolve, reject) => {
+    const timer = new Timer(execution, () => resolve(value), delay, kind);
+    const abort = () => {
+      timer.close();
+      reject(new globals.DOMException('The operation was aborted', 'AbortError'));
+    };
+    if (options?.signal?.aborted) abort();
+    options?.signal?.addEventListener('abort', abort);
+  });
+  changed((promises, crypto) => {
+    seed(replace, crypto);
+    replace(promises, 'setTimeout', sleep);
+    replace(promises, 'setImmediate', (execution, value, options) => sleep(execution, 0, value, options, 'Immediate'));
+  });
+}

@@ -1,0 +1,228 @@
+"""Validates the roles, results and failures that the user declares."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from .values import fresh
+
+_ROLES = {"step": "a step", "compensation": "a compensation", "no-effect": "without effect", "handover": "a handover"}
+_INTENTIONS = {"other-amount": "compensation", "after-refusal": "compensation", "remembers-refusal": "step"}
+
+
+class DeclarationError(Exception):
+    """The saga cannot be recorded as declared. The error is reported at the line of the declaration."""
+
+
+@dataclass(frozen=True)
+class OneOf:
+    values: tuple[object, ...]
+
+
+@dataclass(frozen=True)
+class Lookup(OneOf):
+    step: object
+
+
+@dataclass(frozen=True, eq=False)
+class Where:
+    call: Any
+    test: Callable[..., object]
+    name: str
+
+
+@dataclass(frozen=True)
+class Returns:
+    value: object
+
+
+@dataclass(frozen=True)
+class Finding:
+    kind: str
+    tasks: tuple[object, ...]
+    reason: str
+
+
+def finding(kind: str, *tasks: object, reason: str) -> Finding:
+    """Identifies a finding for `accepted`. Each task is a declared call, or its name."""
+    return Finding(kind, tasks, reason)
+
+
+def one_of(first: object, *others: object) -> OneOf:
+    """Declares several results of a call. The first must let the saga succeed, and end any polling."""
+    return OneOf((first, *others))
+
+
+def lookup(step: object, *, found: object, missing: object = None) -> Lookup:
+    """Declares that a call returns `found` if `step` is in effect, and `missing` if it is not."""
+    return Lookup((found, missing), step)
+
+
+def where(call: object, test: Callable[..., object], *, name: str) -> Where:
+    """Selects the uses of `call` whose arguments pass `test`, as a call of their own."""
+    return Where(call, test, name)
+
+
+def returns(value: object) -> Returns:
+    """Declares a refusal that the call reports with this result instead of an exception."""
+    return Returns(value)
+
+
+@dataclass(eq=False)
+class Declared:
+    """A declared call. `target` is the object by which the user named it."""
+
+    target: Any
+    name: str
+    role: str
+    compensation: Declared | None = None
+    fallback: Declared | None = None
+    optional: bool = False
+    idempotent: bool = False
+    results: tuple[object, ...] = ()
+    refusals: tuple[object, ...] = ()
+    errors: tuple[object, ...] | None = None
+    """None stands for the default errors of the runtime."""
+    line: int = 0
+    looks_up: Declared | None = None
+    intended: tuple[object, ...] = ()
+    timeout_removed: bool = False
+
+    def to_json(self) -> dict[str, object]:
+        fields = {
+            "name": self.name,
+            "role": self.role,
+            "compensation": self.compensation and self.compensation.name,
+            "fallback": self.fallback and self.fallback.name,
+            "optional": self.optional,
+            "idempotent": self.idempotent,
+            "line": self.line,
+            "looks_up": self.looks_up and self.looks_up.name,
+            "intended": list(self.intended),
+            "timeout_removed": self.timeout_removed,
+        }
+        return {key: value for key, value in fields.items() if value}
+
+    def sample(self, value: Any, args: Sequence[object], kwargs: Mapping[str, object]) -> object:
+        """Returns a copy of a declared result, or calls it with the arguments if it is a function."""
+        if not inspect.isroutine(value) and not isinstance(value, functools.partial):
+            return fresh(value)
+        try:
+            return value(*args, **kwargs)
+        except Exception as error:
+            message = f"the function that gives the result of `{self.name}` raised {error!r}"
+            raise DeclarationError(f"{message}; it must accept the arguments of the call") from error
+
+    def exception(self, cause: object) -> BaseException:
+        """Returns the exception for a declared class or instance. The message of a new one names the call."""
+        if isinstance(cause, BaseException):
+            cause.__context__ = cause.__cause__ = None
+            return cause.with_traceback(None)
+        if not isinstance(cause, type) or not issubclass(cause, BaseException):
+            message = f"{cause!r} is not a failure of `{self.name}`"
+            raise DeclarationError(f"{message}; use an exception, its class or, for a refusal, `returns(value)`")
+        for args in ([f"{self.name} failed"], []):
+            try:
+                return cause(*args)
+            except Exception:
+                continue
+        raise DeclarationError(f"`{cause.__name__}` cannot be created from a message; declare an instance of it")
+
+
+def declare(options: Mapping[str, Any], name_of: Any) -> list[Declared]:
+    """Returns the calls that the options of `Saga` declare. `name_of(target)` names one, or rejects it."""
+    calls: list[Declared] = []
+
+    def add(target: object, role: str) -> Declared:
+        for other in calls:
+            if other.target == target:
+                if role == other.role == "compensation":
+                    return other
+                roles = f"as {_ROLES[other.role]} and again as {_ROLES[role]}"
+                raise DeclarationError(f"`{other.name}` is declared {roles}; select each use with `where(...)`")
+        calls.append(Declared(target, name_of(target), role))
+        return calls[-1]
+
+    def find(target: object, option: str, role: str | None = None) -> Declared:
+        for call in calls:
+            if call.target == target and role in (None, call.role):
+                return call
+        remedy = "a key of `steps`" if role else "in `steps`, `no_effect` or `handovers`"
+        raise DeclarationError(f"`{option}` names `{name_of(target)}`, which must also be {remedy}")
+
+    for target, compensation in _pairs(options, "steps"):
+        step = add(target, "step")
+        if compensation is not None:
+            step.compensation = add(compensation, "compensation")
+    if not calls:
+        raise DeclarationError("`steps` is empty; map each step to its compensation, or to None if it has none")
+    for option, role in (("no_effect", "no-effect"), ("handovers", "handover")):
+        for target in _list(options[option], option):
+            add(target, role)
+    for target, value in _pairs(options, "results"):
+        find(target, "results").results = value.values if isinstance(value, OneOf) else (value,)
+        if any(isinstance(it, (Returns, OneOf)) for it in find(target, "results").results):
+            raise DeclarationError("`returns` belongs in `refusals`, and `one_of` cannot be nested")
+        if isinstance(value, Lookup):
+            if find(target, "results").role != "no-effect":
+                raise DeclarationError(f"`{name_of(target)}` is a lookup, so it must be in `no_effect`")
+            find(target, "results").looks_up = find(value.step, "lookup", "step")
+    for target, words in _pairs(options, "intended"):
+        _intend(find(target, "intended"), words)
+    for option in ("refusals", "errors"):
+        for target, causes in _pairs(options, option):
+            setattr(find(target, option), option, _list(causes, f"{option}[{name_of(target)}]"))
+    for target, other in _pairs(options, "fallbacks"):
+        if target == other:
+            raise DeclarationError(f"`{name_of(target)}` cannot be its own fallback")
+        find(target, "fallbacks", "step").fallback = find(other, "fallbacks", "step")
+    for target in _list(options["optional"], "optional"):
+        find(target, "optional", "step").optional = True
+    for target in _list(options["idempotent"], "idempotent"):
+        find(target, "idempotent").idempotent = True
+    return calls
+
+
+def _intend(call: Declared, words: object) -> None:
+    call.intended = _list(words, f"intended[{call.name}]")
+    for word in call.intended:
+        if _INTENTIONS.get(str(word)) != call.role:
+            known = ", ".join(f'"{it}" for a {role}' for it, role in _INTENTIONS.items())
+            raise DeclarationError(f"`intended` cannot have {word!r} for `{call.name}`; use {known}")
+
+
+def acceptances(findings: object, calls: Sequence[Declared]) -> list[dict[str, object]]:
+    """Returns the option `accepted` in the form that a recording has."""
+
+    def name(task: object) -> str:
+        known = next((it.name for it in calls if it.target == task), task)
+        if not isinstance(known, str):
+            shown = getattr(task, "__name__", repr(task))
+            raise DeclarationError(f"`accepted` names `{shown}`; use a declared call, or its name")
+        return known
+
+    accepted: list[dict[str, object]] = []
+    for it in _list(findings, "accepted"):
+        if not isinstance(it, Finding) or not isinstance(it.kind, str):
+            raise DeclarationError('each item of `accepted` must be `finding("kind", call, reason="...")`')
+        if not isinstance(it.reason, str) or not it.reason.strip():
+            raise DeclarationError(f"the accepted finding `{it.kind}` has no reason; say why it is acceptable")
+        accepted.append({"kind": it.kind, "tasks": [name(task) for task in it.tasks], "reason": it.reason})
+    return accepted
+
+
+def _pairs(options: Mapping[str, Any], option: str) -> Iterable[tuple[Any, Any]]:
+    value = options[option]
+    if value is not None and not isinstance(value, Mapping):
+        raise DeclarationError(f"`{option}` must be a dictionary whose keys are calls")
+    return (value or {}).items()
+
+
+def _list(value: object, option: str) -> tuple[object, ...]:
+    if not isinstance(value, (list, tuple)):
+        raise DeclarationError(f"`{option}` must be a list")
+    return tuple(value)
