@@ -8,6 +8,7 @@ use coordinator_core::{
     scenario::{Invalid, Scenario},
     simulate::{is_recorded, simulate},
 };
+use serde::Serialize;
 
 use crate::{
     answer::{Answer, Problem, Status, json},
@@ -106,12 +107,23 @@ fn read(text: &str) -> Result<Scenario, Problem> {
 }
 
 /// Returns the JSON of a report, with the reason why each run is not the same test, or null.
-fn with_differences(report: &Comparison, differences: Vec<Option<String>>) -> serde_json::Value {
-    let mut value = serde_json::json!(report);
-    for (place, why) in differences.into_iter().enumerate() {
-        value["runs"][place]["not_same_test"] = why.into();
+fn with_differences(report: &Comparison, differences: Vec<Option<String>>) -> impl Serialize {
+    #[derive(Serialize)]
+    struct Run<R> {
+        #[serde(flatten)]
+        run: R,
+        not_same_test: Option<String>,
     }
-    value
+    #[derive(Serialize)]
+    struct Report<R, M, D> {
+        runs: Vec<Run<R>>,
+        measures: M,
+        divergence: D,
+    }
+
+    let Comparison { runs, measures, divergence } = report;
+    let runs = runs.iter().zip(differences).map(|(run, not_same_test)| Run { run, not_same_test });
+    Report { runs: runs.collect(), measures, divergence }
 }
 
 /// Replaces the outcome of each run that is not the same test with the reason.

@@ -42,7 +42,7 @@ pub(crate) use reorder::{on_one_shard, without_order};
 pub use repairs::{Repair, repairs};
 use scheduler::{Due, Scheduler};
 pub use to_interventions::steer;
-pub(crate) use translation::{Translation, in_order_of_time};
+pub(crate) use translation::{Translation, coordinator, in_order_of_time};
 pub use workflow::workflow_scenario;
 
 use crate::{

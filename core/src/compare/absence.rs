@@ -6,6 +6,8 @@ use crate::{
     fault::{ActionError, Fault, Label},
     protocol::{ProcessId, Role, Setup},
     scenario::{NoPlace, Scenario},
+    simulate::coordinator,
+    trace::Trace,
 };
 
 /// Explains why a fault from a run with the processes of `origin` has no meaning in `run`.
@@ -46,6 +48,33 @@ pub(super) fn refused(origin: &Setup, fault: &Fault, run: &Scenario, why: Action
         }
         _ => why.words(&run.setup()),
     }
+}
+
+/// Explains why a crash or a partition in `run` affects other processes than in `other`, if the
+/// two runs place their coordinators and workers on machines differently.
+pub(super) fn other_machines(
+    (run, own): (&Trace, Fault),
+    (other, theirs): (&Trace, Fault),
+) -> Option<String> {
+    let leaders = coordinator(&run.setup).zip(coordinator(&other.setup));
+    let workers = run.setup.workers().into_iter().zip(other.setup.workers());
+    let mut pairs = leaders.into_iter().chain(workers);
+
+    let (sharing, id) = pairs.find_map(|(here, there)| match (own, theirs) {
+        (Fault::Crash(own), Fault::Crash(theirs)) => (other.setup.share_host(theirs, there)
+            && !run.setup.share_host(own, here))
+        .then_some((other, there)),
+        (Fault::Cut { from, to, .. }, Fault::Cut { from: near, to: far, .. }) => {
+            let has_moved = (near.contains(there) && to.contains(here))
+                || (far.contains(there) && from.contains(here));
+            let mates = |trace: &Trace, id| trace.setup.on_host_of(id).len();
+            (has_moved && mates(run, here) > mates(other, there)).then_some((run, here))
+        }
+        _ => None,
+    })?;
+
+    let names = sharing.setup.names(sharing.setup.on_host_of(id));
+    Some(format!("{names} share a machine in {}", name(&sharing.scenario)))
 }
 
 /// Returns the name of a run's variant as the subject of a clause, such as `Saga (orchestrated)`.

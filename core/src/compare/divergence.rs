@@ -44,9 +44,20 @@ enum Subject {
 ///
 /// Each process is compared by its state at the last fault, and by the order in which it then
 /// decides, blocks, applies steps or undoes them. Timing is ignored. For protocols in which some
-/// participants never decide, the transaction leaders are compared instead.
+/// participants never decide, the transaction leaders are compared instead, and then the
+/// participants if one is left blocked or a leader never decides.
 pub fn divergence(traces: &[&Trace]) -> Option<Vec<Parting>> {
-    let subjects = subjects(traces);
+    let has_no_outcome = |trace: &Trace| {
+        turns(trace, Subject::Leader(0)).is_empty() || !trace.blocked_at(trace.len()).is_empty()
+    };
+    first_parting(traces, &subjects(traces)).or_else(|| {
+        traces.iter().find(|trace| has_no_outcome(trace))?;
+        let workers = traces.iter().map(|trace| trace.setup.workers().len()).min()?;
+        first_parting(traces, &(0..workers as usize).map(Subject::Worker).collect::<Vec<_>>())
+    })
+}
+
+fn first_parting(traces: &[&Trace], subjects: &[Subject]) -> Option<Vec<Parting>> {
     let parted = subjects.iter().filter_map(|subject| {
         let turns: Vec<Vec<Turned>> = traces.iter().map(|trace| turns(trace, *subject)).collect();
         let nth = first_difference(&turns)?;

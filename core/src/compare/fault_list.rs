@@ -36,9 +36,7 @@ struct Origin {
 
 impl Origin {
     fn new(scenario: &Scenario) -> Arc<Self> {
-        let plain = Draft { notes: Notes::default(), ..scenario.draft() };
-        let plain = plain.build().expect("a scenario needs no notes");
-        Arc::new(Self { trace: played(&plain), anchored: played(&anchored(&plain)) })
+        Arc::new(Self { trace: played(scenario), anchored: played(&anchored(scenario)) })
     }
 
     /// Returns whether a run differs from this one at most in its faults, notes and patience.
@@ -54,7 +52,7 @@ impl Origin {
 impl FaultList {
     /// Returns the interventions of a scenario, in the order in which they happen.
     pub fn of(scenario: &Scenario) -> Self {
-        let origin = Origin::new(scenario);
+        let origin = Origin::new(&without_notes(scenario));
         let places = in_order_of_time(&origin.trace).into_iter();
         Self { faults: places.map(|place| SharedFault { origin: origin.clone(), place }).collect() }
     }
@@ -84,6 +82,7 @@ impl FaultList {
             return Err(format!("a comparison has at most {MAX_INTERVENTIONS} faults"));
         }
 
+        let origin = &without_notes(origin);
         let known = self.faults.iter().find(|fault| fault.origin.trace.scenario == *origin);
         let origin = known.map_or_else(|| Origin::new(origin), |fault| fault.origin.clone());
         self.faults.insert(index.min(self.faults.len()), SharedFault { origin, place });
@@ -161,6 +160,10 @@ impl FaultList {
 
         Under { faults: self.faults.iter().zip(places).map(describe).collect(), scenario }
     }
+}
+
+fn without_notes(scenario: &Scenario) -> Scenario {
+    Draft { notes: Notes::default(), ..scenario.draft() }.build().expect("notes are optional")
 }
 
 /// See [`ListedFault::place`].

@@ -49,6 +49,9 @@ impl Under {
 
     /// Creates a run from `choices`, replacing its faults with those of `faults_of`.
     ///
+    /// A translated scenario lists its faults in the order in which they happened. That of a
+    /// built-in protocol omits those that do not happen, and gets enough patience to reach its end.
+    ///
     /// # Errors
     /// If `choices` is not a valid scenario.
     pub fn new(faults_of: &Scenario, choices: &Draft) -> Result<Self, Invalid> {
@@ -124,21 +127,23 @@ impl Side<'_> {
     /// `other` has. Both runs must have the same fault list.
     pub fn difference_from(self, other: Side<'_>) -> Option<String> {
         let mut faults = self.faults.iter().zip(other.faults);
-        let lacking = faults.find_map(|(own, theirs)| match (self.fate(own), other.fate(theirs)) {
-            (FaultFate::Absent(why), FaultFate::Happens(_)) => {
-                other.is_part_of_test(theirs).then_some(why)
+        let lacking = faults.find_map(|(own, theirs)| {
+            let FaultFate::Happens(step) = other.fate(theirs) else { return None };
+            let theirs = other.fault_in(step).filter(is_part_of_test)?;
+            match self.fate(own) {
+                FaultFate::Absent(why) => Some(why),
+                FaultFate::Happens(step) => absence::other_machines(
+                    (self.trace, self.fault_in(step)?),
+                    (other.trace, theirs),
+                ),
             }
-            _ => None,
         });
         lacking.or_else(|| self.lacking_refusal(other.trace))
     }
 
-    /// Returns whether an intervention does more than choose among events that are due anyway.
-    fn is_part_of_test(self, fault: &ListedFault) -> bool {
-        let interventions = &self.trace.scenario.interventions;
-        let own = fault.place.as_ref().ok().and_then(|it| interventions.get(usize::from(*it)));
-        fault.nature != Nature::Order
-            || own.is_some_and(|it| matches!(it.fault, Fault::Delay { .. } | Fault::Fire { .. }))
+    fn fault_in(self, step: u32) -> Option<Fault> {
+        let place = self.trace.steps.get(step as usize)?.intervention?;
+        Some(self.trace.scenario.interventions.get(usize::from(place))?.fault)
     }
 
     fn lacking_refusal(self, other: &Trace) -> Option<String> {
@@ -167,6 +172,11 @@ impl Side<'_> {
         let why = refused.map(|it| it.why.words(&trace.setup));
         FaultFate::Absent(why.unwrap_or_else(|| "the run ends before this point".into()))
     }
+}
+
+/// Returns whether an intervention does more than choose among events that are due anyway.
+fn is_part_of_test(fault: &Fault) -> bool {
+    fault.nature() != Nature::Order || matches!(fault, Fault::Delay { .. } | Fault::Fire { .. })
 }
 
 #[cfg(test)]

@@ -12,6 +12,8 @@ mod triggers;
 
 use alloc::{vec, vec::Vec};
 
+pub(crate) use processes::coordinator;
+
 use super::anchor::{MAX_REPLAYED_STEPS, cost, played, step_of};
 use crate::{
     fault::{ActionError, Nature},
@@ -27,6 +29,8 @@ pub(crate) struct Translation {
     /// The latest replay. A fault changes later messages: a lost vote turns the decision into
     /// ABORT.
     trace: Trace,
+    /// The number of steps up to the last fault that was made in this very run.
+    settled: u32,
     /// The remaining replay budget, in steps.
     left: u64,
 }
@@ -34,7 +38,7 @@ pub(crate) struct Translation {
 impl Translation {
     /// Starts from a scenario without interventions, with room for `count` of them.
     pub(crate) fn new(calm: &Scenario, count: usize) -> Self {
-        Self { slots: vec![None; count], trace: played(calm), left: MAX_REPLAYED_STEPS }
+        Self { slots: vec![None; count], trace: played(calm), settled: 0, left: MAX_REPLAYED_STEPS }
     }
 
     /// Returns the scenario with the interventions so far.
@@ -48,22 +52,27 @@ impl Translation {
         self.slots[..slot].iter().flatten().count()
     }
 
-    /// Fills a slot with the intervention at index `place` of an anchored run. If it happens at
-    /// none of its possible moments, it keeps the last.
+    /// Fills a slot with the intervention at index `place` of an anchored run. If no candidate
+    /// trigger works, the slot keeps the last one tried.
     pub(crate) fn add(&mut self, slot: usize, origin: &Trace, place: usize) -> Result<(), NoPlace> {
         let fault = processes::translated(origin, place, &self.trace)?;
+
+        // Only another protocol, which has its events in another order, may change the settled steps.
+        let is_same_protocol = origin.scenario.protocol == self.trace.scenario.protocol;
+        let earliest = if is_same_protocol { self.settled } else { 0 };
 
         let mut replay = None;
         for trigger in self.moments(origin, place, fault)? {
             self.slots[slot] = Some(Intervention { trigger, fault });
-            replay = self.replay(self.draft());
-            if replay.as_ref().is_none_or(|replay| self.keeps_order(replay, slot, fault)) {
+            replay = self.replay(self.draft(), slot);
+            if replay.as_ref().is_none_or(|replay| self.keeps_order(replay, slot, fault, earliest))
+            {
                 break;
             }
         }
 
         if let Some(replay) = replay {
-            self.trace = replay;
+            self.adopt(replay);
         }
         Ok(())
     }
@@ -79,9 +88,10 @@ impl Translation {
         let patience = &mut draft.environment.patience_ticks;
         *patience = origin.scenario.environment.patience_ticks.max(*patience);
 
-        match self.replay(draft) {
+        match self.replay(draft, slot) {
             Some(replay) if replay.events.starts_with(origin.events_until(step + 1)) => {
-                self.trace = replay;
+                self.adopt(replay);
+                self.settled = step + 1;
             }
             _ => self.slots[slot] = None,
         }
@@ -95,7 +105,7 @@ impl Translation {
         let why = self.trace.refused.iter().find(|it| usize::from(it.intervention) == place)?.why;
 
         self.slots[slot] = None;
-        self.trace = played(&self.draft().build().expect("a valid scenario has lost a fault"));
+        self.trace = played(&self.draft().build().expect("fewer faults are still valid"));
         Some(why)
     }
 
@@ -106,10 +116,30 @@ impl Translation {
             .unwrap_or_else(|_| Trigger::Step(origin.cursor_of(trigger).unwrap_or(0)))
     }
 
-    /// Simulates a draft, unless the budget is spent.
-    fn replay(&mut self, draft: Draft) -> Option<Trace> {
+    /// Simulates a draft in which a slot was just filled, unless the budget is spent. An outage
+    /// whose event the new fault prevents keeps its time instead.
+    fn replay(&mut self, mut draft: Draft, slot: usize) -> Option<Trace> {
         self.left = self.left.checked_sub(cost(&self.trace))?;
-        Some(played(&draft.build().ok()?))
+        let replay = played(&draft.clone().build().ok()?);
+
+        let new = self.place_of(slot);
+        for (step, place, _) in outages(&self.trace).filter(|_| is_commit_or_saga(&replay)) {
+            let place = place + usize::from(place >= new);
+            let refusal = replay.refused.iter().find(|it| usize::from(it.intervention) == place);
+            if refusal.is_some_and(|it| it.why == ActionError::Untriggered) {
+                draft.interventions[place].trigger = triggers::tick(&self.trace, step);
+            }
+        }
+
+        Some(if draft == *replay.scenario { replay } else { played(&draft.build().ok()?) })
+    }
+
+    fn adopt(&mut self, replay: Trace) {
+        for (slot, replayed) in self.slots.iter_mut().flatten().zip(&replay.scenario.interventions)
+        {
+            slot.clone_from(replayed);
+        }
+        self.trace = replay;
     }
 
     /// Returns the triggers to try for a translated fault, best first.
@@ -134,24 +164,24 @@ impl Translation {
 
         let is_other_protocol = origin.scenario.protocol != target.scenario.protocol;
         if is_other_protocol && fault.nature() != Nature::Repair {
-            let earliest = outages(target).last().map_or(0, |(step, ..)| step);
             let own = origin.scenario.interventions[place].fault;
             let cursor = progress::same_cursor(origin, step, own, target);
-            moments.extend(cursor.filter(|it| *it > earliest).map(|it| target.trigger_at(it)));
+            moments.extend(cursor.map(|cursor| target.trigger_at(cursor)));
         }
 
         moments.push(same_delay(origin, step, fault, target));
         Ok(moments)
     }
 
-    /// Returns whether a slot's fault happens in a replay, without preventing an earlier outage or
-    /// changing places with a repair.
-    fn keeps_order(&self, replay: &Trace, slot: usize, fault: Fault) -> bool {
+    /// Returns whether a slot's fault happens in a replay, from the step `earliest` on, without
+    /// preventing an earlier outage or changing places with a repair.
+    fn keeps_order(&self, replay: &Trace, slot: usize, fault: Fault, earliest: u32) -> bool {
         let Some(step) = step_of(replay, self.place_of(slot)) else { return false };
         let mut overtaken = outages(replay).filter(|(other, ..)| *other > step);
         let is_repair = |fault: Fault| fault.nature() == Nature::Repair;
 
-        outages(replay).count() > outages(&self.trace).count()
+        step >= earliest
+            && outages(replay).count() > outages(&self.trace).count()
             && !overtaken.any(|(.., other)| is_repair(fault) || is_repair(other))
     }
 }
@@ -170,8 +200,8 @@ const fn is_outage(fault: Fault) -> bool {
 }
 
 /// Returns the step, the index and the fault of each start and end of an outage.
-fn outages(trace: &Trace) -> impl Iterator<Item = (u32, usize, Fault)> {
-    (0..).zip(&trace.steps).filter_map(|(number, step)| {
+fn outages(trace: &Trace) -> impl DoubleEndedIterator<Item = (u32, usize, Fault)> {
+    (0..trace.len()).zip(&trace.steps).filter_map(|(number, step)| {
         let place = usize::from(step.intervention?);
         let fault = trace.scenario.interventions[place].fault;
         is_outage(fault).then_some((number, place, fault))
@@ -217,13 +247,14 @@ fn same_delay(origin: &Trace, step: u32, fault: Fault, target: &Trace) -> Trigge
         (Fault::Heal, Fault::Cut { .. }) => true,
         _ => fault.nature() != Nature::Repair,
     };
-    let shared =
-        outages(origin).filter(|(here, ..)| *here < step).filter_map(|(here, place, _)| {
-            let earlier = processes::translated(origin, place, target).ok().filter(is_reference)?;
-            let (there, ..) = outages(target).filter(|(.., other)| *other == earlier).last()?;
-            Some((origin.at(here + 1).0, target.at(there + 1).0))
-        });
-    let (here, there) = shared.last().unwrap_or_default();
+    let there: Vec<_> = outages(target).collect();
+    let mut earlier = outages(origin).rev().filter(|(here, ..)| *here < step);
+    let shared = earlier.find_map(|(here, place, _)| {
+        let earlier = processes::translated(origin, place, target).ok().filter(is_reference)?;
+        let (there, ..) = there.iter().rfind(|(.., other)| *other == earlier)?;
+        Some((origin.at(here + 1).0, target.at(there + 1).0))
+    });
+    let (here, there) = shared.unwrap_or_default();
 
     // A timed intervention precedes the events of its tick, so one that followed them all needs the
     // next tick.
@@ -232,6 +263,7 @@ fn same_delay(origin: &Trace, step: u32, fault: Fault, target: &Trace) -> Trigge
     let is_last = origin.at(step) == now && rest.all(|other| other.intervention.is_some());
     let tick = there.saturating_add(now.0 - here + u32::from(is_last));
 
-    let earliest = outages(target).last().map_or(0, |(step, ..)| target.at(step + 1).0 + 1);
+    let last = target.steps.iter().rfind(|step| step.intervention.is_some());
+    let earliest = last.map_or(0, |step| step.at.0.saturating_add(1));
     Trigger::Tick(tick.max(earliest).min(MAX_TICK))
 }

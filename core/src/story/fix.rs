@@ -153,6 +153,10 @@ impl Broken<'_> {
         let mut blocking = None;
         for (variant, choices) in variants::near(&mistake::without_any(&self.trace.scenario)) {
             let Some(replay) = self.if_mended(self.faults.under(&choices)) else { continue };
+            if self.is_outrun(&replay.trace) {
+                continue;
+            }
+
             let fix =
                 || self.fix([variant.wrong, variant.right], &replay, Change::Variant(variant.name));
             match replay.ending {
@@ -162,6 +166,18 @@ impl Broken<'_> {
             }
         }
         blocking
+    }
+
+    /// Returns whether a participant that is blocked in the run has decided before the last crash or
+    /// partition of a replay. That variant is then only faster.
+    fn is_outrun(&self, replay: &Trace) -> bool {
+        let is_outage = |event: &Event| matches!(event, Event::Crashed { .. } | Event::Cut { .. });
+        let earlier = &replay.events[..replay.events.iter().rposition(is_outage).unwrap_or(0)];
+        let has_decided =
+            |id| earlier.iter().any(|it| it.process() == Some(id) && it.new_decision().is_some());
+
+        let mut workers = self.trace.setup.workers().into_iter().zip(replay.setup.workers());
+        workers.any(|(own, other)| self.verdict.blocked.contains(own) && has_decided(other))
     }
 
     /// Returns a replay if it has the faults that matter and ends better.
@@ -175,9 +191,6 @@ impl Broken<'_> {
         // Another variant may put a participant on another machine, where a crash no longer reaches
         // it.
         let has_same_crashes = crashed_workers(&replay.trace) == crashed_workers(self.trace);
-        // A partition is not the same if the variant has more processes, and those can still reach
-        // both sides.
-        let has_same_cuts = total_cuts(&replay.trace) >= total_cuts(self.trace);
         let has_needed_faults = || {
             replay.has_all_faults()
                 || (replay.has_other_faults
@@ -185,7 +198,7 @@ impl Broken<'_> {
                     && recurs_without(self.trace, &self.verdict, &replay.untriggered))
         };
 
-        (is_better && has_same_crashes && has_same_cuts && has_needed_faults()).then_some(replay)
+        (is_better && has_same_crashes && has_needed_faults()).then_some(replay)
     }
 
     fn fix(&self, [wrong, right]: [&str; 2], replay: &Variation, change: Change) -> Fix {
@@ -303,13 +316,6 @@ fn guarantee(broken: &Trace, property: &Property) -> Option<&'static str> {
         "S4" => "no step takes effect after its compensation",
         _ => return None,
     })
-}
-
-/// Counts the cuts that have every process on one of their sides.
-fn total_cuts(trace: &Trace) -> usize {
-    let all = trace.setup.ids().collect();
-    let is_total = |it: &&Event| matches!(it, Event::Cut { from, to } if from.union(*to) == all);
-    trace.events.iter().filter(is_total).count()
 }
 
 /// Returns whether each participant crashes.

@@ -178,3 +178,10 @@ fn a_moved_crash_keeps_its_downtime_and_plays_as_the_map_predicts() {
         assert!(MovedCrash::of(&simulate(&library(id))).is_none(), "{id}");
     }
 }
+
+#[test]
+fn a_variant_that_merely_finishes_before_the_partition_is_no_fix() {
+    let trace = run("protocol: 3pc-quorum\nat tick 67: cut the network between p3 and C, p1, p2");
+    assert_eq!(Ending::of_run(&trace), Ending::Blocked);
+    assert_eq!(Fix::of(&trace).map(|fix| fix.sentence), None);
+}

@@ -1,9 +1,9 @@
 //! The faults of a coordinator become those of an orchestrator, and back.
 
 use coordinator_core::{
-    compare::Under,
+    compare::{Side, Under, as_variant, divergence},
     protocol::{ProcessId, ProcessSet},
-    scenario::{Fault, Trigger},
+    scenario::{Fault, Scenario, Trigger},
     simulate::{edited, simulate},
     story::Ending,
     trace::Trace,
@@ -95,4 +95,46 @@ fn a_crash_after_the_last_commit_blocks_nobody_at_any_size() {
         assert!(!trace.snapshot(trace.len()).processes[LEADER.index()].up);
         assert_eq!(trace.blocked_at(trace.len()), ProcessSet::EMPTY, "{size}");
     }
+}
+
+/// Returns a run, its translation to a variant, and the reason why that is not the same test.
+fn compared(text: &str, variant: &str) -> (Trace, Trace, Option<String>) {
+    let own = Under::its_own(Scenario::from_text(text).expect("it is a scenario"));
+    let choices = as_variant(&own.scenario, variant).expect("it is a variant");
+    let under = Under::new(&own.scenario, &choices).expect("it is valid");
+
+    let [origin, trace] = [&own, &under].map(|run| simulate(&run.scenario));
+    let side = Side { trace: &trace, faults: &under.faults };
+    let difference = side.difference_from(Side { trace: &origin, faults: &own.faults });
+    (origin, trace, difference)
+}
+
+#[test]
+fn a_crash_of_the_last_participant_does_not_postpone_that_of_the_orchestrator() {
+    for moment in ["just after C receives its 1st vote", "just after C's 1st log write"] {
+        let first = "protocol: 2pc\nonce the 1st message from p3 to C is in flight: crash p3";
+        let (origin, saga, difference) = compared(&format!("{first}\n{moment}: crash C"), SAGA);
+
+        assert_eq!((Ending::of_run(&saga), difference), (Ending::Undecided, None), "{moment}");
+        assert!(divergence(&[&origin, &saga]).is_some(), "{moment}");
+    }
+}
+
+#[test]
+fn a_crash_that_spares_a_process_of_its_machine_is_not_the_same_test() {
+    let text = "protocol: paxos-commit\nmachines: colocated\nat tick 30: crash p1";
+    let (.., difference) = compared(text, "2pc");
+    assert_eq!(difference.as_deref(), Some("L, p1 and a1 share a machine in Paxos Commit"));
+}
+
+#[test]
+fn a_crash_during_a_rollback_stays_there() {
+    let text = "protocol: saga-orchestrated\nvotes: yes, yes, no\n\
+        once the 2nd message from O to s1 is in flight: crash s1";
+    let (_, trace, _) = compared(text, "saga-choreographed");
+
+    let crash =
+        trace.steps.iter().position(|step| step.intervention.is_some()).expect("it happens");
+    let refusal = trace.messages.iter().find(|it| it.from == ProcessId(3)).expect("s3 answers");
+    assert!((refusal.sent_in as usize) < crash, "{}", trace.scenario.to_text());
 }

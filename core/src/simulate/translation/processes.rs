@@ -44,16 +44,16 @@ pub(super) fn translated(origin: &Trace, place: usize, target: &Trace) -> Result
 /// processes of one machine may have different machines in another run.
 fn crashed(trace: &Trace, place: usize, restarted: ProcessId) -> ProcessId {
     let restart = step_of(trace, place);
-    let earlier = outages(trace).filter(|(step, ..)| Some(*step) < restart);
-    let named = earlier.filter_map(|(.., fault)| match fault {
+    let mut earlier = outages(trace).rev().filter(|(step, ..)| Some(*step) < restart);
+    let named = earlier.find_map(|(.., fault)| match fault {
         Fault::Crash(id) if trace.setup.share_host(id, restarted) => Some(id),
         _ => None,
     });
-    named.last().unwrap_or(restarted)
+    named.unwrap_or(restarted)
 }
 
 /// Returns the first coordinator or orchestrator. A choreography and a store have none.
-pub(super) fn coordinator(setup: &Setup) -> Option<ProcessId> {
+pub(crate) fn coordinator(setup: &Setup) -> Option<ProcessId> {
     let leaders = setup.with_role(Role::Coordinator).union(setup.with_role(Role::Orchestrator));
     leaders.into_iter().next()
 }

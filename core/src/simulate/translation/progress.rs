@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::processes::{Counterparts, coordinator};
 use crate::{
     event::Event,
-    protocol::{Phase, ProcessId, ProcessSet, ProtocolFamily},
+    protocol::{Note, Phase, ProcessId, ProcessSet, ProtocolFamily, Work},
     scenario::Fault,
     trace::{Fate, MessageView, Trace},
 };
@@ -35,7 +35,10 @@ pub(super) fn same_cursor(
     }
 
     let is_reached = |milestone: &Option<u32>| milestone.is_some_and(|it| it <= cursor);
-    milestones(target, there)[milestones(origin, here).iter().rposition(is_reached)?]
+    let undoing = rollback(origin, here).iter().rposition(is_reached);
+    undoing.and_then(|nth| rollback(target, there)[nth]).or_else(|| {
+        milestones(target, there)[milestones(origin, here).iter().rposition(is_reached)?]
+    })
 }
 
 /// Returns the machine that crashes, or the side of a cut that loses touch with the rest.
@@ -108,6 +111,22 @@ fn milestones(trace: &Trace, id: ProcessId) -> [Option<u32>; 7] {
     // A participant that votes NO decides before it answers.
     let finished = finished.zip(heard).map(|(finished, heard)| finished.max(heard));
     [Some(START), asked, working, logged, answered, heard, finished]
+}
+
+/// Returns the cursors at which a service is being asked to compensate, works, has logged its
+/// compensation and has answered.
+fn rollback(trace: &Trace, id: ProcessId) -> [Option<u32>; 4] {
+    let working = after_first(trace, id, |it| {
+        matches!(it, Event::WorkBegan { work: Work::Compensate(_), .. })
+    });
+    let logged = after_first(trace, id, |it| {
+        matches!(it, Event::Noted { note: Note::Compensated { .. }, .. })
+    });
+
+    let mut messages = trace.messages.iter().filter(|message| message.phase == Phase::Compensation);
+    let asked = messages.clone().find(|message| message.to == id).map(after_send);
+    let answer = messages.find(|message| message.from == id && logged.is_some());
+    [asked.or(working), working, logged, answer.map(after_send)]
 }
 
 /// The progress of a coordinator or an orchestrator.

@@ -6,7 +6,7 @@ use crate::{
     event::Event,
     num::bounded,
     protocol::{ProcessId, Purpose},
-    scenario::{Fault, Intervention, MessageRef, Named, NoPlace, Trigger},
+    scenario::{Fault, Intervention, MAX_TICK, MessageRef, Named, NoPlace, Trigger},
     simulate::anchor::{cost, own_event, played, step_of},
     trace::{MessageView, Trace, after as trigger_after},
 };
@@ -188,8 +188,9 @@ fn after_vote_elsewhere(
     Some(votes.unwrap_or_else(|| tick(before, step)))
 }
 
-fn tick(before: &Trace, step: u32) -> Trigger {
-    Trigger::Tick(before.at(step + 1).0)
+/// Returns the trigger for the time of a step.
+pub(super) fn tick(before: &Trace, step: u32) -> Trigger {
+    Trigger::Tick(before.at(step + 1).0.min(MAX_TICK))
 }
 
 /// Returns the process whose log write a trigger waits for, and the number of the write.
