@@ -320,6 +320,17 @@ fn has_program(run: &str) -> bool {
     matches!(link::parse(run), Err(LinkError::Protocol(id)) if id == "lab" || id == "program")
 }
 
+/// The length at which a setting is truncated in a notice.
+const MAX_QUOTED: usize = 40;
+
+/// Returns the notice for a setting in a link that cannot be read.
+pub(crate) fn ignored_setting(word: &str) -> String {
+    let word: String = word.chars().take(MAX_QUOTED).collect();
+    format!(
+        "The setting “{word}” in this link is not valid, so it is ignored. Check that you copied the whole link."
+    )
+}
+
 #[cfg(test)]
 mod tests {
     use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Draft};

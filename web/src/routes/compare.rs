@@ -15,7 +15,7 @@ pub(crate) mod cost;
 pub mod lineup;
 mod origins;
 pub mod settings;
-pub(crate) mod table_settings;
+pub(crate) mod unfollowed;
 
 use coordinator_core::{
     explore::{LevelCell, SearchSettings},
@@ -88,7 +88,7 @@ pub(crate) fn matrix_cell(cell: &str) -> String {
 
 /// Returns the id of the cell that the overview's fragment selects.
 pub(crate) fn selected_cell(fragment: &str) -> Option<String> {
-    table_settings::value(fragment, "cell").map(String::from)
+    unfollowed::value(fragment, "cell").map(String::from)
 }
 
 /// Returns the URL of the table of isolation levels.
@@ -257,6 +257,14 @@ mod tests {
         assert!(autoplays("#/compare/2pc-abort,3pc?by=phase&title=flat=1"));
         for rest in ["?at=0", "?by=phase&at=3", "?screen=present", "?runs=1000", ",rubbish"] {
             assert!(!autoplays(&format!("#/compare/2pc-abort,3pc{rest}")), "{rest}");
+        }
+    }
+
+    #[test]
+    fn a_setting_that_cannot_be_read_gets_a_notice() {
+        for setting in ["faults=2…", "faults=3", "at=4|label", "by=phas", "fau", "runs=1000[1]"] {
+            let (_, complaints) = Address::parse(&format!("#/compare/3pc,2pc-abort?{setting}"));
+            assert_eq!(complaints, [crate::routes::ignored_setting(setting)]);
         }
     }
 

@@ -24,8 +24,6 @@ pub enum Opening {
 
 /// The number of participants in a check that names only a protocol.
 const PARTICIPANTS: u8 = 3;
-/// The length at which a setting is truncated in a warning.
-const MAX_QUOTED: usize = 40;
 
 /// Parses a URL. On Check, the name of a protocol or variant stands for its default run with all
 /// votes searched.
@@ -126,15 +124,7 @@ fn warning(route: &Route) -> Option<String> {
         return overridden_setting(&route.query);
     };
 
-    Some(ignored_setting(word))
-}
-
-/// Returns the notice for a setting in a link that cannot be read.
-pub(crate) fn ignored_setting(word: &str) -> String {
-    let word: String = word.chars().take(MAX_QUOTED).collect();
-    format!(
-        "The setting “{word}” in this link is not valid, so it is ignored. Check that you copied the whole link."
-    )
+    Some(routes::ignored_setting(word))
 }
 
 /// Returns the error for a URL that does not contain a valid run.

@@ -42,7 +42,7 @@ pub(super) fn IsolationTable() -> Html {
     let url = use_hash_change(move |fragment| setter.set(compare::isolation_cell(&fragment)));
     use_pasted_link(follow);
     use_page_title(TITLE);
-    let notice = use_link_notice(compare::table_settings::of_isolation);
+    let notice = use_link_notice(compare::unfollowed::of_isolation);
 
     let shown = *selected;
     let results = use_results(shown.shards);

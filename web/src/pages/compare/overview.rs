@@ -43,7 +43,7 @@ pub(super) fn Overview() -> Html {
     let cells = answers.clone();
     let notice = use_link_notice(move |fragment| {
         let is_cell = |id: &str| cells.iter().any(|cell| cell.id.eq_ignore_ascii_case(id));
-        compare::table_settings::of_failures(fragment, is_cell)
+        compare::unfollowed::of_failures(fragment, is_cell)
     });
 
     let find = |id: &str| answers.iter().find(|it| it.id.eq_ignore_ascii_case(id));

@@ -13,8 +13,9 @@ use super::{
     lineup::{self, Lineup},
     origins,
     settings::Settings,
+    unfollowed::{self, Unfollowed},
 };
-use crate::routes::{COMPARE_PAGE, COMPARE_ROUTE, lab};
+use crate::routes::{COMPARE_PAGE, COMPARE_ROUTE, lab, theme::Theme};
 
 /// The default comparison.
 const FIRST: &str = "2pc-coordinator-crash,3pc,paxos-commit";
@@ -57,6 +58,7 @@ impl Address {
         let lock = value("by")
             .and_then(|(_, id)| Lock::ALL.into_iter().find(|it| it.id().eq_ignore_ascii_case(id)));
         let faults = value("origins").and_then(|(_, text)| origins::parse(&decoded(text)));
+        let has_origins = faults.is_some();
         let (mut lineup, mut complaints) =
             lineup(&decoded(runs), number("faults").unwrap_or(1), faults);
         let batch = Settings::of_query(query, lineup.faults_of());
@@ -75,7 +77,39 @@ impl Address {
         let row = number("at").unwrap_or(0);
         let lock = lock.unwrap_or_default();
 
-        (Self { lineup, row, lock, diagram, presented, batch }, complaints)
+        let count = if runs.is_empty() { MOST_RUNS } else { decoded(runs).split(',').count() };
+        let address = Self { lineup, row, lock, diagram, presented, batch };
+        let unfollowed = unfollowed::first(text, |setting, key, value| {
+            let is_followed = match key {
+                "origins" => has_origins,
+                "faults" => value.parse().is_ok_and(|nth| (1..=count).contains(&nth)),
+                _ => address.follows(key, value),
+            };
+            let is_rate = matches!(key, "runs" | "crash" | "loss" | "recover") && batch.is_some();
+            let is_clamped = is_rate && value.parse::<u32>().is_ok();
+            let unfollowed = if is_clamped { Unfollowed::Clamped } else { Unfollowed::Ignored };
+            (!is_followed).then(|| unfollowed(setting.into()))
+        });
+        complaints.extend(unfollowed.map(|setting| setting.notice()));
+        (address, complaints)
+    }
+
+    /// Returns whether a setting of the view or of the batch has had its effect.
+    fn follows(&self, key: &str, value: &str) -> bool {
+        let is = |known: &str| value.eq_ignore_ascii_case(known);
+        match key {
+            "title" => true,
+            "at" => value.parse() == Ok(self.row),
+            "by" => is(self.lock.id()),
+            "view" => self.diagram,
+            "screen" => self.presented,
+            "theme" => Theme::ALL.into_iter().any(|theme| is(theme.name())),
+            "loss" if value == "0" => self.batch.is_some(),
+            _ => {
+                let written = self.batch.map(|batch| format!("?{batch}")).unwrap_or_default();
+                unfollowed::value(&written, key).is_some_and(is)
+            }
+        }
     }
 }
 

@@ -10,7 +10,7 @@ use coordinator_core::protocol::Convention;
 
 use super::{
     OVERVIEW, names_overview, pairs,
-    table_settings::{self, Unfollowed},
+    unfollowed::{self, Unfollowed},
 };
 
 /// The setting that opens the cost view.
@@ -154,7 +154,7 @@ impl CostSettings {
     /// Parses a fragment. A number of participants that is out of range becomes the nearest valid
     /// one.
     pub(crate) fn parse(fragment: &str) -> Self {
-        let value = |key| table_settings::value(fragment, key);
+        let value = |key| unfollowed::value(fragment, key);
         let is = |key, wanted| value(key).is_some_and(|found| found.eq_ignore_ascii_case(wanted));
         let default = Self::default();
 
@@ -180,7 +180,7 @@ impl CostSettings {
     /// Returns the first setting of a fragment that [`Self::parse`] does not follow.
     pub(crate) fn unfollowed(fragment: &str) -> Option<Unfollowed> {
         let shown = Self::parse(fragment);
-        table_settings::first(fragment, |setting, key, value| {
+        unfollowed::first(fragment, |setting, key, value| {
             let is = |id: &str| value.eq_ignore_ascii_case(id);
             let is_followed = match key {
                 "n" => match value.parse::<u64>() {

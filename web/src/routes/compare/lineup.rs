@@ -182,7 +182,7 @@ impl Lineup {
         let source = &self.runs[self.source];
         let Some(choices) = as_variant(source, variant) else { return Ok(vec![]) };
 
-        self.runs[place] = edited(source, |draft| *draft = choices).draft.build()?;
+        self.runs[place] = self.edited(self.source, |draft| *draft = choices)?;
         Ok(self.update())
     }
 
@@ -200,10 +200,20 @@ impl Lineup {
     /// Gives every run this number of participants.
     pub(crate) fn resize(&mut self, size: u8) -> Result<Vec<String>, Invalid> {
         let resize = |draft: &mut Draft| draft.votes.resize(size.into(), WorkOutcome::Done);
-        let runs = self.runs.iter().map(|run| edited(run, resize).draft.build());
+        let runs = (0..self.runs.len()).map(|place| self.edited(place, resize));
 
         self.runs = runs.collect::<Result<_, _>>()?;
         Ok(self.update())
+    }
+
+    /// Returns the settings of a run after an edit. Its notes may name events that only the faults
+    /// cause, so the edit starts from the run with faults.
+    fn edited(&self, place: usize, change: impl FnOnce(&mut Draft)) -> Result<Scenario, Invalid> {
+        let mut draft = self.runs[place].draft();
+        change(&mut draft);
+
+        let draft = edited(&self.translated[place].scenario, |own| *own = draft).draft;
+        Draft { interventions: vec![], ..draft }.build()
     }
 
     /// Sets the vote of the nth participant or service in every run. A run that has no such vote
@@ -254,10 +264,13 @@ impl Lineup {
         };
         let index = (last.map_or(0, |last| last + 1)..listed.len()).find(is_later);
 
-        self.faults.insert(index.unwrap_or(listed.len()), &after.scenario, new)?;
-        if origins::count(&self.faults) > MAX_ORIGINS {
+        let mut faults = self.faults.clone();
+        faults.insert(index.unwrap_or(listed.len()), &after.scenario, new)?;
+        if origins::count(&faults) > MAX_ORIGINS {
             return Err(format!("at most {MAX_ORIGINS} faults can be added to a comparison"));
         }
+
+        self.faults = faults;
         Ok(self.update())
     }
 

@@ -3,10 +3,8 @@
 use yew::prelude::*;
 
 use crate::{
-    hooks::use_hash_change::use_hash_change,
-    platform::page,
-    routes::compare::table_settings::Unfollowed,
-    run::{opening::ignored_setting, store::Dispatch},
+    hooks::use_hash_change::use_hash_change, platform::page,
+    routes::compare::unfollowed::Unfollowed, run::store::Dispatch,
     widgets::controls::notices::notice,
 };
 
@@ -18,12 +16,7 @@ pub(crate) fn use_link_notice(check: impl Fn(&str) -> Option<Unfollowed> + 'stat
     let setter = found.setter();
     use_hash_change(move |fragment| setter.set(check(&fragment)));
 
-    let words = found.as_ref().map(|setting| match setting {
-        Unfollowed::Ignored(setting) => ignored_setting(setting),
-        Unfollowed::Clamped(setting) => format!(
-            "The setting “{setting}” in this link is out of range, so the nearest valid number is used."
-        ),
-    });
+    let words = found.as_ref().map(Unfollowed::notice);
     let dismiss = Dispatch::Pane(Callback::from(move |_| found.set(None)));
     html! {
         if let Some(words) = words {

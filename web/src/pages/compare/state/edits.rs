@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use coordinator_core::{compare::FaultFate, fault::Nature};
 use yew::Reducible;
 
 use super::{Pane, State};
@@ -83,8 +84,9 @@ impl State {
         let before = pane.state.clone();
         // A run that has ended before the others counts as playing, so that an action that pauses
         // it, such as opening a menu, also pauses them.
+        let made = action.clone();
         let mut after =
-            Rc::new(RunState { playing: self.playing, ..(*before).clone() }).reduce(action.clone());
+            Rc::new(RunState { playing: self.playing, ..(*before).clone() }).reduce(action);
         let goes_on = after.playing;
 
         // Move the pane's notice to the comparison, which shows one notice for all panes.
@@ -95,15 +97,15 @@ impl State {
 
         if after.run.scenario() != before.run.scenario() {
             let shown = self.panes.clone();
-            self.change(|lineup| share(lineup, place, &shown[place], &action, &after.run));
+            self.change(|lineup| share(lineup, place, &shown[place], &made, &after.run));
             let lost = self.notice.take();
 
             // A pane reports the removal of a fault that other panes may keep.
             let count = |run: &RunState| run.run.scenario().interventions.len();
-            let added = usize::from(!matches!(action, RunAction::SetVote(..)));
+            let added = usize::from(!matches!(made, RunAction::SetVote(..)));
             let notice = notice.filter(|_| count(&after) >= count(&before) + added);
 
-            self.go(self.row_of(place, after.cursor));
+            self.go(self.row_after_change(place, after.cursor));
             self.notice = lost.or(notice).or_else(|| self.rewound(&shown, place));
             self.playing = goes_on;
             return self.stand(self.row);
@@ -116,6 +118,21 @@ impl State {
         self.playing = goes_on;
         self.stand(self.row);
         self.notice = notice.or_else(|| self.notice.take());
+    }
+
+    /// Returns the row that shows a cursor of the pane `place`. If that follows a repair, the row
+    /// shows the repair in every pane.
+    fn row_after_change(&self, place: usize, cursor: u32) -> usize {
+        let own = &self.panes[place];
+        let repair = own.fates.iter().zip(&own.under.faults).position(|(fate, fault)| {
+            fault.nature == Nature::Repair && *fate == FaultFate::Happens(cursor.saturating_sub(1))
+        });
+
+        let rows = self.panes.iter().enumerate().filter_map(|(other, pane)| {
+            let FaultFate::Happens(step) = pane.fates[repair?] else { return None };
+            Some(self.row_of(other, step + 1))
+        });
+        rows.max().unwrap_or_else(|| self.row_of(place, cursor))
     }
 
     /// Returns a notice if a fault in the pane `place` has changed steps that other panes had

@@ -7,6 +7,10 @@ use super::*;
 const VARIANTS: [&str; 6] =
     ["2pc", "3pc", "3pc-quorum", "paxos-commit", "saga-orchestrated", "saga-choreographed"];
 
+fn of(runs: &str) -> Rc<State> {
+    open(&crate::routes::comparison(runs))
+}
+
 fn digests(state: &State) -> Vec<u32> {
     state.panes.iter().map(|pane| pane.state.run.digest).collect()
 }
@@ -96,7 +100,7 @@ fn a_fault_that_fits_one_pane_changes_no_other_and_the_link_keeps_every_trace() 
     let mut private = 0;
     for pair in pairs.cycle().take(cases.unwrap_or(256) / 2) {
         let size = bounded(2 + random.below(4));
-        let state = open(&format!("#/compare/{pair}")).reduce(Action::Resize(size));
+        let state = of(&pair).reduce(Action::Resize(size));
         private += play_randomly(state, &mut random);
     }
     assert!(private > 0);
@@ -104,7 +108,7 @@ fn a_fault_that_fits_one_pane_changes_no_other_and_the_link_keeps_every_trace() 
 
 /// Cuts Shipping off in 2PC while its vote is in flight, and then crashes an acceptor.
 fn with_two_origins() -> Rc<State> {
-    let state = open("#/compare/2pc-commit,3pc,paxos-commit");
+    let state = of("2pc-commit,3pc,paxos-commit");
     let state = inject(&state, 0, 19, isolation(trace(&state, 0), ProcessId(3)));
 
     let paxos = trace(&state, 2);
@@ -151,7 +155,7 @@ fn a_link_whose_origins_are_cut_short_gets_a_notice() {
 
 #[test]
 fn a_saga_gets_the_crash_unless_it_has_no_orchestrator() {
-    let state = open("#/compare/2pc-coordinator-crash,saga-orchestrated,saga-choreographed");
+    let state = of("2pc-coordinator-crash,saga-orchestrated,saga-choreographed");
     let differences: Vec<_> = state.panes.iter().map(|pane| pane.difference.as_deref()).collect();
 
     assert_eq!(differences, [None, None, Some("Saga (choreographed) has no coordinator")]);
@@ -160,10 +164,26 @@ fn a_saga_gets_the_crash_unless_it_has_no_orchestrator() {
 
 #[test]
 fn a_pane_without_the_refusal_of_another_says_so() {
-    let state = open("#/compare/2pc-abort,3pc-commit");
+    let state = of("2pc-abort,3pc-commit");
     assert!(state.panes[1].difference.as_ref().is_some_and(|why| why.contains("does not refuse")));
 
     let refuse = RunAction::SetVote(ProcessId(2), WorkOutcome::Refused);
-    let state = open("#/compare/2pc-commit,saga-orchestrated").reduce(Action::In(1, refuse));
+    let state = of("2pc-commit,saga-orchestrated").reduce(Action::In(1, refuse));
     assert_eq!(outcomes(&state), ["aborted", "compensated"]);
+}
+
+#[test]
+fn a_crash_does_not_cancel_one_that_was_made_in_another_pane() {
+    let state = inject(&of("2pc-commit,saga-orchestrated"), 0, 7, Fault::Crash(ProcessId(3)));
+    let state = inject(&state, 1, 11, CRASH);
+    assert!(state.panes.iter().all(|pane| pane.fates.len() == 2 && pane.difference.is_none()));
+}
+
+#[test]
+fn a_restart_shows_in_every_pane_at_once() {
+    let state = of("2pc-coordinator-crash,paxos-commit,saga-orchestrated");
+    let state = inject(&state, 0, trace(&state, 0).len(), Fault::Recover(ProcessId(0)));
+    for pane in &state.panes {
+        assert!(pane.state.run.trace.snapshot(pane.state.cursor).processes[0].up);
+    }
 }

@@ -1,6 +1,7 @@
-//! Finds the settings in a link that the Failures, Cost or Isolation view cannot follow.
+//! Finds the settings in a link that a view of Compare cannot follow.
 
 use super::{ISOLATION, isolation_cell, level_cell_id, pairs};
+use crate::routes::ignored_setting;
 
 /// A setting that a view does not follow, such as `n=8…`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -8,6 +9,18 @@ pub(crate) enum Unfollowed {
     Ignored(String),
     /// A number was replaced by the nearest valid one.
     Clamped(String),
+}
+
+impl Unfollowed {
+    /// Returns the sentences that tell the user.
+    pub(crate) fn notice(&self) -> String {
+        match self {
+            Self::Ignored(setting) => ignored_setting(setting),
+            Self::Clamped(setting) => format!(
+                "The setting “{setting}” in this link is out of range, so the nearest valid number is used."
+            ),
+        }
+    }
 }
 
 /// Returns the first setting that `check` rejects, or that contradicts an earlier one. `check`
