@@ -31,6 +31,8 @@ pub(crate) struct Translation {
     trace: Trace,
     /// The number of steps up to the last fault that was made in this very run.
     settled: u32,
+    /// The interventions that followed that fault when it was made. They must not precede it now.
+    postponed: Vec<Intervention>,
     /// The remaining replay budget, in steps.
     left: u64,
 }
@@ -38,7 +40,13 @@ pub(crate) struct Translation {
 impl Translation {
     /// Starts from a scenario without interventions, with room for `count` of them.
     pub(crate) fn new(calm: &Scenario, count: usize) -> Self {
-        Self { slots: vec![None; count], trace: played(calm), settled: 0, left: MAX_REPLAYED_STEPS }
+        Self {
+            slots: vec![None; count],
+            trace: played(calm),
+            settled: 0,
+            postponed: vec![],
+            left: MAX_REPLAYED_STEPS,
+        }
     }
 
     /// Returns the scenario with the interventions so far.
@@ -56,13 +64,16 @@ impl Translation {
     /// trigger works, the slot keeps the last one tried.
     pub(crate) fn add(&mut self, slot: usize, origin: &Trace, place: usize) -> Result<(), NoPlace> {
         let fault = processes::translated(origin, place, &self.trace)?;
+        let mut moments = self.moments(origin, place, fault)?;
 
-        // Only another protocol, which has its events in another order, may change the settled steps.
-        let is_same_protocol = origin.scenario.protocol == self.trace.scenario.protocol;
-        let earliest = if is_same_protocol { self.settled } else { 0 };
+        let mut earliest = 0;
+        if let Some(index) = self.postponed.iter().position(|it| it.fault == fault) {
+            moments.insert(0, self.postponed.remove(index).trigger);
+            earliest = self.settled;
+        }
 
         let mut replay = None;
-        for trigger in self.moments(origin, place, fault)? {
+        for trigger in moments {
             self.slots[slot] = Some(Intervention { trigger, fault });
             replay = self.replay(self.draft(), slot);
             if replay.as_ref().is_none_or(|replay| self.keeps_order(replay, slot, fault, earliest))
@@ -92,6 +103,10 @@ impl Translation {
             Some(replay) if replay.events.starts_with(origin.events_until(step + 1)) => {
                 self.adopt(replay);
                 self.settled = step + 1;
+                let later =
+                    origin.steps[self.settled as usize..].iter().filter_map(|it| it.intervention);
+                let own = &origin.scenario.interventions;
+                self.postponed = later.map(|place| own[usize::from(place)].clone()).collect();
             }
             _ => self.slots[slot] = None,
         }
@@ -127,7 +142,8 @@ impl Translation {
             let place = place + usize::from(place >= new);
             let refusal = replay.refused.iter().find(|it| usize::from(it.intervention) == place);
             if refusal.is_some_and(|it| it.why == ActionError::Untriggered) {
-                draft.interventions[place].trigger = triggers::tick(&self.trace, step);
+                let next_tick = self.trace.at(step + 1).0.saturating_add(1);
+                draft.interventions[place].trigger = Trigger::Tick(next_tick.min(MAX_TICK));
             }
         }
 
@@ -181,7 +197,8 @@ impl Translation {
         let is_repair = |fault: Fault| fault.nature() == Nature::Repair;
 
         step >= earliest
-            && outages(replay).count() > outages(&self.trace).count()
+            && outages(replay).count()
+                >= outages(&self.trace).count() + usize::from(is_outage(fault))
             && !overtaken.any(|(.., other)| is_repair(fault) || is_repair(other))
     }
 }

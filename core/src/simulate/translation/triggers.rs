@@ -188,8 +188,7 @@ fn after_vote_elsewhere(
     Some(votes.unwrap_or_else(|| tick(before, step)))
 }
 
-/// Returns the trigger for the time of a step.
-pub(super) fn tick(before: &Trace, step: u32) -> Trigger {
+fn tick(before: &Trace, step: u32) -> Trigger {
     Trigger::Tick(before.at(step + 1).0.min(MAX_TICK))
 }
 
