@@ -14,7 +14,7 @@ const EXAMPLES: [(&str, &[&str]); 7] = [
     ("The network splits after the votes", &["3pc-split-brain", "2pc"]),
     ("One participant votes NO", &["2pc-abort", "2pc-pa"]),
     ("The last step of a saga is refused", &["saga-refused-late", "saga-choreographed"]),
-    ("The payment service is down for a while", &["checkout-2pc-payment-down", "checkout"]),
+    ("The payment service is down for a while", &["saga-service-down", "2pc"]),
 ];
 
 /// Returns the URL of the first example.

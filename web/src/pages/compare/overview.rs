@@ -93,6 +93,10 @@ pub(super) fn Overview() -> Html {
                     { table(&answers, shown, &select) }
                     <div aria-live="polite" style={row.map(order)}>{ shown.map(Answer::explanation) }</div>
                 </section>
+                <p class="about">
+                    { "A commit protocol needs participants that can prepare, which most external APIs cannot. \
+                       A saga needs steps that can be undone or retried." }
+                </p>
                 { further() }
                 { footer() }
             </main>

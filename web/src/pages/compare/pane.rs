@@ -45,6 +45,8 @@ pub(super) struct PaneProps {
     /// Whether this is the visible pane on narrow screens.
     pub(super) in_front: bool,
     pub(super) removable: bool,
+    /// The index of the database whose lock time every pane shows.
+    pub(super) database: usize,
     /// Whether this run supplies the title and notes.
     pub(super) leads: bool,
     pub(super) dispatch: UseReducerDispatcher<State>,
@@ -104,7 +106,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
                     { causal_past::words(past, &on_run) }
                 }
             </div>
-            { rows(&at) }
+            { rows(&at, props.database) }
             if let Some(request) = state.menu {
                 <ActionMenu run={run.clone()} {cursor} {request} past_of={state.past_of}
                     button={state.fault_button} dispatch={on_run} />

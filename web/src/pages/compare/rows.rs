@@ -1,6 +1,10 @@
 //! The four measures below the picture of a pane, up to its cursor.
 
-use coordinator_core::num::bounded;
+use coordinator_core::{
+    event::Event,
+    num::bounded,
+    protocol::{Decision, Note, OutcomeStatus},
+};
 use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
@@ -13,17 +17,23 @@ use crate::{
     },
     widgets::counters::{
         definition::{Measure, definition},
+        paxos_commit,
         tally::retries,
     },
 };
 
-/// Renders the rows.
-pub(super) fn rows(at: &AtCursor) -> Html {
+/// Renders the rows, with the lock time of the database at index `nth`.
+pub(super) fn rows(at: &AtCursor, nth: usize) -> Html {
     let trace = &at.run.trace;
     let SplitCosts { messages, writes } = SplitCosts::at(trace, at.cursor, &at.costs(CONVENTION));
     let retries = addend(retries(trace, at.cursor), |count| {
         labels::count(bounded(count), "retry", "retries")
     });
+
+    let events = trace.events_until(at.cursor);
+    let is_semantic =
+        events.iter().any(|it| matches!(it, Event::Noted { note: Note::Marked { .. }, .. }));
+    let omits_writes = paxos_commit::applies_to(&at.run) && events.iter().any(is_commit);
 
     html! {
         <dl class="pane-rows">
@@ -33,11 +43,16 @@ pub(super) fn rows(at: &AtCursor) -> Html {
             </div>
             <div>
                 <dt>{ definition(Measure::Writes, "Forced writes") }</dt>
-                <dd>{ writes.leading }{ addend(writes.closing, closing_writes) }</dd>
+                <dd>
+                    { writes.leading }{ addend(writes.closing, closing_writes) }
+                    if omits_writes {
+                        { " " }<small title="The model leaves out the databases’ records of the outcome">{ "+ more afterwards" }</small>
+                    }
+                </dd>
             </div>
-            if let Some(LockTimes { database, locked, half_done }) = LockTimes::at(trace, at.cursor) {
+            if let Some(LockTimes { database, locked, half_done }) = LockTimes::of_row(trace, at.cursor, nth) {
                 <div title="The time for which other buyers of the item wait, behind a database lock or a semantic lock">
-                    <dt>{ format!("{}’s row", trace.setup.display_name(database)) }</dt>
+                    <dt>{ format!("{}’s row", trace.setup.display_name(database)) }{ is_semantic.then_some(" (semantic lock)") }</dt>
                     <dd>{ duration(locked, "locked") }</dd>
                 </div>
                 <div title="The time for which others can see one part of the order without the rest">
@@ -49,6 +64,11 @@ pub(super) fn rows(at: &AtCursor) -> Html {
             }
         </dl>
     }
+}
+
+fn is_commit(event: &Event) -> bool {
+    let committed = OutcomeStatus::Decided(Decision::Commit);
+    matches!(event, Event::Changed { status, .. } if status.outcome_status == committed)
 }
 
 /// Renders a further part of a count, unless it is 0.

@@ -21,7 +21,7 @@ use crate::{
         lab::url_of_source,
     },
     run::{
-        model::labels,
+        model::{labels, lock_time::left_locked},
         store::{Action as RunAction, Notice, State as RunState},
     },
 };
@@ -51,6 +51,8 @@ pub struct State {
     pub batch: Option<Settings>,
     /// The index of the run last acted on, which is the visible one on narrow screens.
     pub front: usize,
+    /// The index of the first database that a run leaves locked, or else 0.
+    pub(super) database: usize,
     /// The current notice.
     pub notice: Option<Notice>,
     /// The notice about a run of the URL that only the Lab can show, and the Lab's URL for that
@@ -100,6 +102,7 @@ impl State {
             diagram,
             batch,
             front: 0,
+            database: 0,
             notice,
             skipped,
             past: vec![],
@@ -237,6 +240,7 @@ impl State {
 
         let traces: Vec<&Trace> = self.panes.iter().map(|it| &it.state.run.trace).collect();
         self.measures = Rc::new(measures(&traces));
+        self.database = traces.iter().copied().filter_map(left_locked).min().unwrap_or(0);
         self.parted = divergence(&traces).map(Rc::new);
         self.front = self.front.min(self.panes.len() - 1);
         self.align();

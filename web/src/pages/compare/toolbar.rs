@@ -82,7 +82,7 @@ fn BreakIt(BreakItProps { state }: &BreakItProps) -> Html {
     let kinds = html! {
         <>
             <ul>{ for offered_buttons(run, &pane.state.rules).map(entry) }</ul>
-            <p class="about">{ format!("You choose the fault in {}, and the other protocols get it too.", name_of(pane)) }</p>
+            <p class="about">{ format!("You choose the fault in {}, and the other protocols get it too if it fits them.", name_of(pane)) }</p>
         </>
     };
     html! { <div class="fault-buttons">{ drop_down(FAULTS, "Break it", kinds) }</div> }

@@ -6,9 +6,12 @@ mod tests;
 use coordinator_core::{
     event::Event,
     protocol::{Decision, Note, OutcomeStatus, ProcessId, ProtocolFamily, Purpose, WorkOutcome},
+    scenario::Fault,
     snapshot::{ProcessView, Snapshot},
     trace::Trace,
 };
+
+use super::system::has_mistake;
 
 /// The total time for which a condition has held, up to a cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +47,7 @@ impl Period {
 /// The effect of a run on other buyers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LockTimes {
-    /// The first database or service.
+    /// The database or service.
     pub(crate) database: ProcessId,
     /// The time for which other buyers wait for its row, behind a database lock or a semantic lock.
     pub(crate) locked: Period,
@@ -53,11 +56,17 @@ pub(crate) struct LockTimes {
 }
 
 impl LockTimes {
-    /// Measures the first `cursor` steps of a built-in commit protocol or saga. Returns `None` for
-    /// other runs: a store has no single order, and a user's program need not report its locks.
+    /// Measures the first database in the first `cursor` steps of a run.
     pub(crate) fn at(trace: &Trace, cursor: u32) -> Option<Self> {
+        Self::of_row(trace, cursor, 0)
+    }
+
+    /// Measures the nth database of a built-in commit protocol, a saga, or a locking store with one
+    /// transaction. Returns `None` for other runs, which have no single order or need not report
+    /// their locks.
+    pub(crate) fn of_row(trace: &Trace, cursor: u32, nth: usize) -> Option<Self> {
         let mut orders = Orders::of(trace)?;
-        let database = trace.setup.workers().into_iter().next()?;
+        let database = trace.setup.workers().into_iter().nth(nth)?;
         let mut times = Self { database, locked: Period::Never, half_done: Period::Never };
         let mut snapshot = trace.snapshot(0);
 
@@ -68,12 +77,19 @@ impl LockTimes {
             }
 
             let elapsed = trace.at(step + 1).0.saturating_sub(trace.at(step).0);
-            let is_locked = is_locked(&snapshot.processes[database.index()]) || orders.is_marked();
+            let is_locked =
+                is_locked(&snapshot.processes[database.index()]) || orders.is_marked(nth);
             times.locked = times.locked.after(elapsed, is_locked);
             times.half_done = times.half_done.after(elapsed, orders.is_half_done(&snapshot));
         }
         Some(times)
     }
+}
+
+/// Returns the index of the first database whose row is still locked when a run ends.
+pub(crate) fn left_locked(trace: &Trace) -> Option<usize> {
+    let last = trace.snapshot(trace.len());
+    trace.setup.workers().into_iter().position(|id| is_locked(&last.processes[id.index()]))
 }
 
 /// Returns whether a database's row is locked. While the database is down or reading its log, the
@@ -87,6 +103,10 @@ fn is_locked(view: &ProcessView) -> bool {
 fn is_prepared(view: &ProcessView) -> bool {
     let has = |purpose| view.log.iter().any(|record| record.purpose == purpose);
     has(Purpose::Prepare) && !has(Purpose::Decision)
+}
+
+const fn loses_data(fault: Fault) -> bool {
+    matches!(fault, Fault::LoseLog(_) | Fault::SetBackLog { .. })
 }
 
 /// The changes that the orders of a run have made.
@@ -125,7 +145,13 @@ impl Orders {
                 let steps = vec![SagaStep::default(); scenario.votes.len()];
                 Some(Self::Sagas(vec![steps; setup.leaders().len() as usize]))
             }
-            ProtocolFamily::Transactions => None,
+            // Two-phase locking hides every change until all shards have it.
+            ProtocolFamily::Transactions => {
+                let is_hidden = scenario.info().id == "kv"
+                    && !has_mistake(scenario)
+                    && !scenario.interventions.iter().any(|it| loses_data(it.fault));
+                (is_hidden && setup.leaders().len() == 1).then_some(Self::Transaction(vec![]))
+            }
         }
     }
 
@@ -155,10 +181,10 @@ impl Orders {
         }
     }
 
-    /// Returns whether a saga holds a semantic lock at the first service.
-    fn is_marked(&self) -> bool {
+    /// Returns whether a saga holds a semantic lock at the nth service.
+    fn is_marked(&self, nth: usize) -> bool {
         let Self::Sagas(sagas) = self else { return false };
-        sagas.iter().filter_map(|steps| steps.first()).any(|step| step.has_semantic_lock)
+        sagas.iter().filter_map(|steps| steps.get(nth)).any(|step| step.has_semantic_lock)
     }
 
     fn is_half_done(&self, snapshot: &Snapshot) -> bool {

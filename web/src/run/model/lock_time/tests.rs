@@ -115,3 +115,15 @@ fn a_crashed_database_keeps_exactly_the_locks_that_its_restart_takes_again() {
         }
     }
 }
+
+#[test]
+fn a_partition_leaves_the_rows_of_its_far_side_locked() {
+    let trace = run("2pc", "at tick 30: cut the network between p2 and C, p1, p3");
+    assert_eq!(left_locked(&trace), Some(1));
+    assert!(matches!(LockTimes::of_row(&trace, trace.len(), 1).unwrap().locked, Open(_)));
+}
+
+#[test]
+fn a_store_keeps_the_stock_locked_while_the_payment_is_down() {
+    assert!(matches!(at_end(&library("checkout-2pc-payment-down")), (Ticks(300..), Never)));
+}
