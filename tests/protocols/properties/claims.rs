@@ -123,7 +123,7 @@ fn a_crash_names_all_receivers_of_a_vote_or_none() {
 #[test]
 fn no_level_is_offered_for_blocking() {
     for name in ["blocked-shard", "blocked-shards"] {
-        assert_told(&file(name), "cannot finish", "Serialisable");
+        assert_told(&file(name), " blocked", "Serialisable");
     }
 }
 
