@@ -63,7 +63,7 @@ pub use crash_map::{CrashMap, CrashMapError, CrashMapper, Moment, MovedCrash};
 use design::DesignNarrator;
 #[doc(hidden)]
 pub use design::design_story;
-pub use fault_sentences::with_faults;
+pub use fault_sentences::{with_faults, with_faults_noting};
 pub use fix::Fix;
 pub use one_shard::OneShard;
 pub use outcome::Ending;

@@ -1,21 +1,53 @@
 //! Applies the values of `--with`.
 
 use coordinator_core::{
+    analysis::narrate,
+    fault::Nature,
     protocol::Role,
     scenario::{Fault, Scenario, Trigger},
-    story::with_faults,
+    story::with_faults_noting,
 };
 
 use crate::answer::{Problem, note, warn};
 
+/// The maximum number of a run's own faults that a note lists.
+const MAX_LISTED: usize = 4;
+
 /// Returns the scenario with the settings and faults of `--with`.
 pub(crate) fn apply(scenario: &Scenario, lines: &[String]) -> Result<Scenario, Problem> {
-    let changed = with_faults(scenario, lines).map_err(Problem::new)?;
+    let inherited = inherited_faults(scenario);
+    let changed =
+        with_faults_noting(scenario, lines, |remark| note(format_args!("note: {remark}")));
+    let changed = changed.map_err(|why| match &inherited {
+        Some(faults) => Problem::new(format_args!("{why} (the run already has {faults})")),
+        None => Problem::new(why),
+    })?;
+
+    // Whoever adds only a repair or a setting knows of the run's faults.
+    let mut added = changed.interventions.iter().skip(scenario.interventions.len());
+    if let Some(faults) = inherited
+        && added.any(|added| added.fault.nature() == Nature::Fault)
+    {
+        note(format_args!("note: --with adds to the faults that the run already has: {faults}"));
+    }
+
     // The lines may replace the scenario's settings, but not each other's.
     changed.overridden_settings(&lines.join("\n")).iter().for_each(warn);
     explain_crashes(&changed, scenario.interventions.len());
     explain_moments(&changed, scenario.interventions.len());
     Ok(changed)
+}
+
+/// Lists the faults of a run, if it has any. The name of a run may look like that of a protocol.
+fn inherited_faults(scenario: &Scenario) -> Option<String> {
+    let setup = scenario.setup();
+    let mut faults =
+        scenario.interventions.iter().filter(|own| own.fault.nature() == Nature::Fault);
+    let phrase = |fault| format!("`{}`", narrate::intervention(&setup, scenario.info(), fault));
+
+    let mut listed: Vec<_> = faults.by_ref().take(MAX_LISTED).map(phrase).collect();
+    listed.extend(faults.next().map(|_| "and more".into()));
+    (!listed.is_empty()).then(|| listed.join(", "))
 }
 
 /// Prints a note for each crash, from intervention `first` on, that may not be what the user meant.

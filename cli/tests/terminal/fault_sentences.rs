@@ -1,5 +1,6 @@
 //! Faults written as sentences, such as `crash p1 after it votes`.
 
+mod ambiguity;
 mod families;
 mod round_trip;
 

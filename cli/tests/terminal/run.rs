@@ -251,3 +251,17 @@ fn an_assertion_that_is_none_is_refused() {
     let why = "coordinator: --assert `blocked(p9)`: column 9: unknown process `p9`; this run has C, p1, p2 and p3.\n";
     assert_eq!(heard.err, why);
 }
+
+#[test]
+fn a_minus_sign_needs_no_spaces() {
+    for (condition, status) in [
+        ("messages <= 4N-1", 1),
+        ("messages = 5n-3", 0),
+        ("messages = 6*(N-1)", 0),
+        ("N-1 = 2", 0),
+        ("messages-N-N = 2N", 0),
+        ("messages = N-", 2),
+    ] {
+        say(&["run", "2pc", "--assert", condition]).exits(status);
+    }
+}

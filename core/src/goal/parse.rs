@@ -148,8 +148,8 @@ impl<'a> Parser<'a> {
                 .error(format!("the expression has more than {MAX_ATOMS} conditions")));
         }
 
-        let (begin, token) = self.scanner.token();
-        let Token::Word(word) = token else {
+        let begin = self.scanner.token().0;
+        let Token::Word(word) = self.scanner.operand() else {
             return self.comparison(depth);
         };
         let word = &*word.to_ascii_lowercase();
@@ -267,7 +267,7 @@ impl<'a> Parser<'a> {
     fn term(&mut self, depth: usize) -> Result<Number, ParseError> {
         let mut product = self.factor(depth)?;
         loop {
-            let next = self.scanner.peek();
+            let next = self.scanner.operand();
             // A literal followed by `N`, as in `4N`, is a product without the `*`.
             let short = matches!((&product, next), (Number::Literal(_), Token::Word("N" | "n")));
             if self.scanner.peek() == Token::Sign('*') {
@@ -284,8 +284,8 @@ impl<'a> Parser<'a> {
             return Err(self.scanner.error(format!("nesting exceeds {MAX_DEPTH} levels")));
         }
 
-        let (begin, token) = self.scanner.token();
-        match token {
+        let begin = self.scanner.token().0;
+        match self.scanner.operand() {
             Token::Digits(digits) => {
                 self.scanner.take();
                 let value = digits.parse().map_err(|_| {
@@ -293,8 +293,8 @@ impl<'a> Parser<'a> {
                 })?;
                 Ok(Number::Literal(value))
             }
-            Token::Word("N" | "n") => {
-                self.scanner.take();
+            Token::Word(word @ ("N" | "n")) => {
+                self.scanner.take_operand(word);
                 Ok(Number::Participants)
             }
             Token::Sign('(') => {
@@ -310,7 +310,7 @@ impl<'a> Parser<'a> {
                     let near = nearest(word, Counter::ALL.into_iter().map(Counter::word));
                     self.scanner.error(unknown("counter", word, near))
                 })?;
-                self.scanner.take();
+                self.scanner.take_operand(word);
 
                 if self.scanner.peek() != Token::Sign('(') {
                     return Ok(Number::Counted(counter, None));

@@ -3,7 +3,7 @@
 use alloc::{borrow::ToOwned, format, string::String};
 use core::fmt;
 
-use super::Comparison;
+use super::{Comparison, Counter};
 
 /// An error from parsing an expression, with its position.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,6 +79,26 @@ impl<'a> Scanner<'a> {
                 Token::Sign(char) | Token::Strange(char) => char.len_utf8(),
                 Token::End => 0,
             };
+    }
+
+    /// Returns the next token where a number is expected. There, a hyphen after `N` or a counter is
+    /// a minus sign, whereas elsewhere it is part of a name.
+    pub(super) fn operand(&self) -> Token<'a> {
+        let is_number = |word: &str| {
+            let mut known = Counter::ALL.into_iter().map(Counter::word).chain(["N"]);
+            known.any(|name| name.eq_ignore_ascii_case(word))
+        };
+        match self.peek() {
+            Token::Word(word) => {
+                Token::Word(word.split('-').next().filter(|head| is_number(head)).unwrap_or(word))
+            }
+            other => other,
+        }
+    }
+
+    /// Consumes a word that [`Self::operand`] has returned.
+    pub(super) fn take_operand(&mut self, word: &str) {
+        self.place = self.token().0 + word.len();
     }
 
     /// Returns the offset of the next token, and the token.

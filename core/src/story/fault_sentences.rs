@@ -4,6 +4,7 @@
 //! replay. The result is an ordinary intervention, which links and files store.
 
 mod activity;
+mod ambiguity;
 mod event;
 mod examples;
 mod grammar;
@@ -56,6 +57,19 @@ const MAX_BRIEF_ERROR: usize = 500;
 /// # Errors
 /// If a line cannot be read, or names an event that is ambiguous or does not happen in the run.
 pub fn with_faults(scenario: &Scenario, lines: &[impl AsRef<str>]) -> Result<Scenario, String> {
+    with_faults_noting(scenario, lines, |_| {})
+}
+
+/// Like [`with_faults`], but calls `note` with a remark on each sentence whose moment is easy to
+/// misjudge, such as one that names the last recipient of a broadcast.
+///
+/// # Errors
+/// Those of [`with_faults`].
+pub fn with_faults_noting(
+    scenario: &Scenario,
+    lines: &[impl AsRef<str>],
+    mut note: impl FnMut(&str),
+) -> Result<Scenario, String> {
     if let Ok(changed) = scenario.with_lines(lines)
         && !has_premature_fault(&changed, scenario.interventions.len())
     {
@@ -79,7 +93,12 @@ pub fn with_faults(scenario: &Scenario, lines: &[impl AsRef<str>]) -> Result<Sce
             Line::Note => base = base.with_lines(&[line])?,
         }
     }
-    resolve(&base, faults)
+
+    let (changed, notes) = resolve(&base, faults)?;
+    for remark in &notes {
+        note(remark);
+    }
+    Ok(changed)
 }
 
 /// Returns whether one of the interventions from index `first` on is due at tick 0, before there is
@@ -145,8 +164,9 @@ fn read<'a>(base: &Scenario, line: &'a str) -> Result<Line<'a>, String> {
     })
 }
 
-/// Resolves the earliest request first, since a fault changes the events after it.
-fn resolve(base: &Scenario, mut faults: Vec<Added<'_>>) -> Result<Scenario, String> {
+/// Resolves the earliest request first, since a fault changes the events after it. Also returns the
+/// notes on the moments.
+fn resolve(base: &Scenario, mut faults: Vec<Added<'_>>) -> Result<(Scenario, Vec<String>), String> {
     if faults.iter().filter(|it| matches!(it, Added::Pending { .. })).count() > MAX_REQUESTS {
         return Err(format!(
             "sentences can add at most {MAX_REQUESTS} faults; write the others as `trigger: fault`"
@@ -155,6 +175,7 @@ fn resolve(base: &Scenario, mut faults: Vec<Added<'_>>) -> Result<Scenario, Stri
 
     let mut trace = replay(base, &faults)?;
     let mut floor = 0;
+    let mut notes = Vec::new();
     while let Some((index, line, placed)) = earliest(&trace, &faults, floor)? {
         let earlier = faults[..index].iter().filter(|it| matches!(it, Added::Resolved(_))).count();
         faults[index] = Added::Resolved(placed.intervention.clone());
@@ -165,8 +186,9 @@ fn resolve(base: &Scenario, mut faults: Vec<Added<'_>>) -> Result<Scenario, Stri
                 .map_err(|why| format!("`{line}`: {why}"))?;
         }
         (trace, floor) = (changed, placed.cursor);
+        notes.extend(placed.note.filter(|note| !notes.contains(note)));
     }
-    Ok(trace.scenario)
+    Ok((trace.scenario, notes))
 }
 
 fn replay(base: &Scenario, faults: &[Added<'_>]) -> Result<Trace, String> {

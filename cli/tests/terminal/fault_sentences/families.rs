@@ -93,6 +93,8 @@ fn the_examples_of_an_error_work_in_its_protocol() {
         let phrases: Vec<_> = examples.split('`').skip(1).step_by(2).collect();
 
         assert!(phrases.len() >= 5, "{why}");
+        assert!(why.contains("`partition ") || why.contains("`isolate "), "{why}");
+        assert_eq!(why.contains("A compensation fails"), name.starts_with("saga"), "{why}");
         for phrase in phrases.iter().filter(|it| !it.starts_with("--")) {
             assert!(with_faults(&run(name), &[phrase]).is_ok(), "{name}: {phrase}");
         }

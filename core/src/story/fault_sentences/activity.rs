@@ -11,13 +11,14 @@ use alloc::{
 use super::event::{Object, Verb};
 use crate::{
     event::{Event, MessageId},
-    protocol::{Phase, ProcessId, ProcessSet, Purpose, WorkOutcome},
+    protocol::{Phase, ProcessId, Purpose, WorkOutcome},
     story::{crash::record_clauses, statement::message, words::push_new},
     trace::Trace,
     vocabulary::{
         commit::Keyword,
         saga::{Call, SagaMessage},
     },
+    words::list,
 };
 
 /// The maximum number of acts that an error lists.
@@ -155,16 +156,12 @@ impl<'a> Activity<'a> {
     pub(super) fn summary(&self, process: ProcessId) -> String {
         let own: Vec<_> = self.by(process).collect();
         let alike = own.chunk_by(|a, b| (a.verb, a.name) == (b.verb, b.name));
-        listed(
-            alike.map(|acts| {
-                self.predicate(&acts[0], acts.iter().filter_map(|it| it.peer).collect())
-            }),
-        )
+        listed(alike.map(|acts| format!("`{}`", self.predicate(acts))))
     }
 
     /// Lists acts, with one phrase for each.
     pub(super) fn predicates(&self, acts: impl Iterator<Item = Act<'a>>) -> String {
-        listed(acts.map(|act| self.predicate(&act, act.peer.into_iter().collect())))
+        listed(acts.map(|act| format!("`{}`", self.predicate(&[act]))))
     }
 
     /// Lists the messages of some sends.
@@ -175,19 +172,35 @@ impl<'a> Activity<'a> {
         }))
     }
 
-    fn predicate(&self, act: &Act<'_>, peers: ProcessSet) -> String {
+    /// Describes an act with its subject, as in `C logs commit`.
+    pub(super) fn clause(&self, act: &Act<'_>) -> String {
+        format!("{} {}", self.trace.setup.name(act.process), self.predicate(&[*act]))
+    }
+
+    /// Lists the receivers or senders of some acts, in the order of the run.
+    pub(super) fn peers(&self, acts: &[Act<'_>]) -> String {
+        let mut names = Vec::new();
+        for peer in acts.iter().filter_map(|act| act.peer) {
+            push_new(&mut names, self.trace.setup.name(peer).to_string());
+        }
+        list(&names)
+    }
+
+    /// Describes one or more acts that differ only in their peers.
+    fn predicate(&self, acts: &[Act<'_>]) -> String {
         let setup = &self.trace.setup;
-        let (name, peer) = (act.name, setup.names(peers));
+        let act = &acts[0];
+        let (name, peer) = (act.name, self.peers(acts));
         match act.verb {
-            Verb::Sends => format!("`sends {name} to {peer}`"),
-            Verb::Receives => format!("`receives {name} from {peer}`"),
-            Verb::Logs => format!("`logs {}`", setup.record_label(name)),
-            Verb::Decides => format!("`decides {name}`"),
-            Verb::TimesOut => "`times out`".into(),
-            Verb::Crashes => "`crashes`".into(),
-            Verb::Restarts => "`restarts`".into(),
-            Verb::BeginsWork => "`begins its work`".into(),
-            Verb::EndsWork => "`finishes its work`".into(),
+            Verb::Sends => format!("sends {name} to {peer}"),
+            Verb::Receives => format!("receives {name} from {peer}"),
+            Verb::Logs => format!("logs {}", setup.record_label(name)),
+            Verb::Decides => format!("decides {name}"),
+            Verb::TimesOut => "times out".into(),
+            Verb::Crashes => "crashes".into(),
+            Verb::Restarts => "restarts".into(),
+            Verb::BeginsWork => "begins its work".into(),
+            Verb::EndsWork => "finishes its work".into(),
         }
     }
 }

@@ -88,10 +88,34 @@ pub(super) struct Object {
     pub(super) is_plural: bool,
 }
 
+/// The way in which a description identifies its process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Subject {
+    /// By a name, a pronoun or a participle, as in `after voting`.
+    Named,
+    /// Not at all, as in `the decision` and `commit is logged`. The fault's process stands in.
+    Omitted,
+    /// By its role, as in `a participant`. The first members of the role stand in.
+    Indefinite,
+}
+
+impl Subject {
+    /// Classifies the words before a predicate.
+    fn of(who: Words<'_>, predicate: Words<'_>) -> Self {
+        match who {
+            [] if fits("decision", predicate) => Self::Omitted,
+            [article] if is_any(article, "the") => Self::Omitted,
+            [count, _] if is_any(count, "a|an") || cardinal(count).is_some() => Self::Indefinite,
+            _ => Self::Named,
+        }
+    }
+}
+
 /// The description of an event at one process.
 #[derive(Clone, Debug)]
 pub(super) struct Description {
     pub(super) process: ProcessId,
+    pub(super) subject: Subject,
     /// The other processes at which the event must happen too.
     pub(super) others: ProcessSet,
     /// `None` if the predicate is not in [`VERBS`]. It may still describe a record of a saga.
@@ -125,6 +149,9 @@ fn by_verb(words: Words<'_>, setup: &Setup, it: Option<ProcessId>) -> Result<Des
     let subject = |words: Words<'_>| match (words, it) {
         ([] | ["the"], Some(it)) => Ok(it),
         ([], None) => Err("the event needs a subject, as in `after p1 votes`".into()),
+        ([pronoun], None) if is_any(pronoun, "it|they") => {
+            Err(format!("`{pronoun}` stands for no single process here; write the name instead"))
+        }
         _ => processes::one(words, setup, it.into_iter().collect()),
     };
 
@@ -134,7 +161,8 @@ fn by_verb(words: Words<'_>, setup: &Setup, it: Option<ProcessId>) -> Result<Des
         && let Some(process) = it
         && let Some(found) = predicate(&[&[*participle], object].concat(), setup, process)
     {
-        return Ok(found);
+        let subject = if fits("its|their *", object) { Subject::Named } else { Subject::Omitted };
+        return Ok(Description { subject, ..found });
     }
 
     let mut problem = None;
@@ -150,7 +178,12 @@ fn by_verb(words: Words<'_>, setup: &Setup, it: Option<ProcessId>) -> Result<Des
         match group.into_iter().next().map_or_else(|| subject(who), Ok) {
             Ok(process) => {
                 let others = group.without(ProcessSet::one(process));
-                return Ok(Description { process, others, ..found });
+                return Ok(Description {
+                    process,
+                    subject: Subject::of(who, rest),
+                    others,
+                    ..found
+                });
             }
             Err(why) if who.len() <= 1 => problem = problem.or(Some(why)),
             Err(_) => {}
@@ -176,6 +209,7 @@ fn description(
     let (predicate, peers) = (joined(words), ProcessSet::EMPTY);
     Description {
         process,
+        subject: Subject::Named,
         others: ProcessSet::EMPTY,
         verb,
         predicate,
@@ -218,9 +252,9 @@ fn predicate(words: Words<'_>, setup: &Setup, process: ProcessId) -> Option<Desc
         Some(Quantity::Nth(count))
     } else if fits("the? anyone|anybody|others|rest", peers) || fits("the? any|other *", peers) {
         None
-    } else if let Ok(peers) = processes::read(peers, setup, ProcessSet::EMPTY) {
-        (found.peers, found.is_exclusive) = (peers, rest.iter().any(is_only));
-        None
+    } else if let Ok(named) = processes::read(peers, setup, ProcessSet::EMPTY) {
+        (found.peers, found.is_exclusive) = (named, rest.iter().any(is_only));
+        fits("all|every|each|both *", peers).then_some(Quantity::All)
     } else {
         return Some(found);
     };
@@ -233,6 +267,14 @@ fn predicate(words: Words<'_>, setup: &Setup, process: ProcessId) -> Option<Desc
 pub(super) fn object(words: Words<'_>) -> Object {
     let (mut rest, mut quantity) = (trimmed(words), Quantity::Unstated);
     while let [first, others @ ..] = rest {
+        // Nothing counts from the end, so `the last two` stays in the name and matches no act.
+        if is_any(first, "last")
+            && (quantity != Quantity::Unstated
+                || others.first().and_then(|word| cardinal(word)).is_some())
+        {
+            break;
+        }
+
         if let Some(nth) = cardinal(first).or_else(|| read_ordinal(first).ok().filter(|it| *it > 0))
         {
             quantity = Quantity::Nth(nth);

@@ -1,10 +1,10 @@
 //! Suggests sentences that work in a run.
 
-use alloc::{format, string::String, vec::Vec};
+use alloc::{boxed::Box, format, string::String, vec::Vec};
 
-use super::{activity::Activity, event::Verb, grammar, placement::place, saga};
+use super::{Added, activity::Activity, event::Verb, grammar, resolve, saga};
 use crate::{
-    protocol::{ProcessId, ProcessSet, Role},
+    protocol::{ProcessId, ProcessSet, Role, WorkOutcome},
     scenario::{Scenario, phrases::Names},
     simulate::simulate_to_end,
 };
@@ -21,7 +21,9 @@ pub(super) fn append(why: &str, base: &Scenario) -> String {
     let mut phrases = Vec::from([
         format!("crash {worker} after it votes"),
         format!("crash {leader} after step 2 completes"),
-        format!("crash {leader} after the first compensation"),
+        format!("partition {worker} from {leader} after it votes"),
+        format!("isolate {worker} after step 1 completes"),
+        format!("the forced write of {worker} fails before it logs commit"),
     ]);
     if let Some(write) = activity.by(chief).find(|act| act.verb == Verb::Logs) {
         phrases.push(format!("crash {leader} before it logs {}", setup.record_label(write.name)));
@@ -29,20 +31,22 @@ pub(super) fn append(why: &str, base: &Scenario) -> String {
     if let Some(send) = activity.by(chief).find(|act| act.verb == Verb::Sends)
         && let Some(peer) = send.peer
     {
-        let message = format!("{} to {}", send.name, setup.name(peer));
-        phrases.push(format!("crash {leader} after it sends {message}"));
-        phrases.push(format!("drop {message}"));
+        phrases.push(format!("drop {} to {}", send.name, setup.name(peer)));
     }
     phrases.retain(|phrase| {
         let requests = grammar::read(phrase, Names { setup, info: base.info() });
-        requests.is_ok_and(|all| all.iter().all(|it| place(&activity, it, 0).is_ok()))
+        let pending = |request| Added::Pending { line: phrase, request: Box::new(request) };
+        requests.is_ok_and(|all| resolve(base, all.into_iter().map(pending).collect()).is_ok())
     });
     phrases.push(format!("crash {worker} after step 5, then restart it"));
 
     let mut advice = String::new();
     if setup.is_built_in_saga() {
         phrases.push(format!("step {} fails", setup.participants));
-        advice = format!(" {}.", saga::how_to_fail(setup));
+        advice = format!(" A compensation fails with `{}`.", saga::failing_compensation(0));
+        if base.votes.iter().all(|vote| *vote == WorkOutcome::Done) {
+            advice = format!("{advice} {}.", saga::how_to_fail(setup));
+        }
     } else if !setup.with_role(Role::Participant).is_empty() && base.info().script.is_none() {
         phrases.push(format!("{worker} votes no"));
     }

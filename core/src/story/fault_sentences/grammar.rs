@@ -19,6 +19,10 @@ use crate::{
 /// The maximum number of words in a sentence. It bounds the ways to match a template.
 const MAX_WORDS: usize = 60;
 
+/// The error for a fault on several messages.
+pub(super) const ONE_MESSAGE: &str =
+    "a fault acts on one message, so name each in a sentence of its own";
+
 /// One fault of a sentence.
 #[derive(Clone, Debug)]
 pub(super) struct Request {
@@ -26,6 +30,13 @@ pub(super) struct Request {
     pub(super) when: When,
     /// Whether the crash is caused by an error in the nearest forced write.
     pub(super) is_disk_error: bool,
+}
+
+impl Request {
+    /// Returns whether the fault would happen at tick 0 only because no moment is stated.
+    pub(super) const fn lacks_moment(&self) -> bool {
+        matches!(self.when, When::Unstated) && !has_own_moment(&self.fault)
+    }
 }
 
 /// The message that a fault acts on.
@@ -55,7 +66,11 @@ enum Kind {
     Drop,
     Duplicate,
     Delay,
-    Cut { both_ways: bool },
+    Cut {
+        both_ways: bool,
+    },
+    /// A partition with only one side named.
+    Partition,
     Heal,
 }
 
@@ -83,7 +98,8 @@ const FAULTS: &[(&str, Kind)] = &[
     ("* is|are? cut off", Kind::Cut { both_ways: true }),
     ("a partition separates|separated * from *", Kind::Cut { both_ways: true }),
     ("isolate|partition * from *", Kind::Cut { both_ways: true }),
-    ("isolate|partition *", Kind::Cut { both_ways: true }),
+    ("isolate *", Kind::Cut { both_ways: true }),
+    ("partition *", Kind::Partition),
     ("a partition blocks|blocked messages from * to *", Kind::Cut { both_ways: false }),
     ("the? link from * to * is? cut", Kind::Cut { both_ways: false }),
     ("the? network|partition heals|healed", Kind::Heal),
@@ -117,9 +133,7 @@ pub(super) fn read(line: &str, names: Names<'_>) -> Result<Vec<Request>, Option<
     while !rest.is_empty() {
         let (first, others) = split_clause(rest);
         let more = clause(first, names, it)?;
-        let lacks_moment =
-            |it: &Request| matches!(it.when, When::Unstated) && !has_own_moment(&it.fault);
-        if !requests.is_empty() && more.iter().any(lacks_moment) {
+        if !requests.is_empty() && more.iter().any(Request::lacks_moment) {
             return Err(Some(format!("`{}` needs a moment", joined(first))));
         }
 
@@ -181,10 +195,23 @@ fn clause(
     };
 
     let request = |fault: Fault<ProcessId, ProcessSet, Message>| {
-        let when = when(trimmed(moment), names, fault.process().copied())?;
+        let when = when(trimmed(moment), names, antecedent(&fault, moment))?;
         Ok(Request { fault, when, is_disk_error })
     };
     faults.into_iter().map(request).collect()
+}
+
+/// Returns the process that `it` stands for in the moment of a fault. In a partition, that is the
+/// first side, if it is one process.
+fn antecedent(
+    fault: &Fault<ProcessId, ProcessSet, Message>,
+    moment: Words<'_>,
+) -> Option<ProcessId> {
+    let has_pronoun = moment.iter().any(|word| is_any(word, "it|its"));
+    match *fault {
+        Fault::Cut { from, .. } if has_pronoun && from.len() == 1 => from.into_iter().next(),
+        _ => fault.process().copied(),
+    }
 }
 
 type Faults = Vec<Fault<ProcessId, ProcessSet, Message>>;
@@ -243,6 +270,13 @@ fn of_kind(
             };
             vec![Fault::Cut { from, to, both_ways }]
         }
+        Kind::Partition if machines()?.count() > 1 => {
+            return Err(format!(
+                "the sides of the partition are ambiguous; write `partition A from B`, or `isolate {}` to keep those together",
+                joined(first)
+            ));
+        }
+        Kind::Partition => of_kind(Kind::Cut { both_ways: true }, holes, setup, it)?,
         Kind::Heal => vec![Fault::Heal],
     })
 }
@@ -251,6 +285,9 @@ fn of_kind(
 fn messages(words: Words<'_>, setup: &Setup) -> Result<Vec<Message>, String> {
     let mut name = stripped(&["the|a? copy of *"], words);
     let is_copy = name.len() < words.len();
+    if fits("* are|were", name) {
+        return Err(ONE_MESSAGE.into());
+    }
 
     let (mut from, mut receivers) = (None, vec![None]);
     if let Some(at) = name.iter().rposition(|word| is_any(word, "to")) {
@@ -266,13 +303,21 @@ fn messages(words: Words<'_>, setup: &Setup) -> Result<Vec<Message>, String> {
         name = &name[at + 1..];
     }
 
-    let object = if let [name @ .., "no.", number] = name
+    if let [count, _, ..] = stripped(&["the? first|last? *"], name)
+        && (is_any(count, "all|every|both") || cardinal(count).is_some_and(|count| count > 1))
+    {
+        return Err(ONE_MESSAGE.into());
+    }
+
+    let mut object = if let [name @ .., "no.", number] = name
         && let Some(nth) = cardinal(number)
     {
         Object { quantity: Quantity::Nth(nth), ..event::object(name) }
     } else {
         event::object(name)
     };
+    // Each of several receivers gets one of the messages.
+    object.is_plural &= receivers.len() == 1;
     let message = |to| Message::Described { object: object.clone(), from, to, is_copy };
     Ok(receivers.into_iter().map(message).collect())
 }

@@ -5,8 +5,9 @@ use core::cmp::max_by_key;
 
 use super::{
     activity::{Act, Activity, key},
+    ambiguity,
     event::{Description, Object, Quantity, Verb},
-    grammar::{Message, Request, When},
+    grammar::{Message, ONE_MESSAGE, Request, When},
     saga,
 };
 use crate::{
@@ -26,6 +27,8 @@ pub(super) struct Placed {
     pub(super) cursor: u32,
     /// Whether the trigger was derived from an event, rather than given.
     pub(super) is_derived: bool,
+    /// A remark on a moment that is easy to misjudge.
+    pub(super) note: Option<String>,
 }
 
 /// Places a request no earlier than `floor`, the cursor of the latest fault placed so far.
@@ -36,13 +39,19 @@ pub(super) fn place(
 ) -> Result<Placed, String> {
     let trace = activity.trace;
     let fault = request.fault.try_map_message(|it| message(activity, it))?;
+    ambiguity::refuse(activity, &request.when)?;
     if request.is_disk_error {
         return disk_error(activity, &request.when, fault, floor);
     }
 
     let given = |trigger: Trigger| {
         let cursor = trace.cursor_of(&trigger).unwrap_or_else(|| trace.len()).max(floor);
-        Ok(Placed { intervention: Intervention { trigger, fault }, cursor, is_derived: false })
+        Ok(Placed {
+            intervention: Intervention { trigger, fault },
+            cursor,
+            is_derived: false,
+            note: None,
+        })
     };
     let after_crash = |ticks: u32| {
         let crashed = trace.at(unrepaired_crash(activity, fault)? + 1);
@@ -75,7 +84,8 @@ pub(super) fn place(
         return Err("another fault changes the meaning of this moment; use `after step N`".into());
     }
     let trigger = trigger.unwrap_or_else(|| trace.trigger_at(cursor));
-    Ok(Placed { intervention: Intervention { trigger, fault }, cursor, is_derived: true })
+    let note = ambiguity::earlier_recipients(activity, &request.when);
+    Ok(Placed { intervention: Intervention { trigger, fault }, cursor, is_derived: true, note })
 }
 
 /// Places the failed write that causes a crash. If the crash prevents something other than a write,
@@ -104,7 +114,12 @@ fn disk_error(
 
     let cursor = ready_for(activity.trace, &write);
     let trigger = before_write(activity, &write).filter(|_| cursor >= floor).ok_or(unclear)?;
-    Ok(Placed { intervention: Intervention { trigger, fault }, cursor, is_derived: true })
+    Ok(Placed {
+        intervention: Intervention { trigger, fault },
+        cursor,
+        is_derived: true,
+        note: None,
+    })
 }
 
 /// Returns the step of the crash that a restart repairs.
@@ -199,7 +214,10 @@ fn absent(activity: &Activity<'_>, event: &Description) -> String {
 }
 
 /// Returns the acts that fit a description. There is at least one.
-fn matching<'a>(activity: &Activity<'a>, event: &Description) -> Result<Vec<Act<'a>>, String> {
+pub(super) fn matching<'a>(
+    activity: &Activity<'a>,
+    event: &Description,
+) -> Result<Vec<Act<'a>>, String> {
     let verb = event.verb.unwrap_or(Verb::Logs);
     let own = activity.by(event.process).filter(|act| act.verb == verb).collect();
     let mut acts = activity.named(own, &event.object, &event.predicate);
@@ -221,7 +239,7 @@ fn matching<'a>(activity: &Activity<'a>, event: &Description) -> Result<Vec<Act<
 
 /// Returns the act that completes an event if `is_after` is set, or else the one that begins it.
 /// Of several subjects, the last counts.
-fn find<'a>(
+pub(super) fn find<'a>(
     activity: &Activity<'a>,
     event: &Description,
     is_after: bool,
@@ -341,6 +359,14 @@ fn message(activity: &Activity<'_>, message: &Message) -> Result<MessageRef, Str
             ));
         }
     };
+
+    // A plural would include the retries that the fault causes, unless it is the message's name.
+    let noun = key(object.text.rsplit(' ').next().unwrap_or_default());
+    let is_name =
+        activity.wordings(act.verb, act.name).iter().any(|name| key(name).ends_with(&noun));
+    if object.is_plural && object.quantity == Quantity::Unstated && !is_name {
+        return Err(format!("{ONE_MESSAGE}, such as {}", activity.messages(acts.iter().copied())));
+    }
 
     let named =
         MessageRef { copy: is_copy.into(), ..trace.labelled(act.message.ok_or_else(missing)?) };

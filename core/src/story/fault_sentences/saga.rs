@@ -6,7 +6,7 @@ use super::{
     activity::{Act, Activity},
     event::Verb,
     processes,
-    template::{Words, capture, cardinal, fits, is_any, stripped},
+    template::{Words, capture, cardinal, fits, is_any, joined, stripped},
 };
 use crate::{
     event::Event,
@@ -221,4 +221,34 @@ fn progress(activity: &Activity<'_>, act: &Act<'_>) -> Option<(Call, Stage)> {
 pub(super) fn how_to_fail(setup: &Setup) -> String {
     let earlier = "yes,".repeat(usize::from(setup.participants).saturating_sub(1));
     format!("A saga compensates only after a step fails, as with `--votes {earlier}no`")
+}
+
+/// Returns the sentence that makes the compensation of a step fail once.
+pub(super) fn failing_compensation(step: u8) -> String {
+    let number = u16::from(step) + 1;
+    format!("the next local work of s{number} fails after step {number} completes")
+}
+
+/// Returns the error for `SUBJECT fails`, if the subject is a compensation, or may be a service as
+/// well as its step. A short name such as `s2` is always the process.
+pub(super) fn unclear_failure(subject: Words<'_>, setup: &Setup) -> Option<String> {
+    if !setup.is_built_in_saga() {
+        return None;
+    }
+    match target(subject, setup) {
+        Some(Target::Exact(Call::Step(_)) | Target::AnyStep) => None,
+        Some(Target::Exact(Call::Compensation(step))) if step < setup.participants => {
+            Some(format!("to make this compensation fail, write `{}`", failing_compensation(step)))
+        }
+        Some(_) => Some(format!("name the service, as in `{}`", failing_compensation(0))),
+        None => {
+            let id = processes::one(subject, setup, ProcessSet::EMPTY).ok()?;
+            let index =
+                setup.with_role(Role::Service).into_iter().position(|service| service == id)?;
+            let name = joined(subject);
+            (!name.eq_ignore_ascii_case(&format!("s{}", index + 1))).then(|| {
+                format!("`fails` is ambiguous; write `{name} refuses its step` or `{name} crashes`")
+            })
+        }
+    }
 }

@@ -3,12 +3,13 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
+    grammar::{self, Request},
     processes, saga,
     template::{Words, capture, is_any, joined, spaced, stripped},
 };
 use crate::{
     protocol::{ProcessSet, Role, Setup, WorkOutcome},
-    scenario::Scenario,
+    scenario::{Scenario, phrases::Names},
 };
 
 /// The maximum number of words in a sentence with votes.
@@ -54,10 +55,19 @@ pub(super) fn apply(base: &mut Scenario, line: &str) -> Result<Option<String>, S
         return Ok(Some(line.into()));
     }
 
+    // At tick 0, the fault would come before the vote that it is said to follow.
+    let fault = joined(rest);
+    let requests = grammar::read(&fault, Names { setup: &setup, info: base.info() });
+    if requests.is_ok_and(|all| all.iter().any(Request::lacks_moment)) {
+        return Err(format!(
+            "`{line}`: `{fault}` needs a moment; add `after` and an event, or `at tick N`"
+        ));
+    }
+
     let ids: Vec<&str> = votes.iter().map(|vote| vote.id()).collect();
     let changed = base.with_lines(&[format!("votes: {}", ids.join(", "))]);
     *base = changed.map_err(|why| format!("`{line}`: {why}"))?;
-    Ok((!rest.is_empty()).then(|| joined(rest)))
+    Ok((!rest.is_empty()).then_some(fault))
 }
 
 type Vote = (Result<ProcessSet, String>, WorkOutcome);
@@ -80,5 +90,13 @@ fn vote(words: Words<'_>, setup: &Setup) -> Option<Vote> {
         let voters = Some(named).filter(|it| it.without(workers).is_empty());
         Some((voters.ok_or_else(|| format!("only {} can vote", setup.names(workers))), outcome))
     };
-    OF_STEP.iter().find_map(of_step).or_else(|| OF_PROCESS.iter().find_map(of_process))
+    let unclear = || {
+        let why = saga::unclear_failure(capture("* fails|failed", words)?[0], setup)?;
+        Some((Err(why), WorkOutcome::Refused))
+    };
+    OF_STEP
+        .iter()
+        .find_map(of_step)
+        .or_else(|| OF_PROCESS.iter().find_map(of_process))
+        .or_else(unclear)
 }
