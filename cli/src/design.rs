@@ -119,7 +119,11 @@ fn search(source: &str, limits: SearchLimits) -> Result<DesignReport, Vec<Diagno
 }
 
 fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
-    let mut lines = vec![verdict.headline(&report.sentence)];
+    let rejection = report.caveats.first().and_then(|first| verdict.rejection(&first.sentence));
+    let mut lines = match rejection {
+        Some(headline) => vec![headline, "As written:".into()],
+        None => vec![verdict.headline(&report.sentence)],
+    };
     for rule in &report.rules {
         let result = match rule.result {
             DesignResult::Holds => "holds",

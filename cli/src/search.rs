@@ -10,6 +10,7 @@ use coordinator_core::{
     analysis::verdict::Anomaly,
     explore::{Goal, QueryLimit},
     job::{Job, JobBuilder, JobReport, Options},
+    protocol::Level,
     report::SearchResult,
     simulate::simulate,
     story::{AdvisedExplanation, Explanation},
@@ -44,9 +45,12 @@ pub(crate) struct Report {
     /// The sentence that follows the verdict.
     #[serde(skip)]
     sentence: String,
-    /// The advice on the faults that a pass has not tried.
+    /// The advice on what a pass has not covered.
     #[serde(skip)]
-    next_step: Option<String>,
+    next_steps: Vec<String>,
+    /// The isolation level, if the protocol is a built-in store.
+    #[serde(skip)]
+    level: Option<Level>,
     /// The anomalies that a pass does not rule out.
     #[serde(skip)]
     allowed: Vec<Anomaly>,
@@ -160,7 +164,7 @@ impl Report {
         let allowed = if is_pass { Anomaly::allowed(&query.scenario.setup()) } else { Vec::new() };
         let sentence =
             job.why_inconclusive().unwrap_or_else(|| report.check.search.sentence.clone());
-        let next_step = hint::after_pass(job, &report);
+        let next_steps = hint::after_pass(job, &report);
 
         let mut job = report;
         base.apply(job.notes.iter_mut().flat_map(|note| &mut note.link));
@@ -176,7 +180,8 @@ impl Report {
             summary,
             early_timeout,
             sentence,
-            next_step,
+            next_steps,
+            level: Level::of(&query.scenario.setup()),
             allowed,
             is_about_properties: query.target().is_ok_and(|target| target.is_about_properties()),
             has_skipped: query.skip > 0,
@@ -185,7 +190,7 @@ impl Report {
 
     /// Removes the advice to add flags, for a command that does not have them.
     pub(crate) fn without_next_step(self) -> Self {
-        Self { next_step: None, ..self }
+        Self { next_steps: Vec::new(), ..self }
     }
 
     /// Returns the verdict, or `None` if the search has succeeded without showing that the properties hold.

@@ -5,9 +5,6 @@ use serde::{Serialize, Serializer, ser::SerializeMap};
 
 use crate::answer::{self, Answer, Status};
 
-/// The line below the headline of a pass that `--strict` rejects.
-const STRICT: &str = "With --strict, a check passes only if it has no caveat.";
-
 /// The verdict of any check. The variants are in order of seriousness, so that of several checks is
 /// the maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,7 +55,14 @@ impl CheckVerdict {
         }
     }
 
-    /// Puts the verdict before a text. If `--strict` has rejected a pass, the second line says so.
+    /// Returns the headline that states a caveat, if `--strict` has rejected a pass.
+    pub(crate) fn rejection(self, caveat: &str) -> Option<String> {
+        matches!(self, Self::UndecidedCaveat | Self::RejectedCaveat).then(|| {
+            self.headline(&format!("With --strict, this caveat prevents a pass: {caveat}"))
+        })
+    }
+
+    /// Puts the verdict before a text.
     pub(crate) fn headline(self, text: &str) -> String {
         let words = match self {
             Self::Pass => "Pass.",
@@ -67,12 +71,7 @@ impl CheckVerdict {
             Self::RejectedCaveat | Self::Fail => "Fail.",
             Self::Error => "Error.",
         };
-        if !matches!(self, Self::UndecidedCaveat | Self::RejectedCaveat) {
-            return format!("{words} {text}");
-        }
-
-        let (first, rest) = text.split_at(text.find('\n').unwrap_or(text.len()));
-        format!("{words} {first}\n{STRICT}{rest}")
+        format!("{words} {text}")
     }
 }
 

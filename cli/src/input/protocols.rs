@@ -2,8 +2,9 @@
 
 use coordinator_core::{
     lab::nearest,
+    protocol::Level,
     protocols::ProtocolId,
-    scenario::{Link, LinkError},
+    scenario::{LIBRARY, Link, LinkError},
 };
 
 use crate::answer::Problem;
@@ -16,6 +17,11 @@ const MAIN: &str = "the main protocols are `2pc`, `2pc-pa`, `2pc-pc`, `3pc`, `pa
 /// Returns an error that suggests protocols, if the argument looks like a name but is no run's.
 pub(super) fn unknown_name(text: &str) -> Option<Problem> {
     let why = Link::parse(text).err()?;
+    let is_store = text.get(..3).is_some_and(|start| start.eq_ignore_ascii_case("kv-"));
+    if is_store && !text.contains(['@', '?']) {
+        return Some(unknown_store(text));
+    }
+
     let similar = matching(text).join(", ");
     let has_nearest_run = match why {
         LinkError::NoName(_) => false,
@@ -33,6 +39,19 @@ pub(super) fn unknown_name(text: &str) -> Option<Problem> {
             "`{text}` is not the name of a run or a protocol; use one of these protocols: {similar}"
         )),
     })
+}
+
+/// Lists every isolation level, because the nearest spelling of one may be its opposite.
+fn unknown_store(text: &str) -> Problem {
+    let levels =
+        Level::ALL.map(|level| format!("`{}` ({})", level.variant(), level.name().to_lowercase()));
+    let runs = LIBRARY.iter().map(|entry| entry.id);
+    let run = nearest(text, runs).map(|id| format!(". The run with the nearest name is `{id}`"));
+    Problem::new(format_args!(
+        "`{text}` is not the name of a run or a protocol; the store's isolation levels are {}{}",
+        levels.join(", "),
+        run.unwrap_or_default()
+    ))
 }
 
 /// Lists the variants whose id or names have every word of the text, in its nearest spelling.

@@ -25,6 +25,7 @@ const MAX_COLUMN: usize = 40;
 /// The number of characters that are shown of a line of a diff or of code. A minified file is a
 /// single line.
 const MAX_LINE: usize = 240;
+const UNWATCHED_OUTAGE: &str = "A compensation may keep failing without an alert";
 
 /// Lines that belong together.
 type Paragraph = Vec<String>;
@@ -105,7 +106,14 @@ impl<'a> Text<'a> {
             // The verdict of the first state machine may differ from that of the file.
             machines => format!("The file has {machines} state machines.\n\n{text}"),
         };
-        verdict.headline(&text)
+
+        let caveat = review.machines.iter().find(|machine| machine.has_caveats()).map(|machine| {
+            machine.cautions.first().map_or(UNWATCHED_OUTAGE, |caution| &caution.message)
+        });
+        match caveat.and_then(|caveat| verdict.rejection(&plain(caveat))) {
+            Some(headline) => format!("{headline}.\n{text}"),
+            None => verdict.headline(&text),
+        }
     }
 
     /// Formats a review. The errors of invalid state machines belong on standard error, and are
@@ -309,10 +317,7 @@ impl<'a> Text<'a> {
 fn conditions(review: &MachineReview) -> Paragraph {
     let mut lines = Vec::new();
     if review.has_unwatched_outage {
-        lines.push(
-            "  Caveat: A compensation may keep failing without an alert. Add --strict for details."
-                .into(),
-        );
+        lines.push(format!("  Caveat: {UNWATCHED_OUTAGE}. Add --strict for details."));
     }
     if !review.cautions.is_empty() && review.report.verdict != Verdict::Defects {
         let cautions = count(review.cautions.len(), "caution", "cautions");

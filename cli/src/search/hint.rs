@@ -1,9 +1,9 @@
-//! Suggests what to try after a search has passed without faults, or has run out of states or memory.
+//! Suggests what to try after a search has passed, or has run out of states or memory.
 
 use std::env;
 
 use coordinator_core::{
-    explore::{Budget, Change, Grain, Method, Query, QueryLimit, SmallerCase},
+    explore::{Budget, Change, Goal, Grain, Method, Query, QueryLimit, SmallerCase},
     job::{Job, JobReport, SearchCaveatKind},
     report::{CheckReport, SearchResult},
     scenario::Link,
@@ -14,16 +14,52 @@ use crate::shell;
 /// The length, in bytes, beyond which advice names only the flags to add, as for a long link or script.
 const MAX_COMMAND: usize = 160;
 
-/// Returns advice for a pass that has not tried the faults of the given run, or has tried none.
-pub(super) fn after_pass(job: &Job, report: &JobReport) -> Option<String> {
-    let Query { budget, skip, .. } = job.query();
+/// Returns a line of advice for each thing that a pass has not covered.
+pub(super) fn after_pass(job: &Job, report: &JobReport) -> Vec<String> {
+    let query = job.query();
     if report.check.search.result != SearchResult::None
         || report.check.properties.is_empty()
-        || *skip > 0
+        || query.skip > 0
     {
+        return Vec::new();
+    }
+
+    let faults = untried_faults(job, report).or_else(|| untried_restart(query.budget));
+    faults.into_iter().chain(unasked_blocking(query)).collect()
+}
+
+/// Returns advice if no crashed process can restart, which hides every mistake in the log.
+fn untried_restart(budget: Budget) -> Option<String> {
+    (budget.halts() && budget.recoveries == 0 && !budget.unbounded).then(|| {
+        let command = repeat_with(&[("recoveries", 1)]);
+        format!(
+            "No restart was tried, so recovery from the log is unchecked. To try one, {command}."
+        )
+    })
+}
+
+/// Returns advice if the protocol may block, which violates no property.
+fn unasked_blocking(Query { scenario, budget, goal, .. }: &Query) -> Option<String> {
+    let family = scenario.capabilities().family()?.info();
+    // A saga is never in doubt, and a store without faults is checked for its isolation.
+    let is_relevant = family.participants_decide || !family.has_steps && budget.can_fail();
+    if !is_relevant || !matches!(goal, Goal::Violated | Goal::Safety) {
         return None;
     }
 
+    let flags = if budget.unbounded {
+        "`--crashes 1 --goal blocked` instead of `--unbounded`"
+    } else if budget.halts() || budget.cuts > 0 {
+        "`--goal blocked`"
+    } else {
+        "`--crashes 1 --goal blocked`"
+    };
+    Some(format!("Blocking was not checked. To search for it, use {flags}."))
+}
+
+/// Returns advice if a pass has not tried the faults of the given run, or has tried none.
+fn untried_faults(job: &Job, report: &JobReport) -> Option<String> {
+    let budget = &job.query().budget;
     if report.caveats.iter().any(|caveat| caveat.kind == SearchCaveatKind::GivenRun) {
         // With --unbounded, a count of 1 allows any number.
         let counts: Vec<_> = job

@@ -6,8 +6,10 @@ use std::iter::once;
 use coordinator_core::{
     job::{ScriptCaveat, SearchCaveatKind},
     report::{
-        BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult, SearchReport,
+        BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult,
+        SearchReport, ordering,
     },
+    scenario::Link,
     story::Fix,
 };
 
@@ -54,15 +56,28 @@ impl Report {
     }
 
     fn headline(&self, verdict: Option<CheckVerdict>) -> Vec<String> {
-        let first = verdict
-            .map_or_else(|| self.sentence.clone(), |verdict| verdict.headline(&self.sentence));
-        let beyond_bounds =
-            self.job.caveats.iter().filter(|caveat| caveat.kind != SearchCaveatKind::SkippedWrite);
+        let is_beyond_bounds =
+            |caveat: &ScriptCaveat| caveat.kind != SearchCaveatKind::SkippedWrite;
+        let mut beyond_bounds: Vec<_> =
+            self.job.caveats.iter().filter(|caveat| is_beyond_bounds(caveat)).collect();
 
-        let mut lines = vec![first];
+        let worst = self.job.caveats.iter().min_by_key(|caveat| caveat.undecided);
+        let rejection =
+            worst.and_then(|caveat| Some((caveat, verdict?.rejection(finding(caveat))?)));
+        let mut lines = match (rejection, verdict) {
+            (Some((caveat, first)), _) if is_beyond_bounds(caveat) => {
+                beyond_bounds.retain(|other| other.kind != caveat.kind);
+                vec![first, format!("Apart from that: {}", self.sentence)]
+            }
+            // A note states the result of the script as written.
+            (Some((_, first)), _) => vec![first],
+            (None, Some(verdict)) => vec![verdict.headline(&self.sentence)],
+            (None, None) => vec![self.sentence.clone()],
+        };
+
         lines.extend(self.script());
-        lines.extend(beyond_bounds.map(|caveat| format!("Caveat: {}", caveat.sentence)));
-        lines.extend(self.next_step.clone());
+        lines.extend(beyond_bounds.iter().map(|caveat| format!("Caveat: {}", caveat.sentence)));
+        lines.extend(self.next_steps.iter().cloned());
         lines
     }
 
@@ -101,7 +116,15 @@ impl Report {
 
     fn run(&self) -> Vec<String> {
         let SearchReport { why, faults, ordering, .. } = &self.job.check.search;
-        why.iter().cloned().chain(interventions(faults, ordering)).collect()
+        let lines = if self.level.is_some() {
+            // The cause gives the order of a store's statements, which takes dozens of reorderings.
+            let failures: Vec<_> =
+                faults.iter().filter(|fault| !ordering.contains(fault)).cloned().collect();
+            interventions(&failures, &[])
+        } else {
+            interventions(faults, ordering)
+        };
+        why.iter().cloned().chain(lines).collect()
     }
 
     fn links(&self) -> Vec<String> {
@@ -153,6 +176,8 @@ impl Report {
         let others = self.job.notes.iter().filter(|note| !is_about_script(note));
         let is_anomaly = |note: &&NoteReport| note.kind == NoteKind::AllowedAnomaly;
         let (anomalies, notes): (Vec<_>, Vec<_>) = others.partition(is_anomaly);
+        let (copies, notes): (Vec<_>, Vec<_>) =
+            notes.into_iter().partition(|note| note.kind == NoteKind::ClientCopy);
         let is_caveat = self.caveats(SearchCaveatKind::EarlyTimeout).next().is_some();
         let heading = |note: &NoteReport| match note.kind {
             NoteKind::EarlyTimeout if is_caveat => "If a timer fires early:".into(),
@@ -173,6 +198,7 @@ impl Report {
             lines.push(format!("Note: {}", note.sentence));
             lines.extend(note.why.iter().map(|why| format!("  {why}")));
         }
+        lines.extend(copies.into_iter().flat_map(script_note));
         if !self.allowed.is_empty() {
             let goals = self.allowed.iter().map(|it| format!("`--goal 'violated({})'`", it.id()));
             lines.push(format!(
@@ -193,7 +219,10 @@ impl Report {
         let why = why.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
         let mut lines = vec![format!("  {result:11}  {name} ({id}){why}")];
         if self.has_own_run(property) {
-            lines.extend(faults.iter().map(|fault| format!("{:17}{fault}", "")));
+            let hidden =
+                self.level.and(property.link.as_deref()).map(ordering_of).unwrap_or_default();
+            let shown = faults.iter().filter(|fault| !hidden.contains(fault));
+            lines.extend(shown.map(|fault| format!("{:17}{fault}", "")));
         }
         lines
     }
@@ -229,11 +258,19 @@ impl Report {
     }
 }
 
+/// Returns the phrases of the interventions that only reorder the events of a linked run.
+fn ordering_of(link: &str) -> Vec<String> {
+    Link::parse(link).map(|link| ordering(&link.scenario)).unwrap_or_default()
+}
+
+/// Returns the sentence of a caveat without the pass that it qualifies.
+fn finding(caveat: &ScriptCaveat) -> &str {
+    caveat.sentence.split_once(" as written, but ").map_or(&caveat.sentence, |(_, finding)| finding)
+}
+
+/// Returns whether a note qualifies the headline of a store's script.
 const fn is_about_script(note: &NoteReport) -> bool {
-    matches!(
-        note.kind,
-        NoteKind::AsWritten | NoteKind::OneShard | NoteKind::Deadlock | NoteKind::ClientCopy
-    )
+    matches!(note.kind, NoteKind::AsWritten | NoteKind::OneShard | NoteKind::Deadlock)
 }
 
 /// Returns the lines of a note about a store's script.

@@ -233,7 +233,9 @@ fn a_limit_names_the_flag_that_raises_it() {
     let enough = format!("--states={}", report(source)["states"]);
     let out = check_with(&[&enough, "--strict"], source).exits(3).out;
     assert!(
-        out.starts_with("Inconclusive. Passes as written") && out.contains("raise --states"),
+        out.starts_with(
+            "Inconclusive. With --strict, this caveat prevents a pass: The check could not"
+        ) && out.contains("raise --states"),
         "{out}"
     );
 

@@ -58,7 +58,9 @@ fn a_pass_that_rests_on_a_false_condition_has_a_caveat() {
     assert_eq!(run["anomaly"], "Write skew");
     assert!(kinds(&run).is_empty(), "{run}");
     let strict = check("kv-snapshot", ORPHAN, SER, &["--strict"]).exits(1).out;
-    assert!(strict.starts_with(&format!("Fail. {headline}\nWith --strict")), "{strict}");
+    let rejected = headline
+        .replace("Passes as written, but", "Fail. With --strict, this caveat prevents a pass:");
+    assert!(strict.starts_with(&rejected), "{strict}");
 }
 
 #[test]
@@ -357,4 +359,26 @@ fn the_clients_copy_is_noted_only_if_it_can_be_out_of_date_and_an_anomaly_was_fo
         let report = check(level, script, goal, &["--json"]).exits(status);
         assert_eq!(note(&report, "client-copy"), None, "{level}: {script}");
     }
+}
+
+#[test]
+fn a_report_gives_the_cause_before_its_notes_and_omits_the_schedule() {
+    for (level, goal) in [("kv-read-committed", LOST_UPDATE), ("kv-no-locks", "violated")] {
+        let out = check(level, VERSION_CHECK, goal, &[]).exits(1).out;
+        assert!(out.find("\nWhy:").unwrap() < out.find("client's copy").unwrap(), "{out}");
+        assert!(!out.lines().any(|line| line.ends_with(" next")), "{out}");
+    }
+
+    let report = check("kv-read-committed", VERSION_CHECK, LOST_UPDATE, &["--json"]).json();
+    assert!(report["ordering"][0].is_string(), "{report}");
+}
+
+#[test]
+fn an_unknown_level_is_answered_with_all_levels() {
+    let levels =
+        ["`kv-no-locks`", "`kv-read-committed`", "`kv-shard-snapshot`", "`kv-snapshot`", "`kv`"];
+    for name in ["kv-read-uncommitted", "kv-serializable", "KV-Repeatable-Read"] {
+        say(&["check", name]).is_refused_with(&levels);
+    }
+    say(&["run", "kv-lost-updat"]).is_refused_with(&["`kv-lost-update`"]);
 }

@@ -61,6 +61,14 @@ pub(crate) fn assert_verdicts(name: &str, expected: Expected, check: impl Fn(&st
     {
         let text = check(flag);
         assert!(text.out.starts_with(words), "{name} {flag}: {}{}", text.out, text.err);
+        let headline = text.out.lines().next().unwrap();
+        let claims = ["No property", "Passes", "No run", "No defect"];
+        assert!(
+            status == 0
+                || expected[0] != CAVEATS
+                || !claims.iter().any(|claim| headline.contains(claim)),
+            "{headline}"
+        );
         text.exits(status);
 
         let report = check(&format!("{flag} --json")).exits(status).json();
@@ -187,13 +195,15 @@ fn a_pass_names_the_command_that_finds_the_violation() {
         "check m6",
         "check m6 --crashes 1",
         "check violating-run.json",
+        "lab check lazy.lab --participants 2 --crashes 1 --strict",
         "check lazy.lab --votes yes --strict",
         "lab check --crashes 0 lazy.lab --recoveries=0 --votes yes",
     ] {
         let out = run(&folder, line).exits(0).out;
         let (start, _) = out.split_once("\n\n").unwrap();
         let (_, next) = start.split_once("run `coordinator ").expect(start);
-        let report = run(&folder, &next.replace("`.", " --json")).exits(1).json();
+        let report =
+            run(&folder, &next.lines().next().unwrap().replace("`.", " --json")).exits(1).json();
         assert_eq!(report["result"], "found", "{next}");
     }
     assert!(!command("check 2pc --participants 1 --losses 1").out.contains("To try"));
@@ -209,5 +219,29 @@ fn an_unsettled_script_is_not_headed_as_safe() {
             headline.contains("could not decide") && !headline.contains("cannot occur"),
             "{out}"
         );
+    }
+}
+
+#[test]
+fn a_rejected_pass_leads_with_its_caveat() {
+    let out = command("check 3pc --participants 2 --strict").exits(1).out;
+    assert!(out.lines().next().unwrap().contains("no timer fires early"), "{out}");
+    assert_eq!(out.matches("no timer fires early").count(), 1, "{out}");
+    assert!(out.contains("\nApart from that: No property can be violated"), "{out}");
+}
+
+#[test]
+fn a_pass_names_the_flags_that_find_blocking() {
+    for faults in ["", "--crashes 1", "--crashes 1 --recoveries 1", "--cuts 1", "--losses 1"] {
+        let line = format!("check 2pc --participants 1 --strict {faults}");
+        let out = command(&line).exits(0).out;
+        assert_eq!(out.contains("No restart was tried"), faults == "--crashes 1", "{out}");
+
+        let (_, advice) = out.split_once("Blocking was not checked").expect(&out);
+        command(&format!("{line} {} --expect found", advice.split('`').nth(1).unwrap())).exits(0);
+    }
+    for input in ["2pc --goal blocked", "saga-orchestrated --crashes 1"] {
+        let out = command(&format!("check {input} --participants 2")).exits(0).out;
+        assert!(!out.contains("Blocking was not"), "{out}");
     }
 }

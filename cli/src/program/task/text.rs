@@ -30,7 +30,10 @@ impl Text<'_> {
         let body =
             failed_check(outcome).map_or_else(|| self.all_checks(), |failed| self.failure(failed));
         let text = format!("Task {}: {}\n{body}", self.task.number, self.task.title);
-        verdict.headline(&text)
+        match verdict.rejection("The program breaks a strict reading of the rule below.") {
+            Some(headline) => format!("{headline}\n{text}"),
+            None => verdict.headline(&text),
+        }
     }
 
     /// Describes a pass or an inconclusive result.

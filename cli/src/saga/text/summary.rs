@@ -75,7 +75,11 @@ pub(in crate::saga) fn around(
     verdict: CheckVerdict,
     reports: impl Iterator<Item = String>,
 ) -> String {
-    let first = verdict.headline(&totals(outcomes)) + "\n";
+    let mut first = verdict.headline(&totals(outcomes)) + "\n";
+    if verdict == CheckVerdict::RejectedCaveat {
+        first += "With --strict, a check passes only if it has no caveat.\n";
+    }
+
     let rows = outcomes.iter().map(|(path, outcome)| {
         [outcome.as_ref().map_or_else(|_| "error".into(), result), (*path).into()]
     });
