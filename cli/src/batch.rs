@@ -4,7 +4,7 @@ use std::{borrow::Cow, collections::BTreeSet, num::NonZero, ops::Range, thread};
 
 use coordinator_core::{
     analysis::verdict::Promise,
-    batch::{Batch, Ending, FaultRates, Group, Quantity, Tally},
+    batch::{Batch, Ending, FaultRates, Group, Quantity, Tally, Waits},
     compare::MOST_RUNS,
     explore::{Query, Timing},
     num::bounded,
@@ -48,6 +48,12 @@ struct Summary {
     runs: u32,
     endings: Vec<Share>,
     blocked: Option<Share>,
+    /// The runs of `blocked` that wait only because of a limit of the model.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    model_limit: Option<Share>,
+    /// The other runs of `blocked`.
+    #[serde(skip)]
+    blocked_by_protocol: Option<Share>,
     violated: Vec<Share>,
     costs: Vec<Cost>,
     search: Option<search::Report>,
@@ -60,6 +66,8 @@ struct Summary {
     ended: Ended,
     #[serde(skip)]
     tally: Tally,
+    #[serde(skip)]
+    waits: Waits,
 }
 
 /// A group of runs with a common result, and its first run.
@@ -147,7 +155,7 @@ impl Summary {
         let rates =
             FaultRates { lost: args.loss, crashed: args.crash, recover_after: args.recover_after };
         let batch = Batch::new(scenario, rates, args.convention).map_err(Problem::new)?;
-        let tally = on_every_core(&batch, args.seeds.clone());
+        let (tally, waits) = on_every_core(&batch, args.seeds.clone());
 
         let share = |ending, property, Group { runs, seed }| {
             let trace = batch.run(seed);
@@ -170,6 +178,8 @@ impl Summary {
                 .map(|(it, group)| share(Some(id(*it)), None, *group))
                 .collect(),
             blocked: tally.blocked.map(|group| share(None, None, group)),
+            model_limit: waits.limited.map(|group| share(None, None, group)),
+            blocked_by_protocol: waits.blocked.map(|group| share(None, None, group)),
             violated: tally
                 .violated
                 .iter()
@@ -193,6 +203,7 @@ impl Summary {
             family: scenario.info().family,
             ended: scenario.info().ended(),
             tally,
+            waits,
         })
     }
 
@@ -203,9 +214,12 @@ impl Summary {
 
     /// Returns the groups of runs worth inspecting.
     fn to_open(&self) -> impl Iterator<Item = (String, &Share)> {
-        let blocked = self.blocked.iter().map(|it| ("a process is blocked".to_owned(), it));
+        let blocked =
+            self.blocked_by_protocol.iter().map(|it| ("a process is blocked".to_owned(), it));
+        let limited =
+            self.model_limit.iter().map(|it| ("a process waits at a model limit".to_owned(), it));
         let violated = self.violated.iter();
-        blocked.chain(violated.map(|it| {
+        blocked.chain(limited).chain(violated.map(|it| {
             let id = it.property.as_deref().unwrap_or_default();
             (format!("{} is violated", self.family.property_label(id)), it)
         }))
@@ -230,7 +244,7 @@ const fn id(ending: Ending) -> &'static str {
 }
 
 /// Distributes the seeds across all cores. The result does not depend on the distribution.
-fn on_every_core(batch: &Batch, seeds: Range<u32>) -> Tally {
+fn on_every_core(batch: &Batch, seeds: Range<u32>) -> (Tally, Waits) {
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     let part = (seeds.end - seeds.start).div_ceil(bounded(cores));
     thread::scope(|scope| {
@@ -239,15 +253,18 @@ fn on_every_core(batch: &Batch, seeds: Range<u32>) -> Tally {
             .step_by(bounded(part))
             .map(|from| {
                 let to = from.saturating_add(part).min(seeds.end);
-                scope.spawn(move || batch.tally(from..to))
+                scope.spawn(move || batch.tally_with_waits(from..to))
             })
             .collect();
 
         let mut all = Tally::default();
+        let mut all_waits = Waits::default();
         for part in parts {
-            all.merge(part.join().expect("a run plays to its end"));
+            let (tally, waits) = part.join().expect("a run plays to its end");
+            all.merge(tally);
+            all_waits.merge(waits);
         }
-        all
+        (all, all_waits)
     })
 }
 
@@ -314,8 +331,8 @@ impl Report {
 
     /// Returns the table rows that count each kind of run.
     fn shares(&self) -> Vec<(String, Vec<String>)> {
-        let row = |name: String, group: &dyn Fn(&Tally) -> Option<Group>| {
-            (name, self.runs.iter().map(|it| it.percent(group(&it.tally))).collect())
+        let row = |name: String, group: &dyn Fn(&Summary) -> Option<Group>| {
+            (name, self.runs.iter().map(|it| it.percent(group(it))).collect())
         };
 
         // If the protocols name their outcomes differently, use the terms of atomic commit: a
@@ -324,16 +341,20 @@ impl Report {
         let alike = self.runs.iter().all(|it| it.ended.abort == first.abort);
         let ended = if alike { first } else { ProtocolFamily::AtomicCommit.info().ended };
 
-        let ending =
-            |ending: Ending| row(ending.name(ended).into(), &|it| it.endings.get(&ending).copied());
+        let ending = |ending: Ending| {
+            row(ending.name(ended).into(), &|it| it.tally.endings.get(&ending).copied())
+        };
         let mut rows: Vec<_> = Ending::ALL.into_iter().map(ending).collect();
-        rows.push(row("blocked at the end".into(), &|it| it.blocked));
+        rows.push(row("blocked at the end".into(), &|it| it.waits.blocked));
+        if self.runs.iter().any(|it| it.waits.limited.is_some()) {
+            rows.push(row("waiting at a model limit".into(), &|it| it.waits.limited));
+        }
 
         let violated: BTreeSet<&str> =
             self.runs.iter().flat_map(|it| it.tally.violated.keys().map(AsRef::as_ref)).collect();
         rows.extend(violated.into_iter().map(|id| {
             row(format!("{} violated", self.runs[0].family.property_label(id)), &|it| {
-                it.violated.get(id).copied()
+                it.tally.violated.get(id).copied()
             })
         }));
         if self.runs.iter().all(|it| it.violated.is_empty()) {

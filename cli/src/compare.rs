@@ -2,11 +2,12 @@
 
 use coordinator_core::{
     analysis::verdict::Verdict,
-    compare::{MOST_RUNS, Side, Under, as_variant},
+    compare::{MOST_RUNS, ModelLimit, Side, Under, as_variant},
     protocols::ProtocolId,
     report::{Comparison, NOT_RECORDED, Played},
     scenario::{Invalid, Scenario},
     simulate::{is_recorded, simulate},
+    trace::Trace,
 };
 use serde::Serialize;
 
@@ -80,6 +81,7 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
     let text = if args.json {
         json(&with_differences(&report, differences))
     } else {
+        mark_model_limits(&mut report, &runs);
         words(&without_unfair_outcomes(report, differences))
     };
     Ok(Answer { text, note: None, status: Status::failed_if(violated) })
@@ -124,6 +126,18 @@ fn with_differences(report: &Comparison, differences: Vec<Option<String>>) -> im
     let Comparison { runs, measures, divergence } = report;
     let runs = runs.iter().zip(differences).map(|(run, not_same_test)| Run { run, not_same_test });
     Report { runs: runs.collect(), measures, divergence }
+}
+
+/// Marks the blocked processes that wait only because of a limit of the model.
+fn mark_model_limits(report: &mut Comparison, runs: &[(Under, Trace)]) {
+    for row in report.measures.iter_mut().filter(|row| row.id == "blocked") {
+        for (value, (_, trace)) in row.values.iter_mut().zip(runs) {
+            if let Some(limit) = ModelLimit::of(trace) {
+                value.text = limit.annotate(&value.text);
+            }
+        }
+        row.differs = row.values.windows(2).any(|pair| pair[0].text != pair[1].text);
+    }
 }
 
 /// Replaces the outcome of each run that is not the same test with the reason.

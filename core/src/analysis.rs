@@ -10,6 +10,7 @@ pub mod narrate;
 pub mod pre_commits;
 pub mod saga_progress;
 pub mod script_warning;
+pub(crate) mod shortage;
 pub mod stored_votes;
 pub mod verdict;
 pub mod workflow_progress;

@@ -23,12 +23,14 @@
 //! ```
 
 mod tally;
+mod waits;
 
 use core::ops::Range;
 
 use serde::{Deserialize, Serialize};
 pub use tally::{Distribution, Ending, Group, Quantity, Tally, precision};
 use thiserror::Error;
+pub use waits::Waits;
 
 use crate::{
     compare::{Run, measures_of},
@@ -150,13 +152,22 @@ impl Batch {
 
     /// Simulates a run for each seed and tallies the results.
     pub fn tally(&self, seeds: Range<u32>) -> Tally {
+        self.tally_with_waits(seeds).0
+    }
+
+    /// Like [`Batch::tally`], but also divides the blocked runs by their cause.
+    pub fn tally_with_waits(&self, seeds: Range<u32>) -> (Tally, Waits) {
         let mut tally = Tally::default();
+        let mut waits = Waits::default();
         for seed in seeds {
             let trace = self.run(seed);
             let run = Run::new(&trace, self.convention);
             tally.count(seed, &run, &measures_of(core::slice::from_ref(&run)));
+            if !run.verdict.blocked.is_empty() {
+                waits.count(seed, &trace);
+            }
         }
-        tally
+        (tally, waits)
     }
 
     /// Adds the random crashes and recoveries for the draft's seed to its interventions.

@@ -31,6 +31,7 @@ mod divergence;
 mod effects;
 mod fault_list;
 mod measures;
+mod model_limit;
 mod script;
 
 pub use alignment::{Cursors, Lock, aligned};
@@ -39,6 +40,7 @@ pub use effects::first_other_effect;
 pub use fault_list::FaultList;
 pub use measures::{Measure, Value, measures};
 pub(crate) use measures::{Run, measures_of};
+pub use model_limit::ModelLimit;
 pub use script::{FaultFate, ListedFault, Side, Under, as_variant};
 
 /// The maximum number of runs in a comparison.

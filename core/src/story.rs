@@ -52,6 +52,7 @@ use serde::Serialize;
 
 use crate::{
     analysis::{script_warning::ScriptWarning, verdict::Verdict},
+    compare::ModelLimit,
     simulate::{continued, simulate_to_end},
     trace::Trace,
 };
@@ -110,6 +111,8 @@ pub struct Explanation {
     continuation: Option<String>,
     #[serde(skip)]
     focus: Option<usize>,
+    #[serde(skip)]
+    model_limit: Option<ModelLimit>,
 }
 
 impl Explanation {
@@ -153,6 +156,7 @@ impl Explanation {
             marks,
             continuation: longer.map(|longer| fix::link(&longer, &simulate_to_end(&longer).0)),
             focus,
+            model_limit: verdict.violated().is_none().then(|| ModelLimit::of(trace)).flatten(),
         }
     }
 
@@ -160,6 +164,11 @@ impl Explanation {
     /// or else the reaction that fixed the outcome. Only an empty run has none.
     pub fn focus(&self) -> Option<&Cause> {
         self.cause.get(self.focus?)
+    }
+
+    /// Returns the limit of the model, if that is the only reason why the result is [`Ending::Blocked`].
+    pub const fn model_limit(&self) -> Option<ModelLimit> {
+        self.model_limit
     }
 
     /// Returns the name of the anomaly, followed by `across shards` if its replay on one database lacks it.

@@ -109,13 +109,7 @@ impl Tally {
         merge(&mut self.endings, other.endings, Group::merge);
         merge(&mut self.violated, other.violated, Group::merge);
         merge(&mut self.costs, other.costs, Distribution::merge);
-        self.blocked = match (self.blocked, other.blocked) {
-            (Some(mut mine), Some(others)) => {
-                mine.merge(others);
-                Some(mine)
-            }
-            (mine, others) => mine.or(others),
-        };
+        self.blocked = Group::sum(self.blocked, other.blocked);
     }
 }
 
@@ -160,6 +154,13 @@ impl Group {
     pub fn merge(&mut self, other: Self) {
         self.runs += other.runs;
         self.seed = self.seed.min(other.seed);
+    }
+
+    /// Merges two groups, either of which may be empty.
+    pub(super) fn sum(one: Option<Self>, other: Option<Self>) -> Option<Self> {
+        let (Some(mut sum), Some(other)) = (one, other) else { return one.or(other) };
+        sum.merge(other);
+        Some(sum)
     }
 }
 

@@ -225,6 +225,7 @@ impl Alternative {
 
         let needs_retry =
             !victims.is_empty() || (run.harm.is_none() && !replay.aborted().is_empty());
+        let has_all_faults = faults(&trace) >= faults(run.trace);
         let summary = match (flaw, result) {
             (Some(flaw), _) => {
                 let own = run.harm.as_ref().and_then(|harm| harm.flaw.anomaly());
@@ -232,6 +233,7 @@ impl Alternative {
                 same.map_or_else(|| flaw.label(), |anomaly| format!("Same {}", anomaly.name()))
             }
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
+            _ if !has_all_faults && run.harm.is_none() => "Not the same test".into(),
             (_, Ending::Blocked) if prevents => "No anomaly, but waits for a repair".into(),
             (_, Ending::Undecided) if prevents => "No anomaly, but does not finish".into(),
             (_, Ending::Blocked) => "Waits for a repair".into(),
@@ -245,7 +247,6 @@ impl Alternative {
             _ => "Does not finish".into(),
         };
 
-        let has_all_faults = faults(&trace) >= faults(run.trace);
         let is_fix = prevents && (has_all_faults || has_needed_faults(run, &trace));
         Some(Self {
             name: level.map_or("Read FOR UPDATE", |level| level.name_with(shards)).into(),

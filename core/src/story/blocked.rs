@@ -1,6 +1,10 @@
 //! Finds what keeps a run from finishing, and the repairs that would let it.
 
+mod missing;
+
 use alloc::{format, string::String, vec::Vec};
+
+use missing::Missing;
 
 use super::{
     Ending,
@@ -10,9 +14,9 @@ use super::{
     words::{agree, group, subject},
 };
 use crate::{
-    analysis::verdict::{Blocking, Bound, Ruling, Verdict},
-    protocol::{Level, ProcessId, ProcessSet},
-    scenario::Fault,
+    analysis::verdict::{Blocking, Ruling, Verdict},
+    protocol::{Level, OptionKind, ProcessId, ProcessSet},
+    scenario::{Fault, Scenario},
     simulate::continued,
     trace::{End, Trace},
 };
@@ -20,19 +24,19 @@ use crate::{
 /// The maximum number of repairs to test one by one.
 const MAX_REPAIRS: usize = 6;
 
-/// The reason why a run that violates nothing has not finished.
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// The reason why a run has not finished.
+#[derive(Clone, PartialEq, Eq)]
 pub(super) enum Standstill {
     /// These processes are blocked.
-    Blocked(ProcessSet, Obstacle),
+    Blocked(ProcessSet, Obstacle, Missing),
+    /// These participants never ask for the outcome, and their coordinator has nothing left to do.
+    Orphaned(ProcessSet),
     /// No process is blocked, but a transaction or saga is unfinished until these repairs.
     Unfinished(Repairs),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Obstacle {
-    /// A process has reached the limit of an option.
-    Bound(Bound),
     /// Replays show that these repairs end the wait.
     Awaits(Repairs),
     /// These repairs are outstanding, but no replay shows that they end the wait.
@@ -56,21 +60,26 @@ impl Standstill {
         verdict: &Verdict,
         replayer: &mut Replayer<'_>,
     ) -> Option<Self> {
+        if let Some(who) = orphans(trace, verdict) {
+            return Some(Self::Orphaned(who));
+        }
+        if verdict.violated().is_some() {
+            return None;
+        }
+
         let last = trace.snapshot(trace.len());
         let down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
         let heal = (!last.cuts.is_empty()).then_some(Fault::Heal);
         let all: Vec<Fault> = down.map(Fault::Recover).chain(heal).collect();
 
-        if let Blocking::Blocked { processes: who, bound, .. } = verdict.blocking {
+        if let Blocking::Blocked { processes: who, .. } = verdict.blocking {
             let is_free = |replay: &Trace| {
                 let end = replay.snapshot(replay.len());
                 who.into_iter().all(|id: ProcessId| !end.processes[id.index()].in_doubt())
             };
-            let obstacle = bound
-                .map(Obstacle::Bound)
-                .or_else(|| Repairs::needed(&all, replayer, &is_free).map(Obstacle::Awaits))
-                .unwrap_or_else(|| Obstacle::outstanding(&all, replayer));
-            return Some(Self::Blocked(who, obstacle));
+            let obstacle = Repairs::needed(&all, replayer, &is_free)
+                .map_or_else(|| Obstacle::outstanding(&all, replayer), Obstacle::Awaits);
+            return Some(Self::Blocked(who, obstacle, Missing::of(trace, who)));
         }
 
         let is_finished = |replay: &Trace| !is_open(replay, &Verdict::at(replay, replay.len()));
@@ -79,23 +88,56 @@ impl Standstill {
         is_stuck.then(|| Repairs::needed(&all, replayer, &is_finished))?.map(Self::Unfinished)
     }
 
-    pub(super) fn words(self, trace: &Trace) -> String {
-        let (who, obstacle) = match self {
-            Self::Blocked(who, obstacle) => (who, obstacle.words(trace)),
-            Self::Unfinished(repairs) => {
-                return format!(
-                    "The run would finish if {}",
-                    repairs.words(trace, Mood::Conditional)
-                );
+    pub(super) fn words(&self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        match self {
+            Self::Blocked(who, obstacle, missing) => {
+                let wait = (!missing.is_only_limit(*who)).then(|| {
+                    format!(
+                        "{} must wait: {} may not decide alone, and cannot learn the outcome {}",
+                        subject(setup, *who),
+                        agree(*who, "it", "they"),
+                        obstacle.words(trace)
+                    )
+                });
+                missing.sentences(setup).chain(wait).collect::<Vec<_>>().join(". ")
             }
-        };
-
-        let they = agree(who, "it", "they");
-        let who = subject(&trace.setup, who);
-        format!(
-            "{who} must wait: {they} may not decide alone, and cannot learn the outcome {obstacle}"
-        )
+            Self::Orphaned(who) => format!(
+                "{} never {} for the outcome, and {} has nothing more to send. XA repairs this with a recovery scan, which this model lacks",
+                subject(setup, *who),
+                agree(*who, "asks", "ask"),
+                group(setup, setup.leaders())
+            ),
+            Self::Unfinished(repairs) => {
+                format!("The run would finish if {}", repairs.words(trace, Mood::Conditional))
+            }
+        }
     }
+}
+
+/// Returns whether the participants of two-phase commit wait to be contacted, as in XA.
+pub(super) fn never_asks(scenario: &Scenario) -> bool {
+    let info = scenario.info();
+    let choice = info.option("termination").and_then(|place| match info.options[place].kind {
+        OptionKind::Choice(choices) => choices.get(usize::from(scenario.options.get(place))),
+        OptionKind::Number { .. } => None,
+    });
+    info.id == "2pc" && choice.is_some_and(|choice| choice.id == "nobody")
+}
+
+/// Returns the participants that stay in doubt because nobody will contact them, unless the run has
+/// a mistake or is unsafe.
+fn orphans(trace: &Trace, verdict: &Verdict) -> Option<ProcessSet> {
+    let applies = never_asks(&trace.scenario)
+        && mistake::enabled(&trace.scenario).next().is_none()
+        && outcome::violation(verdict).is_none_or(|broken| broken.reason.termination().is_some());
+    let last = applies.then(|| trace.snapshot(trace.len()))?;
+
+    let view = |id: ProcessId| &last.processes[id.index()];
+    let is_idle =
+        trace.end == End::Quiet && trace.setup.leaders().into_iter().all(|id| view(id).up);
+    let who: ProcessSet = trace.setup.ids().filter(|id| view(*id).in_doubt()).collect();
+    (is_idle && !who.is_empty()).then_some(who)
 }
 
 /// Returns whether a transaction or saga lacks an outcome, or a saga still holds a reservation.
@@ -131,10 +173,6 @@ impl Obstacle {
     fn words(self, trace: &Trace) -> String {
         let setup = &trace.setup;
         match self {
-            Self::Bound(Bound { process, option }) => {
-                let name = setup.display_name(process);
-                format!("because {name} has reached the limit of the option “{}”", option.name)
-            }
             Self::Awaits(repairs) if repairs.are_alternatives => {
                 format!("until {}", repairs.words(trace, Mood::Present))
             }

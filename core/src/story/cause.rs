@@ -7,6 +7,7 @@
 //! run.
 
 mod faults;
+mod remarks;
 mod selection;
 
 use alloc::{string::String, vec::Vec};
@@ -182,11 +183,13 @@ pub(super) fn of(
     let mut survived = Vec::new();
     if !is_wrong && faults.iter().all(|step| is_repair(trace, *step)) {
         faults.clear();
+        // An anomaly that needs no fault would seem to follow from those that are listed.
+        let is_anomaly = store.is_some_and(|store| store.harm.is_some());
         // A wait for a repair depends on the faults, and so do the retries and restarts in the
         // chain of a saga.
         let are_needed = unblocked(trace).is_some() || saga::is_built_in(trace);
         let told = if are_needed { &mut faults } else { &mut survived };
-        told.extend(harmful.iter().filter(|step| !futile.contains(step)));
+        told.extend(harmful.iter().filter(|step| !is_anomaly && !futile.contains(step)));
     }
 
     // A statement about the effect of a crash, or about a wait for a restart, needs the crash.
@@ -209,7 +212,7 @@ pub(super) fn of(
         !is_input
     });
 
-    let standstill = (!is_wrong).then(|| Standstill::of(trace, verdict, &mut replayer)).flatten();
+    let standstill = Standstill::of(trace, verdict, &mut replayer);
     let blame = Blame { necessary: &faults, survived: &survived, lines: &lines };
     let mut selection = Selection::new(run, beats, deviation, standstill);
     if let Some(chain) = chain {

@@ -184,7 +184,7 @@ impl<'a> Crash<'a> {
 /// The facts that a statement gives about a crash.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Crashed<'a> {
-    process: ProcessId,
+    pub(super) process: ProcessId,
     after: Option<Moment<'a>>,
     before: Option<Planned>,
     is_disk_error: bool,

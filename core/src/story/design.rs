@@ -138,6 +138,7 @@ impl<'a> DesignNarrator<'a> {
             allowed: None,
             one_shard: None,
             continuation: None,
+            model_limit: None,
             warnings: Vec::new(),
             focus: Some(cause.iter().position(Cause::is_harmful).unwrap_or(cause.len() - 1)),
             cause,

@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use super::{
     Ending, Safeguard,
+    blocked::never_asks,
     counterfactual::recurs_without,
     mistake::{self, Mistake},
     outcome,
@@ -17,6 +18,7 @@ use super::{
 };
 use crate::{
     analysis::verdict::{Property, Reason, Ruling, SagaReason, Verdict},
+    compare::ModelLimit,
     event::Event,
     fault::Nature,
     protocol::Decision,
@@ -141,6 +143,12 @@ impl Broken<'_> {
 
     /// Returns the nearest variant that finishes, or else the nearest that blocks instead of violating a property.
     fn as_variant(&self) -> Option<Fix> {
+        // The remedies describe participants that ask, and a limit of the model is no wrong rule.
+        let is_limited = self.ending == Ending::Blocked && ModelLimit::of(self.trace).is_some();
+        if is_limited || never_asks(&self.trace.scenario) {
+            return None;
+        }
+
         // A variant is replayed without the mistakes. It must not get the credit for their removal,
         // or hide one that could still break a blocked run.
         let corrected = Variation::without_mistakes(self.trace);

@@ -6,7 +6,11 @@ use alloc::{format, string::String};
 
 pub(super) use taken::{Taken, by_name};
 
-use super::{beats::fault, statement::message, words::group};
+use super::{
+    beats::fault,
+    statement::message,
+    words::{group, local_exception},
+};
 use crate::{
     analysis::narrate,
     event::{Event, Loss},
@@ -123,11 +127,12 @@ impl<'a> Disturbance<'a> {
                     format!(", {who} missed {}", message(trace, name))
                 });
 
+                let exception = local_exception(setup, from, to);
                 let (from, to) = (group(setup, from), group(setup, to));
                 if both_ways {
-                    format!("A partition separated {from} from {to}{effect}")
+                    format!("A partition separated {from} from {to}{exception}{effect}")
                 } else {
-                    format!("A partition blocked messages from {from} to {to}{effect}")
+                    format!("A partition blocked messages from {from} to {to}{exception}{effect}")
                 }
             }
             Self::Other(fault) => other(trace, fault),
@@ -156,9 +161,10 @@ pub(super) fn is_cut_off(trace: &Trace, message: &MessageView) -> bool {
     !matches!(own.find(|it| !matches!(it, Event::Fault { .. })), Some(Event::Crashed { .. }))
 }
 
-/// Returns the first message that a partition stops, if some of its receivers never get it.
+/// Returns the first message that a partition stops, if some of its receivers never get it. A
+/// receipt counts only if nothing else is stopped.
 fn cut_off(trace: &Trace, step: u32) -> Option<(&str, ProcessSet)> {
-    let first = stopped(trace, step).next()?;
+    let first = stopped(trace, step).min_by_key(|message| message.phase == Phase::Receipt)?;
     // A request that recovery repeats to others says little about the outcome.
     let name = (first.phase != Phase::Recovery).then_some(&*first.name)?;
 

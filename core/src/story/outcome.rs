@@ -19,6 +19,7 @@ use crate::{
     analysis::verdict::{
         Blocking, Bound, Promise, Property, Ruling, Termination, Verdict, has_part,
     },
+    compare::ModelLimit,
     event::Event,
     protocol::{Decision, Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     trace::{End, MessageView, Trace},
@@ -154,6 +155,8 @@ enum Outcome<'a> {
         who: ProcessSet,
         has_locks: bool,
     },
+    /// The blocked processes wait only because of a limit of the model.
+    Limited(ModelLimit),
     /// The outcome is decided, but these processes have not learned it.
     Unlearned(ProcessSet),
     /// The outcome is decided, but locks or reservations remain.
@@ -197,7 +200,7 @@ impl<'a> Outcome<'a> {
             Ending::Blocked => {
                 let who = verdict.blocked;
                 let has_locks = who.into_iter().all(|id| last.processes[id.index()].status.locks);
-                Self::Blocked { who, has_locks }
+                ModelLimit::of(trace).map_or(Self::Blocked { who, has_locks }, Self::Limited)
             }
             Ending::Committed | Ending::Aborted if !unaware.is_empty() => Self::Unlearned(unaware),
             Ending::Committed | Ending::Aborted if is_held => Self::Held,
@@ -261,6 +264,7 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
             let who = group(setup, who);
             format!("The transaction cannot finish: {who} {is} blocked{locks}.")
         }
+        Outcome::Limited(limit) => limited(trace, verdict.blocked, limit),
         Outcome::Unlearned(who) => {
             let (has, who) = (agree(who, "has", "have"), group(setup, who));
             format!("The {clause}, but {who} {has} not learned the outcome.")
@@ -283,6 +287,17 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
     }
 }
 
+fn limited(trace: &Trace, who: ProcessSet, limit: ModelLimit) -> String {
+    let reason = match limit {
+        ModelLimit::Attempts(option) => {
+            format!("has reached the limit of the option “{}”", option.name)
+        }
+        ModelLimit::Leaders => "has no third leader".into(),
+    };
+    let waits = agree(who, "waits", "wait");
+    format!("{} {waits} only because this model {reason}.", subject(&trace.setup, who))
+}
+
 /// Returns the outcome, followed by a sentence about the limit that kept the run from finishing, if any.
 pub(super) fn with_limit(trace: &Trace, verdict: &Verdict, is_early: bool) -> String {
     let outcome = sentence(trace, verdict);
@@ -301,8 +316,9 @@ pub(super) fn with_limit(trace: &Trace, verdict: &Verdict, is_early: bool) -> St
 
 /// Returns the limit of an option that leaves work unfinished although every failure is repaired.
 fn bound(verdict: &Verdict) -> Option<Bound> {
-    if let Blocking::Blocked { fault: None, bound, .. } = verdict.blocking {
-        return bound;
+    // The headline of a blocked run already names a limit that is to blame.
+    if !verdict.blocked.is_empty() {
+        return None;
     }
     verdict.properties.iter().find_map(|property| match property.reason.termination()? {
         Termination::BoundReached { bound, .. } => Some(bound),

@@ -51,6 +51,8 @@ pub(super) enum Statement<'a> {
     Deviated(ProcessSet, Predicate<'a>, Omitted<'a>),
     Crashed(Crashed<'a>),
     CrashedTogether(ProcessSet),
+    /// Processes that crashed are running again.
+    Restarted(ProcessSet),
     Disturbed(Disturbance<'a>),
     /// Some faults that have no statement, each with the index of its step, and whether there are
     /// even more.
@@ -110,6 +112,7 @@ impl Statement<'_> {
             Self::Deviated(who, predicate, omitted) => deviated(trace, *who, predicate, *omitted),
             Self::Crashed(crash) => crash.words(trace),
             Self::CrashedTogether(who) => format!("{} crashed", subject(setup, *who)),
+            Self::Restarted(who) => format!("{} restarted later", subject(setup, *who)),
             Self::Disturbed(disturbance) => disturbance.words(trace),
             Self::MoreFaults(named, has_more) => {
                 let place = |(step, it): &(u32, Fault)| {

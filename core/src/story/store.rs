@@ -15,7 +15,7 @@ pub(super) use reasons::Fact;
 use super::words::{agree, group, list};
 use crate::{
     analysis::{
-        history::{Failure, History, Row, Statement, Transaction, Verb},
+        history::{Failure, History, Row, Statement, Transaction, Verb, VersionState},
         verdict::Verdict,
     },
     protocol::{Decision, Level, ProcessId, ProcessSet, workload::Formula},
@@ -256,10 +256,27 @@ impl<'a> Store<'a> {
             count => format!(", and {count} rows stay locked"),
         };
 
-        match &self.changed()[..] {
-            [] => format!("No value changes{rest}."),
-            keys => format!("{}{rest}.", self.final_values(keys)),
+        let (pending, applied): (Vec<u8>, Vec<u8>) =
+            self.changed().into_iter().partition(|key| self.is_unapplied(*key));
+        match (&applied[..], &pending[..]) {
+            ([], []) => format!("No value changes{rest}."),
+            (_, []) => format!("{}{rest}.", self.final_values(&applied)),
+            ([], _) => format!("The store has not yet applied {}.", self.values(&pending)),
+            _ => format!(
+                "The store has applied {}, but not yet {}.",
+                self.values(&applied),
+                self.values(&pending)
+            ),
         }
+    }
+
+    /// Returns whether a key's shard is still in doubt about its last committed write.
+    fn is_unapplied(&self, key: u8) -> bool {
+        let committed = self.history.committed();
+        let mut versions = self.history.row(key).into_iter().flat_map(|row| &row.versions);
+        versions
+            .rfind(|version| version.writer.is_some_and(|writer| committed.contains(writer)))
+            .is_some_and(|version| version.state == VersionState::Prepared)
     }
 
     /// States the values of the changed keys. If a condition tests their total, one of them alone

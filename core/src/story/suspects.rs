@@ -316,24 +316,22 @@ impl Run<'_> {
         };
 
         let vote = last(&|reaction| {
-            waiting.contains(reaction.process) && !reaction.is_restart() && reaction.has(doubts)
+            waiting.contains(reaction.process)
+                && !reaction.is_restart()
+                && reaction.has(doubts)
+                && !votes_on_ended(self.trace, reaction)
         });
         let is_ignored = |reaction: &Reaction<'_>| is_ignored(self.trace, reaction);
         let ignored = last(&is_ignored);
 
         if self.trace.setup.is_built_in() && self.verdict.violated().is_none() {
-            // A correct process may queue a request, so only an inquiry is known to go unanswered.
-            let asks = |index: &usize| {
-                let message = self.reactions[*index].message(self.trace);
-                message.is_some_and(|message| message.phase == Phase::Recovery)
-            };
             let is_single = self.trace.setup.script.transactions.is_empty();
             let decision = self.reactions.iter().position(|reaction| {
                 is_single
                     && reaction.decision.is_some()
                     && self.trace.setup.leaders().contains(reaction.process)
             });
-            return [vote, decision, ignored.filter(asks)].into_iter().flatten().collect();
+            return [vote, decision].into_iter().flatten().collect();
         }
 
         if let Some(index) = self.idle_service() {
@@ -368,6 +366,17 @@ impl Run<'_> {
 
         [ignored, timeout, own, entered, noted, other].into_iter().flatten().collect()
     }
+}
+
+/// Returns whether a shard votes on a transaction whose outcome it later learns.
+fn votes_on_ended(trace: &Trace, reaction: &Reaction<'_>) -> bool {
+    let has_ended = |client: ProcessId| {
+        trace.events.iter().any(|event| {
+            matches!(event, Event::Noted { note: Note::Ended { transaction, .. }, .. } if *transaction == client.0)
+                && event.process() == Some(reaction.process)
+        })
+    };
+    reaction.has(|event| matches!(event, Event::Sent { vote: Some(_), to, .. } if has_ended(*to)))
 }
 
 /// Returns the last step, up to `end`, with a matching note.

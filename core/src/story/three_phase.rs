@@ -15,13 +15,18 @@ use crate::{
     event::Event,
     protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
     trace::{Fate, MessageView, Trace},
-    vocabulary::commit::{Keyword, three_phase::QUORUM_PRE_COMMITTED},
+    vocabulary::commit::{
+        Keyword,
+        three_phase::{QUORUM_PRE_ABORTED, QUORUM_PRE_COMMITTED},
+    },
 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fact {
     /// The participants that had received PRE-COMMIT.
     Informed(ProcessSet),
+    /// The acknowledgements just mentioned and this coordinator form a majority.
+    Quorum(ProcessSet),
     /// The coordinator committed without the acknowledgements of these participants.
     Suspected { who: ProcessId, silent: ProcessSet },
     /// A process took over, and decided from its own state and those of the processes that
@@ -75,7 +80,11 @@ pub(super) fn chain<'a>(
         .iter()
         .any(|link| matches!(link, Link::Fact(.., Statement::ThreePhase(Fact::Terminated { .. }))));
     let mut optional = Vec::new();
-    if is_told { &mut optional } else { &mut essential }.push(informed);
+    // A process that has pre-aborted may receive PRE-COMMIT without adopting it.
+    let last = trace.snapshot(trace.len());
+    if last.processes.iter().all(|process| process.status.state != QUORUM_PRE_ABORTED) {
+        if is_told { &mut optional } else { &mut essential }.push(informed);
+    }
 
     let last_vote = suspects.decisive.first().filter(|_| deciding.is_empty());
     essential.extend(last_vote.map(|index| Link::Reaction(*index)));
@@ -207,6 +216,9 @@ impl Fact {
                 format!(
                     "PRE-COMMIT, which says that every vote was YES, had reached {who}, but not {others}"
                 )
+            }
+            Self::Quorum(who) => {
+                format!("With {} itself, a majority had pre-committed", group(setup, who))
             }
             Self::Suspected { who, silent } => format!(
                 "{} timed out waiting for {}, took the silence for a crash, and decided to commit",

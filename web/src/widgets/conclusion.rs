@@ -46,6 +46,10 @@ impl Look {
     /// Returns the look of a run's own outcome. A store without locks can have an anomaly and still
     /// commit.
     pub(crate) fn of_run(run: &Run) -> Self {
+        if run.explanation().model_limit().is_some() {
+            return Self { word: "model limit", ..Self::of(run, Ending::Undecided) };
+        }
+
         let Explanation { result, anomaly, .. } = run.explanation();
         let is_anomaly = anomaly.is_some() && *result != Ending::Violated;
         let result = if retry::completes(run) { Ending::Committed } else { *result };

@@ -4,10 +4,10 @@ mod check;
 mod minimise;
 mod programs;
 
-use std::{collections::VecDeque, ops::Range};
+use std::{collections::VecDeque, mem::take, ops::Range};
 
 use coordinator_core::{
-    batch::{Batch, FaultRates, Tally},
+    batch::{Batch, FaultRates, Tally, Waits},
     checker::Limits,
     explore::{
         SearchSettings,
@@ -70,6 +70,7 @@ enum Work {
         batch: Box<Batch>,
         seeds: Range<u32>,
         tally: Tally,
+        waits: Waits,
     },
 }
 
@@ -178,7 +179,7 @@ impl JobQueue {
             #[cfg(feature = "saga")]
             Work::Saga(check) => check.stopped(),
             Work::Cell(_) | Work::Judge(_) => Reply::Failed("the search was stopped".into()),
-            Work::Batch { tally, .. } => Reply::Tallied { tally, ended: true },
+            Work::Batch { tally, waits, .. } => Reply::Tallied { tally, waits, ended: true },
         };
         Some((ticket, reply))
     }
@@ -188,8 +189,8 @@ impl Job {
     /// Returns the next progress reply.
     fn progress(&mut self) -> Reply {
         match &mut self.work {
-            Work::Batch { tally, .. } => {
-                Reply::Tallied { tally: core::mem::take(tally), ended: false }
+            Work::Batch { tally, waits, .. } => {
+                Reply::Tallied { tally: take(tally), waits: take(waits), ended: false }
             }
             #[cfg(feature = "saga")]
             Work::Saga(check) => check.news().unwrap_or(Reply::Progress(self.figures)),
@@ -235,12 +236,14 @@ impl Job {
                     Ok(None) => Some(Reply::Cell(CellReport::new(row, *class, search.cell()))),
                 }
             }
-            Work::Batch { batch, seeds, tally } => {
+            Work::Batch { batch, seeds, tally, waits } => {
                 if let Some(seed) = seeds.next() {
-                    tally.merge(batch.tally(seed..seed + 1));
+                    let (run, wait) = batch.tally_with_waits(seed..seed + 1);
+                    tally.merge(run);
+                    waits.merge(wait);
                 }
                 let ended = seeds.start >= seeds.end;
-                ended.then(|| Reply::Tallied { tally: core::mem::take(tally), ended })
+                ended.then(|| Reply::Tallied { tally: take(tally), waits: take(waits), ended })
             }
         }
     }
@@ -258,7 +261,7 @@ fn limits(memory: u32) -> Limits {
 fn batch(link: &str, rates: FaultRates, seeds: Range<u32>) -> Result<Work, String> {
     let batch = Batch::new(&parse_scenario(link)?, rates, CONVENTION);
     let batch = Box::new(batch.map_err(|error| error.to_string())?);
-    Ok(Work::Batch { batch, seeds, tally: Tally::default() })
+    Ok(Work::Batch { batch, seeds, tally: Tally::default(), waits: Waits::default() })
 }
 
 fn goal(link: &str, settings: SearchSettings) -> Result<Reply, String> {

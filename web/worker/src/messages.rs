@@ -8,7 +8,7 @@
 mod envelope;
 
 use coordinator_core::{
-    batch::{FaultRates, Tally},
+    batch::{FaultRates, Tally, Waits},
     checker::{Progress, SearchOutcome},
     explore::{Change, Grain, SearchSettings},
     job::Options,
@@ -31,7 +31,7 @@ use crate::{input::Destination, safeguard::Safeguard};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format
 /// changes.
-pub const VERSION: u32 = 32;
+pub const VERSION: u32 = 33;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -214,6 +214,8 @@ pub enum Reply {
     Tallied {
         /// The tally of these runs.
         tally: Tally,
+        /// Their blocked runs, by cause.
+        waits: Waits,
         /// Whether the batch has ended.
         ended: bool,
     },

@@ -4,6 +4,7 @@ use alloc::{format, string::String};
 
 use super::{Unrepaired, faults::Faults, subject};
 use crate::{
+    analysis::shortage::Shortage,
     protocol::{FactValue, OptionInfo, ProcessId, ProcessSet},
     trace::Trace,
 };
@@ -39,7 +40,7 @@ pub struct Bound {
 
 impl Bound {
     /// Returns the first bound that a running process has reached.
-    pub(super) fn reached(trace: &Trace, cursor: u32) -> Option<Self> {
+    pub(crate) fn reached(trace: &Trace, cursor: u32) -> Option<Self> {
         let snapshot = trace.snapshot(cursor);
         let up = trace.setup.ids().zip(&snapshot.processes).filter(|(_, view)| view.up);
         up.flat_map(|(id, view)| view.status.facts.iter().map(move |fact| (id, &fact.value)))
@@ -82,7 +83,7 @@ impl Blocking {
     }
 
     /// Returns the reason as a sentence. `prepared` describes what the blocked processes have done.
-    pub(super) fn sentence(self, trace: &Trace, prepared: &str) -> String {
+    pub(super) fn sentence(self, trace: &Trace, cursor: u32, prepared: &str) -> String {
         let (processes, fault, bound) = match self {
             Self::Unknown => {
                 return "Blocking was not checked, because this run has too many faults, repairs and reorderings."
@@ -95,6 +96,12 @@ impl Blocking {
             }
             Self::Blocked { processes, fault, bound } => (processes, fault, bound),
         };
+
+        // More attempts would not help processes that lack a quorum.
+        let bound = bound.filter(|_| {
+            let now = trace.snapshot(cursor);
+            processes.into_iter().any(|id| Shortage::of(trace, &now, id).is_none())
+        });
 
         let outlook = if fault.is_none() {
             "The outcome cannot be learned in the rest of this run"

@@ -43,7 +43,7 @@ pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
         properties: monitor.properties().into_iter().zip(judgements).map(to_property).collect(),
         decisions: trace.setup.ids().map(|id| monitor.first_decision(id)).collect(),
         blocked: blocking.processes(),
-        blocked_why: blocking.sentence(trace, prepared),
+        blocked_why: blocking.sentence(trace, cursor, prepared),
         blocking,
     }
 }

@@ -22,7 +22,7 @@ options! {
         faults: u8 = OptionInfo {
             id: "faults",
             name: "Faulty acceptors, F",
-            about: "There are 2F+1 acceptors, and any F of them may be down. With F = 0, Paxos Commit reduces to two-phase commit.",
+            about: "There are 2F+1 acceptors, and any F of them may be down. This model has two leaders for every F, and needs one of them. With F = 0, Paxos Commit reduces to two-phase commit.",
             kind: OptionKind::Number { least: 0, greatest: 4 },
             default: 1,
         };

@@ -5,6 +5,7 @@ use alloc::{vec, vec::Vec};
 use super::{
     Account, Cause, Chain, Link, MAX_FAULTS, MAX_STATEMENTS, Placed, Subject,
     faults::{Blame, Faults, MAX_EXAMINED},
+    remarks,
 };
 use crate::{
     fault::Fault,
@@ -464,6 +465,7 @@ impl<'a> Selection<'a> {
         let focus = wanted.find_map(|wanted| self.chosen.iter().position(|(it, _)| *it == wanted));
         let focus = self.chosen.iter().position(|(_, it)| it.is_harmful()).or(focus);
 
+        remarks::add(self.run, &mut self.chosen);
         let all = self.chosen.into_iter().map(|(_, it)| it).chain(self.closing);
         let mut statements: Vec<_> = all.map(|it| it.cause(trace)).collect();
         if statements.is_empty() {

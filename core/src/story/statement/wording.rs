@@ -37,8 +37,9 @@ impl Predicate<'_> {
             Response::Ignored => return input.unwrap_or_default() + ", but did nothing",
             Response::Presumed { inquiry, asker, answer } => {
                 let asker = trace.setup.display_names(*asker);
+                let presumed = answer.to_ascii_lowercase();
                 return format!(
-                    "had no record of a decision, so it answered {inquiry} from {asker} with {answer}"
+                    "had no record of a decision, so it presumed {presumed} and answered {inquiry} from {asker} with {answer}"
                 );
             }
         };

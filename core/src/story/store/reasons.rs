@@ -264,13 +264,29 @@ fn edge(store: &Store<'_>, conflict: Conflict) -> String {
     let after = store.name(conflict.after);
     let key = store.key(conflict.key);
 
-    match (conflict.wrote_before, conflict.wrote_after) {
+    let reads = |client| store.accesses(client, conflict.key, false).into_iter();
+    let source = |read: &Place| store.statement(*read).read_from;
+
+    let reason = match (conflict.wrote_before, conflict.wrote_after) {
         (false, _) => {
-            format!("{before} must come before {after}, whose write of {key} it did not see")
+            let read = reads(conflict.before).find(|read| source(read) != Some(conflict.after));
+            match read.zip(store.accesses(conflict.after, conflict.key, true).pop()) {
+                Some((read, write)) => format!(
+                    "because it read {} and did not see {after}'s {}",
+                    store.reading(read),
+                    store.value_of(write)
+                ),
+                None => format!("whose write of {key} it did not see"),
+            }
         }
-        (_, false) => format!("{before} must come before {after}, which saw its write of {key}"),
-        _ => format!("{before} must come before {after}, which overwrote its write of {key}"),
-    }
+        (_, false) => {
+            let read = reads(conflict.after).find(|read| source(read) == Some(conflict.before));
+            let value = read.map_or_else(|| key.into(), |read| store.reading(read));
+            format!("which saw its write of {value}")
+        }
+        _ => format!("which overwrote its write of {key}"),
+    };
+    format!("{before} must come before {after}, {reason}")
 }
 
 fn waited(store: &Store<'_>, place: Place, kind: Kind) -> String {

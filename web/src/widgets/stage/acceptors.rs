@@ -56,17 +56,21 @@ fn reach(at: &AtCursor) -> Option<(bool, String)> {
         };
         up(all).filter(is_reachable).collect::<ProcessSet>().len()
     };
-    let leaders = setup.leaders();
-    let reached =
-        up(leaders).map(reached_by).max().or_else(|| leaders.into_iter().map(reached_by).max())?;
+    // During a partition, the count depends on who asks.
+    let leader = up(setup.leaders()).min_by_key(|leader| all.len() - reached_by(*leader));
+    let (reached, who, verb, state) = match leader {
+        _ if now.cuts.is_empty() => (up(all).collect::<ProcessSet>().len(), "", "", " up"),
+        Some(leader) => (reached_by(leader), setup.display_name(leader), " reaches ", ""),
+        None => return Some((false, "No leader is up to reach the acceptors".into())),
+    };
 
     let count = all.len();
     let needed = count / 2 + 1;
     let has_quorum = reached >= needed;
 
     let verdict = if has_quorum { "Quorum" } else { "No quorum" };
-    let state = if now.cuts.is_empty() { "up" } else { "reachable" };
-    let words = format!("{verdict}: {reached} of {count} acceptors {state}, {needed} needed");
+    let words =
+        format!("{verdict}: {who}{verb}{reached} of {count} acceptors{state}, {needed} needed");
     Some((has_quorum, words))
 }
 
@@ -96,6 +100,14 @@ mod tests {
         let run =
             Run::of(&entry("paxos-commit-majority-down").expect("it is in the library").scenario());
         assert_eq!(reach(&AtCursor::new(&run.into(), 3)), Some((false, lost.into())));
+    }
+
+    #[test]
+    fn a_partition_names_the_leader_that_reaches_the_acceptors() {
+        let text = "protocol: paxos-commit\nafter step 6: cut the network between p1 and L, L2, a1, a2, a3";
+        let scenario = Scenario::from_text(text).expect("it is valid");
+        let words = "Quorum: Checkout reaches 3 of 3 acceptors, 2 needed";
+        assert_eq!(at_end(&scenario).1, Some((true, words.into())));
     }
 
     #[test]

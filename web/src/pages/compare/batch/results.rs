@@ -4,7 +4,7 @@ use std::{borrow::Cow, collections::BTreeSet};
 
 use coordinator_core::{
     analysis::verdict::Promise,
-    batch::{Distribution, Ending, Group, Quantity, Tally},
+    batch::{Distribution, Ending, Group, Quantity},
     protocol::ProtocolFamily,
 };
 use wasm_bindgen::JsCast;
@@ -53,11 +53,11 @@ pub(super) fn results(counts: &Counts, caveats: &[Option<String>]) -> Html {
 
 /// Renders the rows that count each kind of run.
 fn shares(protocols: &[Counted]) -> Vec<Html> {
-    let row = |name: String, group: &dyn Fn(&Tally) -> Option<Group>| {
+    let row = |name: String, group: &dyn Fn(&Counted) -> Option<Group>| {
         html! {
             <tr>
                 <th scope="row">{ name }</th>
-                { for protocols.iter().map(|it| share(it, group(&it.tally))) }
+                { for protocols.iter().map(|it| share(it, group(it))) }
             </tr>
         }
     };
@@ -67,9 +67,13 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
     let terms: Vec<_> = protocols.iter().map(|it| it.like.info().ended()).collect();
     let alike = terms.iter().all(|it| it.abort == terms[0].abort);
     let ended = if alike { terms[0] } else { ProtocolFamily::AtomicCommit.info().ended };
-    let ending = |it: Ending| row(it.name(ended).into(), &|tally| tally.endings.get(&it).copied());
+    let ending =
+        |it: Ending| row(it.name(ended).into(), &|runs| runs.tally.endings.get(&it).copied());
     let mut rows: Vec<Html> = Ending::ALL.into_iter().map(ending).collect();
-    rows.push(row("blocked at the end".into(), &|tally| tally.blocked));
+    rows.push(row("blocked at the end".into(), &|runs| runs.waits.blocked));
+    if protocols.iter().any(|runs| runs.waits.limited.is_some()) {
+        rows.push(row("waiting at a model limit".into(), &|runs| runs.waits.limited));
+    }
 
     let title = |id: &str| {
         protocols.iter().find_map(|it| it.runs.property_title(id)).unwrap_or_else(|| id.into())
@@ -80,7 +84,7 @@ fn shares(protocols: &[Counted]) -> Vec<Html> {
         rows.push(row("property violations".into(), &|_| None));
     }
     rows.extend(violated.into_iter().map(|id| {
-        row(format!("{} violated", title(id)), &|tally| tally.violated.get(id).copied())
+        row(format!("{} violated", title(id)), &|runs| runs.tally.violated.get(id).copied())
     }));
 
     let allowed = |it: &Counted| Promise::of(&it.like.setup()).map(Promise::allowed_in_words);

@@ -8,7 +8,7 @@ use std::{
 
 use coordinator_core::{
     analysis::verdict::Verdict,
-    batch::{Batch, Tally},
+    batch::{Batch, Tally, Waits},
     scenario::{Link, Scenario},
 };
 use coordinator_worker::messages::{CONVENTION, Reply, Unread};
@@ -41,6 +41,8 @@ pub struct Counted {
     pub runs: Rc<Runs>,
     /// The accumulated results.
     pub tally: Tally,
+    /// The blocked runs, by cause.
+    pub(super) waits: Waits,
     /// The error message, if some runs could not be simulated.
     pub failed: Option<String>,
 }
@@ -83,7 +85,7 @@ impl Counted {
         let batch = batch.expect("form and address keep the rates within their bounds");
         let runs = Rc::new(Runs { batch, verdict: OnceCell::new(), addresses: RefCell::default() });
         let link = Link::new(run).code();
-        Self { like, link, runs, tally: Tally::default(), failed: None }
+        Self { like, link, runs, tally: Tally::default(), waits: Waits::default(), failed: None }
     }
 
     /// Returns the name of the variant.
@@ -152,7 +154,10 @@ impl Reducible for Counts {
                 next.heard = now;
                 let protocol = &mut next.protocols[place];
                 match answer {
-                    Ok(Reply::Tallied { tally, .. }) => protocol.tally.merge(tally),
+                    Ok(Reply::Tallied { tally, waits, .. }) => {
+                        protocol.tally.merge(tally);
+                        protocol.waits.merge(waits);
+                    }
                     Ok(Reply::Failed(why)) | Err(why) => protocol.failed = Some(why),
                     Ok(_) => protocol.failed = Some(Unread::Garbled.to_string()),
                 }
@@ -197,7 +202,7 @@ mod tests {
     #[test]
     fn what_workers_count_by_parts_is_what_one_counts() {
         let (mut counts, settings) = asked();
-        let all = counts.protocols[0].runs.batch.tally(0..90);
+        let (all, waits) = counts.protocols[0].runs.batch.tally_with_waits(0..90);
         for seeds in [(50, 90), (0, 50)] {
             let replies = replies(&counts, &settings, seeds);
             assert!(replies.len() > 1, "it tells how far it has come");
@@ -207,6 +212,8 @@ mod tests {
             }
         }
         assert_eq!(counts.protocols[1].tally, all);
+        assert!(waits.blocked.is_some());
+        assert_eq!(counts.protocols[1].waits, waits);
         assert_eq!((counts.done(), counts.all(), counts.per_second()), (90, 2_000, 2_000));
     }
 

@@ -1,0 +1,86 @@
+//! Finds what a blocked process of a built-in quorum protocol lacks.
+
+use super::stored_votes::StoredVotes;
+use crate::{
+    protocol::{ProcessId, ProcessSet, Setup},
+    snapshot::Snapshot,
+    trace::Trace,
+    vocabulary::commit::three_phase::{QUORUM_ID, QUORUM_PRE_ABORTED, QUORUM_PRE_COMMITTED},
+};
+
+/// A reason to wait that no further election or ballot would remove.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Shortage {
+    /// The process reaches only this many processes, including itself.
+    Sites(u32),
+    /// The best-connected leader that the process reaches, or else the process itself, reaches only
+    /// `reached` acceptors.
+    Acceptors { leader: Option<ProcessId>, reached: u32 },
+    /// Q3PC: a majority is connected, but its states allow neither outcome a quorum.
+    Conflict { pre_committed: ProcessSet, pre_aborted: ProcessSet },
+}
+
+/// Returns the size of a majority of `count` processes.
+pub(crate) const fn majority(count: u32) -> u32 {
+    count / 2 + 1
+}
+
+/// Returns whether a run is one of Q3PC or E3PC.
+pub(crate) fn has_site_quorums(trace: &Trace) -> bool {
+    trace.setup.is_built_in() && trace.scenario.info().id == QUORUM_ID
+}
+
+pub(crate) fn is_e3pc(trace: &Trace) -> bool {
+    has_site_quorums(trace)
+        && trace.scenario.info().variant_of(&trace.scenario.options).id == "e3pc"
+}
+
+/// Returns the running processes with which `id` can exchange messages, including itself.
+pub(crate) fn peers(setup: &Setup, now: &Snapshot, id: ProcessId) -> ProcessSet {
+    let is_linked = |other| {
+        setup.share_host(id, other) || (now.connected(id, other) && now.connected(other, id))
+    };
+    setup.ids().filter(|other| now.processes[other.index()].up && is_linked(*other)).collect()
+}
+
+impl Shortage {
+    /// Returns what the blocked process `id` lacks, or `None` if it has a usable quorum or its
+    /// protocol needs none.
+    pub(crate) fn of(trace: &Trace, now: &Snapshot, id: ProcessId) -> Option<Self> {
+        if StoredVotes::applies(&trace.setup) {
+            return Self::of_acceptors(&trace.setup, now, id);
+        }
+        has_site_quorums(trace).then(|| Self::of_sites(trace, now, id))?
+    }
+
+    fn of_acceptors(setup: &Setup, now: &Snapshot, id: ProcessId) -> Option<Self> {
+        let reached_by = |id| peers(setup, now, id).intersection(setup.acceptors()).len();
+        let leaders = peers(setup, now, id).intersection(setup.leaders());
+        let leader = leaders.into_iter().max_by_key(|leader| reached_by(*leader));
+
+        let reached = reached_by(leader.unwrap_or(id));
+        (reached < majority(setup.acceptors().len())).then_some(Self::Acceptors { leader, reached })
+    }
+
+    fn of_sites(trace: &Trace, now: &Snapshot, id: ProcessId) -> Option<Self> {
+        let setup = &trace.setup;
+        let needed = majority(setup.workers().len() + 1);
+        let own = peers(setup, now, id);
+
+        // A partial partition can leave a peer with a majority that this process lacks.
+        let groups = || own.into_iter().map(|peer| peers(setup, now, peer));
+        if groups().all(|group| group.len() < needed) {
+            return Some(Self::Sites(own.len()));
+        }
+
+        let group = groups().fold(own, ProcessSet::union);
+        let in_state = |state: &str| -> ProcessSet {
+            group.into_iter().filter(|id| now.processes[id.index()].status.state == state).collect()
+        };
+        let sides = [QUORUM_PRE_COMMITTED, QUORUM_PRE_ABORTED].map(in_state);
+        let is_split = sides.iter().all(|side| group.without(*side).len() < needed);
+
+        let [pre_committed, pre_aborted] = sides;
+        (is_split && !is_e3pc(trace)).then_some(Self::Conflict { pre_committed, pre_aborted })
+    }
+}

@@ -1,0 +1,81 @@
+//! Completes the statements about a built-in protocol that would mislead alone.
+
+use alloc::vec::Vec;
+
+use super::{Placed, Subject};
+use crate::{
+    analysis::shortage::{has_site_quorums, majority},
+    protocol::{Decision, ProcessSet},
+    story::{
+        statement::{
+            Statement,
+            predicate::{Action, Input, Predicate, Response},
+        },
+        suspects::Run,
+        three_phase,
+    },
+    trace::Trace,
+    vocabulary::commit::Keyword,
+};
+
+/// Follows a crash with its restart, if no statement mentions that, and a commit on only some
+/// acknowledgements with the reason why they suffice.
+pub(super) fn add(run: Run<'_>, chosen: &mut [(Subject, Placed<'_>)]) {
+    if !run.trace.setup.is_built_in() {
+        return;
+    }
+
+    let untold = untold_restarts(run, chosen);
+    let restarted = |who: ProcessSet| {
+        Some(who.intersection(untold)).filter(|who| !who.is_empty()).map(Statement::Restarted)
+    };
+    for (_, placed) in chosen {
+        let mut parts = Vec::new();
+        for part in placed.statement.parts() {
+            parts.push(part.clone());
+            parts.extend(match part {
+                Statement::Crashed(crash) => restarted(ProcessSet::one(crash.process)),
+                Statement::CrashedTogether(who) => restarted(*who),
+                Statement::Reacted { who, predicate, .. } if is_quorum(run.trace, predicate) => {
+                    Some(Statement::ThreePhase(three_phase::Fact::Quorum(*who)))
+                }
+                _ => None,
+            });
+        }
+        if parts.len() > placed.statement.parts().len() {
+            placed.statement = Statement::Several(parts);
+        }
+    }
+}
+
+/// Returns the processes that are up at the end, except those whose restart has a statement.
+fn untold_restarts(run: Run<'_>, chosen: &[(Subject, Placed<'_>)]) -> ProcessSet {
+    let described = chosen.iter().flat_map(|(subject, placed)| {
+        let own = if let Subject::Reaction(index) = subject { Some(*index) } else { None };
+        let start = match &placed.statement {
+            Statement::Recovered(recovery) => recovery.start.as_ref().map(|(index, _)| *index),
+            _ => None,
+        };
+        own.into_iter().chain(start).map(|index| &run.reactions[index])
+    });
+    let told = described.filter(|reaction| reaction.is_restart()).map(|restart| restart.process);
+
+    let last = run.trace.snapshot(run.trace.len());
+    let up: ProcessSet = run.trace.setup.ids().filter(|id| last.processes[id.index()].up).collect();
+    up.without(told.collect())
+}
+
+/// Returns whether the coordinator commits once a majority, but not everyone, has pre-committed.
+fn is_quorum(trace: &Trace, Predicate { input, response }: &Predicate<'_>) -> bool {
+    let (Some(Input::Received { name, from, .. }), Response::Acted(actions)) = (input, response)
+    else {
+        return false;
+    };
+
+    let workers = trace.setup.workers();
+    has_site_quorums(trace)
+        && Keyword::of(name) == Some(Keyword::Ack)
+        && actions.contains(&Action::Decided { decision: Decision::Commit, leads: true })
+        && *from != workers
+        && from.len() + 1 == majority(workers.len() + 1)
+}
