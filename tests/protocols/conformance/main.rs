@@ -27,4 +27,5 @@ mod story;
 mod templates;
 mod verdict_table;
 mod vocabulary;
+mod waiting;
 mod writes;

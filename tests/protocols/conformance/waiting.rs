@@ -1,0 +1,128 @@
+//! An explanation says what a blocked run is missing, and never blames the protocol for a limit of
+//! the model.
+
+use coordinator_core::{
+    batch::{Batch, FaultRates},
+    compare::ModelLimit,
+    protocol::Convention,
+    scenario::Scenario,
+    simulate::simulate,
+    story::{AdvisedExplanation, Ending, Explanation, Fix},
+};
+use coordinator_tests::library;
+
+const EVEN_SPLIT: &str = "after step 26: cut the network between C, p1 and p2, p3";
+const LAST_LEADER_DOWN: &str = "after step 31: cut the network between C and p1, p2, p3
+at tick 88: crash p3
+at tick 600: heal the network";
+
+fn run(protocol: &str, rest: &str) -> Scenario {
+    Scenario::from_text(&format!("protocol: {protocol}\n{rest}")).expect("the run is valid")
+}
+
+#[track_caller]
+fn assert_says(scenario: &Scenario, present: &str, absent: &[&str]) {
+    let text = AdvisedExplanation::of(&simulate(scenario)).to_string();
+    assert!(text.contains(present), "{text}");
+    assert!(absent.iter().all(|words| !text.contains(words)), "{text}");
+}
+
+#[test]
+fn a_missing_quorum_is_named_instead_of_a_limit() {
+    for (scenario, reason) in [
+        (run("3pc-quorum", EVEN_SPLIT), "only 2 of 4 processes"),
+        (run("e3pc", EVEN_SPLIT), "a decision needs 3"),
+        (library("3pc-quorum-stuck"), "C has pre-committed (PC), but p1 has pre-aborted (PA)"),
+        (
+            run("paxos-commit", "after step 6: crash L\nafter step 7: crash a2"),
+            "Only 1 of 3 acceptors is reachable from L2, and 2 are needed.",
+        ),
+    ] {
+        assert_eq!(ModelLimit::of(&simulate(&scenario)), None);
+        assert_says(&scenario, reason, &["limit", "did nothing"]);
+    }
+}
+
+#[test]
+fn a_limit_is_in_the_headline_and_has_no_fix() {
+    let ballots = "rounds: 1\nafter step 6: crash L
+just after L2's 1st log write: crash L2\nat tick 300: recover L2";
+    for (scenario, limit) in [
+        (run("e3pc", LAST_LEADER_DOWN), "“Elections”"),
+        (run("paxos-commit", ballots), "“Ballots per leader”"),
+        (
+            run("paxos-commit", "faults: 2\nat tick 0: crash L2\nafter step 15: crash L"),
+            "third leader",
+        ),
+    ] {
+        let trace = simulate(&scenario);
+        let explanation = Explanation::of(&trace);
+        assert_eq!(explanation.result, Ending::Blocked);
+        assert!(explanation.model_limit().is_some(), "{explanation}");
+        assert!(explanation.outcome.contains(limit), "{explanation}");
+        assert_eq!(Fix::of(&trace), None);
+    }
+}
+
+#[test]
+fn a_limit_does_not_excuse_a_process_that_is_also_cut_off() {
+    let faults = "faults: 2\nat tick 0: crash L2\nafter step 15: crash L
+at tick 60: cut the network between p1 and a2, a3, a4, a5";
+    let scenario = run("paxos-commit", faults);
+    assert_eq!(ModelLimit::of(&simulate(&scenario)), None);
+    assert_says(&scenario, "p2 and p3 can reach a majority", &["only because"]);
+}
+
+#[test]
+fn a_batch_divides_its_blocked_runs_by_cause() {
+    let rates = FaultRates { crashed: 350, ..FaultRates::default() };
+    let batch =
+        Batch::new(&run("paxos-commit", ""), rates, Convention::RStar).expect("it is valid");
+    let (tally, waits) = batch.tally_with_waits(0..100);
+    let mut blocked = waits.blocked.expect("some runs lose their majority");
+    let limited = waits.limited.expect("some runs lose both leaders");
+    assert_eq!(ModelLimit::of(&batch.run(blocked.seed)), None);
+    assert_eq!(ModelLimit::of(&batch.run(limited.seed)), Some(ModelLimit::Leaders));
+
+    blocked.merge(limited);
+    assert_eq!(tally.blocked, Some(blocked));
+}
+
+#[test]
+fn an_orphan_of_xa_needs_a_recovery_scan() {
+    assert_says(&library("2pc-xa-orphan"), "recovery scan", &["The fix"]);
+}
+
+#[test]
+fn a_blocked_shard_is_in_doubt_about_the_writer() {
+    let rest = "participants: 2
+script: a = 10; b = 10; T1: w(a = a - 1) w(b = b + 1); T2: r(a) r(b); order: T1 T1 T1 T2 T2 T2
+after step 25: crash T1";
+    let scenario = run("kv-read-committed", rest);
+    assert_says(&scenario, "“prepare T1”", &["“prepare T2”"]);
+    assert_says(&scenario, "applied a = 9, but not yet b = 11", &[]);
+}
+
+#[test]
+fn a_statement_has_the_context_that_makes_it_true() {
+    for (protocol, faults, words) in [
+        (
+            "paxos-commit",
+            "after step 8: cut the network between L and a1, a2",
+            "except within a machine",
+        ),
+        ("3pc-quorum", "after step 34: crash p1", "With C itself, a majority"),
+        (
+            "saga-choreographed",
+            "after step 19: cut the network between s3 and s1, s2, bus",
+            "missed “T3 done”",
+        ),
+        (
+            "saga-choreographed-bus",
+            "after step 20: crash s3\nat tick 102: recover s3",
+            "s3 restarted",
+        ),
+    ] {
+        assert_says(&run(protocol, faults), words, &[]);
+    }
+}
