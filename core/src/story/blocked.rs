@@ -92,15 +92,19 @@ impl Standstill {
         let setup = &trace.setup;
         match self {
             Self::Blocked(who, obstacle, missing) => {
-                let wait = (!missing.is_only_limit(*who)).then(|| {
-                    format!(
-                        "{} must wait: {} may not decide alone, and cannot learn the outcome {}",
-                        subject(setup, *who),
-                        agree(*who, "it", "they"),
-                        obstacle.words(trace)
-                    )
-                });
-                missing.sentences(setup).chain(wait).collect::<Vec<_>>().join(". ")
+                let mut sentences: Vec<String> = missing.sentences(setup).collect();
+                let wait = if sentences.is_empty() {
+                    format!(" must wait: {} may not decide alone, and", agree(*who, "it", "they"))
+                } else {
+                    String::new()
+                };
+
+                if !missing.is_only_limit(*who) {
+                    let who = subject(setup, *who);
+                    let until = obstacle.words(trace);
+                    sentences.push(format!("{who}{wait} cannot learn the outcome {until}"));
+                }
+                sentences.join(". ")
             }
             Self::Orphaned(who) => format!(
                 "{} never {} for the outcome, and {} has nothing more to send. XA repairs this with a recovery scan, which this model lacks",

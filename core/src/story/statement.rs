@@ -53,6 +53,8 @@ pub(super) enum Statement<'a> {
     CrashedTogether(ProcessSet),
     /// Processes that crashed are running again.
     Restarted(ProcessSet),
+    /// The partition just mentioned has ended.
+    Healed,
     Disturbed(Disturbance<'a>),
     /// Some faults that have no statement, each with the index of its step, and whether there are
     /// even more.
@@ -113,6 +115,7 @@ impl Statement<'_> {
             Self::Crashed(crash) => crash.words(trace),
             Self::CrashedTogether(who) => format!("{} crashed", subject(setup, *who)),
             Self::Restarted(who) => format!("{} restarted later", subject(setup, *who)),
+            Self::Healed => "It healed later".into(),
             Self::Disturbed(disturbance) => disturbance.words(trace),
             Self::MoreFaults(named, has_more) => {
                 let place = |(step, it): &(u32, Fault)| {

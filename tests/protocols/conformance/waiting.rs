@@ -30,9 +30,9 @@ fn assert_says(scenario: &Scenario, present: &str, absent: &[&str]) {
 #[test]
 fn a_missing_quorum_is_named_instead_of_a_limit() {
     for (scenario, reason) in [
-        (run("3pc-quorum", EVEN_SPLIT), "only 2 of 4 processes"),
+        (run("3pc-quorum", EVEN_SPLIT), "only 2 of 4 machines"),
         (run("e3pc", EVEN_SPLIT), "a decision needs 3"),
-        (library("3pc-quorum-stuck"), "C has pre-committed (PC), but p1 has pre-aborted (PA)"),
+        (library("3pc-quorum-stuck"), "C has pre-committed, but p1 has pre-aborted"),
         (
             run("paxos-commit", "after step 6: crash L\nafter step 7: crash a2"),
             "Only 1 of 3 acceptors is reachable from L2, and 2 are needed.",
@@ -111,6 +111,7 @@ fn a_statement_has_the_context_that_makes_it_true() {
             "after step 8: cut the network between L and a1, a2",
             "except within a machine",
         ),
+        ("e3pc", LAST_LEADER_DOWN, "It healed later"),
         ("3pc-quorum", "after step 34: crash p1", "With C itself, a majority"),
         (
             "saga-choreographed",
@@ -125,4 +126,11 @@ fn a_statement_has_the_context_that_makes_it_true() {
     ] {
         assert_says(&run(protocol, faults), words, &[]);
     }
+}
+
+#[test]
+fn a_cycle_names_the_values_that_were_read() {
+    let rest = "participants: 1
+script: x = 0; y = 0; T1: w(y = 20); T2: r(y) w(x = 5); T3: r(x) r(y); order: T2 T1 T1 T3 T3 T3 T2 T2";
+    assert_says(&run("kv-snapshot", rest), "it read y = 0 and did not see T1's 20", &[]);
 }

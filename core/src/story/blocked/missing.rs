@@ -53,7 +53,7 @@ fn of_limit(setup: &Setup, limit: ModelLimit, who: ProcessSet) -> String {
     let who = subject(setup, who);
     match limit {
         ModelLimit::Attempts(option) => format!(
-            "{who} could still decide, but the option “{}” allows no further attempt. The published protocol has no such limit",
+            "{who} would decide with more attempts than the option “{}” allows. The published protocol has no such limit",
             option.name
         ),
         ModelLimit::Leaders => format!(
@@ -71,11 +71,12 @@ fn of_shortage(setup: &Setup, shortage: Shortage, who: ProcessSet) -> String {
 
     match shortage {
         Shortage::Sites(1) => format!(
-            "{names} can exchange messages with nobody, and a decision needs {} of the {sites} processes",
+            "{names} {} alone, and a decision needs {} of {sites} machines",
+            agree(who, "is", "are each"),
             majority(sites)
         ),
         Shortage::Sites(reached) => format!(
-            "{names} can {}reach only {reached} of {sites} processes, including {}, and a decision needs {}",
+            "{names} can {}reach only {reached} of {sites} machines, including {}, and a decision needs {}",
             agree(who, "", "each "),
             agree(who, "itself", "themselves"),
             majority(sites)
@@ -95,7 +96,7 @@ fn of_shortage(setup: &Setup, shortage: Shortage, who: ProcessSet) -> String {
             "{names} can reach no leader, and only {reached} of {acceptors} acceptors, of which {needed}"
         ),
         Shortage::Conflict { pre_committed, pre_aborted } => format!(
-            "{} {} pre-committed (PC), but {} {} pre-aborted (PA). Q3PC lets neither side switch, so neither outcome gets a majority",
+            "{} {} pre-committed, but {} {} pre-aborted. Neither may switch, so no outcome gets a majority",
             subject(setup, pre_committed),
             agree(pre_committed, "has", "have"),
             group(setup, pre_aborted),

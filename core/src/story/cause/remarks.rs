@@ -5,8 +5,10 @@ use alloc::vec::Vec;
 use super::{Placed, Subject};
 use crate::{
     analysis::shortage::{has_site_quorums, majority},
+    fault::Fault,
     protocol::{Decision, ProcessSet},
     story::{
+        intervention::Disturbance,
         statement::{
             Statement,
             predicate::{Action, Input, Predicate, Response},
@@ -18,8 +20,8 @@ use crate::{
     vocabulary::commit::Keyword,
 };
 
-/// Follows a crash with its restart, if no statement mentions that, and a commit on only some
-/// acknowledgements with the reason why they suffice.
+/// Follows a crash or partition with its repair, if no statement mentions that, and a commit on
+/// only some acknowledgements with the reason why they suffice.
 pub(super) fn add(run: Run<'_>, chosen: &mut [(Subject, Placed<'_>)]) {
     if !run.trace.setup.is_built_in() {
         return;
@@ -29,6 +31,8 @@ pub(super) fn add(run: Run<'_>, chosen: &mut [(Subject, Placed<'_>)]) {
     let restarted = |who: ProcessSet| {
         Some(who.intersection(untold)).filter(|who| !who.is_empty()).map(Statement::Restarted)
     };
+    let is_heal_told = chosen.iter().flat_map(|(_, placed)| placed.statement.parts()).any(is_heal);
+
     for (_, placed) in chosen {
         let mut parts = Vec::new();
         for part in placed.statement.parts() {
@@ -36,6 +40,9 @@ pub(super) fn add(run: Run<'_>, chosen: &mut [(Subject, Placed<'_>)]) {
             parts.extend(match part {
                 Statement::Crashed(crash) => restarted(ProcessSet::one(crash.process)),
                 Statement::CrashedTogether(who) => restarted(*who),
+                Statement::Disturbed(Disturbance::Partition { from, to, .. }) if !is_heal_told => {
+                    has_healed(run.trace, *from, *to).then_some(Statement::Healed)
+                }
                 Statement::Reacted { who, predicate, .. } if is_quorum(run.trace, predicate) => {
                     Some(Statement::ThreePhase(three_phase::Fact::Quorum(*who)))
                 }
@@ -46,6 +53,19 @@ pub(super) fn add(run: Run<'_>, chosen: &mut [(Subject, Placed<'_>)]) {
             placed.statement = Statement::Several(parts);
         }
     }
+}
+
+const fn is_heal(statement: &Statement<'_>) -> bool {
+    matches!(
+        statement,
+        Statement::Disturbed(Disturbance::Other(Fault::Heal))
+            | Statement::Unblocked { restart: None, .. }
+    )
+}
+
+fn has_healed(trace: &Trace, from: ProcessSet, to: ProcessSet) -> bool {
+    let last = trace.snapshot(trace.len());
+    from.into_iter().any(|one| to.into_iter().any(|other| last.connected(one, other)))
 }
 
 /// Returns the processes that are up at the end, except those whose restart has a statement.
