@@ -129,7 +129,7 @@ pub(super) fn never_asks(scenario: &Scenario) -> bool {
     info.id == "2pc" && choice.is_some_and(|choice| choice.id == "nobody")
 }
 
-/// Returns the participants that stay in doubt because nobody will contact them, unless the run has
+/// Returns the participants that stay in doubt because no process will contact them, unless the run has
 /// a mistake or is unsafe.
 fn orphans(trace: &Trace, verdict: &Verdict) -> Option<ProcessSet> {
     let applies = never_asks(&trace.scenario)

@@ -308,7 +308,7 @@ impl Run<'_> {
         let last =
             |is_match: &dyn Fn(&Reaction<'_>) -> bool| self.reactions.iter().rposition(is_match);
         let doubts = |event: &Event| match event {
-            Event::Sent { vote, again, .. } => vote.is_some() && !again,
+            Event::Sent { vote, again, .. } => *vote == Some(WorkOutcome::Done) && !again,
             Event::Changed { status, was, .. } => {
                 (*was, status.outcome_status) == (OutcomeStatus::Undecided, OutcomeStatus::InDoubt)
             }

@@ -121,6 +121,11 @@ fn a_crash_names_all_receivers_of_a_vote_or_none() {
 }
 
 #[test]
+fn a_shard_is_not_blocked_by_a_transaction_that_it_refused() {
+    assert_told(&file("blocked-shard"), "logged “prepare T2” and voted YES", "voted NO");
+}
+
+#[test]
 fn no_level_is_offered_for_blocking() {
     for name in ["blocked-shard", "blocked-shards"] {
         assert_told(&file(name), " blocked", "Serialisable");
