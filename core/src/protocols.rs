@@ -223,6 +223,17 @@ impl ProtocolId {
         self.0.check(setup)
     }
 
+    /// Returns whether the protocol's timer lengths let a leader time out before its followers. A
+    /// restarted process that takes part in elections breaks that order, because it arms its timer
+    /// at an arbitrary time.
+    pub(crate) fn orders_timeouts(self, setup: &Setup, after_restart: bool) -> bool {
+        if self == Self::of::<three_phase::ThreePhase>() {
+            !after_restart || three_phase::recovers_passively(setup)
+        } else {
+            !after_restart && self == Self::of::<quorum_commit::QuorumCommit>()
+        }
+    }
+
     /// Returns whether the protocol needs a [program](crate::protocol::Program).
     pub fn takes_program(self) -> bool {
         [BY_PROGRAM, EXTERNAL, WORKFLOW, DESIGN].contains(&self.info().id)

@@ -157,16 +157,19 @@ fn a_row_of_the_table_has_a_cell_for_each_class() {
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_table_states_the_bounds_and_exceptions_of_its_cells() {
-    let table = found("table --protocol 3pc-recovered-vote", 0);
-    let (calm, crash) = (&table[0], &table[1]);
+    let table = found("table --protocol 2pc-unilateral", 0);
+    let (calm, crash) = (&table[0], &table[2]);
     assert_eq!(calm.get("exception"), Some(&Value::Null), "{calm}");
-    let exception = crash["exception"].as_str().expect("F1 has an exception");
+    let exception = crash["exception"].as_str().expect("F2 has an exception");
     let bound = calm["bounds"][0].as_str().expect("a safe cell has bounds");
 
-    let text = say(&["table", "--protocol", "3pc-recovered-vote"]).exits(0).out;
-    let row = text.lines().find(|it| it.starts_with("3pc-recovered-vote ")).expect("it is listed");
-    assert_eq!(row.matches('*').count(), 1, "{row}");
-    assert!(text.contains(&format!("  {exception}\n    F1: 3pc-recovered-vote\n")), "{text}");
+    let text = say(&["table", "--protocol", "2pc-unilateral"]).exits(0).out;
+    let row = text.lines().find(|it| it.starts_with("2pc-unilateral ")).expect("it is listed");
+    assert_eq!(row.matches('*').count(), 5, "{row}");
+    assert!(
+        text.contains(&format!("  {exception}\n    F2, F3, F4, F5, F6: 2pc-unilateral\n")),
+        "{text}"
+    );
     assert!(text.contains(&format!("  {bound}\n    F0")), "{text}");
 }
 

@@ -72,6 +72,7 @@ fn the_text_explains_the_run_of_a_note() {
     let out = command("check 3pc --participants 2 --base-url http://localhost/").exits(0).out;
     assert!(out.contains("\n  Run: http://localhost/#/play/"), "{out}");
     assert!(out.contains("timer lengths are ignored"), "{out}");
+    assert!(out.contains("a live leader times out before the processes that wait"), "{out}");
 }
 
 #[test]
@@ -115,7 +116,7 @@ fn a_counterexample_says_that_a_longer_timer_fires_first() {
 
 #[test]
 fn a_counterexample_says_that_it_suspects_a_live_process() {
-    let line = "check 3pc --votes yes,yes,yes --crashes 2 --goal violated(AC1)";
+    let line = "check 3pc --votes yes,yes --crashes 0 --timing async --goal violated(AC1)";
     let out = command(line).exits(1).out;
     assert!(out.contains("Note: This run relies on suspecting a live process"), "{out}");
     assert!(out.contains("is up and reachable"), "{out}");

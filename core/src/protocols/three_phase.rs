@@ -56,7 +56,7 @@ use participant::Participant;
 use crate::{
     protocol::{
         Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
-        ProtocolInfo, Purpose, RecordInfo, Role, Timer, WorkOutcome, roles, timers,
+        ProtocolInfo, Purpose, RecordInfo, Role, Setup, Timer, WorkOutcome, roles, timers,
     },
     vocabulary::commit::three_phase,
 };
@@ -164,6 +164,11 @@ impl Protocol for ThreePhase {
 
         core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
     }
+}
+
+/// Returns whether a restarted participant only asks for the decision.
+pub(super) fn recovers_passively(setup: &Setup) -> bool {
+    !<ThreePhase as crate::protocol::Machine>::config(setup).lets_recovered_vote()
 }
 
 /// Returns every process but this one.

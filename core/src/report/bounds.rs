@@ -287,7 +287,17 @@ fn timing(query: &Query) -> String {
         Timing::Asynchronous => "asynchronous: a timer may fire at any time",
     });
 
-    if !query.scenario.info().timers.is_empty() {
+    let setup = query.scenario.setup();
+    if query.orders_timeouts(&setup, budget) {
+        let covers_restarts =
+            budget.recoveries > 0 && query.scenario.protocol.orders_timeouts(&setup, true);
+        words.extend([
+            "; after crashes ",
+            if covers_restarts { "and restarts " } else { "" },
+            "alone, a live leader times out before the processes that wait for it",
+            "; otherwise timer lengths are ignored",
+        ]);
+    } else if !query.scenario.info().timers.is_empty() {
         words.push_str("; timer lengths are ignored");
     }
     if let Some(timeouts) = budget.with_counts().timeouts {

@@ -3,4 +3,6 @@
 mod mistakes;
 mod search;
 pub(crate) mod stateright;
+mod theorems;
+mod timer_order;
 mod truth_table;

@@ -46,8 +46,7 @@ impl SearchBounds {
 /// A cell whose searches differ from the rest of its column.
 pub(super) struct Exception {
     pub(super) why: &'static str,
-    /// The cases that replace the usual ones, for safety and for blocking.
-    safety: Option<&'static [Case]>,
+    /// The cases that replace the usual ones in the search for blocking.
     blocking: Option<&'static [Case]>,
     /// The expression that replaces [`Goal::Blocked`].
     blocked: Option<&'static str>,
@@ -58,7 +57,7 @@ const fn crashes(participants: u8, crashes: u8, recoveries: u8) -> Case {
 }
 
 const fn blocking(why: &'static str, cases: &'static [Case]) -> Exception {
-    Exception { why, safety: None, blocking: Some(cases), blocked: None }
+    Exception { why, blocking: Some(cases), blocked: None }
 }
 
 const QUORUM_RECOVERY: Exception = blocking(
@@ -81,25 +80,9 @@ const COMPETING_BALLOTS: Exception = blocking(
     "Blocking is not checked, because a restart leads to competing ballots, which produce too many states even with two participants.",
     &[],
 );
-const ELECTED_RECOVERY: Exception = Exception {
-    why: "The search uses only two participants. With three, one crash and recovery produce too many states, and two \
-        crashes can cause a running process to be mistaken for a crashed one, as in the crash-stop case.",
-    safety: Some(&[crashes(2, 1, 1), crashes(2, 2, 2)]),
-    blocking: None,
-    blocked: None,
-};
-const FALSE_SUSPICION: Exception = Exception {
-    why: "With three participants and two crashes, this result assumes a perfect failure detector. The checker \
-        assumes less: one participant can time out twice and suspect another that is still running, which leads to \
-        conflicting decisions.",
-    safety: None,
-    blocking: None,
-    blocked: None,
-};
 const UNACKNOWLEDGED: Exception = Exception {
     why: "After a disagreement, the coordinator can wait forever for an acknowledgement. It has already decided, so \
         it is not blocked: only a process that is in doubt can be.",
-    safety: None,
     blocking: None,
     blocked: Some("blocked and in_doubt"),
 };
@@ -112,8 +95,6 @@ pub(super) fn exception(row: &Row, class: FaultClass) -> Option<&'static Excepti
         (SearchBounds::Ballots, _, CrashStop) => &MINORITY_CRASH,
         (SearchBounds::Ballots, _, Omission) => &SINGLE_LOSS,
         (SearchBounds::Ballots, _, CrashRecovery | AsynchronyAndCrash) => &COMPETING_BALLOTS,
-        (_, "3pc", CrashRecovery) => &ELECTED_RECOVERY,
-        (_, "3pc" | "3pc-recovered-vote", CrashStop) => &FALSE_SUSPICION,
         (_, "2pc-unilateral", _) if class > CrashStop => &UNACKNOWLEDGED,
         _ => return None,
     })
@@ -131,9 +112,7 @@ pub(super) fn goal(row: &Row, class: FaultClass, goal: &Goal) -> Goal {
 /// participants, and then the smallest budget with [`REALISTIC`] participants.
 pub(super) fn cases(row: &Row, class: FaultClass, goal: &Goal) -> Vec<Case> {
     let (is_blocking, published) = (*goal == Goal::Blocked, row.published(class));
-    if let Some(cases) =
-        exception(row, class).and_then(|it| if is_blocking { it.blocking } else { it.safety })
-    {
+    if let Some(cases) = exception(row, class).and_then(|it| it.blocking).filter(|_| is_blocking) {
         return cases.into();
     }
 

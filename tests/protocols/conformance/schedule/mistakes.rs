@@ -65,8 +65,15 @@ fn every_mistake_is_found_and_nothing_without_it() {
                 limits,
                 ..Query::new(scenario.clone())
             };
-            let asked =
-                budgets().into_iter().flat_map(|it| [(it, Goal::Violated), (it, Goal::Blocked)]);
+            // Asynchrony breaks even correct three-phase commit, as does a crash with a loss.
+            let is_fair = |(budget, timing): &(Budget, Timing)| {
+                protocol.info().id != "3pc"
+                    || (*timing == Timing::Synchronous && budget.crashes.min(budget.losses) == 0)
+            };
+            let asked = budgets()
+                .into_iter()
+                .filter(is_fair)
+                .flat_map(|it| [(it, Goal::Violated), (it, Goal::Blocked)]);
             let exposing = asked.into_iter().find(|(it, goal)| {
                 match answer(&ask(&wrong, *it, goal.clone())) {
                     QueryResult::Found(finding) => shows(&finding, mistake.breaks),

@@ -12,8 +12,10 @@ use coordinator_core::{
     protocol::Protocol,
     protocols::Visit,
 };
+use coordinator_tests::{disagreements, draft};
 use stateright::Checker;
 
+use super::timer_order::VARIANTS;
 use crate::second_opinion::{Checkable, worlds::Worlds};
 
 /// Larger searches take stateright too long for a test.
@@ -70,6 +72,37 @@ fn agrees_on_every_row_of_the_truth_table() {
     let answers: Vec<bool> = small.filter_map(|query| compared(&query)).collect();
     let broken = answers.iter().filter(|broken| **broken).count();
     assert!(answers.len() > 5 * ROWS.len() && broken > 5, "{} compared, {broken}", answers.len());
+}
+
+/// Compares the reference model, the plain search and the reduced search in each variant that
+/// orders its timeouts. The reference model checks only safety.
+fn assert_agreement_on_ordered_timeouts(budget: Budget) {
+    for (variant, mistake) in VARIANTS {
+        let draft = draft(variant, 2);
+        let draft = if mistake > 0 { draft.with_option("mistake", mistake) } else { draft };
+        let scenario = draft.build().expect("the variant is valid");
+        let safety = Query { budget, goal: Goal::Safety, ..Query::new(scenario) };
+        let is_unsafe = compared(&safety).expect("the search finishes");
+        assert_eq!(disagreements(&safety, is_unsafe), [""; 0], "{variant} {mistake}");
+
+        let blocking = Query { goal: Goal::Blocked, ..safety };
+        let (answer, _) = explore_with(&blocking, Method::Exact).expect("it is valid").finish();
+        let blocks = matches!(answer, QueryResult::Found(_));
+        assert!(blocks || answer == QueryResult::None, "{variant} {mistake}: {answer:?}");
+        assert_eq!(disagreements(&blocking, blocks), [""; 0], "{variant} {mistake}");
+    }
+}
+
+#[test]
+fn agrees_on_ordered_timeouts_after_a_crash() {
+    assert_agreement_on_ordered_timeouts(Budget { crashes: 1, ..Budget::NONE });
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn agrees_on_ordered_timeouts_after_a_second_crash_or_a_restart() {
+    assert_agreement_on_ordered_timeouts(Budget { crashes: 2, ..Budget::NONE });
+    assert_agreement_on_ordered_timeouts(Budget { crashes: 1, recoveries: 1, ..Budget::NONE });
 }
 
 #[test]

@@ -90,7 +90,7 @@ fn every_row_is_checked_with_three_participants_and_no_cell_with_one() {
             queries.iter().map(|it| it.scenario.votes.len()).collect()
         };
         let name = format!("{} under {}", row.variant, class.id());
-        assert!(sizes(Goal::Safety).contains(&3) || class.exception(row).is_some(), "{name}");
+        assert!(sizes(Goal::Safety).contains(&3), "{name}");
         assert!(!sizes(Goal::Safety).contains(&1) && !sizes(Goal::Blocked).contains(&1), "{name}");
     }
 }
@@ -121,20 +121,6 @@ fn a_cell_has_a_blocking_result_or_says_why_not() {
         let is_skipped =
             class.exception(row).is_some_and(|it| it.starts_with("Blocking is not checked"));
         assert_eq!(report.blocking.is_none(), is_skipped, "{report:?}");
-    }
-}
-
-/// The note of these cells says what a larger search finds.
-#[test]
-fn three_phase_commit_disagrees_after_two_crashes_if_one_participant_times_out_twice() {
-    for variant in ["3pc", "3pc-recovered-vote"] {
-        let note = FaultClass::CrashStop.exception(row(variant)).expect("the cell has a note");
-        assert!(note.starts_with("With three participants and two crashes"), "{note}");
-        let mut queries =
-            FaultClass::CrashStop.queries(row(variant), Goal::Safety, Limits::default());
-        let mut query = queries.pop().expect("the last query has three participants");
-        query.budget.crashes = 2;
-        assert!(matches!(answer(&query), QueryResult::Found(run) if run.property == Some("AC1")));
     }
 }
 

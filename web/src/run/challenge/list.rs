@@ -101,11 +101,11 @@ static THREE_PHASE: Track = Track {
         },
         Challenge {
             id: "3pc/block",
-            title: "Block it with two crashes",
+            title: "Block it with crashes",
             setup: Setup::Variant("3pc"),
             allowed: Crashes,
             goal: "blocked",
-            bounds: "crashes=2&votes=all",
+            bounds: "crashes=3&votes=all",
             case: Case::Whole,
             hint: "Try the crash that blocks 2PC. Then crash the database that takes over.",
             mistake: Some(("nobody took over from Checkout", &THREE_PHASE_WITHOUT_ELECTION)),

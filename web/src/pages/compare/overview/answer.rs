@@ -119,14 +119,7 @@ impl Answer {
                 sentences.push("The search found a run that blocks.".into());
             }
             sentences.extend(row.extent.restriction().map(String::from));
-            let exception = match (protocol.variant, class) {
-                ("3pc", FaultClass::CrashStop) => Some(
-                    "This answer does not extend to two crashes with three participants. That case is safe only if a \
-                     running process is never mistaken for a crashed one.",
-                ),
-                _ => class.exception(row),
-            };
-            sentences.extend(exception.map(String::from));
+            sentences.extend(class.exception(row).map(String::from));
         }
 
         sentences.join(" ")
