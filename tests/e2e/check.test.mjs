@@ -252,9 +252,7 @@ suite('a run with faults', (test) => {
   });
 
   test('has the order of events folded away below them', async ({ page, open }) => {
-    await open('#/check/m9-aborts-without-acks');
-    await unfold(page);
-    await page.getByLabel('Goal').selectOption('a violated property');
+    await open('#/check/m9-aborts-without-acks?crashes=0&losses=1&goal=violated');
     await startSearch(page);
     await button(page, 'Open in Play').waitFor();
     const order = page.locator('summary', { hasText: /^Order of events \(\d+\)$/ });

@@ -64,7 +64,7 @@ fn the_result_does_not_depend_on_the_slices() {
         (search.answer(), search.advance(slice).states)
     });
     assert!(results.iter().all(|it| *it == results[0]), "{results:?}");
-    assert!(results[0].1 < 17_000, "a hundredth of the exact search: {results:?}");
+    assert!(results[0].1 < 1_600, "a tenth of the exact search: {results:?}");
 }
 
 #[test]

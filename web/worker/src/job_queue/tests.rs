@@ -229,12 +229,12 @@ fn a_run_is_shrunk_to_the_faults_that_matter() {
 
 #[test]
 fn a_run_that_is_found_has_what_it_needs_and_orders_apart_from_faults() {
-    let violated = SearchSettings { goal: Goal::Violated, ..SearchSettings::default() };
+    let violated = SearchSettings::parse("crashes=0&losses=1&goal=violated").expect("it is valid");
     let Checked { report, .. } = checked(code("m9-aborts-without-acks"), violated);
     let faults: Vec<&String> =
         report.faults.iter().filter(|it| !report.ordering.contains(it)).collect();
-    assert!(matches!(&faults[..], [crash] if crash.ends_with(": crash p2")), "{faults:?}");
-    assert!((1..=3).contains(&report.ordering.len()), "{:?}", report.ordering);
+    assert!(matches!(&faults[..], [loss] if loss.contains(": drop ")), "{faults:?}");
+    assert!((1..=5).contains(&report.ordering.len()), "{:?}", report.ordering);
     let link = report.link.expect("it violates agreement");
     let found = simulate(&Link::parse(&link).expect("it opens").scenario);
     assert_eq!(narrate::faults(&found), "1 fault");
@@ -345,7 +345,7 @@ fn minimised_counterexamples_violate_their_property() {
     for (name, query) in [
         ("m15-no-direction", "crashes=0&goal=violated&votes=all"),
         ("m21-no-outbox", "recoveries=1&goal=violated"),
-        ("m9-aborts-without-acks", "goal=safety"),
+        ("m9-aborts-without-acks", "crashes=2&goal=safety"),
         ("kv-no-locks", "crashes=0&goal=violated(SER)"),
     ] {
         let settings = SearchSettings::parse(query).expect("the query is valid");
