@@ -29,6 +29,12 @@ use crate::{
     trace::{Cut, End, Refused, Trace},
 };
 
+/// Returns a qualification for a partition whose sides share a machine, or else an empty string.
+pub(crate) fn local_exception(setup: &Setup, from: ProcessSet, to: ProcessSet) -> &'static str {
+    let is_shared = |one| to.into_iter().any(|other| setup.share_host(one, other));
+    if from.into_iter().any(is_shared) { " (except within a machine)" } else { "" }
+}
+
 /// Describes a step in one or two sentences.
 pub fn step(trace: &Trace, step: u32) -> String {
     sentences(trace, step).join(" ")
@@ -98,9 +104,10 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
         Event::Recovered { process } => format!("{} restarts from its log.", name(process)),
         Event::Cut { from, to } => {
             format!(
-                "A partition blocks messages from {} to {}.",
+                "A partition blocks messages from {} to {}{}.",
                 trace.setup.display_names(*from),
-                trace.setup.display_names(*to)
+                trace.setup.display_names(*to),
+                local_exception(&trace.setup, *from, *to)
             )
         }
         Event::Healed => "The network heals: every link works again.".into(),

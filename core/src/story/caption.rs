@@ -16,7 +16,7 @@ use core::ops::Range;
 
 use super::{
     beats::fault,
-    words::{agree, group, list, local_exception, push_new, subject},
+    words::{agree, group, list, push_new, subject},
 };
 use crate::{
     analysis::narrate,
@@ -232,7 +232,7 @@ impl Sentence<'_> {
                 format!("{} restarts from its log{then}", setup.display_name(id))
             }
             Self::Partition(from, to) => {
-                let exception = local_exception(setup, from, to);
+                let exception = narrate::local_exception(setup, from, to);
                 format!(
                     "A partition separates {} from {}{exception}",
                     group(setup, from),

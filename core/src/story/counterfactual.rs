@@ -14,7 +14,11 @@ use turn::Turn;
 
 use super::{Ending, beats::fault, intervention::stopped, outcome, suspects::Run};
 use crate::{
-    analysis::verdict::{Ruling, Verdict, has_part},
+    analysis::{
+        stored_votes::StoredVotes,
+        verdict::{Ruling, Verdict, has_part},
+    },
+    compare::ModelLimit,
     event::{Event, Loss},
     fault::{Fault, Nature},
     protocol::{Decision, Note, ProcessId, ProcessSet, ProtocolFamily},
@@ -46,10 +50,13 @@ impl Replays {
 
         let wanted = Outcome::of(trace, verdict);
         let turns = Turn::deciding(run);
+        let leader = deciding_leader(trace);
+        // If the same processes are blocked even though a leader decides, its silence is no cause.
+        let allows_any_leader = leader.is_none() && wanted.ending == Ending::Blocked;
         let recurs = |replay: &Trace| {
             wanted.recurs_in(replay)
                 && Turn::recur_in(&turns, replay)
-                && deciding_leader(replay) == deciding_leader(trace)
+                && (allows_any_leader || deciding_leader(replay) == leader)
         };
         let calm = replayer.without(all);
         let is_known = wanted.ending != Ending::Unknown;
@@ -115,6 +122,8 @@ struct Outcome {
     ending: Ending,
     violated: Option<&'static str>,
     blocked: ProcessSet,
+    /// Whether only a limit of the Paxos Commit model blocks them. Other limits take replays to find.
+    is_limited: bool,
     decisions: Vec<Option<Decision>>,
     /// Whether locks or reservations remain although the run has an outcome.
     is_held: bool,
@@ -139,6 +148,9 @@ impl Outcome {
             ending,
             violated: outcome::violation(verdict).map(|property| property.id),
             blocked: if ending == Ending::Blocked { verdict.blocked } else { ProcessSet::EMPTY },
+            is_limited: ending == Ending::Blocked
+                && StoredVotes::applies(&trace.setup)
+                && ModelLimit::of(trace).is_some(),
             decisions: if has_decisions { outcome::decisions(trace, verdict) } else { vec![] },
             is_held: is_decided
                 && verdict
@@ -149,11 +161,14 @@ impl Outcome {
     }
 
     /// Returns whether a replay has this outcome. A violation recurs whatever else the replay
-    /// violates.
+    /// violates, and a wait recurs whichever other processes are blocked.
     fn recurs_in(&self, replay: &Trace) -> bool {
         let verdict = Verdict::asking(replay, replay.len(), self.violated.as_slice());
         self.violated.map_or_else(
-            || Self::of(replay, &verdict) == *self,
+            || {
+                let other = Self::of(replay, &verdict);
+                Self { blocked: other.blocked.intersection(self.blocked), ..other } == *self
+            },
             |id| verdict.property(id).is_some_and(|property| property.ruling == Ruling::Violated),
         )
     }

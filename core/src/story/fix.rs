@@ -158,8 +158,13 @@ impl Broken<'_> {
             return None;
         }
 
+        let is_partitioned = self.trace.events.iter().any(|it| matches!(it, Event::Cut { .. }));
         let mut blocking = None;
         for (variant, choices) in variants::near(&mistake::without_any(&self.trace.scenario)) {
+            if is_partitioned && variant.is_unsafe_in_partition() {
+                continue;
+            }
+
             let Some(replay) = self.if_mended(self.faults.under(&choices)) else { continue };
             if self.is_outrun(&replay.trace) {
                 continue;

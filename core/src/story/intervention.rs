@@ -6,11 +6,7 @@ use alloc::{format, string::String};
 
 pub(super) use taken::{Taken, by_name};
 
-use super::{
-    beats::fault,
-    statement::message,
-    words::{group, local_exception},
-};
+use super::{beats::fault, statement::message, words::group};
 use crate::{
     analysis::narrate,
     event::{Event, Loss},
@@ -127,7 +123,7 @@ impl<'a> Disturbance<'a> {
                     format!(", {who} missed {}", message(trace, name))
                 });
 
-                let exception = local_exception(setup, from, to);
+                let exception = narrate::local_exception(setup, from, to);
                 let (from, to) = (group(setup, from), group(setup, to));
                 if both_ways {
                     format!("A partition separated {from} from {to}{exception}{effect}")
@@ -167,6 +163,13 @@ fn cut_off(trace: &Trace, step: u32) -> Option<(&str, ProcessSet)> {
     let first = stopped(trace, step).min_by_key(|message| message.phase == Phase::Receipt)?;
     // A request that recovery repeats to others says little about the outcome.
     let name = (first.phase != Phase::Recovery).then_some(&*first.name)?;
+    // Naming one of two different votes would suggest that the other arrived.
+    if stopped(trace, step)
+        .filter_map(|it| it.vote.zip(first.vote))
+        .any(|(one, other)| one != other)
+    {
+        return None;
+    }
 
     let arrived = |it: &&MessageView| it.name == name && matches!(it.fate, Fate::Received(_));
     let reached = trace.messages.iter().filter(arrived).map(|message| message.to);

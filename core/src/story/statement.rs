@@ -68,6 +68,8 @@ pub(super) enum Statement<'a> {
     Unblocked {
         who: ProcessSet,
         ticks: u32,
+        /// Whether some of them were blocked for longer.
+        is_minimum: bool,
         restart: Option<(ProcessId, Predicate<'a>)>,
     },
     Standstill(Standstill),
@@ -130,14 +132,15 @@ impl Statement<'_> {
             Self::Consensus(fact) => fact.words(trace),
             Self::ThreePhase(fact) => fact.words(trace),
             Self::Recovered(recovery) => recovery.words(trace),
-            Self::Unblocked { who, ticks, restart } => {
+            Self::Unblocked { who, ticks, is_minimum, restart } => {
                 let until = restart.as_ref().map_or_else(
                     || "the network healed".into(),
                     |(id, it)| format!("{} {}", setup.display_name(*id), it.words(trace)),
                 );
                 let (were, who) = (agree(*who, "was", "were"), subject(setup, *who));
                 let s = if *ticks == 1 { "" } else { "s" };
-                format!("{who} {were} blocked for {ticks} tick{s}, until {until}")
+                let at_least = if *is_minimum { "at least " } else { "" };
+                format!("{who} {were} blocked for {at_least}{ticks} tick{s}, until {until}")
             }
             Self::Standstill(standstill) => standstill.words(trace),
             Self::Compared(comparison) => comparison.words(),

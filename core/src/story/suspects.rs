@@ -131,6 +131,18 @@ impl Run<'_> {
         }
     }
 
+    /// Returns whether a reaction of a blocked run votes YES. A shard's vote does not count if the
+    /// shard later learns the outcome.
+    pub(super) fn is_open_vote(self, reaction: &Reaction<'_>) -> bool {
+        let is_yes = |event: &Event| {
+            matches!(event, Event::Sent { vote: Some(WorkOutcome::Done), again: false, .. })
+        };
+        !self.verdict.blocked.is_empty()
+            && self.verdict.violated().is_none()
+            && reaction.has(is_yes)
+            && !votes_on_ended(self.trace, reaction)
+    }
+
     fn indices(self) -> impl DoubleEndedIterator<Item = usize> + Clone + use<> {
         0..self.reactions.len()
     }
@@ -189,8 +201,8 @@ impl Run<'_> {
         index
     }
 
-    /// Returns the reactions in the causal past of `ends`. For a stalled run it also returns every
-    /// restart, because a reaction that never happened has no causal past.
+    /// Returns the reactions in the causal past of `ends`. For a stalled run it also returns the
+    /// restarts, because a reaction that never happened has no causal past.
     fn past(self, ends: &[usize], is_stalled: bool) -> Vec<usize> {
         let mut past: BTreeSet<u32> = ends.iter().map(|end| self.reactions[*end].step).collect();
         for step in (0..self.trace.len()).rev() {
@@ -199,8 +211,21 @@ impl Run<'_> {
             }
         }
 
+        // A participant that decides as it restarts keeps no other process waiting.
+        let is_bystander = |reaction: &Reaction<'_>| {
+            reaction.decision.is_some()
+                && self.trace.setup.is_built_in()
+                && self
+                    .trace
+                    .setup
+                    .workers()
+                    .without(self.verdict.blocked)
+                    .contains(reaction.process)
+                && self.verdict.violated().is_none()
+        };
         let is_past = |reaction: &Reaction<'_>| {
-            past.contains(&reaction.step) || (is_stalled && reaction.is_restart())
+            past.contains(&reaction.step)
+                || (is_stalled && reaction.is_restart() && !is_bystander(reaction))
         };
         self.indices().filter(|index| is_past(&self.reactions[*index])).collect()
     }
@@ -331,7 +356,11 @@ impl Run<'_> {
                     && reaction.decision.is_some()
                     && self.trace.setup.leaders().contains(reaction.process)
             });
-            return [vote, decision].into_iter().flatten().collect();
+            // A shard may be in doubt about several transactions. Its wait began with the first.
+            let first = self.reactions.iter().position(|reaction| {
+                !is_single && waiting.contains(reaction.process) && self.is_open_vote(reaction)
+            });
+            return [first.or(vote), decision].into_iter().flatten().collect();
         }
 
         if let Some(index) = self.idle_service() {

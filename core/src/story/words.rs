@@ -74,12 +74,6 @@ fn by_role(setup: &Setup, set: ProcessSet, words: [&str; 2]) -> Vec<String> {
     [own, by_role(setup, set.without(peers), words)].concat()
 }
 
-/// Returns a qualification for a partition whose sides share a machine, or else an empty string.
-pub(super) fn local_exception(setup: &Setup, from: ProcessSet, to: ProcessSet) -> &'static str {
-    let is_shared = |one| to.into_iter().any(|other| setup.share_host(one, other));
-    if from.into_iter().any(is_shared) { " (except within a machine)" } else { "" }
-}
-
 /// Returns `one` for a single process and `many` for several.
 pub(super) const fn agree<'a>(set: ProcessSet, one: &'a str, many: &'a str) -> &'a str {
     if set.len() == 1 { one } else { many }

@@ -143,3 +143,130 @@ fn a_level_is_no_fix_without_a_fault_that_the_anomaly_needed() {
     let told = explained(&file("loss-before-dirty-read"));
     assert!(told.contains("a fault of this run does not happen:\n  Serialisable"), "{told}");
 }
+
+#[test]
+fn a_wait_that_began_at_different_times_is_a_minimum() {
+    let run = text(
+        "protocol: kv / \
+         participants: 2 / \
+         mistake: early-release / \
+         after step 37: cut the network between s2 and T1, T2, s1 / \
+         at tick 174: heal the network / \
+         once the 3rd message from s1 to T1 is in flight: drop the 3rd message from s1 to T1 / \
+         after step 45: cut the network between T1 and T2, s1, s2",
+    );
+    assert_told(&run, "blocked for at least 96 ticks", "for 96");
+}
+
+#[test]
+fn a_partition_also_stops_messages_to_a_process_that_is_down() {
+    let run = text(
+        "protocol: 3pc-recovered-vote / \
+         votes: yes, yes, yes, no, yes / \
+         once the 1st message from C to p5 is in flight: drop the 1st message from C to p5 / \
+         after step 13: cut the network between p1, p2, p3, p4, p5 and C / \
+         after step 6: crash p3",
+    );
+    assert_told(&run, "(a partition stopped it)", "kept it from");
+}
+
+#[test]
+fn a_one_way_partition_does_not_divide_a_machine() {
+    let run = text(
+        "protocol: faster-paxos-commit / \
+         participants: 4 / \
+         latency: 5 to 15 / \
+         seed: 639 / \
+         after step 46: cut the network from L to p1, p2, p3, p4, a1, a2, a3, L2 / \
+         at tick 262: heal the network / \
+         once the 1st message from p2 to a1 is in flight: drop the 1st message from p2 to a1",
+    );
+    assert_told(&run, "a3 and L2 (except within a machine).", "a3 and L2.");
+}
+
+#[test]
+fn a_missed_yes_does_not_hide_a_missed_no() {
+    let run = text(
+        "protocol: 2pc-unilateral / \
+         votes: yes, yes, yes, no, yes / \
+         mistake: m2 / \
+         after step 27: cut the network between C and p1, p2, p3, p4, p5 / \
+         after step 28: crash p1",
+    );
+    assert_told(&run, "A partition separated", "missed YES");
+}
+
+#[test]
+fn a_crash_that_spares_its_process_the_wait_is_not_blamed() {
+    let run = text(
+        "protocol: 2pc-pa / \
+         participants: 4 / \
+         latency: 5 to 15 / \
+         seed: 867 / \
+         after step 1: cut the network from p1, p2, p3, p4 to C / \
+         after step 15: crash p4 / \
+         at tick 228: recover p4 / \
+         after step 12: crash C / \
+         at tick 156: recover C",
+    );
+    assert_told(&run, "C crashed", "p4 crashed");
+}
+
+#[test]
+fn the_crash_of_a_leader_that_was_out_of_reach_is_not_blamed() {
+    let run = text(
+        "protocol: paxos-commit / \
+         participants: 4 / \
+         after step 22: crash L / \
+         after step 3: cut the network between p1, p4, a3 and L, p2, p3, a1, a2, L2",
+    );
+    assert_told(&run, "A partition separated", "L crashed");
+}
+
+#[test]
+fn a_partition_that_turns_a_model_limit_into_blocking_is_named() {
+    let run = text(
+        "protocol: paxos-commit / \
+         participants: 4 / \
+         after step 40: cut the network between L, p1 and p2, p3, p4, a1, a2, a3, L2 / \
+         after step 41: cut the network between L, L2 and p1, p2, p3, p4, a1, a2, a3",
+    );
+    assert_told(&run, "A partition separated L and p1", "leaves out");
+}
+
+#[test]
+fn blocked_shards_cite_the_vote_that_began_their_wait() {
+    let run = text(
+        "protocol: kv-read-committed / \
+         participants: 2 / \
+         latency: 5 to 15 / \
+         seed: 471 / \
+         after step 40: cut the network from T2 to T1, s1, s2 / \
+         after step 48: cut the network between T1, T2, s2 and s1",
+    );
+    assert_told(&run, "s1 and s2 logged “prepare T2”", "logged “prepare T1”");
+}
+
+#[test]
+fn equal_votes_of_a_blocked_run_are_told_together() {
+    let run = text(
+        "protocol: 2pc / \
+         participants: 4 / \
+         latency: 5 to 15 / \
+         seed: 988 / \
+         after step 21: cut the network between C, p1, p4 and p2, p3",
+    );
+    assert_told(&run, "All 4 participants logged “prepare” and voted YES", "p2 and p4 logged");
+}
+
+#[test]
+fn three_phase_commit_is_no_fix_for_a_partition() {
+    let run = text(
+        "protocol: 2pc / \
+         participants: 4 / \
+         latency: 5 to 15 / \
+         seed: 922 / \
+         after step 20: cut the network between C, p1, p2, p3 and p4",
+    );
+    assert_told(&run, "p4 is blocked", "With 3PC");
+}

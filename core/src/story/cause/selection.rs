@@ -219,7 +219,9 @@ impl<'a> Selection<'a> {
         let is_named = told.any(|(_, it)| it.statement.parts().iter().any(is_partition));
         // Mention that the network healed only if a statement has introduced the partition.
         if self.has_room() && (restart.is_some() || is_named) {
-            let statement = Statement::Unblocked { who, ticks, restart };
+            let earlier = trace.blocked.iter().nth_back(2);
+            let is_minimum = earlier.is_some_and(|(_, it)| !it.intersection(who).is_empty());
+            let statement = Statement::Unblocked { who, ticks, is_minimum, restart };
             self.chosen.push((repair, Placed::new(statement, step, line)));
         }
     }
@@ -343,7 +345,8 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// Describes a reaction, together with the equal ones of other processes in the same beat.
+    /// Describes a reaction, together with the equal ones of other processes in the same beat. The
+    /// votes of a blocked run belong together whatever their beats.
     fn describe(&self, index: usize) -> Placed<'a> {
         let Run { trace, reactions, .. } = self.run;
         let (reaction, predicate) = (&reactions[index], self.predicate(index));
@@ -363,12 +366,12 @@ impl<'a> Selection<'a> {
         let is_interrupt = matches!(predicate.input,
             Some(Input::TimedOut { timer, .. }) if trace.scenario.info().is_interrupt(timer));
         if !reaction.is_restart() && !is_special(index) && !is_interrupt {
+            let is_open_vote = self.run.is_open_vote(reaction);
             let nearby = reactions.iter().enumerate().skip(index.saturating_sub(MAX_DISTANCE));
             for (index, other) in nearby.take(2 * MAX_DISTANCE) {
-                if !who.contains(other.process)
-                    && beat.contains(&other.main_step())
-                    && self.predicate(index) == predicate
-                {
+                let is_in_beat = beat.contains(&other.main_step());
+                let is_peer = if is_open_vote { self.run.is_open_vote(other) } else { is_in_beat };
+                if !who.contains(other.process) && is_peer && self.predicate(index) == predicate {
                     who.insert(other.process);
                     step = step.max(other.main_step());
                 }

@@ -15,6 +15,13 @@ pub(super) struct Remedy {
     pub(super) right: &'static str,
 }
 
+impl Remedy {
+    /// Returns whether a partition can make the variant's processes disagree.
+    pub(super) fn is_unsafe_in_partition(&self) -> bool {
+        self.id == "3pc"
+    }
+}
+
 /// The remedies, nearest first.
 const REMEDIES: &[Remedy] = &[
     Remedy {

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::{
     analysis::stored_votes::StoredVotes,
-    event::Event,
+    event::{Event, Loss},
     protocol::{
         Decision, Level, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome,
     },
@@ -342,6 +342,7 @@ fn is_told(trace: &Trace, note: Note) -> bool {
 fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'a> {
     let mut receivers = ProcessSet::EMPTY;
     let mut lost = ProcessSet::EMPTY;
+    let mut is_missed = false;
     let mut is_retry = true;
     let mut is_vote = false;
     for (_, event) in &reaction.events {
@@ -349,9 +350,10 @@ fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'
             && name == wanted
         {
             receivers.insert(*to);
-            // A dropped message has a statement of its own if it matters, and a process that is
-            // down misses everything.
-            let is_lost = is_cut_off(trace, &trace.messages[message.index()]);
+            // A dropped message has a statement of its own if it matters.
+            let message = &trace.messages[message.index()];
+            let is_lost = matches!(message.fate, Fate::Lost(_, Loss::Cut));
+            is_missed |= is_cut_off(trace, message);
             lost.set(*to, is_lost && matches!(phase, Phase::Decision | Phase::PreCommit));
             is_retry &= *again && *phase != Phase::Receipt;
             is_vote = vote.is_some() && Keyword::of(wanted) == Some(Keyword::Vote);
@@ -361,6 +363,8 @@ fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'
     if is_vote {
         Action::Voted { name: wanted, is_retry }
     } else {
+        // A partition is beside the point if it only cut off processes that were down.
+        let lost = if is_missed { lost } else { ProcessSet::EMPTY };
         Action::Sent { name: wanted, to: receivers, lost, is_retry }
     }
 }
