@@ -7,6 +7,7 @@ use coordinator_core::{
         script_warning::ScriptWarning,
         verdict::{Occurrence, Ruling, has_part},
     },
+    compare::ModelLimit,
     protocol::{Level, OptionKind, Program},
     report::{self, IsolationReport, Measured, Played, Unplayable},
     scenario::{Link, Scenario, entry_of},
@@ -226,6 +227,18 @@ impl Words<'_> {
         lines
     }
 
+    /// Says why processes wait. At a limit of the model, the protocol is not the reason.
+    fn blocking(&self) -> String {
+        let Played { trace, cursor, verdict, .. } = self.0;
+        if *cursor == trace.len() && ModelLimit::of(trace).is_some() {
+            let names = trace.setup.names(verdict.blocked);
+            return format!(
+                "Only a limit of this model, which `coordinator explain` names, keeps {names} waiting."
+            );
+        }
+        verdict.blocked_why.clone()
+    }
+
     fn verdict(&self) -> Vec<String> {
         // Omit processes that never take part in the decision, rather than listing them as
         // undecided.
@@ -248,7 +261,7 @@ impl Words<'_> {
             let (id, name, why) = (property.id, property.name, &property.why);
             lines.push(format!("  {ruling:14}  {name} ({id}): {why}"));
         }
-        lines.push(self.0.verdict.blocked_why.clone());
+        lines.push(self.blocking());
 
         let Played { trace, cursor, .. } = self.0;
         // `DIRTY` holds if the writer commits later, but the reader has still seen uncommitted

@@ -48,6 +48,9 @@ pub(crate) struct Report {
     /// The advice on what a pass has not covered.
     #[serde(skip)]
     next_steps: Vec<String>,
+    /// Whether a search for blocking has found a run that waits only at a limit of the model.
+    #[serde(skip)]
+    is_model_limit: bool,
     /// The isolation level, if the protocol is a built-in store.
     #[serde(skip)]
     level: Option<Level>,
@@ -148,6 +151,8 @@ impl Report {
             let asked = report.check.search.asked_properties(&it.scenario);
             Explanation::about(&simulate(&it.scenario), &asked)
         });
+        let is_model_limit = job.query().goal == Goal::Blocked
+            && explanation.as_ref().is_some_and(|found| found.model_limit().is_some());
         let summary = explanation
             .as_ref()
             .zip(witness)
@@ -181,6 +186,7 @@ impl Report {
             early_timeout,
             sentence,
             next_steps,
+            is_model_limit,
             level: Level::of(&query.scenario.setup()),
             allowed,
             is_about_properties: query.target().is_ok_and(|target| target.is_about_properties()),

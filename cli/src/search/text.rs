@@ -26,6 +26,8 @@ pub(crate) struct Details {
     pub(crate) links: String,
 }
 
+const MODEL_LIMIT: &str = "A process can wait at a limit of this model.";
+
 impl Report {
     /// Formats the report with all of its links. Each is on a line of its own that starts with `Run: `, and only that
     /// of the run found is not indented.
@@ -61,6 +63,7 @@ impl Report {
         let mut beyond_bounds: Vec<_> =
             self.job.caveats.iter().filter(|caveat| is_beyond_bounds(caveat)).collect();
 
+        let sentence = if self.is_model_limit { MODEL_LIMIT } else { &self.sentence };
         let worst = self.job.caveats.iter().min_by_key(|caveat| caveat.undecided);
         let rejection =
             worst.and_then(|caveat| Some((caveat, verdict?.rejection(finding(caveat))?)));
@@ -71,8 +74,8 @@ impl Report {
             }
             // A note states the result of the script as written.
             (Some((_, first)), _) => vec![first],
-            (None, Some(verdict)) => vec![verdict.headline(&self.sentence)],
-            (None, None) => vec![self.sentence.clone()],
+            (None, Some(verdict)) => vec![verdict.headline(sentence)],
+            (None, None) => vec![sentence.into()],
         };
 
         lines.extend(self.script());
@@ -124,7 +127,7 @@ impl Report {
         } else {
             interventions(faults, ordering)
         };
-        why.iter().cloned().chain(lines).collect()
+        why.iter().filter(|_| !self.is_model_limit).cloned().chain(lines).collect()
     }
 
     fn links(&self) -> Vec<String> {

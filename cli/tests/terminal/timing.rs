@@ -136,3 +136,14 @@ fn the_extra_search_changes_only_the_notes_and_is_skipped_for_a_goal_alone() {
     let alone = finished(Job::check(scenario).goal_only(), 100_000);
     assert_eq!((alone.check.search, alone.notes), (report.check.search, vec![]));
 }
+
+#[test]
+fn a_limit_of_the_model_is_not_blamed_on_the_protocol() {
+    let search = command("check e3pc --participants 2 --crashes 1 --losses 1 --goal blocked");
+    let run = "protocol: paxos-commit\nat tick 15: crash L\nat tick 16: crash L2\n";
+
+    for Heard { out, .. } in [search, say_with(&["run", "-"], run)] {
+        assert!(out.contains("a limit of this model"), "{out}");
+        assert!(!out.contains("until a failure is repaired"), "{out}");
+    }
+}
