@@ -96,7 +96,7 @@ impl Answer {
     /// Describes the search for this cell. The fault matrix describes its whole class, which
     /// includes two crashes.
     fn searched(&self) -> String {
-        let Self { protocol, failure, row, report, is_saga, .. } = self;
+        let Self { failure, row, report, is_saga, .. } = self;
         let class = failure.class;
         let mut sentences = vec![String::from(match class {
             FaultClass::CrashStop => "One crash at any point. The process stays down.",
