@@ -45,7 +45,7 @@ pub(super) struct PaneProps {
     /// Whether this is the visible pane on narrow screens.
     pub(super) in_front: bool,
     pub(super) removable: bool,
-    /// The index of the database whose lock time every pane shows.
+    /// The index of the database whose lock time is shown by default.
     pub(super) database: usize,
     /// Whether this run supplies the title and notes.
     pub(super) leads: bool,

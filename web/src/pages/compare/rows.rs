@@ -3,7 +3,8 @@
 use coordinator_core::{
     event::Event,
     num::bounded,
-    protocol::{Decision, Note, OutcomeStatus},
+    protocol::{Decision, Note, OutcomeStatus, ProcessId},
+    trace::Trace,
 };
 use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
@@ -13,7 +14,7 @@ use crate::{
         at_cursor::AtCursor,
         cost_split::{SplitCosts, closing_messages, closing_writes},
         labels,
-        lock_time::{LockTimes, Period},
+        lock_time::{LockTimes, Period, left_locked},
     },
     widgets::counters::{
         definition::{Measure, definition},
@@ -22,7 +23,8 @@ use crate::{
     },
 };
 
-/// Renders the rows, with the lock time of the database at index `nth`.
+/// Renders the rows, with the lock time of the database at index `nth`, unless the run leaves
+/// another one locked.
 pub(super) fn rows(at: &AtCursor, nth: usize) -> Html {
     let trace = &at.run.trace;
     let SplitCosts { messages, writes } = SplitCosts::at(trace, at.cursor, &at.costs(CONVENTION));
@@ -31,8 +33,7 @@ pub(super) fn rows(at: &AtCursor, nth: usize) -> Html {
     });
 
     let events = trace.events_until(at.cursor);
-    let is_semantic =
-        events.iter().any(|it| matches!(it, Event::Noted { note: Note::Marked { .. }, .. }));
+    let nth = left_locked(trace).unwrap_or(nth);
     let omits_writes = paxos_commit::applies_to(&at.run) && events.iter().any(is_commit);
 
     html! {
@@ -52,7 +53,7 @@ pub(super) fn rows(at: &AtCursor, nth: usize) -> Html {
             </div>
             if let Some(LockTimes { database, locked, half_done }) = LockTimes::of_row(trace, at.cursor, nth) {
                 <div title="The time for which other buyers of the item wait, behind a database lock or a semantic lock">
-                    <dt>{ format!("{}’s row", trace.setup.display_name(database)) }{ is_semantic.then_some(" (semantic lock)") }</dt>
+                    <dt>{ lock_name(trace, database) }</dt>
                     <dd>{ duration(locked, "locked") }</dd>
                 </div>
                 <div title="The time for which others can see one part of the order without the rest">
@@ -63,6 +64,15 @@ pub(super) fn rows(at: &AtCursor, nth: usize) -> Html {
                 <div><dt>{ "Locks" }</dt><dd><small>{ "See All measures" }</small></dd></div>
             }
         </dl>
+    }
+}
+
+fn lock_name(trace: &Trace, database: ProcessId) -> String {
+    let mut own = trace.events.iter().filter(|event| event.process() == Some(database));
+    if own.any(|event| matches!(event, Event::Noted { note: Note::Marked { .. }, .. })) {
+        "Semantic lock".into()
+    } else {
+        format!("{}’s row", trace.setup.display_name(database))
     }
 }
 

@@ -89,7 +89,13 @@ impl LockTimes {
 /// Returns the index of the first database whose row is still locked when a run ends.
 pub(crate) fn left_locked(trace: &Trace) -> Option<usize> {
     let last = trace.snapshot(trace.len());
-    trace.setup.workers().into_iter().position(|id| is_locked(&last.processes[id.index()]))
+    let mut orders = Orders::of(trace)?;
+    for event in &trace.events {
+        orders.observe(event, &last);
+    }
+
+    let mut rows = trace.setup.workers().into_iter().enumerate();
+    rows.position(|(nth, id)| is_locked(&last.processes[id.index()]) || orders.is_marked(nth))
 }
 
 /// Returns whether a database's row is locked. While the database is down or reading its log, the

@@ -127,3 +127,9 @@ fn a_partition_leaves_the_rows_of_its_far_side_locked() {
 fn a_store_keeps_the_stock_locked_while_the_payment_is_down() {
     assert!(matches!(at_end(&library("checkout-2pc-payment-down")), (Ticks(300..), Never)));
 }
+
+#[test]
+fn a_stalled_saga_leaves_a_row_locked_only_with_a_semantic_lock() {
+    assert_eq!(left_locked(&run("checkout", "at tick 30: crash O")), Some(0));
+    assert_eq!(left_locked(&run("saga-orchestrated", "at tick 30: crash O")), None);
+}
