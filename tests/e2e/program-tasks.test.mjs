@@ -153,6 +153,7 @@ suite('programming tasks', (test) => {
     await open(comparison);
     const names = await page.locator('.pane').evaluateAll((panes) => panes.map((pane) => pane.ariaLabel));
     assert.match(names.join(), /^My 2PC \(recorded\),Three-phase.*\(recorded\)$/);
+    await page.getByRole('button', { name: 'All measures' }).click();
     await page.getByRole('region', { name: 'Final outcomes and costs' }).getByRole('row', { name: /blocked/i }).first().waitFor();
   }, STILL);
 

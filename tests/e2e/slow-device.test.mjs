@@ -116,7 +116,7 @@ suite('a slow device', (test) => {
   ];
   for (const [address, next, name] of changes) {
     test(`follows a change of address as soon as ${address} is drawn`, async ({ page, open }) => {
-      const named = page.getByText(name).filter({ visible: true });
+      const named = page.getByText(name).or(page.getByRole('region', { name })).filter({ visible: true });
       await page.addInitScript(fallBehind);
       await open(address);
       assert.equal(await named.count(), 0);
