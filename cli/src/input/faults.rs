@@ -23,7 +23,7 @@ pub(crate) fn apply(scenario: &Scenario, lines: &[String]) -> Result<Scenario, P
         None => Problem::new(why),
     })?;
 
-    // Whoever adds only a repair or a setting knows of the run's faults.
+    // A user who adds only a repair or a setting already knows the run's faults.
     let mut added = changed.interventions.iter().skip(scenario.interventions.len());
     if let Some(faults) = inherited
         && added.any(|added| added.fault.nature() == Nature::Fault)

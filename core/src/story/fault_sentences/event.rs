@@ -93,7 +93,7 @@ pub(super) struct Object {
 pub(super) enum Subject {
     /// By a name, a pronoun or a participle, as in `after voting`.
     Named,
-    /// Not at all, as in `the decision` and `commit is logged`. The fault's process stands in.
+    /// Not at all, as in `the decision` and `commit is logged`. The fault's process is used.
     Omitted,
     /// By its role, as in `a participant`. The first members of the role stand in.
     Indefinite,
