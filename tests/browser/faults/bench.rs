@@ -49,7 +49,7 @@ fn Workbench(props: &WorkbenchProps) -> Html {
     html! {
         <div style="width:900px">
             <div style="height:480px">
-                <Stage {at} playing={state.playing}
+                <Stage {at} playing={state.is_playing()}
                     speed_percent={100} {selection} dispatch={dispatch.clone()} />
             </div>
             <div style="height:300px">

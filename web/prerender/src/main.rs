@@ -93,7 +93,7 @@ fn FirstStage(props: &FirstStageProps) -> Html {
     html! {
         <Stage
             at={Rc::new(AtCursor::new(&state.run, state.cursor))}
-            playing={state.playing}
+            playing={state.is_playing()}
             speed_percent={state.speed.percent()}
             selection={state.selection}
             dispatch={Dispatch::from(state.dispatcher())}

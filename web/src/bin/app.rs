@@ -11,7 +11,10 @@ use coordinator_web::{
     pages::compare::Compare,
     platform::{chunks, media::reduced_motion, page, panic_banner, pending_effects},
     routes::Screen,
-    run::{opening::Opening, store::State},
+    run::{
+        opening::Opening,
+        store::{Playback, State},
+    },
     widgets::controls::homework,
 };
 use wasm_bindgen_futures::spawn_local;
@@ -50,7 +53,7 @@ fn playground() {
         match open(address.clone(), received).await {
             Opening::Page(other) => page::go_on_to(&other),
             Opening::Playground(mut state) => {
-                state.playing &= !reduced_motion();
+                state.playback = Playback::starting(state.is_playing() && !reduced_motion());
                 // Wait for the remaining chunks only if the page would have nothing to show without
                 // them.
                 let is_there = state.screen == Screen::Play && state.problem.is_none();

@@ -110,7 +110,7 @@ pub(crate) fn RunView(props: &RunViewProps) -> Html {
                         { scene(state, at, dispatch, Place::Page) }
                     }
                     if props.other.is_some() || is_diagram {
-                        { caption(at, state.playing) }
+                        { caption(at, state.playback) }
                         { overlays(state, dispatch) }
                     }
                 </div>

@@ -91,7 +91,7 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
 
     let shown = (
         state.run.clone(),
-        (state.screen, state.settings.clone(), state.options, state.playing),
+        (state.screen, state.settings.clone(), state.options, state.is_playing()),
         (state.cursor, state.view),
         state.problem.is_none(),
     );
@@ -171,7 +171,8 @@ impl Writer {
             return;
         }
 
-        let State { screen, playing, opened, .. } = **state;
+        let State { screen, opened, .. } = **state;
+        let playing = state.is_playing();
         let now = Written { run: state.run.clone(), screen, playing, opened };
         let before = self.written.borrow().clone();
         if before.as_ref() == Some(&now) && self.rest.borrow().is_some() {

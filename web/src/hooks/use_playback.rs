@@ -13,7 +13,7 @@ const RESUME_MS: u32 = 200;
 pub fn use_playback(state: &State, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
     let paused_at = use_mut_ref(|| None);
-    let watched = (state.playing, state.cursor, state.speed_percent(), state.run.clone());
+    let watched = (state.is_playing(), state.cursor, state.speed_percent(), state.run.clone());
 
     use_effect_with(watched, move |(playing, cursor, speed, run)| {
         let here = (run.digest, *cursor);

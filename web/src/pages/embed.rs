@@ -156,13 +156,13 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
                 </section>
             }
             if show == Show::Diagram {
-                { caption(&at, state.playing) }
+                { caption(&at, state.playback) }
             }
             { transport(state, shown.track, &dispatch) }
             if state.shows_outcome() && shown.track.1 >= run.conclusion() {
                 <Conclusion run={run.clone()} folded=true offer={Offer::Fix} dispatch={dispatch.clone()} />
             }
-            { live_line(&at, state.playing, None) }
+            { live_line(&at, state.is_playing(), None) }
         </>
     }
 }

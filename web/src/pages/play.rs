@@ -83,7 +83,7 @@ pub fn Play(props: &PlayProps) -> Html {
                     { footer() }
                 </div>
             </main>
-            { live_line(&at, state.playing, state.notice.as_ref().map(|notice| &*notice.words)) }
+            { live_line(&at, state.is_playing(), state.notice.as_ref().map(|notice| &*notice.words)) }
             if let Some(request) = state.menu {
                 { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor: *cursor, request, may: None, button: state.fault_button, past_of: state.past_of, dispatch })) }
             }
@@ -112,7 +112,7 @@ fn system_row(state: &State, dispatch: &Dispatch) -> Html {
 
     html! {
         <div class="system-row">
-            <SystemRow run={run.clone()} acts={state.acts} playing={state.playing} dispatch={dispatch.clone()} />
+            <SystemRow run={run.clone()} acts={state.acts} playing={state.is_playing()} dispatch={dispatch.clone()} />
             if Family::of(run.scenario()) == Some(Family::Isolation) {
                 <button type="button" class="edit-transactions" onclick={edit_transactions}>{ "Edit transactions" }</button>
             }

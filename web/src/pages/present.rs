@@ -38,13 +38,13 @@ pub fn Present(props: &PresentProps) -> Html {
             <p class="present-setting">{ headline::setting(run) }</p>
             <div class="present-stage">
                 <div>
-                    <Stage at={at.clone()} playing={state.playing} speed_percent={state.speed_percent()}
+                    <Stage at={at.clone()} playing={state.is_playing()} speed_percent={state.speed_percent()}
                         selection={state.selection} whole=true rules={Rules::read_only()} dispatch={Dispatch::Pane(Callback::noop())} />
                 </div>
             </div>
             <div class="present-caption" role="status">
                 { summary(&at) }
-                { anomaly.clone().unwrap_or_else(|| caption(&at, state.playing)) }
+                { anomaly.clone().unwrap_or_else(|| caption(&at, state.playback)) }
                 if is_over {
                     { outcome(run) }
                 }

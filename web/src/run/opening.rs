@@ -11,7 +11,7 @@ use coordinator_core::{
 
 use crate::{
     routes::{self, Route, Screen, other_page},
-    run::store::{Action, Notice, Problem, State},
+    run::store::{Action, Notice, Playback, Problem, State},
 };
 
 /// The destination of a playground URL.
@@ -73,10 +73,11 @@ pub fn open(address: &str, received: &str) -> Opening {
     if state.problem.is_none() {
         state.problem = misfit(received, &route, state.run.scenario());
     }
-    state.playing = routes::is_autoplay(received)
+    let plays = routes::is_autoplay(received)
         && state.screen.plays()
         && state.problem.is_none()
         && state.cursor < state.run.end();
+    state.playback = Playback::starting(plays);
 
     if let Some(warning) = warning(&route) {
         state.notice = Some(Notice::that_stays(warning));
@@ -164,10 +165,10 @@ mod tests {
     fn a_watch_link_plays_unless_it_is_at_the_end() {
         for (cursor, plays) in [(None, true), (Some(7), true), (Some(39), false)] {
             let state = opened(&routes::watch(&Link { cursor, ..Link::new(FIRST.scenario()) }));
-            assert_eq!((state.cursor, state.playing), (cursor.unwrap_or(0), plays));
+            assert_eq!((state.cursor, state.is_playing()), (cursor.unwrap_or(0), plays));
             assert_eq!(state.problem, None);
         }
-        assert!(!opened("#/play/2pc-commit").playing);
+        assert!(!opened("#/play/2pc-commit").is_playing());
     }
 
     #[test]

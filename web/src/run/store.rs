@@ -11,6 +11,7 @@ mod inject;
 mod later_faults;
 mod lineage;
 mod notice;
+mod playback;
 mod reduce;
 mod removal;
 mod rules;
@@ -27,6 +28,7 @@ pub use fault_button::FaultButton;
 pub(crate) use fault_button::MessageFault;
 pub use lineage::Lineage;
 pub use notice::Notice;
+pub use playback::Playback;
 pub use rules::Rules;
 #[doc(hidden)]
 pub use state::Invitation;

@@ -52,10 +52,10 @@ pub struct Progress {
 impl Progress {
     /// Returns the playback state of a run.
     pub fn of(state: &State) -> Self {
-        let State { cursor, playing, speed, .. } = *state;
+        let State { cursor, speed, .. } = *state;
         let end = state.run.end();
         let has_notes = !state.run.notes.is_empty();
-        Self { cursor, end, playing, speed, has_notes }
+        Self { cursor, end, playing: state.is_playing(), speed, has_notes }
     }
 }
 
@@ -225,15 +225,15 @@ mod tests {
             scenario = Draft { notes, ..scenario.draft() }.build().expect("it is valid");
         }
         let state = press(presented(scenario), &["PageDown"]);
-        assert_eq!((state.cursor, state.playing), (0, true));
+        assert_eq!((state.cursor, state.is_playing()), (0, true));
         let state = press(state, &["PageDown"]);
-        assert_eq!((state.cursor, state.playing), (4, false));
+        assert_eq!((state.cursor, state.is_playing()), (4, false));
         let state = press(state, &["PageDown", "PageDown"]);
         assert_eq!(state.cursor, 9);
         assert_eq!(press(state.clone(), &["PageUp"]).cursor, 4);
         assert_eq!(press(state.clone(), &["PageUp", "PageUp"]).cursor, 0);
         let end = press(state, &["PageDown", "PageDown", "PageDown"]);
-        assert_eq!((end.cursor, end.playing), (end.run.end(), false));
+        assert_eq!((end.cursor, end.is_playing()), (end.run.end(), false));
     }
 
     #[test]

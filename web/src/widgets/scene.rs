@@ -13,7 +13,7 @@ use super::{
 use crate::{
     run::{
         model::{at_cursor::AtCursor, caption::Caption},
-        store::{Dispatch, State},
+        store::{Dispatch, Playback, State},
     },
     widgets::lazy::{Lazy, lazy},
 };
@@ -59,7 +59,7 @@ fn scene_with(
             <div class="stage-slot">
                 <Stage
                     at={at.clone()}
-                    playing={state.playing}
+                    playing={state.is_playing()}
                     speed_percent={state.speed.percent()}
                     selection={state.selection}
                     whole=true
@@ -67,7 +67,7 @@ fn scene_with(
                     dispatch={dispatch.clone()}
                 />
             </div>
-            { caption(at, state.playing) }
+            { caption(at, state.playback) }
             { overlays }
         </section>
     }
@@ -102,8 +102,8 @@ pub(crate) fn summary(at: &AtCursor) -> Html {
 }
 
 /// Renders the caption. The author's note for the step takes the place of the remark.
-pub(crate) fn caption(at: &AtCursor, playing: bool) -> Html {
-    let Caption { text, remark } = Caption::of(at, playing);
+pub(crate) fn caption(at: &AtCursor, playback: Playback) -> Html {
+    let Caption { text, remark } = Caption::of(at, playback.is_playing());
     let authors_note = at.run.note_at(at.cursor);
 
     html! {

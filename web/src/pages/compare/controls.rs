@@ -55,7 +55,7 @@ pub(super) fn transport(state: &State, in_all: &Dispatch, more: Html) -> Html {
     let ends = (state.row == 0, state.row == state.end());
     html! {
         <footer class="transport" aria-label="Playback">
-            <div class="transport-row">{ buttons(state.playing, ends, in_all) }{ slider(state, in_all) }</div>
+            <div class="transport-row">{ buttons(state.is_playing(), ends, in_all) }{ slider(state, in_all) }</div>
             <div class="steps">{ stepper(format!("tick {}", state.at().0), ends, in_all) }{ more }</div>
         </footer>
     }

@@ -62,7 +62,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
     use_way_back(state, url.clone());
 
     // Leave a URL that could not be parsed in the address bar until its notice is gone.
-    let settled = !state.playing && state.notice.is_none();
+    let settled = !state.is_playing() && state.notice.is_none();
     let address = settled.then(|| whole_address(state));
     use_effect_with(address, move |address| {
         let timer = address.clone().map(|address| {
@@ -110,7 +110,7 @@ fn use_way_back(state: &UseReducerHandle<State>, url: UrlWriter) {
 #[hook]
 pub(super) fn use_playback(state: &State, in_all: &Dispatch) {
     let in_all = in_all.clone();
-    let next = state.playing.then(|| (state.row, state.next_ms(), state.rows_to_next_frame()));
+    let next = state.is_playing().then(|| (state.row, state.next_ms(), state.rows_to_next_frame()));
     use_effect_with(next, move |next| {
         let timer = next.map(|(_, wait, rows)| {
             Timeout::new(wait, move || in_all.dispatch(RunAction::Tick(rows)))

@@ -13,7 +13,7 @@ pub(super) fn live_line(state: &State) -> Html {
 /// Describes each run's latest step, the author's note, the first difference and any missing fault.
 /// Returns nothing during playback, when announcements would interrupt each other.
 fn spoken(state: &State) -> String {
-    if state.playing {
+    if state.is_playing() {
         return String::new();
     }
     let before = state.row.checked_sub(1).and_then(|row| state.rows.get(row));

@@ -72,7 +72,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
     let on_run = Dispatch::Pane(on_run);
 
     let past = PastOf::shown(state);
-    let is_under_way = cursor < run.end() && (cursor > 0 || state.playing);
+    let is_under_way = cursor < run.end() && (cursor > 0 || state.is_playing());
     let class = classes!(
         "pane",
         props.in_front.then_some("in-front"),
@@ -88,7 +88,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
                 }
                 { said(props) }
                 <Conclusion run={run.clone()} folded=true untagged=true dispatch={on_run.clone()} />
-                { caption(&at, state.playing) }
+                { caption(&at, state.playback) }
             </div>
             <div class="pane-picture">
                 { summary(&at) }
@@ -97,7 +97,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
                         <SpaceTime run={run.clone()} {cursor} selection={state.selection}
                             over={past.as_ref().map(causal_past::over)} dispatch={on_run.clone()} />
                     } else {
-                        <Stage at={at.clone()} playing={state.playing} whole=true
+                        <Stage at={at.clone()} playing={state.is_playing()} whole=true
                             speed_percent={state.speed.percent()} selection={state.selection}
                             dispatch={on_run.clone()} />
                     }

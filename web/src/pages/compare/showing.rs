@@ -50,7 +50,7 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
     let ShowingProps { state, dispatch } = props;
     let is_open = use_state_eq(|| false);
     let open = {
-        let (is_open, dispatch, playing) = (is_open.setter(), dispatch.clone(), state.playing);
+        let (is_open, dispatch, playing) = (is_open.setter(), dispatch.clone(), state.is_playing());
         Callback::from(move |_: MouseEvent| {
             if playing {
                 dispatch.dispatch(RunAction::TogglePlay);

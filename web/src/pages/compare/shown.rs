@@ -34,7 +34,7 @@ pub(super) fn presentation(state: &State, dispatch: &Dispatch) -> Html {
     let progress = Progress {
         cursor: bounded(state.row),
         end: bounded(state.end()),
-        playing: state.playing,
+        playing: state.is_playing(),
         speed: state.panes[0].state.speed,
         has_notes: state.notes().next().is_some(),
     };
@@ -108,7 +108,7 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     let caption = match cursor {
         _ if !note.is_empty() => note.clone(),
         _ if cursor == run.end() => run.explanation().outcome.clone(),
-        _ => Caption::of(&at, state.playing).text,
+        _ => Caption::of(&at, state.is_playing()).text,
     };
     let crowded = (run.trace.setup.processes.len() > FEW).then_some("is-crowded");
     let long = (caption.chars().count() > LONG_CAPTION).then_some("is-long");
@@ -121,7 +121,7 @@ fn ShownRun(props: &ShownRunProps) -> Html {
             <h2>{ run.protocol() }{ level }</h2>
             <div class="present-stage">
                 <div>
-                    <Stage at={at.clone()} playing={state.playing} speed_percent={state.speed_percent()}
+                    <Stage at={at.clone()} playing={state.is_playing()} speed_percent={state.speed_percent()}
                         selection={state.selection} whole=true rules={Rules::read_only()} dispatch={Dispatch::Pane(dispatch)} />
                 </div>
             </div>

@@ -22,7 +22,7 @@ use crate::{
     },
     run::{
         model::{labels, lock_time::left_locked},
-        store::{Action as RunAction, Notice, State as RunState},
+        store::{Action as RunAction, Notice, Playback, State as RunState},
     },
 };
 
@@ -43,8 +43,8 @@ pub struct State {
     pub row: usize,
     /// The rule by which cursors are synchronised.
     pub lock: Lock,
-    /// Whether the runs play.
-    pub playing: bool,
+    /// The state of playback, whose positions are rows.
+    pub playback: Playback,
     /// Whether sequence diagrams are shown instead of network views.
     pub diagram: bool,
     /// The batch settings, if a batch was requested.
@@ -98,7 +98,7 @@ impl State {
             rows: Rc::default(),
             row,
             lock,
-            playing: false,
+            playback: Playback::default(),
             diagram,
             batch,
             front: 0,
@@ -122,6 +122,11 @@ impl State {
     pub(super) fn lab_url(&self) -> Option<String> {
         let (notice, url) = self.skipped.as_ref()?;
         (self.notice.as_ref() == Some(notice)).then(|| url.clone())
+    }
+
+    /// Returns whether the runs play.
+    pub const fn is_playing(&self) -> bool {
+        self.playback.is_playing()
     }
 
     /// Converts the state to a URL.
@@ -262,20 +267,16 @@ impl State {
         self.row = row.min(self.end());
         let cursors = self.rows.get(self.row).copied().unwrap_or_default();
         for (pane, cursor) in self.panes.iter_mut().zip(cursors) {
-            let playing = self.playing && cursor < pane.state.run.end();
-            if (pane.state.cursor, pane.state.playing) != (cursor, playing) {
-                let run = Rc::make_mut(&mut pane.state);
-                (run.cursor, run.playing) = (cursor, playing);
-                run.furthest = run.furthest.max(cursor);
-                run.is_held = false;
-                run.menu = None;
+            let plays = self.playback.is_playing() && cursor < pane.state.run.end();
+            if (pane.state.cursor, pane.state.is_playing()) != (cursor, plays) {
+                Rc::make_mut(&mut pane.state).follow(cursor, Playback::starting(plays));
             }
         }
     }
 
     /// Moves to `row` and pauses.
     pub(super) fn go(&mut self, row: usize) {
-        self.playing = false;
+        self.playback.pause();
         self.notice = None;
         self.stand(row);
     }

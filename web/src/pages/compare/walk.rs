@@ -8,7 +8,7 @@ use yew::Reducible;
 use super::state::State;
 use crate::run::{
     model::run::Run,
-    store::{Action as RunAction, Notice},
+    store::{Action as RunAction, Notice, Playback},
 };
 
 /// A process and its run.
@@ -48,25 +48,25 @@ impl State {
             }
             RunAction::NextPhase => self.go(self.next(phases)),
             RunAction::PrevPhase => self.go(self.previous(phases)),
-            RunAction::TogglePlay if self.playing => self.go(self.row),
+            RunAction::TogglePlay if self.is_playing() => self.go(self.row),
             RunAction::Play | RunAction::TogglePlay => {
-                self.playing = true;
+                self.playback = Playback::PLAYING;
                 self.stand(if self.row == self.end() { 0 } else { self.row });
             }
-            RunAction::Tick(rows) if self.playing => {
-                // Pause at the next note, so that the user can read it.
-                let stop = self.next_note().unwrap_or_else(|| self.end());
-                self.stand((self.row + bounded::<usize>(*rows)).min(stop));
-                if self.row == stop {
-                    self.playing = false;
-                    self.stand(self.row);
-                }
-            }
+            RunAction::Tick(rows) if self.is_playing() => self.tick(*rows),
             RunAction::Go(_) | RunAction::Faster | RunAction::Slower | RunAction::SetSpeed(_) => {
                 self.in_each(action);
             }
             _ => {}
         }
+    }
+
+    fn tick(&mut self, rows: u32) {
+        let wanted = bounded::<u32>(self.row).saturating_add(rows);
+        // A fault at the end leaves a comparison paused, so its end counts as a note.
+        let stop = bounded(self.next_note().unwrap_or_else(|| self.end()));
+        let row = self.playback.advance(wanted, Some(stop), stop);
+        self.stand(bounded(row));
     }
 
     /// Returns the rows at which the source run has a note.

@@ -214,7 +214,7 @@ impl State {
     pub(super) fn is_midway(&self) -> bool {
         self.current_run().is_some_and(|run| {
             (1..run.run.end()).contains(&run.cursor)
-                && (run.playing || self.broken_at(run) != Some(run.cursor))
+                && (run.is_playing() || self.broken_at(run) != Some(run.cursor))
         })
     }
 

@@ -32,7 +32,7 @@ impl ReadOnly {
     /// Translates an action for the read-only player, dropping any that would edit the run.
     fn allowed(&self, action: Action) -> Vec<Action> {
         let (first, last) = self.track;
-        let plays_again = self.state.cursor >= last && !self.state.playing;
+        let plays_again = self.state.cursor >= last && !self.state.is_playing();
         match action {
             Action::Play | Action::TogglePlay if plays_again => {
                 vec![Action::Seek(first), Action::Play]
@@ -73,7 +73,7 @@ impl Reducible for ReadOnly {
 
         let (first, last) = self.track;
         let within = state.cursor.clamp(first, last);
-        if within != state.cursor || (state.playing && within == last) {
+        if within != state.cursor || (state.is_playing() && within == last) {
             state = state.reduce(Action::Seek(within));
         }
         if Rc::ptr_eq(&state, &self.state) { self } else { Rc::new(Self { state, ..*self }) }
@@ -105,9 +105,9 @@ mod tests {
         assert_eq!(cursor(&[Action::End]), 9);
         assert_eq!(cursor(&[Action::Seek(7), Action::Restart]), 3);
         let played = after(run.clone(), [Action::Play, Action::Tick(4), Action::Tick(4)]);
-        assert_eq!((played.state.cursor, played.state.playing), (9, false));
+        assert_eq!((played.state.cursor, played.state.is_playing()), (9, false));
         let again = after(played, [Action::TogglePlay]);
-        assert_eq!((again.state.cursor, again.state.playing), (3, true));
+        assert_eq!((again.state.cursor, again.state.is_playing()), (3, true));
         let beyond = opened("#/embed/2pc-commit?from=900&to=901");
         assert_eq!(beyond.track, (beyond.state.run.end(), beyond.state.run.end()));
     }

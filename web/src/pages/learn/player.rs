@@ -17,7 +17,7 @@ use crate::{
     platform::{media::reduced_motion, page},
     run::{
         model::{at_cursor::AtCursor, panel::Details, run::Run},
-        store::{Action, Dispatch, Rules, State},
+        store::{Action, Dispatch, Playback, Rules, State},
     },
     widgets::{
         conclusion::{Conclusion, Offer},
@@ -119,7 +119,7 @@ fn initial_state(props: &PlayerProps) -> State {
     let start = || Link { cursor: props.at, ..Link::new(first_run(props)) };
     let mut state = State::new(&props.resume.clone().unwrap_or_else(start));
     state.rules = Rules::new(props.may.as_deref(), props.extra == Some(Extra::Faults));
-    state.playing = props.play && !reduced_motion();
+    state.playback = Playback::starting(props.play && !reduced_motion());
     if props.play && reduced_motion() {
         state.cursor = state.run.end();
         state.furthest = state.cursor;
@@ -157,7 +157,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     use_remembered_details("coordinator-learn-details", state.view.panel, &dispatch);
     let first = use_memo((), |()| first_run(props));
     let root = use_node_ref();
-    use_exclusive_playback(&root, state.playing, &dispatch);
+    use_exclusive_playback(&root, state.is_playing(), &dispatch);
 
     let buttons = (
         cursor == 0,
@@ -193,7 +193,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
             if state.details().diagram || state.past_of.is_some() {
                 <div class="diagram-zone">{ diagram(&state, &dispatch) }</div>
             }
-            { live_line(&at, state.playing, state.notice.as_ref().map(|it| &*it.words)) }
+            { live_line(&at, state.is_playing(), state.notice.as_ref().map(|it| &*it.words)) }
             if let Some(request) = state.menu {
                 <ActionMenu run={run.clone()} {cursor} {request} {dispatch} may={props.may.clone()}
                     button={state.fault_button} past_of={state.past_of} />

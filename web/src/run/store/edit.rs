@@ -7,7 +7,7 @@ use coordinator_core::{
     simulate::{Turn, continued, is_recorded},
 };
 
-use super::{Action, Notice, Selection, State, lineage::Origin, notice::without_effect};
+use super::{Action, Notice, Playback, Selection, State, lineage::Origin, notice::without_effect};
 use crate::run::model::{panel::Panel, run::Run, system::Family};
 
 impl State {
@@ -133,15 +133,16 @@ impl State {
 
         self.go(old_end);
         self.fork(Run::of(&longer), if play { old_end } else { u32::MAX });
-        self.playing = play;
+        self.playback = Playback::starting(play);
     }
 
     fn take_turn(&mut self, turn: &Turn, play: bool) {
         let cursor = if play { turn.from + 1 } else { turn.to };
         self.fork(Run::of(&turn.scenario), cursor);
         self.go(cursor);
-        self.playing = cursor < turn.to;
-        self.pause_at = Some(turn.to);
+        if cursor < turn.to {
+            self.playback = Playback::Playing { until: Some(turn.to) };
+        }
     }
 
     /// Switches from the run `of` to its minimised form `to`.
@@ -219,7 +220,7 @@ impl State {
     fn show_run(&mut self, run: Run, cursor: u32) {
         self.forget_targets(&run.trace.setup);
         self.run = Rc::new(run);
-        self.is_replay = false;
+        self.playback = Playback::Paused;
         self.notice = None;
         self.problem = None;
         self.go(cursor);

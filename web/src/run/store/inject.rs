@@ -10,7 +10,7 @@ use coordinator_core::{
     simulate::anchored_at,
 };
 
-use super::{Notice, State, later_faults::LaterFaults};
+use super::{Notice, Playback, State, later_faults::LaterFaults};
 use crate::run::model::{fault_label::fault_label, labels, rewind, run::Run, vote::step_of_vote};
 
 /// The result of a change. An error completes the sentence "Cannot apply this change".
@@ -20,12 +20,12 @@ impl State {
     /// Applies a change. Afterwards a run that was playing goes on, and so does any run if `play`
     /// is set.
     pub(super) fn choose(&mut self, play: bool, change: impl FnOnce(&mut Self) -> Applied) {
-        let was_playing = self.playing || self.is_held;
+        let goes_on = play || self.playback.goes_on();
 
         if let Err(why) = change(self) {
             self.refuse(&format!("Cannot apply this change: {why}."));
-        } else {
-            self.is_held = was_playing || play;
+        } else if goes_on {
+            self.playback = Playback::Held { until: self.playback.until() };
         }
         self.release();
     }

@@ -66,7 +66,7 @@ impl State {
             Action::Dismiss => self.dismiss(),
             Action::Count(convention) => self.view.convention = convention,
             Action::ShowDialog(dialog) => {
-                self.playing = false;
+                self.pause();
                 self.dialog = dialog;
             }
             Action::ShowPanel(panel) => {
@@ -91,7 +91,9 @@ impl State {
 
         self.screen = screen;
         self.menu = None;
-        self.playing &= screen.plays();
+        if !screen.plays() {
+            self.pause();
+        }
     }
 
     fn open_menu(&mut self, button: Option<FaultButton>, request: MenuRequest) {

@@ -11,7 +11,7 @@ use coordinator_core::{
 };
 use coordinator_worker::input::Destination;
 
-use super::{Acts, FaultButton, Lineage, Rules, notice::Notice};
+use super::{Acts, FaultButton, Lineage, Playback, Rules, notice::Notice};
 use crate::{
     routes::{self, Screen},
     run::model::{
@@ -42,18 +42,10 @@ pub struct State {
     pub by_hand: Rc<Vec<Intervention>>,
     /// The runs from which the user made this one.
     pub lineage: Lineage,
-    /// Whether playback is running.
-    pub playing: bool,
-    /// Whether playback goes on after the next fault, because a choice or the end of the run has
-    /// stopped it.
-    pub is_held: bool,
-    /// Whether the user has restarted or advanced the run, and has not reached its conclusion
-    /// since.
-    pub is_replay: bool,
+    /// The state of playback.
+    pub playback: Playback,
     /// The changes that the user may make.
     pub rules: Rules,
-    /// The cursor at which this playback pauses, if it plays a single statement.
-    pub pause_at: Option<u32>,
     /// The playback speed.
     pub speed: Speed,
     /// The selection.
@@ -79,6 +71,11 @@ pub struct State {
 }
 
 impl State {
+    /// Returns whether playback is running.
+    pub const fn is_playing(&self) -> bool {
+        self.playback.is_playing()
+    }
+
     /// Returns the playback speed, in percent.
     pub const fn speed_percent(&self) -> u32 {
         self.speed.percent()
@@ -97,7 +94,8 @@ impl State {
     /// Returns whether to show the outcome: playback has stopped, and the user has seen how the run
     /// ends.
     pub(crate) fn shows_outcome(&self) -> bool {
-        !self.playing && !self.is_replay && self.furthest >= self.run.conclusion()
+        let conclusion = self.run.conclusion();
+        self.furthest >= conclusion && !self.playback.hides_outcome(self.cursor >= conclusion)
     }
 
     /// Creates the state for a link's run and cursor.
@@ -112,7 +110,7 @@ impl State {
 
     /// Creates the state for a first visit, which plays a run if `playing` is set.
     pub fn first_visit(playing: bool) -> Self {
-        Self { playing, ..Self::at(Run::first(), 0) }
+        Self { playback: Playback::starting(playing), ..Self::at(Run::first(), 0) }
     }
 
     /// Creates the state at the start of the first run.
@@ -136,11 +134,8 @@ impl State {
             furthest: cursor,
             by_hand: Rc::default(),
             lineage: Lineage::default(),
-            playing: false,
-            is_held: false,
-            is_replay: false,
+            playback: Playback::default(),
             rules: Rules::default(),
-            pause_at: None,
             speed: Speed::default(),
             selection: Selection::None,
             past_of: None,

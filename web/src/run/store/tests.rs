@@ -70,7 +70,7 @@ fn playing_ends_at_the_end() {
     let steps = state.run.end();
     let state = after(state, (0..steps + 5).map(|_| Action::Tick(1)));
     assert_eq!(state.cursor, steps);
-    assert!(!state.playing);
+    assert!(!state.is_playing());
     assert_eq!(after(state, [Action::Play]).cursor, 0);
 }
 
@@ -88,9 +88,9 @@ fn playing_stops_at_a_note_and_goes_on_from_there() {
     let state = open("2pc-commit");
     let state = after(state.clone(), [noted(&state, &[0, 4, 9]), Action::Play]);
     let state = after(state, [Action::Tick(2), Action::Tick(20)]);
-    assert_eq!((state.cursor, state.playing), (4, false));
+    assert_eq!((state.cursor, state.is_playing()), (4, false));
     let state = after(state, [Action::Play, Action::Tick(1), Action::Tick(1)]);
-    assert_eq!((state.cursor, state.playing), (6, true));
+    assert_eq!((state.cursor, state.is_playing()), (6, true));
     let state = after(state, [Action::NextMarker]);
     assert_eq!(state.run.note_at(state.cursor), "Look.");
 }
@@ -309,7 +309,7 @@ fn a_shrunk_run_can_be_taken_back_and_replaces_no_other() {
 #[test]
 fn the_screen_and_what_is_asked_stand_in_the_address() {
     let state = after(open("2pc-commit"), [Action::Play, Action::Go(Screen::Check)]);
-    assert!(!state.playing, "nothing plays where nobody sees it");
+    assert!(!state.is_playing(), "nothing plays where nobody sees it");
     assert_eq!(state.address(), "#/check/2pc-commit?votes=all");
     let settings = SearchSettings { symmetry: true, ..SearchSettings::default() };
     let state = after(state, [Action::Ask(settings)]);

@@ -2,7 +2,7 @@
 
 use coordinator_core::event::Event;
 
-use super::{Action, Selection, Speed, State};
+use super::{Action, Playback, Selection, Speed, State};
 
 impl State {
     /// Applies a navigation or playback action.
@@ -14,22 +14,24 @@ impl State {
             Action::NextMarker => self.go(self.next_marker()),
             Action::PrevMarker => self.go(self.previous_marker()),
             Action::NextPhase => {
-                self.is_replay = true;
+                self.playback = Playback::Stepping;
                 self.go(self.run.timeline.next_frame(self.cursor));
             }
             Action::PrevPhase => self.go(self.run.timeline.previous_frame(self.cursor)),
             Action::NextNote => self.go(self.run.next_note(self.cursor).unwrap_or(u32::MAX)),
             Action::PrevNote => self.go(self.run.note_before(self.cursor).unwrap_or(0)),
-            Action::Follow => self.follow(),
+            Action::Follow => self.follow_message(),
             Action::Home => {
                 self.go(0);
-                self.is_replay = self.furthest > 0;
+                if self.furthest > 0 {
+                    self.playback = Playback::Stepping;
+                }
             }
             Action::End => self.go(u32::MAX),
             Action::Hold(cursor) => self.hold(*cursor),
             Action::Release => self.release(),
             Action::Pause => self.pause(),
-            Action::TogglePlay if self.playing => self.pause(),
+            Action::TogglePlay if self.is_playing() => self.pause(),
             Action::Play | Action::TogglePlay => self.play(),
             Action::Tick(steps) => self.tick(*steps),
             Action::Faster => self.speed = self.speed.faster(),
@@ -44,62 +46,59 @@ impl State {
     /// Moves to a cursor.
     pub(super) fn go(&mut self, cursor: u32) {
         self.pause();
-        self.pause_at = None;
         self.menu = None;
         self.notice = None;
         self.set_cursor(cursor);
     }
 
-    const fn pause(&mut self) {
-        self.playing = false;
-        self.is_held = false;
+    /// Moves to the position of a player that drives this run together with others.
+    pub(crate) fn follow(&mut self, cursor: u32, playback: Playback) {
+        self.playback = playback;
+        self.menu = None;
+        self.set_cursor(cursor);
+    }
+
+    pub(super) fn pause(&mut self) {
+        self.playback.pause();
+        self.set_cursor(self.cursor);
     }
 
     /// Interrupts playback at a cursor, until [`Self::release`].
     pub(super) fn hold(&mut self, cursor: u32) {
-        self.is_held |= self.playing;
-        self.playing = false;
+        self.playback.hold();
         self.set_cursor(cursor);
     }
 
     /// Resumes interrupted playback, if no menu is open and something is left to play.
     pub(super) fn release(&mut self) {
-        if self.is_held && self.menu.is_none() && self.cursor < self.run.end() {
-            self.is_held = false;
-            self.playing = true;
+        if self.menu.is_none() && self.cursor < self.run.end() {
+            self.playback.release();
         }
     }
 
     pub(super) fn play(&mut self) {
-        self.is_held = false;
-        self.pause_at = None;
         self.menu = None;
-
         if self.cursor >= self.run.end() {
             self.cursor = 0;
         }
-        self.playing = self.run.end() > 0;
-        self.is_replay = self.cursor < self.run.conclusion();
+        self.playback = Playback::starting(self.run.end() > 0);
     }
 
     fn tick(&mut self, steps: u32) {
-        if !self.playing {
-            return;
+        if self.is_playing() {
+            let wanted = self.cursor.saturating_add(steps);
+            let note = self.run.next_note(self.cursor);
+            let reached = self.playback.advance(wanted, note, self.run.end());
+            self.set_cursor(reached);
         }
-
-        // Pause at the next note, so that the user can read it.
-        let note = self.run.next_note(self.cursor).unwrap_or(u32::MAX);
-        let pause = note.min(self.pause_at.unwrap_or(u32::MAX));
-
-        self.set_cursor(self.cursor.saturating_add(steps).min(pause));
-        self.playing = self.cursor != pause && self.cursor < self.run.end();
-        self.is_held = self.cursor != pause && !self.playing;
     }
 
     fn set_cursor(&mut self, cursor: u32) {
         self.cursor = cursor.min(self.run.end());
         self.furthest = self.furthest.max(self.cursor);
-        self.is_replay &= self.cursor < self.run.conclusion();
+        if self.cursor >= self.run.conclusion() {
+            self.playback.conclude();
+        }
     }
 
     /// Returns the first value that `pick` finds in the events of the last step.
@@ -109,7 +108,7 @@ impl State {
     }
 
     /// Jumps from a message's send event to its end, or from anywhere else to its send event.
-    fn follow(&mut self) {
+    fn follow_message(&mut self) {
         let message = match self.selection {
             Selection::Message(message) => Some(message),
             _ => self.last_event(Event::message),

@@ -42,10 +42,10 @@ pub(crate) fn buttons(
 
 /// Renders the buttons and the bar of beats.
 pub(crate) fn beat_controls(state: &State, range: (u32, u32), dispatch: &Dispatch) -> Html {
-    let State { run, cursor, playing, .. } = state;
+    let State { run, cursor, .. } = state;
     html! {
         <div class="transport-row">
-            { buttons(*playing, (*cursor == range.0, *cursor == range.1), dispatch) }
+            { buttons(state.is_playing(), (*cursor == range.0, *cursor == range.1), dispatch) }
             { scrubber(run, *cursor, range, dispatch) }
         </div>
     }

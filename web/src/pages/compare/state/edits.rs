@@ -86,8 +86,8 @@ impl State {
         // it, such as opening a menu, also pauses them.
         let made = action.clone();
         let mut after =
-            Rc::new(RunState { playing: self.playing, ..(*before).clone() }).reduce(action);
-        let goes_on = after.playing;
+            Rc::new(RunState { playback: self.playback, ..(*before).clone() }).reduce(action);
+        let playback = after.playback.to_the_end();
 
         // Move the pane's notice to the comparison, which shows one notice for all panes.
         let notice = after.notice.clone();
@@ -107,7 +107,7 @@ impl State {
 
             self.go(self.row_after_change(place, after.cursor));
             self.notice = lost.or(notice).or_else(|| self.rewound(&shown, place));
-            self.playing = goes_on;
+            self.playback = playback;
             return self.stand(self.row);
         }
 
@@ -115,7 +115,7 @@ impl State {
             self.go(self.row_of(place, after.cursor));
         }
         self.panes[place].state = after;
-        self.playing = goes_on;
+        self.playback = playback;
         self.stand(self.row);
         self.notice = notice.or_else(|| self.notice.take());
     }

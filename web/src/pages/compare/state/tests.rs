@@ -196,7 +196,7 @@ fn before_an_audience_all_runs_stop_at_a_note() {
     assert!(shown.is_presented());
     assert!(open(&shown.address().to_string()).is_presented());
     let played = press(press(shown, RunAction::Play), RunAction::Tick(1_000));
-    assert_eq!((played.panes[0].state.cursor, played.playing), (4, false));
+    assert_eq!((played.panes[0].state.cursor, played.is_playing()), (4, false));
     let end = press(played.clone(), RunAction::NextNote);
     assert_eq!(end.row, end.end());
     assert_eq!(press(end, RunAction::PrevNote).row, played.row);

@@ -290,7 +290,7 @@ mod tests {
         assert!(violation < played.state.run.end());
         played.apply(RunAction::Play);
         played.tick(u32::from(u16::MAX));
-        assert_eq!((played.state.cursor, played.state.playing), (violation, false));
+        assert_eq!((played.state.cursor, played.state.is_playing()), (violation, false));
         played.apply(RunAction::Play);
         played.tick(1);
         assert!(played.state.cursor > violation);

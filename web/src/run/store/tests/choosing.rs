@@ -22,10 +22,10 @@ fn choosing_pauses_and_only_a_run_that_was_playing_goes_on() {
         let start = if was_playing { Action::Play } else { Action::Pause };
         let choosing =
             after(open("2pc-commit"), [Action::Seek(19), start, menu(), Action::Release]);
-        assert!(!choosing.playing);
+        assert!(!choosing.is_playing());
 
         for choice in [crash.clone(), vote.clone(), Action::Dismiss] {
-            assert_eq!(after(choosing.clone(), [choice]).playing, was_playing);
+            assert_eq!(after(choosing.clone(), [choice]).is_playing(), was_playing);
         }
     }
 }
@@ -38,8 +38,8 @@ fn a_run_that_has_played_to_its_end_plays_its_repair() {
 
     let ended =
         after(blocked.clone(), [last, Action::Play, Action::Tick(1), menu(), Action::CloseMenu]);
-    assert!(ended.shows_outcome() && after(ended, [restart()]).playing);
-    assert!(!after(blocked, [Action::End, restart()]).playing);
+    assert!(ended.shows_outcome() && after(ended, [restart()]).is_playing());
+    assert!(!after(blocked, [Action::End, restart()]).is_playing());
 }
 
 #[test]

@@ -144,7 +144,10 @@ fn assert_within_run(state: &State) {
         };
         assert!(exists, "{target:?} is not in the run");
     }
-    assert!(state.cursor.max(state.furthest).max(state.pause_at.unwrap_or(0)) <= state.run.end());
+    assert!(
+        state.cursor.max(state.furthest).max(state.playback.until().unwrap_or(0))
+            <= state.run.end()
+    );
 }
 
 fn after(state: Rc<State>, action: Action) -> Rc<State> {
