@@ -8,7 +8,7 @@ use yew::Reducible;
 use super::state::State;
 use crate::run::{
     model::run::Run,
-    store::{Action as RunAction, Notice, Playback},
+    store::{Action as RunAction, Kind, Move, Notice, Playback, Transport},
 };
 
 /// A process and its run.
@@ -17,8 +17,27 @@ type ProcessOfRun = (Rc<Run>, ProcessId);
 impl State {
     /// Applies an action to all runs.
     pub(super) fn walk(&mut self, action: &RunAction) {
+        match action.kind() {
+            Kind::Move(Move::Follow) => self.act(self.front, RunAction::Follow),
+            Kind::Move(_) | Kind::Transport(_) | Kind::Pace(_) => self.play(action),
+            Kind::Run(_) | Kind::View => self.change_page(action),
+        }
+    }
+
+    /// Applies a navigation or playback action, as a read-only comparison does.
+    pub(super) fn play(&mut self, action: &RunAction) {
+        match action.kind() {
+            Kind::Move(destination) => self.move_to(destination),
+            Kind::Transport(input) => self.transport(input),
+            Kind::Pace(_) => self.in_each(action),
+            Kind::Run(_) | Kind::View => {}
+        }
+    }
+
+    /// Applies an action that has a meaning for the whole page. The others need a pane.
+    fn change_page(&mut self, action: &RunAction) {
         match action {
-            RunAction::Follow => self.act(self.front, RunAction::Follow),
+            RunAction::Go(_) => self.in_each(action),
             RunAction::TogglePast => self.toggle_past(),
             RunAction::Undo => self.turn_back(true),
             RunAction::Redo => self.turn_back(false),
@@ -28,36 +47,39 @@ impl State {
             RunAction::Forget(sentence) => {
                 self.notice.take_if(|notice| notice.goes_with(sentence));
             }
-            moving => self.play(moving),
+            _ => {}
         }
     }
 
-    /// Applies a navigation or playback action. Other actions are ignored.
-    pub(super) fn play(&mut self, action: &RunAction) {
-        match action {
-            RunAction::Seek(row) => self.go(bounded(*row)),
-            RunAction::StepBack => self.go(self.row.saturating_sub(1)),
-            RunAction::StepOn => self.go(self.row + 1),
-            RunAction::Home | RunAction::Restart => self.go(0),
-            RunAction::End => self.go(self.end()),
-            RunAction::NextMarker => self.go(self.next(marked)),
-            RunAction::PrevMarker => self.go(self.previous(marked)),
-            RunAction::NextNote => self.go(self.next_note().unwrap_or_else(|| self.end())),
-            RunAction::PrevNote => {
-                self.go(self.notes().filter(|row| *row < self.row).max().unwrap_or(0));
-            }
-            RunAction::NextPhase => self.go(self.next(phases)),
-            RunAction::PrevPhase => self.go(self.previous(phases)),
-            RunAction::TogglePlay if self.is_playing() => self.go(self.row),
-            RunAction::Play | RunAction::TogglePlay => {
+    fn move_to(&mut self, destination: Move) {
+        let row = match destination {
+            // A message belongs to one pane.
+            Move::Follow => return,
+            Move::Seek(row) => bounded(row),
+            Move::StepBack => self.row.saturating_sub(1),
+            Move::StepOn => self.row + 1,
+            Move::Home | Move::Restart => 0,
+            Move::End => self.end(),
+            Move::NextMarker => self.next(marked),
+            Move::PrevMarker => self.previous(marked),
+            Move::NextNote => self.next_note().unwrap_or_else(|| self.end()),
+            Move::PrevNote => self.notes().filter(|row| *row < self.row).max().unwrap_or(0),
+            Move::NextPhase => self.next(phases),
+            Move::PrevPhase => self.previous(phases),
+        };
+        self.go(row);
+    }
+
+    fn transport(&mut self, input: Transport) {
+        match input {
+            Transport::Toggle if self.is_playing() => self.go(self.row),
+            Transport::Play | Transport::Toggle => {
                 self.playback = Playback::PLAYING;
                 self.stand(if self.row == self.end() { 0 } else { self.row });
             }
-            RunAction::Tick(rows) if self.is_playing() => self.tick(*rows),
-            RunAction::Go(_) | RunAction::Faster | RunAction::Slower | RunAction::SetSpeed(_) => {
-                self.in_each(action);
-            }
-            _ => {}
+            Transport::Tick(rows) if self.is_playing() => self.tick(rows),
+            // These come from a pane, whose own reducer applies them.
+            Transport::Pause | Transport::Hold(_) | Transport::Release | Transport::Tick(_) => {}
         }
     }
 

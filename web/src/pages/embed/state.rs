@@ -6,7 +6,7 @@ use yew::Reducible;
 
 use crate::{
     routes::embed::Embedding,
-    run::store::{Action, Rules, State},
+    run::store::{Action, Kind, Move, Rules, State, Transport},
 };
 
 /// A run with a restricted cursor range.
@@ -33,33 +33,22 @@ impl ReadOnly {
     fn allowed(&self, action: Action) -> Vec<Action> {
         let (first, last) = self.track;
         let plays_again = self.state.cursor >= last && !self.state.is_playing();
-        match action {
-            Action::Play | Action::TogglePlay if plays_again => {
+        match (action.kind(), &action) {
+            (Kind::Transport(Transport::Play | Transport::Toggle), _) if plays_again => {
                 vec![Action::Seek(first), Action::Play]
             }
+            (Kind::Move(Move::Restart), _) => vec![Action::Seek(first)],
             // An embedded run has no fault menu, so a request for one only selects the target.
-            Action::OpenMenu(request) => vec![Action::Select(request.target)],
-            Action::Restart => vec![Action::Seek(first)],
-            Action::Seek(_)
-            | Action::StepBack
-            | Action::StepOn
-            | Action::NextPhase
-            | Action::PrevPhase
-            | Action::NextMarker
-            | Action::PrevMarker
-            | Action::Follow
-            | Action::Home
-            | Action::End
-            | Action::Play
-            | Action::Pause
-            | Action::TogglePlay
-            | Action::Tick(_)
-            | Action::Faster
-            | Action::Slower
-            | Action::SetSpeed(_)
-            | Action::Select(_)
-            | Action::Dismiss => vec![action],
-            _ => vec![],
+            (Kind::View, Action::OpenMenu(request)) => vec![Action::Select(request.target)],
+            (Kind::View, Action::Select(_) | Action::Dismiss) => vec![action],
+            (
+                Kind::Move(Move::NextNote | Move::PrevNote)
+                | Kind::Transport(Transport::Hold(_) | Transport::Release)
+                | Kind::Run(_)
+                | Kind::View,
+                _,
+            ) => vec![],
+            (Kind::Move(_) | Kind::Transport(_) | Kind::Pace(_), _) => vec![action],
         }
     }
 }

@@ -7,7 +7,7 @@ use coordinator_core::{
     simulate::{Turn, continued, is_recorded},
 };
 
-use super::{Action, Notice, Playback, Selection, State, lineage::Origin, notice::without_effect};
+use super::{Action, Notice, Playback, Selection, State, notice::without_effect};
 use crate::run::model::{panel::Panel, run::Run, system::Family};
 
 impl State {
@@ -26,9 +26,6 @@ impl State {
 
     /// Applies an action that creates a new run.
     pub(super) fn act(&mut self, action: Action) {
-        let origin = Origin::of(&action);
-        let old = self.run.clone();
-
         match action {
             Action::Open { link, play } | Action::OpenOwn { link, play } => self.open(&link, play),
             Action::Edit(scenario, left_out) => self.edit(&scenario, &left_out),
@@ -49,10 +46,8 @@ impl State {
             Action::Redo => self.redo(),
             Action::Switch(branch) => self.switch(branch),
             Action::Resume(text) => self.resume(&text),
-            _ => {}
+            other => debug_assert!(false, "{other:?} makes no run"),
         }
-
-        self.lineage.record(origin, &old, &self.run);
     }
 
     fn open(&mut self, link: &Link, play: bool) {

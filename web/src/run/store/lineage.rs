@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::Action;
+use super::kind::Origin;
 use crate::run::model::run::Run;
 
 /// The maximum number of runs. The first one and the latest ones are kept.
@@ -11,36 +11,6 @@ const MAX_RUNS: usize = 8;
 /// A sequence of runs, each of which the user made by changing the one before.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lineage(Vec<Rc<Run>>);
-
-/// The way in which an action arrives at a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Origin {
-    /// The user changes the current run.
-    Changed,
-    /// The user returns to a run of the history.
-    Revisited,
-    /// The run comes from a link, an example, a search or another family.
-    Opened,
-}
-
-impl Origin {
-    pub(super) const fn of(action: &Action) -> Self {
-        match action {
-            Action::Edit(..)
-            | Action::OpenOwn { .. }
-            | Action::Continue { .. }
-            | Action::Intervene(_)
-            | Action::InjectAt { .. }
-            | Action::Plan(..)
-            | Action::SetVote(..)
-            | Action::TakeTurn { .. }
-            | Action::Shrunk { .. }
-            | Action::Remove(_) => Self::Changed,
-            Action::Undo | Action::Redo | Action::Switch(_) | Action::Resume(_) => Self::Revisited,
-            _ => Self::Opened,
-        }
-    }
-}
 
 impl Lineage {
     /// Returns the runs from which the user made `run`, the oldest first.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use coordinator_core::{event::Event, protocol::ProcessId};
 use yew::Reducible;
 
-use super::{Action, FaultButton, MenuRequest, Selection, State};
+use super::{Action, FaultButton, Kind, MenuRequest, Selection, State, kind::Origin};
 use crate::routes::Screen;
 
 impl Reducible for State {
@@ -26,34 +26,22 @@ impl Reducible for State {
 
 impl State {
     fn apply(&mut self, action: Action) {
+        match action.kind() {
+            Kind::Run(origin) => self.make_run(origin, action),
+            Kind::Move(destination) => self.move_to(destination),
+            Kind::Transport(input) => self.transport(input),
+            Kind::Pace(pace) => self.speed = self.speed.changed(pace),
+            Kind::View => self.change_view(action),
+        }
+    }
+
+    fn change_view(&mut self, action: Action) {
         match action {
             Action::Go(screen) => self.switch_screen(screen),
             Action::Enable(acts) => self.acts = Some(acts),
             Action::Ask(settings) => self.settings = settings,
             Action::SetOptions(options) => self.options = options,
             Action::CannotOpen(problem) => self.problem = Some(problem),
-            Action::Open { .. }
-            | Action::OpenOwn { .. }
-            | Action::Edit(..)
-            | Action::Replace(..)
-            | Action::Continue { .. }
-            | Action::Intervene(_)
-            | Action::InjectAt { .. }
-            | Action::Plan(..)
-            | Action::SetVote(..)
-            | Action::TakeTurn { .. }
-            | Action::Shrunk { .. }
-            | Action::Remove(_)
-            | Action::Undo
-            | Action::Redo
-            | Action::Switch(_)
-            | Action::Resume(_) => self.make_run(action),
-            // Restarting from the first step adds nothing to the undo history.
-            Action::Restart if self.cursor == 0 => self.go(0),
-            Action::Restart => {
-                self.remember();
-                self.walk(&Action::Home);
-            }
             Action::Select(selection) => {
                 self.selection = selection;
                 self.menu = None;
@@ -79,7 +67,7 @@ impl State {
             Action::Forget(sentence) => {
                 self.notice.take_if(|notice| notice.goes_with(&sentence));
             }
-            walking => self.walk(&walking),
+            other => debug_assert!(false, "{other:?} changes no view"),
         }
     }
 
@@ -108,10 +96,12 @@ impl State {
         self.release();
     }
 
-    fn make_run(&mut self, action: Action) {
-        if let Some(acts) = self.acts {
-            (acts.apply)(self, action);
-        }
+    fn make_run(&mut self, origin: Origin, action: Action) {
+        let Some(acts) = self.acts else { return };
+        let old = self.run.clone();
+
+        (acts.apply)(self, action);
+        self.lineage.record(origin, &old, &self.run);
     }
 
     /// Dismisses the topmost item.

@@ -11,7 +11,7 @@ use coordinator_core::{
 };
 use coordinator_worker::input::Destination;
 
-use super::{Acts, FaultButton, Lineage, Playback, Rules, notice::Notice};
+use super::{Acts, FaultButton, Lineage, Playback, Rules, kind::Pace, notice::Notice};
 use crate::{
     routes::{self, Screen},
     run::model::{
@@ -227,12 +227,13 @@ impl Speed {
         Self::PERCENT[self.0 as usize]
     }
 
-    pub(super) fn faster(self) -> Self {
-        Self((self.0 + 1).min(6))
-    }
-
-    pub(super) const fn slower(self) -> Self {
-        Self(self.0.saturating_sub(1))
+    pub(super) fn changed(self, pace: Pace) -> Self {
+        let place = match pace {
+            Pace::Faster => self.0 + 1,
+            Pace::Slower => self.0.saturating_sub(1),
+            Pace::Set(place) => place,
+        };
+        if usize::from(place) < Self::PERCENT.len() { Self(place) } else { self }
     }
 }
 

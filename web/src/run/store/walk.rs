@@ -2,44 +2,48 @@
 
 use coordinator_core::event::Event;
 
-use super::{Action, Playback, Selection, Speed, State};
+use super::{Move, Playback, Selection, State, Transport};
 
 impl State {
-    /// Applies a navigation or playback action.
-    pub(super) fn walk(&mut self, action: &Action) {
-        match action {
-            Action::Seek(cursor) => self.go(*cursor),
-            Action::StepBack => self.go(self.cursor.saturating_sub(1)),
-            Action::StepOn => self.go(self.cursor + 1),
-            Action::NextMarker => self.go(self.next_marker()),
-            Action::PrevMarker => self.go(self.previous_marker()),
-            Action::NextPhase => {
+    pub(super) fn move_to(&mut self, destination: Move) {
+        match destination {
+            Move::Seek(cursor) => self.go(cursor),
+            Move::StepBack => self.go(self.cursor.saturating_sub(1)),
+            Move::StepOn => self.go(self.cursor + 1),
+            Move::NextMarker => self.go(self.next_marker()),
+            Move::PrevMarker => self.go(self.previous_marker()),
+            Move::NextPhase => {
                 self.playback = Playback::Stepping;
                 self.go(self.run.timeline.next_frame(self.cursor));
             }
-            Action::PrevPhase => self.go(self.run.timeline.previous_frame(self.cursor)),
-            Action::NextNote => self.go(self.run.next_note(self.cursor).unwrap_or(u32::MAX)),
-            Action::PrevNote => self.go(self.run.note_before(self.cursor).unwrap_or(0)),
-            Action::Follow => self.follow_message(),
-            Action::Home => {
+            Move::PrevPhase => self.go(self.run.timeline.previous_frame(self.cursor)),
+            Move::NextNote => self.go(self.run.next_note(self.cursor).unwrap_or(u32::MAX)),
+            Move::PrevNote => self.go(self.run.note_before(self.cursor).unwrap_or(0)),
+            Move::Follow => self.follow_message(),
+            Move::Home => {
                 self.go(0);
                 if self.furthest > 0 {
                     self.playback = Playback::Stepping;
                 }
             }
-            Action::End => self.go(u32::MAX),
-            Action::Hold(cursor) => self.hold(*cursor),
-            Action::Release => self.release(),
-            Action::Pause => self.pause(),
-            Action::TogglePlay if self.is_playing() => self.pause(),
-            Action::Play | Action::TogglePlay => self.play(),
-            Action::Tick(steps) => self.tick(*steps),
-            Action::Faster => self.speed = self.speed.faster(),
-            Action::Slower => self.speed = self.speed.slower(),
-            Action::SetSpeed(place) if usize::from(*place) < Speed::PERCENT.len() => {
-                self.speed = Speed(*place);
+            // Restarting from the first step adds nothing to the undo history.
+            Move::Restart if self.cursor == 0 => self.go(0),
+            Move::Restart => {
+                self.remember();
+                self.move_to(Move::Home);
             }
-            _ => {}
+            Move::End => self.go(u32::MAX),
+        }
+    }
+
+    pub(super) fn transport(&mut self, input: Transport) {
+        match input {
+            Transport::Hold(cursor) => self.hold(cursor),
+            Transport::Release => self.release(),
+            Transport::Pause => self.pause(),
+            Transport::Toggle if self.is_playing() => self.pause(),
+            Transport::Play | Transport::Toggle => self.play(),
+            Transport::Tick(steps) => self.tick(steps),
         }
     }
 
