@@ -17,7 +17,13 @@ use coordinator_core::{
 };
 
 use super::{
-    diagram::{Rect, Size, links::Way, nodes::StageLayout, route::Route, wall},
+    diagram::{
+        Rect, Size,
+        links::{Pair, Way, links},
+        nodes::{Density, StageLayout},
+        route::Route,
+        wall,
+    },
     model::{at_cursor::AtCursor, run::Run},
 };
 pub(crate) use part::Part;
@@ -81,10 +87,38 @@ pub(crate) trait Picture {
         wall::wall(self.layout(), sides)
     }
 
+    /// Returns the links to draw.
+    fn links(&self, trace: &Trace) -> Vec<Pair> {
+        links(trace)
+    }
+
+    /// Returns whether a machine is drawn as one card. Its processes then share their wires, and
+    /// the messages between them are not drawn.
+    fn joins_machines(&self) -> bool {
+        false
+    }
+
+    /// Returns the level of detail of a process's card.
+    fn density(&self, _: ProcessId) -> Density {
+        self.layout().density
+    }
+
+    /// Returns the places of a process's controls, if they are not on the top edge of its card.
+    fn controls(&self, _: ProcessId) -> Option<Controls> {
+        None
+    }
+
     /// Returns whether the label of a message shows only the first word of its name.
     fn shortens_labels(&self) -> bool {
         false
     }
+}
+
+/// The places of a process's controls. A control without a place is only in the menu.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Controls {
+    pub(crate) power: Option<Rect>,
+    pub(crate) vote: Option<Rect>,
 }
 
 /// The content of a picture at one cursor.

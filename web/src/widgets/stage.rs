@@ -117,20 +117,18 @@ pub fn Stage(props: &StageProps) -> Html {
 
     let measured = use_element_size(&frame, || props.at_first.unwrap_or_else(stage_room));
     let arrangement = use_arrangement(run, Room { size: measured, whole: props.whole });
-    let Arrangement { layout, least_height, picture } = &*arrangement;
+    let Arrangement { layout, least_height, picture, pairs } = &*arrangement;
     let StageLayout { font, size: Size { width, height }, .. } = **layout;
-    let pairs = use_memo(run.clone(), |run| links(&run.trace));
 
     let pace = TRAVEL_MS * 100 / props.speed_percent.max(1);
     let previous = use_arrival(&root, &props.at, pace, dispatch);
     let at = previous.as_ref().unwrap_or(&props.at);
 
-    let keys = use_keys(&root, at, &pairs, dispatch);
+    let keys = use_keys(&root, at, pairs, dispatch);
     let pointer = Rc::new(Pointer {
         root: root.clone(),
         at: at.clone(),
         arrangement: arrangement.clone(),
-        pairs: pairs.clone(),
         may_cut: rules.allows(FaultKind::Cut),
         is_pointing: keys.is_pointing,
         gestures: use_gestures(dispatch),
@@ -146,7 +144,7 @@ pub fn Stage(props: &StageProps) -> Html {
         run.trace.setup.ids().map(|id| SwitchesModel::new(&input, rules, id)).collect();
     drawing.taken.extend(switches.iter().flat_map(SwitchesModel::places));
 
-    let backdrop = use_backdrop(&input, &pairs, &drawing.taken, rules.allows(FaultKind::Heal));
+    let backdrop = use_backdrop(&input, pairs, &drawing.taken, rules.allows(FaultKind::Heal));
     let mut space = FreeSpace::new(layout);
     for spot in backdrop.spots().chain(drawing.taken) {
         space.take(spot);
@@ -232,6 +230,8 @@ struct Arrangement {
     least_height: i32,
     /// The protocol's own picture, if it has one that suits the room.
     picture: Option<Box<dyn Picture>>,
+    /// The links to draw.
+    pairs: Rc<Vec<Pair>>,
 }
 
 impl Arrangement {
@@ -249,6 +249,7 @@ fn use_arrangement(run: &Rc<Run>, room: Room) -> Rc<Arrangement> {
             return Arrangement {
                 least_height: layout.size.height,
                 layout,
+                pairs: picture.links(&run.trace).into(),
                 picture: Some(picture),
             };
         }
@@ -256,7 +257,12 @@ fn use_arrangement(run: &Rc<Run>, room: Room) -> Rc<Arrangement> {
         let setup = &run.trace.setup;
         let least_height = StageLayout::least_height_in(setup, room.size, room.whole);
         let size = Size { height: room.size.height.max(least_height), ..room.size };
-        Arrangement { layout: Rc::new(StageLayout::new(setup, size)), least_height, picture: None }
+        Arrangement {
+            layout: Rc::new(StageLayout::new(setup, size)),
+            least_height,
+            picture: None,
+            pairs: links(&run.trace).into(),
+        }
     })
 }
 

@@ -54,7 +54,7 @@ pub(super) struct NodeModel {
 impl NodeModel {
     pub(super) fn new(input: &Input<'_>, id: ProcessId) -> Self {
         let at = input.at;
-        let density = input.layout.density;
+        let density = input.picture.map_or(input.layout.density, |picture| picture.density(id));
         let setup = &at.run.trace.setup;
         let view = &at.snapshot.processes[id.index()];
         let role = setup.processes[id.index()].role;

@@ -46,7 +46,6 @@ pub(super) struct Pointer {
     /// The run as it is on screen.
     pub(super) at: Rc<AtCursor>,
     pub(super) arrangement: Rc<Arrangement>,
-    pub(super) pairs: Rc<Vec<Pair>>,
     pub(super) may_cut: bool,
     pub(super) is_pointing: Rc<Cell<bool>>,
     pub(super) gestures: Gestures,
@@ -171,8 +170,12 @@ impl Pointer {
     /// Returns the two sides of the partition that a stroke would make.
     fn sides(&self, way: Way) -> Option<[ProcessSet; 2]> {
         let input = self.arrangement.input(&self.at);
-        let wires: Vec<_> =
-            self.pairs.iter().map(|pair| (*pair, input.route(pair.0, pair.1))).collect();
+        let wires: Vec<_> = self
+            .arrangement
+            .pairs
+            .iter()
+            .map(|pair| (*pair, input.route(pair.0, pair.1)))
+            .collect();
         stroke::sides(&self.at.run.trace.setup, input.layout, &wires, way)
     }
 

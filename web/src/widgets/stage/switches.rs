@@ -11,11 +11,12 @@ use yew::prelude::*;
 use super::{Input, part::position};
 use crate::{
     run::{
-        diagram::{Point, Rect, Size},
+        diagram::{Rect, Size, nodes::StageLayout},
         model::{
             labels,
             vote::{Vote, Words},
         },
+        picture::Controls,
         store::{Action, Dispatch, Rules, Selection},
     },
     widgets::controls::icon::glyph,
@@ -30,8 +31,6 @@ const OVERLAP: i32 = 7;
 /// only their menu.
 const POWER_CARD: i32 = 60;
 const VOTE_CARD: i32 = 144;
-/// The least width of an acceptor's card with a power button, which stands beside its text.
-const POWER_ROW: i32 = 150;
 
 /// The controls of one process.
 #[derive(Clone, Debug, PartialEq)]
@@ -53,9 +52,14 @@ struct Switch<T> {
 
 impl SwitchesModel {
     pub(super) fn new(input: &Input<'_>, rules: &Rules, id: ProcessId) -> Self {
+        let own = input.picture.and_then(|picture| picture.controls(id));
+        let places = own.unwrap_or_else(|| on_top_edge(input.layout, id));
+
+        let power = places.power.map(|place| power(input, id, place));
+        let vote = places.vote.and_then(|place| vote(input, id, place));
         Self {
-            power: power(input, id).filter(|switch| rules.allows(switch.change.kind())),
-            vote: vote(input, id).filter(|_| rules.allows_votes()),
+            power: power.filter(|switch| rules.allows(switch.change.kind())),
+            vote: vote.filter(|_| rules.allows_votes()),
             positions: Words::of(&input.at.run).positions,
             tab_stop: input.tab_stop == Selection::Process(id),
         }
@@ -68,12 +72,8 @@ impl SwitchesModel {
     }
 }
 
-fn power(input: &Input<'_>, id: ProcessId) -> Option<Switch<Fault>> {
+fn power(input: &Input<'_>, id: ProcessId, place: Rect) -> Switch<Fault> {
     let run = &input.at.run;
-    let is_row = input.picture.is_some() && run.trace.setup.acceptors().contains(id);
-    let least_width = if is_row { POWER_ROW } else { POWER_CARD };
-    let card = Some(input.layout.card(id)).filter(|card| card.size.width >= least_width)?;
-
     let (verb, change) = if !input.at.snapshot.processes[id.index()].up {
         ("Restart", Fault::Recover(id))
     } else if run.capabilities().needs_restarts() {
@@ -85,27 +85,14 @@ fn power(input: &Input<'_>, id: ProcessId) -> Option<Switch<Fault>> {
     let machine = run.trace.setup.on_host_of(id);
     let whole = if machine.len() > 1 { "the machine of " } else { "" };
     let label = format!("{verb} {whole}{}", labels::names(&run.trace.setup, machine));
-
-    // The acceptors' cards are the rows of a table, where a button on an edge would belong to two
-    // of them.
-    let place = if is_row {
-        let side = POWER.height.min(card.size.height);
-        Rect::around(
-            Point { x: card.right() - side / 2, ..card.center() },
-            Size { width: side, height: side },
-        )
-    } else {
-        on_top_edge(card, (card.right() + 4).min(input.layout.size.width) - POWER.width, POWER)
-    };
-    Some(Switch { change, label, place })
+    Switch { change, label, place }
 }
 
 /// Returns the switch of a participant or a service. A store is about its data, so its shards have
 /// none.
-fn vote(input: &Input<'_>, id: ProcessId) -> Option<Switch<Vote>> {
+fn vote(input: &Input<'_>, id: ProcessId, place: Rect) -> Option<Switch<Vote>> {
     let run = &input.at.run;
-    let card = input.layout.card(id);
-    if card.size.width < VOTE_CARD || run.scenario().info().family == ProtocolFamily::Transactions {
+    if run.scenario().info().family == ProtocolFamily::Transactions {
         return None;
     }
 
@@ -115,12 +102,20 @@ fn vote(input: &Input<'_>, id: ProcessId) -> Option<Switch<Vote>> {
     (change.flipped() == vote).then(|| Switch {
         change,
         label: if vote.is_no() { vote } else { change }.label(run),
-        place: on_top_edge(card, card.x + 6, VOTE),
+        place,
     })
 }
 
-fn on_top_edge(card: Rect, x: i32, size: Size) -> Rect {
-    Rect { x, y: (card.y + OVERLAP - size.height).max(0), size }
+/// Returns the places on a card's top edge, for the controls that fit there.
+fn on_top_edge(layout: &StageLayout, id: ProcessId) -> Controls {
+    let card = layout.card(id);
+    let place = |x, size: Size| Rect { x, y: (card.y + OVERLAP - size.height).max(0), size };
+    let right = (card.right() + 4).min(layout.size.width);
+
+    Controls {
+        power: (card.size.width >= POWER_CARD).then(|| place(right - POWER.width, POWER)),
+        vote: (card.size.width >= VOTE_CARD).then(|| place(card.x + 6, VOTE)),
+    }
 }
 
 #[derive(PartialEq, Properties)]
@@ -149,7 +144,7 @@ pub(super) fn Switches(SwitchesProps { model, dispatch }: &SwitchesProps) -> Htm
             if let Some(Switch { change, label, place }) = model.vote.clone() {
                 <button type="button" class="vote-switch" role="switch" aria-checked={(!change.is_no()).to_string()}
                     style={position(place)} aria-label={label} title="Change its answer" data-yes={yes} data-no={no} {tabindex}
-                    onmousedown={keep_focus} onclick={flip(change, dispatch)} />
+                    onmousedown={keep_focus} onclick={flip(change, place.size.width, dispatch)} />
             }
         </>
     }
@@ -157,13 +152,13 @@ pub(super) fn Switches(SwitchesProps { model, dispatch }: &SwitchesProps) -> Htm
 
 /// Returns the handler of a vote switch. A press on the answer that is already chosen changes
 /// nothing.
-fn flip(change: Vote, dispatch: &Dispatch) -> Callback<MouseEvent> {
+fn flip(change: Vote, width: i32, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |event: MouseEvent| {
         let from_chosen_end =
-            if change.is_no() { event.offset_x() } else { VOTE.width - event.offset_x() };
+            if change.is_no() { event.offset_x() } else { width - event.offset_x() };
         // A click from the keyboard has no position.
-        let is_on_chosen = event.detail() > 0 && from_chosen_end < VOTE.width * 9 / 20;
+        let is_on_chosen = event.detail() > 0 && from_chosen_end < width * 9 / 20;
         dispatch.dispatch(if is_on_chosen {
             Action::Release
         } else {
