@@ -44,11 +44,14 @@ suite('the picture', (test) => {
   test('has a power button, which rewinds a run that is over', async ({ page, open }) => {
     await open('#/play/2pc-commit@39');
     await button(stage(page), 'Crash Checkout').tap();
-    await page.locator('.notice', { hasText: 'Rewound to step 22' }).waitFor();
+    await stage(page).getByText('Back to before Checkout decided.').waitFor();
+    await cardsShow(page, 'Prepared');
+    await button(stage(page), 'Crash Checkout').waitFor();
+    await page.clock.runFor(2000);
 
     await button(stage(page), 'Restart Checkout').tap();
     await chipsAre(page, ['Checkout crashes', 'Checkout restarts']);
-  }, PHONE);
+  }, { ...PHONE, ...MOTION });
 
   test('has controls that the keyboard reaches from their card', async ({ page, open }) => {
     await open('#/play/2pc-commit@39');

@@ -149,7 +149,7 @@ fn Playback(player: &Player) -> Html {
     html! {
         <>
             { transport(state, (0, state.run.end()), dispatch) }
-            { live_line(at, state.is_playing(), state.notice.as_ref().map(|it| &*it.words)) }
+            { live_line(at, state.playback, state.notice.as_ref().map(|it| &*it.words)) }
             if let Some(request) = state.menu {
                 <ActionMenu run={state.run.clone()} cursor={state.cursor} {request} past_of={state.past_of}
                     dispatch={dispatch.clone()} />

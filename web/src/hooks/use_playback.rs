@@ -3,7 +3,7 @@
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::run::store::{Action, Dispatch, State};
+use crate::run::store::{Action, Dispatch, Playback, Rewind, State};
 
 /// The maximum wait after the user presses Play, who has already seen the current frame.
 const RESUME_MS: u32 = 200;
@@ -13,16 +13,21 @@ const RESUME_MS: u32 = 200;
 pub fn use_playback(state: &State, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
     let paused_at = use_mut_ref(|| None);
-    let watched = (state.is_playing(), state.cursor, state.speed_percent(), state.run.clone());
+    let watched = (state.playback, state.cursor, state.speed_percent(), state.run.clone());
 
-    use_effect_with(watched, move |(playing, cursor, speed, run)| {
+    use_effect_with(watched, move |(playback, cursor, speed, run)| {
+        let playing = playback.is_playing();
         let here = (run.digest, *cursor);
         let resumes = paused_at.replace((!playing).then_some(here)) == Some(here);
         let timer = playing.then(|| {
             let wait = run.timeline.step_ms(*cursor, *speed);
             let steps = run.timeline.next_frame(*cursor) - cursor;
-            // A note or a fault can stop playback within a frame.
-            let wait = if resumes || wait == 0 { RESUME_MS } else { wait };
+            let wait = match playback {
+                Playback::Rewound(_) => Rewind::SHOWN_MS * 100 / speed,
+                // A note or a fault can stop playback within a frame.
+                _ if resumes || wait == 0 => RESUME_MS,
+                _ => wait,
+            };
             Timeout::new(wait, move || dispatch.dispatch(Action::Tick(steps)))
         });
         move || drop(timer)

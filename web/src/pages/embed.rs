@@ -162,7 +162,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
             if state.shows_outcome() && shown.track.1 >= run.conclusion() {
                 <Conclusion run={run.clone()} folded=true offer={Offer::Fix} dispatch={dispatch.clone()} />
             }
-            { live_line(&at, state.is_playing(), None) }
+            { live_line(&at, state.playback, None) }
         </>
     }
 }

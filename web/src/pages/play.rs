@@ -83,7 +83,7 @@ pub fn Play(props: &PlayProps) -> Html {
                     { footer() }
                 </div>
             </main>
-            { live_line(&at, state.is_playing(), state.notice.as_ref().map(|notice| &*notice.words)) }
+            { live_line(&at, state.playback, state.notice.as_ref().map(|notice| &*notice.words)) }
             if let Some(request) = state.menu {
                 { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor: *cursor, request, may: None, button: state.fault_button, past_of: state.past_of, dispatch })) }
             }

@@ -30,7 +30,7 @@ pub(crate) use fault_button::MessageFault;
 pub(crate) use kind::{Kind, Move, Transport};
 pub use lineage::Lineage;
 pub use notice::Notice;
-pub use playback::Playback;
+pub use playback::{Playback, Rewind};
 pub use rules::Rules;
 #[doc(hidden)]
 pub use state::Invitation;

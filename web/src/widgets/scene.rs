@@ -103,7 +103,7 @@ pub(crate) fn summary(at: &AtCursor) -> Html {
 
 /// Renders the caption. The author's note for the step takes the place of the remark.
 pub(crate) fn caption(at: &AtCursor, playback: Playback) -> Html {
-    let Caption { text, remark } = Caption::of(at, playback.is_playing());
+    let Caption { text, remark } = Caption::of(at, playback);
     let authors_note = at.run.note_at(at.cursor);
 
     html! {

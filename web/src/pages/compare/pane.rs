@@ -88,7 +88,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
                 }
                 { said(props) }
                 <Conclusion run={run.clone()} folded=true untagged=true dispatch={on_run.clone()} />
-                { caption(&at, state.playback) }
+                { caption(&at, pane.state.playback) }
             </div>
             <div class="pane-picture">
                 { summary(&at) }

@@ -108,7 +108,7 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     let caption = match cursor {
         _ if !note.is_empty() => note.clone(),
         _ if cursor == run.end() => run.explanation().outcome.clone(),
-        _ => Caption::of(&at, state.is_playing()).text,
+        _ => Caption::of(&at, state.playback).text,
     };
     let crowded = (run.trace.setup.processes.len() > FEW).then_some("is-crowded");
     let long = (caption.chars().count() > LONG_CAPTION).then_some("is-long");

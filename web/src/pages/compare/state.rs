@@ -21,8 +21,8 @@ use crate::{
         lab::url_of_source,
     },
     run::{
-        model::{labels, lock_time::left_locked},
-        store::{Action as RunAction, Notice, Playback, State as RunState},
+        model::{labels, lock_time::left_locked, rewind::Moment},
+        store::{Action as RunAction, Notice, Playback, Rewind, State as RunState},
     },
 };
 
@@ -177,7 +177,10 @@ impl State {
 
     /// Returns the delay before the next row, in milliseconds.
     pub fn next_ms(&self) -> u32 {
-        self.wait_at(self.row)
+        match self.playback {
+            Playback::Rewound(_) => Rewind::SHOWN_MS * 100 / self.panes[0].state.speed_percent(),
+            _ => self.wait_at(self.row),
+        }
     }
 
     /// Returns the number of rows until a run reaches its next frame.
@@ -266,10 +269,20 @@ impl State {
     pub(super) fn stand(&mut self, row: usize) {
         self.row = row.min(self.end());
         let cursors = self.rows.get(self.row).copied().unwrap_or_default();
-        for (pane, cursor) in self.panes.iter_mut().zip(cursors) {
-            let plays = self.playback.is_playing() && cursor < pane.state.run.end();
-            if (pane.state.cursor, pane.state.is_playing()) != (cursor, plays) {
-                Rc::make_mut(&mut pane.state).follow(cursor, Playback::starting(plays));
+        for (place, (pane, cursor)) in self.panes.iter_mut().zip(cursors).enumerate() {
+            let playback = match self.playback {
+                // A moment refers to the run in which the change was made.
+                Playback::Rewound(rewind) if place != self.front => {
+                    Playback::Rewound(Rewind { moment: Moment::Earlier, ..rewind })
+                }
+                rewound @ Playback::Rewound(_) => rewound,
+                shared => Playback::starting(shared.is_playing() && cursor < pane.state.run.end()),
+            };
+
+            let shown = pane.state.playback;
+            let is_same = shown == playback || !(shown.is_playing() || playback.is_playing());
+            if pane.state.cursor != cursor || !is_same {
+                Rc::make_mut(&mut pane.state).follow(cursor, playback);
             }
         }
     }

@@ -193,7 +193,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
             if state.details().diagram || state.past_of.is_some() {
                 <div class="diagram-zone">{ diagram(&state, &dispatch) }</div>
             }
-            { live_line(&at, state.is_playing(), state.notice.as_ref().map(|it| &*it.words)) }
+            { live_line(&at, state.playback, state.notice.as_ref().map(|it| &*it.words)) }
             if let Some(request) = state.menu {
                 <ActionMenu run={run.clone()} {cursor} {request} {dispatch} may={props.may.clone()}
                     button={state.fault_button} past_of={state.past_of} />

@@ -11,6 +11,7 @@ use coordinator_core::{
 };
 
 use super::{at_cursor::AtCursor, stake};
+use crate::run::store::Playback;
 
 /// A statement of what happens, and a remark on what it means.
 #[derive(Debug, PartialEq, Eq)]
@@ -21,8 +22,13 @@ pub(crate) struct Caption {
 
 impl Caption {
     /// Describes the current beat up to the cursor, or the current step if playback is paused
-    /// between two stops.
-    pub(crate) fn of(at: &AtCursor, playing: bool) -> Self {
+    /// between two stops. After a rewind, it names the moment instead.
+    pub(crate) fn of(at: &AtCursor, playback: Playback) -> Self {
+        if let Playback::Rewound(rewind) = playback {
+            let remark = "Your change takes effect from here.".into();
+            return Self { text: rewind.moment.caption(&at.run), remark };
+        }
+
         let Some(beat) = at.beat() else {
             let is_shop = stake::is_shop(&at.run);
             let text = if is_shop { "A customer places an order." } else { at.sentence() };
@@ -33,7 +39,7 @@ impl Caption {
             return Self::at_end_of(at, beat);
         }
 
-        let is_whole = playing || at.run.timeline.is_stop(at.cursor);
+        let is_whole = playback.is_playing() || at.run.timeline.is_stop(at.cursor);
         let so_far = is_whole.then(|| beat.description_until(&at.run.trace, at.cursor));
         match so_far.filter(|text| !text.is_empty()) {
             Some(text) => Self { text, remark: remark(at, beat) },
@@ -224,7 +230,8 @@ mod tests {
 
     fn caption(id: &str, cursor: u32, playing: bool) -> (String, String) {
         let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
-        let Caption { text, remark } = Caption::of(&AtCursor::new(&run, cursor), playing);
+        let Caption { text, remark } =
+            Caption::of(&AtCursor::new(&run, cursor), Playback::starting(playing));
         (text, remark)
     }
 
@@ -263,7 +270,9 @@ mod tests {
             ("paxos-commit-two-leaders", Term::Ballot),
         ] {
             let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
-            let remark = |it: &Beat| Caption::of(&AtCursor::new(&run, it.last_step), true).remark;
+            let remark = |it: &Beat| {
+                Caption::of(&AtCursor::new(&run, it.last_step), Playback::PLAYING).remark
+            };
             let remarks = run.beats.iter().rev().skip(1).map(remark);
             assert_eq!(remarks.filter(|it| it == term.definition()).count(), 1, "{id}");
         }

@@ -1,12 +1,76 @@
-//! Finds a moment at which a fault matters, for a run that has already ended.
+//! Finds a moment at which a fault matters in a run that has already ended, and describes it.
 
 use coordinator_core::{
-    protocol::ProtocolFamily,
+    event::MessageId,
+    protocol::{ProcessId, ProtocolFamily},
     scenario::Fault,
     trace::{End, Fate, MessageView},
 };
 
 use super::{markers::MarkerKind, run::Run};
+
+/// An earlier moment of a run, to which a change goes back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Moment {
+    /// The process is about to make the run's first decision.
+    BeforeDecision(ProcessId),
+    /// The process is about to vote, or to answer a command.
+    BeforeAnswer(ProcessId),
+    /// The message is in flight.
+    InFlight(MessageId),
+    /// Nothing marks the moment.
+    Earlier,
+}
+
+impl Moment {
+    /// Identifies the moment at which a fault is inserted in a run.
+    pub(crate) fn of(run: &Run, cursor: u32, fault: &Fault) -> Self {
+        let decider = run.markers.iter().find_map(|marker| match marker.kind {
+            MarkerKind::Decided(process, _) => Some((marker.step, process)),
+            _ => None,
+        });
+        if let (Some((step, process)), None) = (decider, fault.message())
+            && step == cursor
+        {
+            return Self::BeforeDecision(process);
+        }
+
+        let is_in_flight = |message: &MessageView| {
+            let has_ended = message.fate.step().is_some_and(|step| step < cursor);
+            message.sent_in < cursor && !has_ended && !message.local
+        };
+        let is_affected = |message: &MessageView| match (fault.message(), fault.process()) {
+            (Some(named), _) => {
+                (named.from, named.to, named.nth) == (message.from, message.to, message.nth)
+            }
+            (None, process) => process.is_none_or(|process| message.to == *process),
+        };
+
+        let all = (0..).map(MessageId).zip(&run.trace.messages);
+        let flying = all.filter(|(_, message)| is_in_flight(message));
+        let chosen = flying.min_by_key(|(_, message)| !is_affected(message));
+        chosen.map_or(Self::Earlier, |(id, _)| Self::InFlight(id))
+    }
+
+    /// Returns the caption of the moment.
+    pub(crate) fn caption(self, run: &Run) -> String {
+        let setup = &run.trace.setup;
+        let before =
+            |process, verb| format!("Back to before {} {verb}.", setup.display_name(process));
+        let in_flight = |message: &MessageView| {
+            let (label, to) = (setup.message_label(&message.name), setup.display_name(message.to));
+            format!("Back to when “{label}” was on its way to {to}.")
+        };
+
+        let caption = match self {
+            Self::BeforeDecision(process) => Some(before(process, "decided")),
+            Self::BeforeAnswer(process) => Some(before(process, "answered")),
+            Self::InFlight(id) => run.trace.messages.get(id.index()).map(in_flight),
+            Self::Earlier => None,
+        };
+        caption.unwrap_or_else(|| "Back to an earlier moment.".into())
+    }
+}
 
 /// Returns whether a fault at `cursor` would change nothing, because the run has ended and nobody
 /// waits for a repair.

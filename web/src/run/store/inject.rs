@@ -10,8 +10,14 @@ use coordinator_core::{
     simulate::anchored_at,
 };
 
-use super::{Notice, Playback, State, later_faults::LaterFaults};
-use crate::run::model::{fault_label::fault_label, labels, rewind, run::Run, vote::step_of_vote};
+use super::{Notice, Playback, Rewind, State, later_faults::LaterFaults};
+use crate::run::model::{
+    fault_label::fault_label,
+    labels,
+    rewind::{self, Moment},
+    run::Run,
+    vote::step_of_vote,
+};
 
 /// The result of a change. An error completes the sentence "Cannot apply this change".
 type Applied<T = ()> = Result<T, String>;
@@ -25,7 +31,7 @@ impl State {
         if let Err(why) = change(self) {
             self.refuse(&format!("Cannot apply this change: {why}."));
         } else if goes_on {
-            self.playback = Playback::Held { until: self.playback.until() };
+            self.playback.go_on();
         }
         self.release();
     }
@@ -37,9 +43,10 @@ impl State {
         self.inject_at(earlier.unwrap_or(self.cursor), fault)
     }
 
-    /// Injects a fault at a cursor, and shows the picture of that cursor with the fault's effect.
+    /// Injects a fault at a cursor, and shows the picture of that cursor with the fault's effect. An
+    /// earlier cursor is first shown without it.
     pub(super) fn inject_at(&mut self, cursor: u32, fault: Fault) -> Applied {
-        let is_rewind = cursor < self.cursor;
+        let moment = (cursor < self.cursor).then(|| Moment::of(&self.run, cursor, &fault));
         let mut added = vec![Intervention { trigger: Trigger::Step(cursor), fault }];
 
         // Nothing can precede the step that starts a run.
@@ -52,14 +59,19 @@ impl State {
         }
         self.insert(cursor, added, effect)?;
 
-        if is_rewind {
-            let moment = match fault.message() {
-                Some(_) => "when that message was in flight",
-                None => "when this fault still matters",
-            };
-            self.add_notice(Notice::that_goes(format!("Rewound to step {cursor}, {moment}.")));
+        if let Some(moment) = moment {
+            self.rewind(cursor, moment);
         }
         Ok(())
+    }
+
+    /// Shows an earlier cursor, before the current one with the change that was made there.
+    fn rewind(&mut self, earlier: u32, moment: Moment) {
+        let change = self.cursor;
+        if earlier < change {
+            self.cursor = earlier;
+            self.playback = Playback::Rewound(Rewind { moment, change, goes_on: false });
+        }
     }
 
     /// Schedules a fault. The cursor stays, unless the trigger is already due.
@@ -105,7 +117,7 @@ impl State {
                     answer.map_or(step + 1, |message| run.timeline.stop_in_flight(message));
 
                 self.adopt(run, step, cursor, &later);
-                self.add_notice(Notice::that_goes(format!("Rewound to {name}’s answer.")));
+                self.rewind(step, Moment::BeforeAnswer(process));
             }
             Some(_) => self.adopt(run, self.cursor, self.cursor, &later),
             None => {

@@ -2,6 +2,8 @@
 //!
 //! A position is a cursor in a single run, and a row in a comparison.
 
+use crate::run::model::rewind::Moment;
+
 /// The state of playback.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -16,6 +18,9 @@ pub enum Playback {
         /// The position at which to pause, if that is before the end.
         until: Option<u32>,
     },
+    /// A change has gone back in the run. The earlier moment is shown until the timer moves on to
+    /// the change.
+    Rewound(Rewind),
     /// Playback waits while the user chooses a fault.
     Held {
         /// The position at which the resumed playback pauses.
@@ -23,6 +28,22 @@ pub enum Playback {
     },
     /// Playback has reached the end, and resumes if a fault lengthens the run.
     Ended,
+}
+
+/// A change that is about to be shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Rewind {
+    /// The moment that is shown first.
+    pub(crate) moment: Moment,
+    /// The position that shows the change.
+    pub(crate) change: u32,
+    /// Whether playback goes on from there.
+    pub(crate) goes_on: bool,
+}
+
+impl Rewind {
+    /// The time for which the earlier moment is shown at normal speed, in milliseconds.
+    pub(crate) const SHOWN_MS: u32 = 1_600;
 }
 
 impl Playback {
@@ -36,26 +57,31 @@ impl Playback {
 
     /// Returns whether a timer advances the run.
     pub const fn is_playing(self) -> bool {
-        matches!(self, Self::Playing { .. })
+        matches!(self, Self::Playing { .. } | Self::Rewound(_))
     }
 
     /// Returns whether playback goes on after a fault.
     pub(crate) const fn goes_on(self) -> bool {
-        matches!(self, Self::Playing { .. } | Self::Held { .. } | Self::Ended)
+        match self {
+            Self::Playing { .. } | Self::Held { .. } | Self::Ended => true,
+            Self::Rewound(rewind) => rewind.goes_on,
+            Self::Paused | Self::Stepping => false,
+        }
     }
 
     /// Returns the position at which playback will pause, if that is before the end.
     pub(crate) const fn until(self) -> Option<u32> {
         match self {
             Self::Playing { until } | Self::Held { until } => until,
-            Self::Paused | Self::Stepping | Self::Ended => None,
+            Self::Rewound(Rewind { change, goes_on: false, .. }) => Some(change),
+            Self::Rewound(_) | Self::Paused | Self::Stepping | Self::Ended => None,
         }
     }
 
     /// Returns whether a known outcome stays hidden, so that it does not spoil a replay.
     pub(crate) const fn hides_outcome(self, is_at_conclusion: bool) -> bool {
         match self {
-            Self::Playing { .. } => true,
+            Self::Playing { .. } | Self::Rewound(_) => true,
             Self::Stepping | Self::Held { .. } => !is_at_conclusion,
             Self::Paused | Self::Ended => false,
         }
@@ -66,29 +92,47 @@ impl Playback {
         match self {
             Self::Playing { .. } => Self::PLAYING,
             Self::Held { .. } => Self::Held { until: None },
-            Self::Paused | Self::Stepping | Self::Ended => self,
+            Self::Rewound(_) | Self::Paused | Self::Stepping | Self::Ended => self,
+        }
+    }
+
+    /// Returns the playback that leads from a rewind to its change. Other states stay as they are.
+    pub(crate) const fn without_rewind(self) -> Self {
+        match self {
+            Self::Rewound(_) => Self::Playing { until: self.until() },
+            _ => self,
         }
     }
 
     /// Stops playback until the user starts it again.
     pub(crate) const fn pause(&mut self) {
         *self = match self {
-            Self::Playing { .. } | Self::Held { .. } | Self::Stepping => Self::Stepping,
+            Self::Playing { .. } | Self::Rewound(_) | Self::Held { .. } | Self::Stepping => {
+                Self::Stepping
+            }
             Self::Paused | Self::Ended => Self::Paused,
         };
     }
 
     /// Interrupts playback until [`Self::release`].
     pub(crate) const fn hold(&mut self) {
-        if let Self::Playing { until } = *self {
-            *self = Self::Held { until };
+        if self.is_playing() {
+            *self = Self::Held { until: self.until() };
         }
     }
 
     /// Resumes playback that a choice or the end of the run has interrupted.
     pub(crate) const fn release(&mut self) {
-        if self.goes_on() {
+        if matches!(self, Self::Held { .. } | Self::Ended) {
             *self = Self::Playing { until: self.until() };
+        }
+    }
+
+    /// Lets playback go on after a change, as soon as it is released.
+    pub(crate) const fn go_on(&mut self) {
+        match self {
+            Self::Rewound(rewind) => rewind.goes_on = true,
+            _ => *self = Self::Held { until: self.until() },
         }
     }
 
@@ -101,8 +145,15 @@ impl Playback {
 
     /// Advances playback towards `wanted`, and returns the position that it reaches.
     ///
-    /// Playback pauses at `note`, so that the user can read it.
-    pub(crate) fn advance(&mut self, wanted: u32, note: Option<u32>, end: u32) -> u32 {
+    /// Playback pauses at `note`, so that the user can read it. After a rewind it moves to the
+    /// change instead.
+    pub(crate) fn advance(&mut self, mut wanted: u32, mut note: Option<u32>, end: u32) -> u32 {
+        if let Self::Rewound(rewind) = *self {
+            *self = self.without_rewind();
+            wanted = rewind.change;
+            note = note.filter(|note| *note == wanted);
+        }
+
         let pause = note.into_iter().chain(self.until()).min();
         let reached = wanted.min(pause.unwrap_or(end)).min(end);
 

@@ -14,12 +14,16 @@ use yew::Reducible;
 use super::*;
 use crate::{
     routes::{Route, Screen},
-    run::model::{branches::BranchName, fault_label::fault_label, notes::with_text_at, run::Run},
+    run::model::{
+        at_cursor::AtCursor, branches::BranchName, caption::Caption, fault_label::fault_label,
+        notes::with_text_at, run::Run,
+    },
 };
 
 mod choosing;
 mod faults;
 mod free_play;
+mod rewinding;
 mod stale;
 
 fn open(name: &str) -> Rc<State> {
@@ -33,6 +37,10 @@ fn after(state: Rc<State>, actions: impl IntoIterator<Item = Action>) -> Rc<Stat
 
 fn said(state: &State) -> Option<&str> {
     state.notice.as_ref().map(|notice| &*notice.words)
+}
+
+fn caption(state: &State) -> String {
+    Caption::of(&AtCursor::new(&state.run, state.cursor), state.playback).text
 }
 
 /// Returns the labels of a run's faults, sorted.
@@ -208,7 +216,8 @@ fn changing_a_vote_rewinds_only_if_it_has_been_cast() {
     assert_eq!(state.cursor, 5);
     let state = after(state, [Action::End, Action::SetVote(P1, WorkOutcome::Refused)]);
     assert_eq!(state.run.scenario().votes[0], WorkOutcome::Refused);
-    assert_eq!(said(&state), Some("Rewound to Inventory’s answer."));
+    assert_eq!(caption(&state), "Back to before Inventory answered.");
+    let state = after(state, [Action::Tick(1)]);
     assert_eq!(
         state
             .run

@@ -2,14 +2,17 @@
 
 use yew::prelude::*;
 
-use crate::run::model::{at_cursor::AtCursor, caption::Caption};
+use crate::run::{
+    model::{at_cursor::AtCursor, caption::Caption},
+    store::Playback,
+};
 
 /// Renders the polite live region.
-pub fn live_line(at: &AtCursor, playing: bool, notice: Option<&str>) -> Html {
+pub fn live_line(at: &AtCursor, playback: Playback, notice: Option<&str>) -> Html {
     let notice = notice.map(|notice| format!("{notice} "));
     let said = Some(at.run.note_at(at.cursor)).filter(|note| !note.is_empty());
     let said = said.map(|note| format!(" {note}"));
-    let happened = Caption::of(at, playing).text;
+    let happened = Caption::of(at, playback).text;
     html! {
         <p class="visually-hidden" role="status" aria-live="polite">{ notice }{ happened }{ said }</p>
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{compare::FaultFate, fault::Nature};
+use coordinator_core::{compare::FaultFate, fault::Nature, num::bounded};
 use yew::Reducible;
 
 use super::{Pane, State};
@@ -11,7 +11,7 @@ use crate::{
     routes::compare::lineup::Lineup,
     run::{
         model::run::Run,
-        store::{Action as RunAction, Notice, State as RunState},
+        store::{Action as RunAction, Notice, Playback, Rewind, State as RunState},
     },
 };
 
@@ -85,9 +85,9 @@ impl State {
         // A run that has ended before the others counts as playing, so that an action that pauses
         // it, such as opening a menu, also pauses them.
         let made = action.clone();
-        let mut after =
-            Rc::new(RunState { playback: self.playback, ..(*before).clone() }).reduce(action);
-        let playback = after.playback.to_the_end();
+        let playback = self.playback.without_rewind();
+        let mut after = Rc::new(RunState { playback, ..(*before).clone() }).reduce(action);
+        let playback = after.playback;
 
         // Move the pane's notice to the comparison, which shows one notice for all panes.
         let notice = after.notice.clone();
@@ -107,7 +107,7 @@ impl State {
 
             self.go(self.row_after_change(place, after.cursor));
             self.notice = lost.or(notice).or_else(|| self.rewound(&shown, place));
-            self.playback = playback;
+            self.playback = self.in_rows(place, playback);
             return self.stand(self.row);
         }
 
@@ -118,6 +118,14 @@ impl State {
         self.playback = playback;
         self.stand(self.row);
         self.notice = notice.or_else(|| self.notice.take());
+    }
+
+    /// Converts the playback of the pane `place` after a change to that of the comparison.
+    fn in_rows(&mut self, place: usize, playback: Playback) -> Playback {
+        let Playback::Rewound(rewind) = playback else { return playback.to_the_end() };
+        self.front = place;
+        let change = bounded(self.row_after_change(place, rewind.change));
+        Playback::Rewound(Rewind { change, ..rewind })
     }
 
     /// Returns the row that shows a cursor of the pane `place`. If that follows a repair, the row

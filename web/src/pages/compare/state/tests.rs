@@ -223,3 +223,19 @@ fn a_fault_that_rewinds_another_run_says_so() {
     let crashed = state.reduce(Action::In(0, RunAction::Intervene(CRASH)));
     assert!(crashed.notice.as_ref().is_some_and(|notice| notice.words.contains("rewound")));
 }
+
+#[test]
+fn a_fault_after_the_end_first_shows_the_earlier_moment_in_every_run() {
+    let are_up = |state: &State| -> Vec<bool> {
+        let runs = state.panes.iter().map(|pane| &pane.state);
+        runs.map(|it| it.run.trace.snapshot(it.cursor).processes[0].up).collect()
+    };
+
+    let ended = open("#/compare/2pc-commit,3pc").reduce(Action::All(RunAction::End));
+    let rewound = ended.reduce(Action::In(1, RunAction::Intervene(CRASH)));
+    assert_eq!(are_up(&rewound), [true, true]);
+    assert!(rewound.panes.iter().all(|pane| matches!(pane.state.playback, Playback::Rewound(_))));
+
+    let shown = rewound.reduce(Action::All(RunAction::Tick(1)));
+    assert_eq!((are_up(&shown)[1], shown.is_playing()), (false, false));
+}

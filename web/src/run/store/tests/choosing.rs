@@ -25,7 +25,7 @@ fn choosing_pauses_and_only_a_run_that_was_playing_goes_on() {
         assert!(!choosing.is_playing());
 
         for choice in [crash.clone(), vote.clone(), Action::Dismiss] {
-            assert_eq!(after(choosing.clone(), [choice]).is_playing(), was_playing);
+            assert_eq!(after(choosing.clone(), [choice]).playback.goes_on(), was_playing);
         }
     }
 }
@@ -53,10 +53,7 @@ fn a_crash_or_a_partition_after_the_end_rewinds_and_loses_a_message() {
             receivers.into_iter().flat_map(|id| [Fault::Crash(id), isolation(&ended.run, id)])
         {
             let broken = after(ended.clone(), [Action::Intervene(fault)]);
-            assert!(
-                said(&broken).is_some_and(|words| words.starts_with("Rewound")),
-                "{name}: {fault:?}"
-            );
+            assert!(caption(&broken).starts_with("Back to "), "{name}: {fault:?}");
             assert_ne!(delivered(&broken), delivered(&ended), "{name}: {fault:?}");
         }
     }
