@@ -15,7 +15,7 @@ use alloc::{
 
 pub use counted::Counted;
 pub use timers::timeout;
-pub(crate) use timers::timeout_in;
+pub(crate) use timers::{awaited_in, timeout_in};
 
 use super::verdict::failure;
 use crate::{

@@ -158,7 +158,7 @@ pub(super) fn votes(scenario: &Scenario) -> String {
     scenario.votes.iter().map(|it| vote(scenario, *it)).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns the name of a vote. Sagas use the `--votes` ids, because phrases such as "is refused" read badly in a list.
+/// Returns the name of a vote. Sagas use the `--votes` ids, because phrases such as "always fails" read badly in a list.
 fn vote(scenario: &Scenario, outcome: WorkOutcome) -> &'static str {
     let info = scenario.info();
     if info.family.info().has_steps { outcome.id() } else { info.outcome(outcome) }

@@ -1,6 +1,6 @@
 //! Describes timeouts.
 
-use alloc::{format, string::String};
+use alloc::{borrow::Cow, format, string::String};
 
 use crate::{
     protocol::{Program, ProtocolInfo},
@@ -13,13 +13,27 @@ pub fn timeout(info: &ProtocolInfo, timer: u8) -> String {
     format!("{} {}", phrases::timer_verb(info, timer), awaited(info, timer))
 }
 
-/// Like [`timeout`], but quotes the timer of a program in another language, whose name need not be
-/// a noun.
+/// Like [`timeout`], but uses display names, and quotes the timer of a program in another language,
+/// whose name need not be a noun.
 pub(crate) fn timeout_in(trace: &Trace, timer: u8) -> String {
     let info = trace.scenario.info();
     if trace.setup.program.as_ref().is_some_and(Program::is_external) && !info.is_interrupt(timer) {
         format!("times out on its timer “{}”", awaited(info, timer))
     } else {
-        timeout(info, timer)
+        format!("{} {}", phrases::timer_verb(info, timer), awaited_in(trace, timer))
     }
+}
+
+/// Returns the event that a timer waits for. The timers of a built-in store end with a client's
+/// short name, which files need and which this replaces with its display name.
+pub(crate) fn awaited_in(trace: &Trace, timer: u8) -> Cow<'_, str> {
+    let setup = &trace.setup;
+    let awaited = awaited(trace.scenario.info(), timer);
+
+    let renamed =
+        awaited.rsplit_once(' ').filter(|_| setup.is_built_in()).and_then(|(rest, last)| {
+            let client = setup.ids().find(|id| setup.name(*id) == last)?;
+            Some(format!("{rest} {}", setup.display_name(client)))
+        });
+    renamed.map_or(Cow::Borrowed(awaited), Cow::Owned)
 }

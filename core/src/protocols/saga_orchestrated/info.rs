@@ -59,7 +59,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     mistakes: Mistake::CATALOGUE,
     outcomes: &[
         WorkOutcomeInfo { outcome: WorkOutcome::Done, name: "succeeds" },
-        WorkOutcomeInfo { outcome: WorkOutcome::Refused, name: "is refused" },
+        WorkOutcomeInfo { outcome: WorkOutcome::Refused, name: "refuses" },
         WorkOutcomeInfo { outcome: WorkOutcome::Failed, name: "always fails" },
     ],
     script: None,

@@ -10,10 +10,9 @@ use core::ops::Range;
 
 use super::action::{Action, Basis, Change, Meaning};
 use crate::{
-    analysis::verdict::key,
+    analysis::{narrate::awaited_in, verdict::key},
     event::Event,
     protocol::{Decision, Level, ProcessId, ProcessSet, Role, Setup, Work, WorkOutcome},
-    scenario::phrases::awaited,
     story::{
         outcome::order::shop_action,
         saga,
@@ -99,7 +98,7 @@ impl Subject<'_> {
 
     fn timeout(&self, timer: u8) -> String {
         let (setup, info, s) = (&self.trace.setup, self.trace.scenario.info(), self.s());
-        let awaited = awaited(info, timer);
+        let awaited = awaited_in(self.trace, timer);
         if info.is_interrupt(timer) {
             format!("{} interrupted by {awaited}", agree(self.who, "is", "are"))
         } else if setup.has_source() && setup.program.is_some() {

@@ -7,7 +7,7 @@ use super::{
     predicate::{Action, Input, Knew, Predicate, Response},
 };
 use crate::{
-    analysis::verdict::key,
+    analysis::{narrate::awaited_in, verdict::key},
     protocol::{Note, ProcessId, ProcessSet, Work},
     story::{
         consensus,
@@ -86,8 +86,7 @@ impl Input<'_> {
                 )
             }
             Self::TimedOut { timer, awaited: from, state, knew } => {
-                let awaited =
-                    info.timers.get(usize::from(timer)).map_or("an answer", |it| &it.awaits);
+                let awaited = awaited_in(trace, timer);
                 let event = if info.is_interrupt(timer) {
                     format!("was interrupted by {awaited}")
                 } else if setup.program.is_some() && !from.is_empty() {
