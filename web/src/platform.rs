@@ -10,6 +10,7 @@ pub mod fullscreen;
 pub(crate) mod handover;
 pub mod media;
 pub mod one_file;
+pub mod outside_press;
 pub mod page;
 pub mod panic_banner;
 pub mod pending_effects;

@@ -9,7 +9,7 @@ use coordinator_web::{
     },
     hooks::{use_address, use_theme},
     pages::compare::Compare,
-    platform::{chunks, media::reduced_motion, page, panic_banner, pending_effects},
+    platform::{chunks, media::reduced_motion, outside_press, page, panic_banner, pending_effects},
     routes::Screen,
     run::{
         opening::Opening,
@@ -22,6 +22,7 @@ use wasm_bindgen_futures::spawn_local;
 fn main() {
     panic_banner::show_on_panic();
     pending_effects::flush_on_events();
+    outside_press::cancel_beside_popovers();
     use_theme::apply_stored();
     chunks::register_designs(|| Box::pin(async { parts::designs().await.ok() }));
     homework::register(|| Box::pin(async { parts::homework().await.ok() }));

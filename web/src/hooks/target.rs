@@ -49,13 +49,15 @@ pub fn of(event: &Event) -> Option<(Selection, Element)> {
     Some((target, element))
 }
 
-/// Returns the display name of a target.
+/// Returns the display name of a target, with its name in files and goals if that differs.
 pub fn name(trace: &Trace, target: Selection) -> String {
     let setup: &Setup = &trace.setup;
     match target {
         Selection::None => String::new(),
         Selection::Process(process) => {
-            format!("Process {}, {}", setup.display_name(process), setup.role_name(process))
+            let (name, short) = (setup.display_name(process), setup.name(process));
+            let short = if name == short { String::new() } else { format!(" ({short})") };
+            format!("Process {name}{short}, {}", setup.role_name(process))
         }
         Selection::Message(message) => match trace.messages.get(message.index()) {
             Some(message) => {

@@ -1,5 +1,6 @@
 //! The action menu of a process, message, link or fault button.
 
+mod backdrop;
 mod breakable;
 mod entries;
 mod message_menu;
@@ -17,6 +18,7 @@ use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
+use backdrop::Backdrop;
 pub use entries::{Act, Entry, Group, Page, groups, on_page, only};
 use message_menu::MessageMenu;
 
@@ -25,7 +27,7 @@ use crate::{
     platform::focus,
     run::{
         model::{at_cursor::AtCursor, run::Run},
-        store::{Action, Dispatch, FaultButton, MenuRequest, Selection},
+        store::{Action, Dispatch, FaultButton, MenuRequest, MessageFault, Selection},
     },
     widgets::{
         controls::icon::{Icon, IconButton},
@@ -61,6 +63,9 @@ pub struct ActionMenuProps {
 /// Renders the action menu for a process, message or link.
 #[component]
 pub fn ActionMenu(props: &ActionMenuProps) -> Html {
+    if use_selected_message(props) {
+        return html! {};
+    }
     if let Some(fault) = props.button.and_then(FaultButton::message_fault) {
         let at = Rc::new(AtCursor::new(&props.run, props.cursor));
         return html! { <MessageMenu {at} {fault} dispatch={props.dispatch.clone()} /> };
@@ -72,6 +77,47 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     html! { <Popup {key} ..props.clone() /> }
 }
 
+/// Applies the fault of a button that was pressed while the menu of a message was open. Returns
+/// whether it does, in which case there is nothing left to choose.
+#[hook]
+fn use_selected_message(props: &ActionMenuProps) -> bool {
+    let selected = use_mut_ref(|| None::<MenuRequest>);
+    let action = if let Some(fault) = props.button.and_then(FaultButton::message_fault) {
+        selected.borrow().and_then(|request| message_action(props, request, fault))
+    } else {
+        selected.replace(Some(props.request).filter(|request| !request.is_shared));
+        None
+    };
+
+    let applies = action.is_some();
+    let dispatch = props.dispatch.clone();
+    use_effect_with(applies, move |_| {
+        if let Some(action) = action {
+            dispatch.dispatch(Action::CloseMenu);
+            dispatch.dispatch(action);
+        }
+    });
+    applies
+}
+
+/// Returns the action that the menu of `request` has for a fault, if it is a message's and offers
+/// that fault.
+fn message_action(
+    props: &ActionMenuProps,
+    request: MenuRequest,
+    fault: MessageFault,
+) -> Option<Action> {
+    let Selection::Message(id) = request.target else { return None };
+    let message = props.run.trace.messages.get(id.index())?;
+    let kind = fault.of(message.named()).kind().info().id;
+
+    let groups = groups(&props.run, props.cursor, request, Page::Root, None);
+    match groups.into_iter().flat_map(|group| group.entries).find(|entry| entry.id == kind)?.act? {
+        Act::Do(action) => Some(*action),
+        Act::Turn(_) => None,
+    }
+}
+
 /// Renders a menu next to the click that opened it.
 #[component]
 fn Popup(props: &ActionMenuProps) -> Html {
@@ -80,15 +126,8 @@ fn Popup(props: &ActionMenuProps) -> Html {
     use_focus_kept(&root, *page, props.request.target);
 
     let (title, groups) = contents(props, *page);
-    let is_row = matches!(props.request.target, Selection::Message(_)) && has_main_entry(&groups);
-
-    let close = {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |event: PointerEvent| {
-            event.prevent_default();
-            dispatch.dispatch(Action::CloseMenu);
-        })
-    };
+    let is_of_message = matches!(props.request.target, Selection::Message(_));
+    let is_row = is_of_message && has_main_entry(&groups);
 
     let onkeydown = {
         let (root, page, dispatch) = (root.clone(), page.clone(), props.dispatch.clone());
@@ -121,17 +160,19 @@ fn Popup(props: &ActionMenuProps) -> Html {
     let prevent_default = Callback::from(|event: MouseEvent| event.prevent_default());
 
     html! {
-        <section class="menu-layer" aria-label="Available actions" oncontextmenu={prevent_default}>
+        <section class={classes!("menu-layer", is_of_message.then_some("is-of-message"))} aria-label="Available actions" oncontextmenu={prevent_default}>
             <style>{ STYLE }</style>
-            <div class="menu-backdrop" onpointerdown={close}></div>
-            { close_button(&props.dispatch) }
-            <div ref={root} class={classes!("menu", is_row.then_some("is-row"))} role="menu" aria-label={title.clone()}
-                style={place(props.request, &groups, is_row)} {onkeydown}>
-                <div class="menu-title" aria-hidden="true">{ title }</div>
-                if *page != Page::Root {
-                    { line(&Entry::turn("back", "‹ Back", Page::Root), &choose) }
-                }
-                { lines(&groups, &choose) }
+            <Backdrop dispatch={props.dispatch.clone()} />
+            <div class="menu-sheet">
+                { close_button(&props.dispatch) }
+                <div ref={root} class={classes!("menu", is_row.then_some("is-row"))} role="menu" aria-label={title.clone()}
+                    style={place(props.request, &groups, is_row)} {onkeydown}>
+                    <div class="menu-title" aria-hidden="true">{ title }</div>
+                    if *page != Page::Root {
+                        { line(&Entry::turn("back", "‹ Back", Page::Root), &choose) }
+                    }
+                    { lines(&groups, &choose) }
+                </div>
             </div>
         </section>
     }

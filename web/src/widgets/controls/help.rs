@@ -59,8 +59,8 @@ pub(crate) fn protocol_guide() -> Html {
             <p>
                 { "Each card is a process, with its state, the data at stake and its latest log records. Green means \
                  committed, grey aborted or down, amber in doubt or blocked, and red wrong. A padlock means that the \
-                 process holds locks, and a dashed record is not on disk yet. The small name, such as p1, is the one \
-                 to use in goals and files." }
+                 process holds locks, and a dashed record is not on disk yet. A card’s menu gives its short name, \
+                 such as p1, which is the one to use in goals and files." }
             </p>
             <p>
                 { "A beat is a group of steps with one caption. Its messages appear together: filled if delivered, \

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use coordinator_core::event::MessageId;
-use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
+use gloo_events::EventListener;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, Event};
 use yew::prelude::*;
@@ -15,6 +15,7 @@ use super::{
 };
 use crate::{
     hooks::{target, use_gestures::at_element},
+    platform::outside_press,
     run::{
         model::at_cursor::AtCursor,
         store::{Action, Dispatch, MenuRequest, MessageFault, Selection},
@@ -135,7 +136,7 @@ fn use_focus_in_list(root: &NodeRef, list: (u32, MessageFault)) {
     });
 }
 
-/// Handles Escape and the clicks outside the menu, before the rest of the page sees them.
+/// Handles Escape and the presses outside the menu, before the rest of the page sees them.
 #[hook]
 fn use_page_events(
     root: &NodeRef,
@@ -153,36 +154,52 @@ fn use_page_events(
         }
     };
 
-    let on_click = move |event: &Event| {
+    let on_press = Rc::new(move |event: &Event| {
         let hit = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let Some((hit, menu)) = hit.zip(root.cast::<Element>()) else { return };
         let is_in = |selector| matches!(hit.closest(selector), Ok(Some(_)));
         let is_own = home_of(&menu).is_some_and(|home| home.contains(Some(&hit)));
+        let is_click = event.type_() == "click";
 
         if is_own && is_in(".stage") {
-            // A click that misses a message does nothing, so that the user can try again.
-            event.stop_propagation();
-            let breakable = Breakable::new(&props.at);
-            let Some((hit @ Selection::Message(id), label)) = target::of(event) else { return };
-            if label.has_attribute(target::SHARED) {
-                let request = MenuRequest { is_shared: true, ..at_element(hit, &label) };
-                props.dispatch.dispatch(Action::OpenMenu(request));
-            } else if breakable.shown.contains(&id) {
-                choose.emit(Act::Do(breakable.action(id, props.fault).into()));
+            if is_click {
+                choose_in_view(event, &props, &choose);
             }
         } else if !is_in(".message-menu") {
-            props.dispatch.dispatch(Action::CloseMenu);
+            // Another fault button replaces this menu with its own.
+            if !is_in(".fault-buttons, .player-faults [aria-haspopup]") {
+                outside_press::cancel(event);
+            }
+            if is_click {
+                props.dispatch.dispatch(Action::CloseMenu);
+            }
         }
-    };
+    });
 
     use_effect(move || {
-        let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
         let listeners = web_sys::window().map(|window| {
-            [
-                EventListener::new_with_options(&window, "keydown", options, on_key),
-                EventListener::new_with_options(&window, "click", options, on_click),
-            ]
+            let options = outside_press::FIRST;
+            let presses = outside_press::EVENTS.map(|name| {
+                let on_press = on_press.clone();
+                EventListener::new_with_options(&window, name, options, move |it| on_press(it))
+            });
+            (presses, EventListener::new_with_options(&window, "keydown", options, on_key))
         });
         move || drop(listeners)
     });
+}
+
+/// Applies the fault to the message that a click in the network view hit. A click that misses does
+/// nothing, so that the user can try again.
+fn choose_in_view(event: &Event, props: &MessageMenuProps, choose: &Callback<Act>) {
+    event.stop_propagation();
+    let Some((hit @ Selection::Message(id), label)) = target::of(event) else { return };
+
+    let breakable = Breakable::new(&props.at);
+    if label.has_attribute(target::SHARED) {
+        let request = MenuRequest { is_shared: true, ..at_element(hit, &label) };
+        props.dispatch.dispatch(Action::OpenMenu(request));
+    } else if breakable.shown.contains(&id) {
+        choose.emit(Act::Do(breakable.action(id, props.fault).into()));
+    }
 }
