@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { launch } from '../tests/e2e/harness/browser.mjs';
 import { startSearch } from '../tests/e2e/harness/check.mjs';
 import { finishAnimations } from '../tests/e2e/harness/patience.mjs';
-import { button, crashMap, family, showCrashMap, showPanel } from '../tests/e2e/harness/play.mjs';
+import { button, chooseFamily, crashMap, family, showCrashMap, showPanel } from '../tests/e2e/harness/play.mjs';
 import { serve } from '../tests/e2e/harness/server.mjs';
 import { DIST } from '../tests/e2e/harness/suite.mjs';
 
@@ -20,7 +20,7 @@ const openMenu = (name) => async (page) => {
   await page.keyboard.press('Enter');
   await page.getByRole('menu').waitFor();
 };
-const showHelp = (page) => page.getByRole('button', { name: 'Help', exact: true }).click();
+const showHelp = (page) => page.keyboard.press('?');
 const showTab = (name) => (page) => showPanel(page, name);
 const showCostByN = async (page) => {
   await showTab('Cost by N')(page);
@@ -80,7 +80,7 @@ const showAnswer = async (page) => {
 const SCENES = [
   ['first-visit', '', (page) => page.getByRole('group', { name: 'Outcome' }).waitFor({ timeout: 60_000 })],
   ['blocked', '#/play/2pc-coordinator-crash@50', showCrashMap],
-  ['crash-map', '#/play/2pc-commit@22', (page) => crashMap(page).hover()],
+  ['crash-map', '#/play/2pc-commit@22', (page) => showCrashMap(page).then(() => crashMap(page).hover())],
   ['split-brain', '#/play/3pc-split-brain@62'],
   ['no-quorum', '#/play/paxos-commit-majority-down@30'],
   ['sequence-diagram', '#/play/2pc-coordinator-crash@30/5'],
@@ -169,8 +169,8 @@ async function registry() {
 
 /** A failure-free run with that many participants half way, and the same after its first process crashed. */
 const choose = (protocol, variant, participants, crashes) => async (page) => {
-  await family(page, protocol).click();
-  await page.locator('#variant').selectOption(variant);
+  await chooseFamily(page, protocol);
+  await page.locator('#variant').selectOption(variant, { force: true });
   await page.locator('#participants').fill(String(participants));
   await page.locator('#participants').blur();
   // What the protocol does not take is said, and changes nothing.

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
 import { MOTION, stopClock } from './harness/clock.mjs';
+import { pressInMenu } from './harness/header.mjs';
 import { DEVICES, SIZES, cardFlaws, clipped, overlapping } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
@@ -49,7 +50,7 @@ suite('the page in every appearance', (test) => {
       await assertAccessible(page);
       await page.keyboard.press('Escape');
       await menu(page).waitFor({ state: 'detached' });
-      await button(page, 'Help').click();
+      await pressInMenu(page, 'Help');
       await page.getByRole('dialog').waitFor();
       await assertAccessible(page);
       await page.keyboard.press('Escape');
@@ -109,9 +110,10 @@ suite('the page in every appearance', (test) => {
     const light = await ground();
     await page.emulateMedia({ colorScheme: 'dark' });
     await eventually(async () => assert.notEqual(await ground(), light));
-    await page.getByRole('button', { name: /^Theme: system/ }).click();
+    await pressInMenu(page, 'Theme: system');
     await eventually(async () => assert.equal(await ground(), light));
     await page.reload();
+    await button(page, 'Menu').click();
     await page.getByRole('button', { name: /^Theme: light/ }).waitFor();
     await eventually(async () => assert.equal(await ground(), light));
   });

@@ -4,8 +4,8 @@ import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, card, cardsShow, choose, counters, faultButton, faultChips, lastStep, library, link, menu, menuTakesKeys, message, seek,
-  showPanel, step, told,
+  button, card, cardsShow, choose, counters, faultChips, lastStep, library, link, menu, menuTakesKeys, message, revealFault,
+  seek, showPanel, step, told,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -19,8 +19,8 @@ suite('the Play screen', (test) => {
     assert.deepEqual(await numbers(page), ['0', '0', '0']);
     await seek(page, await lastStep(page));
     assert.deepEqual(await numbers(page), ['9', '4', '4']);
-    await button(counters(page), '3 final ACKs').waitFor();
-    await button(counters(page), '3 afterwards').waitFor();
+    await counters(page).getByText('3 final ACKs').waitFor();
+    await counters(page).getByText('3 afterwards').waitFor();
 
     await choose(page, button(page, 'Crash'), 'Crash Checkout');
     await faultChips(page).waitFor();
@@ -28,7 +28,7 @@ suite('the Play screen', (test) => {
     await cardsShow(page, 'Blocked');
     // Hops are not defined without a decision.
     assert.deepEqual(await numbers(page), ['9', '–', '3']);
-    await button(counters(page), '6 retries').waitFor();
+    await counters(page).getByText('6 retries').waitFor();
   }, STILL);
 
   test('injects a fault by keyboard, resumes playback and restores the focus', async ({ page, open }) => {
@@ -49,7 +49,7 @@ suite('the Play screen', (test) => {
       for (const [name, subtitle] of [['Drop', '1 fault'], ['Duplicate', '1 fault'], ['Delay', '1 delay']]) {
         await page.goto('about:blank');
         await open('#/play/2pc-commit@22');
-        await button(page, name).click();
+        await (await revealFault(page, name)).click();
         await menuTakesKeys(page);
         // A click that misses leaves the menu open. Playwright would refuse to click a message that the menu covers.
         await card(page, 'p1', 'in doubt').click();
@@ -91,8 +91,8 @@ suite('the Play screen', (test) => {
 
   test('counts Paxos Commit and 2PC alike in the definition of a counter', async ({ page, open }) => {
     await open('#/play/paxos-commit-happy');
-    await page.getByText('Inventory starts the commit. The model leaves out final ACKs').waitFor();
-    await button(counters(page), 'messages').click();
+    await button(page, 'About costs').click();
+    await page.locator('.definition').getByText('Inventory starts the commit. The model leaves out final ACKs').waitFor();
     await page.locator('.definition:popover-open').getByText('12 messages and 5 forced writes; 2PC takes 8 and 4.').waitFor();
   }, STILL);
 
@@ -115,14 +115,14 @@ suite('the Play screen', (test) => {
   test('fits its name, purpose, message count and fault buttons on a phone', async ({ page, open }) => {
     await open();
     const purpose = page.getByRole('heading', { name: /^One order, three databases/ });
-    for (const part of [link(page, 'Coordinator'), purpose, page.locator('.message-count'), page.locator('.dashboard')]) {
+    for (const part of [page.getByRole('heading', { name: 'Coordinator' }), purpose, page.locator('.message-count'), page.locator('.dashboard')]) {
       const box = await part.boundingBox();
       assert.ok(box.width > 50 && box.y + box.height <= PHONE.viewport.height, `${part} is in view`);
     }
-    await faultButton(page, 'Partition').tap();
+    await (await revealFault(page, 'Partition')).tap();
     await page.getByRole('menuitem', { name: 'Choose the two sides' }).tap();
     await page.getByRole('menuitem', { name: 'Create the partition' }).tap();
-    await choose(page, faultButton(page, 'Partition'), 'Heal the network');
+    await choose(page, await revealFault(page, 'Partition'), 'Heal the network');
   }, PHONE);
 
   test('names the values of saga options', async ({ page, open }) => {

@@ -10,7 +10,7 @@ import { MOTION } from './harness/clock.mjs';
 import { downloadAs, openShare } from './harness/header.mjs';
 import { visitIdly } from './harness/measure.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, crashMap, endsAs, outcome, playToEnd, said } from './harness/play.mjs';
+import { button, endsAs, outcome, playToEnd, said } from './harness/play.mjs';
 import { watch } from './harness/problems.mjs';
 import { serve } from './harness/server.mjs';
 import { sharedBrowser } from './harness/shared-browser.mjs';
@@ -101,7 +101,7 @@ describe('the worker', () => {
 
     // Exports have another worker.
     await page.evaluate(() => { location.hash = '#/play/2pc-commit'; });
-    await crashMap(page).waitFor();
+    await button(page, 'Crash map').waitFor();
     await downloadAs(page, JSON_FILE);
     assert.ok(paths.filter((path) => path.endsWith('worker_loader.js')).length > 1);
     assert.equal(paths.filter(isModule).length, 1);
@@ -116,7 +116,7 @@ describe('the worker', () => {
     };
     const { page, url } = await visit(t, { onHalfSent });
     await page.goto(`${url}#/play/2pc-commit`);
-    await crashMap(page).waitFor();
+    await button(page, 'Crash map').waitFor();
 
     const dialog = await openShare(page);
     await button(dialog, JSON_FILE).click();
@@ -133,7 +133,7 @@ describe('the worker', () => {
     const { page, url, problems } = await visit(t);
     await page.route('**/*worker_bg.wasm', async (route) => route.fulfill({ response: await route.fetch(), contentType: 'text/plain' }));
     await page.goto(`${url}#/play/2pc-commit`);
-    await crashMap(page).waitFor();
+    await button(page, 'Crash map').waitFor();
     assert.equal(JSON.parse((await downloadAs(page, JSON_FILE)).text).coordinator, 1);
     assert.deepEqual(problems, []);
   });

@@ -45,9 +45,10 @@ suite('the footer', (test) => {
       'compare.html#/compare/2pc-commit,3pc', 'lab.html#/program/javascript', 'learn/tasks/two-phase-commit.html'];
     for (const address of screens) {
       await open(address);
-      await button(page, 'Help').waitFor();
+      await button(page, 'Help').or(button(page, 'Menu')).waitFor();
+      await footer.waitFor({ state: 'attached' });
       await settled(page);
-      const targets = await footer.getByRole('link').evaluateAll((all) => all.map((it) => [it.textContent, it.href]));
+      const targets = await footer.locator('a').evaluateAll((all) => all.map((it) => [it.textContent, it.href]));
       const expected = [['Manual', `${url}learn/manual/index.html`], ['Install', `${url}learn/manual/install.html`]];
       assert.deepEqual(targets.slice(0, 2), expected, address);
       for (const href of await page.locator('a[href*="manual/"]').evaluateAll((all) => all.map((it) => it.href))) linked.add(href);

@@ -26,8 +26,10 @@ test('the site is downloaded on request, has the stated size, and then works off
   const page = await context.newPage();
   await page.goto(server.url);
   const offer = page.locator('.site-footer').getByRole('button', { name: /^Make available offline/ });
+  await page.getByRole('button', { name: 'Menu', exact: true }).click();
   await offer.waitFor();
   await assertAccessible(page);
+  await page.keyboard.press('Escape');
   // Another screen has another footer, and Python has a cache of its own.
   await openCheck(page);
   await page.getByText('Advanced', { exact: true }).waitFor();

@@ -1,6 +1,7 @@
 // The panels that compare and explain: counters, sagas, the library.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { pressInMenu } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, family, fragment, library, panelButton, pill, process, seek, showPanel, step, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -216,7 +217,7 @@ suite('the panels', (test) => {
       await route.continue();
     });
     await open('#/play/2pc-commit@30');
-    await button(page, 'Present').click();
+    await pressInMenu(page, 'Present');
     await page.getByText('Loading…').waitFor();
     go();
     await page.locator('main.present').waitFor();

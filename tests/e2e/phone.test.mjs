@@ -4,7 +4,7 @@ import { assertAccessible } from './harness/axe.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, cardsShow, choose, endsAs, family, faultButton, faultChips, firstRunPlayed, lastStep, outcome, seek, slider, step,
+  button, cardsShow, choose, chooseFamily, endsAs, faultChips, firstRunPlayed, lastStep, outcome, revealFault, seek, slider, step,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -36,7 +36,7 @@ suite('on a phone', (test) => {
   for (const [name, largest] of [['2PC', 32], ['3PC', 32], ['Paxos Commit', 32], ['Saga', 32], ['Isolation', 8]]) {
     test(`${name} ends with its picture, verdict, next action and message count on the first screen`, async ({ page, open }) => {
       await open('#/play/2pc-commit');
-      await family(page, name).tap();
+      await chooseFamily(page, name);
       await goToEnd(page);
       await assertOnFirstScreen(page, ENDING);
 
@@ -67,7 +67,7 @@ suite('on a phone', (test) => {
     await firstRunPlayed(page, open);
     const picture = await boxOf(page, '.stage-slot');
 
-    await choose(page, faultButton(page, 'Crash'), 'Crash Checkout');
+    await choose(page, await revealFault(page, 'Crash'), 'Crash Checkout');
     const notice = await boxOf(page, '.notice');
     assert.ok(notice.y >= 0 && notice.y + notice.height <= picture.y);
     assert.deepEqual(await boxOf(page, '.stage-slot'), picture);

@@ -15,12 +15,12 @@ const SAMPLE = ['2pc-commit', '3pc-split-brain', 'paxos-commit-partition', 'm29-
 const RUNS = process.env.SWEEP ? ALL : SAMPLE;
 
 /** A user's own protocol shows its name instead of the controls. */
-const SYSTEM = ['.families', '.system > select', '.size'].map((control) => `${control}, .own-system`);
+const SYSTEM = ['.families', '#variant', '.size'].map((control) => `${control}, .own-system`);
 const ON_DESKTOP = [...SYSTEM, '.fault-buttons', '.stage-counters', '.conclusion-outcome', '.conclusion .actions'];
-const ON_PHONE = [...SYSTEM, '.fault-buttons', '.stage-slot', '.conclusion-outcome', '.conclusion .primary', '.play-button', '.message-count'];
-const PARTS = `.own-system, .system > :not(label, [popover]), .system-row > button, .picker, .dashboard > h2, .fault-buttons, .fault-hint, .fault-chips li,
-  .stage-slot, .narration, .buttons, .beats, .crash-map-toggle, .crash-map select, .crash-bar, .run-next, .stage-counters > li, .cost-row > a, .tabs,
-  .message-count, .play-title, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-course, .notice, .site-footer`;
+const ON_PHONE = ['.protocol-button, .own-system', '.size, .own-system', '.fault-buttons', '.stage-slot', '.conclusion-outcome', '.conclusion .primary', '.play-button', '.message-count'];
+const PARTS = `.own-system, .families, #variant, .protocol-button, .size, .run-tools > button, .picker, .dashboard > h2, .fault-buttons, .fault-hint, .fault-chips li,
+  .stage-slot, .narration, .buttons, .beats, .crash-map-toggle, .crash-map select, .crash-bar, .run-next, .stage-counters > li, .cost-row > button, .tabs,
+  .message-count, .play-title, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-course, .notice`;
 
 /** Runs in the page. Describes each part that is out of view, overlaps another, or hides some of its text. */
 function flaws({ inView, parts, whole }) {
@@ -55,8 +55,8 @@ function titleFlaws() {
 }
 
 const CHECKS = {
-  desktop: { inView: ON_DESKTOP, whole: ['.conclusion-reasons', '.side-column', '.story'] },
-  laptop: { inView: ON_DESKTOP, whole: ['.side-column', '.story'] },
+  desktop: { inView: ON_DESKTOP, whole: ['.conclusion-reasons', '.side-column', '.story', '.narration', '.cost-row'] },
+  laptop: { inView: ON_DESKTOP, whole: ['.side-column', '.story', '.narration', '.cost-row'] },
   phone: { inView: ON_PHONE, whole: [] },
 };
 

@@ -14,15 +14,22 @@ const MAX_ACTIONS = 4;
 /** A released link to Paxos Commit, whose simulation stops before Inventory retries on the healed network. */
 const STOPPED_EARLY = '#/play/1Bwh3OAUADHBheG9zLWNvbW1pdBAGBAABAAcC_QEBAQ8yYigwLCBwcmVwYXJlZCkACgA1CAs2DtCS16AN';
 
-const isChosen = (page, name) => family(page, name).and(page.locator('[aria-pressed=true]')).waitFor();
+const isChosen = (page, name) => page.locator('.families > [aria-pressed=true]', { hasText: name }).waitFor({ state: 'attached' });
 const chosenVariant = (page) => page.locator('#variant option:checked').textContent();
 const numbers = (page) => counters(page).locator('> li > b').allTextContents();
 const faultFree = (page) => counters(page).locator('small').allTextContents();
 
-/** Performs a new user's actions. Each takes one click or tap. */
+const protocol = (page, name) => [page.getByRole('button', { name: /^Protocol: / }), family(page, name)];
+const fault = (page, name) => [button(page, 'Break it'), button(page, name)];
+
+/** Performs a new user's actions. Each takes one click or tap, after one on its list if a phone has it there. */
 async function perform({ hasTouch }, ...controls) {
   assert.ok(controls.length <= MAX_ACTIONS);
-  for (const control of controls) await control[hasTouch ? 'tap' : 'click']();
+  for (const control of controls) {
+    const [list, target] = Array.isArray(control) ? control : [undefined, control];
+    if (hasTouch) await list?.tap();
+    await target[hasTouch ? 'tap' : 'click']();
+  }
 }
 
 suite('from the home page, in at most four actions', (test) => {
@@ -30,7 +37,7 @@ suite('from the home page, in at most four actions', (test) => {
     test(`Paxos Commit runs with five databases on a ${name}`, async ({ page, open }) => {
       await open();
       const add = button(page, 'Add a database');
-      await perform(device, family(page, 'Paxos Commit'), add, add);
+      await perform(device, protocol(page, 'Paxos Commit'), add, add);
 
       await button(page, 'Pause').waitFor();
       await playToEnd(page);
@@ -41,7 +48,7 @@ suite('from the home page, in at most four actions', (test) => {
     test(`a crash of the coordinator is repeated in 3PC on a ${name}`, async ({ page, open }) => {
       await open();
       await playToEnd(page);
-      await perform(device, button(page, 'Crash'), page.getByRole('menuitem', { name: 'Crash Checkout' }), family(page, '3PC'));
+      await perform(device, fault(page, 'Crash'), page.getByRole('menuitem', { name: 'Crash Checkout' }), protocol(page, '3PC'));
 
       await isChosen(page, '3PC');
       await playToEnd(page);
@@ -51,7 +58,7 @@ suite('from the home page, in at most four actions', (test) => {
 
     test(`the transactions of a store are edited on a ${name}`, async ({ page, open }) => {
       await open();
-      await perform(device, family(page, 'Isolation'), button(page, 'Edit transactions'));
+      await perform(device, protocol(page, 'Isolation'), button(page, 'Edit transactions'));
 
       const editor = page.getByRole('textbox', { name: 'Transactions' });
       await editor.and(page.locator(':focus')).waitFor();
@@ -148,13 +155,14 @@ suite('the stage', (test) => {
     await open('#/play/2pc-coordinator-crash@999');
     await endsAs(page, 'Blocked');
     assert.deepEqual([await numbers(page), await faultFree(page)], [['9', '–', '3'], expected]);
+    await button(page, 'About costs').click();
     assert.match(await link(page, 'Compare costs').getAttribute('href'), /^compare\.html#.*cost/);
   });
 
   for (const [way, press] of Object.entries({ keyboard: (label) => label.press('Enter'), touch: (label) => label.tap() })) {
     test(`defines a counter by ${way}`, async ({ page, open }) => {
       await open('#/play/2pc-commit');
-      await press(button(page, 'network hops in a row'));
+      await press(button(page, 'About costs'));
       const definition = page.locator('.definition:popover-open');
       await definition.getByText('Message delays.').waitFor();
       await definition.getByText(/Gray and Lamport/).waitFor();
@@ -165,8 +173,9 @@ suite('the stage', (test) => {
     }, way === 'touch' ? DEVICES.phone : {});
   }
 
-  test('shows the crash map without a fault, on request, and while a crash is moved', async ({ page, open }) => {
+  test('shows the crash map on request, and while a crash is moved', async ({ page, open }) => {
     await open('#/play/2pc-commit');
+    await showCrashMap(page);
     await crashMap(page).click();
     await faultChips(page).waitFor();
     await crashMap(page).waitFor();

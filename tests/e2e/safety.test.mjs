@@ -4,7 +4,7 @@ import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, crashMap, endsAs, family, fragment, playToEnd, stage, tab } from './harness/play.mjs';
+import { button, chooseFamily, endsAs, family, fragment, playToEnd, stage, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -26,9 +26,9 @@ const isInView = (element) => eventually(async () => {
 
 suite('the tab "Is it safe?"', (test) => {
   for (const [name, device] of Object.entries(DEVICES)) {
-    test(`plays the split brain of 3PC within three actions of the home page, on a ${name}`, async ({ page, open }) => {
+    test(`plays the split brain of 3PC within three choices of the home page, on a ${name}`, async ({ page, open }) => {
       await open();
-      await family(page, '3PC').click();
+      await chooseFamily(page, '3PC');
       await tab(page, SAFE).click();
       const watch = button(question(page, SAFE), 'Watch it happen');
       await isInView(watch);
@@ -96,7 +96,7 @@ suite('the tab "Is it safe?"', (test) => {
   test('is not reopened by the next visit, which loads no worker', async ({ page, open }) => {
     await page.addInitScript(() => location.protocol === 'about:' || localStorage.setItem('coordinator-details', '2'));
     await open();
-    await crashMap(page).waitFor();
+    await button(page, 'Crash map').waitFor();
     await settled(page);
     assert.equal(await tab(page, 'Story').getAttribute('aria-selected'), 'true');
     assert.equal(page.workers().length, 0);

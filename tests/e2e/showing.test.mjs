@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { pathToFileURL } from 'node:url';
 import { assertAccessible } from './harness/axe.mjs';
 import { stopClock } from './harness/clock.mjs';
-import { closeShare, downloadAs, openShare } from './harness/header.mjs';
+import { closeShare, downloadAs, openShare, pressInMenu } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { addressAfter, button, fragment, seek, showPanel, showSteps, slider, step, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -56,7 +56,7 @@ suite('a run that is shown to others', (test) => {
 
   test('fills the screen before an audience, and is moved by keys', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@3');
-    await button(page, 'Present').click();
+    await pressInMenu(page, 'Present');
     const place = page.locator('.present-head p');
     await eventually(async () => assert.match(await place.textContent(), /^3 \//));
     const keys = page.locator('.present-keys');

@@ -165,6 +165,7 @@ suite('the crash map', (test) => {
 
   test('previews and plays a moment by mouse, and stays the map of the original run', async ({ page, open }) => {
     await open('#/play/2pc-commit');
+    await showCrashMap(page);
     await mapShows(page, STAYS_DOWN);
     await segment(page, 'Would block').hover();
     await preview(page).getByText(/^Crash after step \d+: /).waitFor();
@@ -182,6 +183,7 @@ suite('the crash map', (test) => {
 
   test('is operated by keyboard without moving the run', async ({ page, open }) => {
     await open('#/play/2pc-commit@7');
+    await showCrashMap(page);
     await crashMap(page).focus();
     for (const [key, moment] of [['End', 39], ['Home', 1], ['ArrowRight', 2], ['ArrowRight', 3], ['ArrowLeft', 2]]) {
       await page.keyboard.press(key);
@@ -198,6 +200,7 @@ suite('the crash map', (test) => {
 
   test('plays a moment by touch, and leaves no preview over the caption', async ({ page, open }) => {
     await open('#/play/2pc-commit');
+    await showCrashMap(page);
     await page.getByText('Tap to choose when').waitFor();
     await segment(page, 'Would block').tap();
     await cardsShow(page, 'Crashed', ['C']);
@@ -249,6 +252,7 @@ suite('the crash map', (test) => {
 
   test('shows that nothing blocks if the coordinator restarts', async ({ page, open }) => {
     await open('#/play/2pc-commit');
+    await showCrashMap(page);
     await page.getByLabel('Process of the crash map').selectOption('What if Checkout restarts?');
     await mapShows(page, ['Would abort', 'Would commit']);
     await segment(page, 'Would abort').click();
@@ -264,7 +268,7 @@ suite('the details', (test) => {
     const visit = async () => {
       await page.goto('about:blank');
       await open('#/play/2pc-abort');
-      await crashMap(page).waitFor();
+      await button(page, 'Crash map').waitFor();
     };
     const details = diagram(page).or(inspector(page)).or(button(page, 'Next step')).or(page.getByLabel('Speed'));
     const urlEnds = (suffix) => eventually(async () => assert.match(await fragment(page), suffix));

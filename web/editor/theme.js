@@ -25,7 +25,7 @@ export const theme = EditorView.theme({
   '&': { height: '100%', color: 'var(--ink)' },
   // The surrounding `.editor` shows the focus.
   '&.cm-focused, .cm-content': { outline: 'none' },
-  '.cm-scroller': { font: 'inherit', overflow: 'auto', overscrollBehavior: 'contain' },
+  '.cm-scroller': { font: 'inherit', overflow: 'auto' },
   '.cm-content': { padding: 'var(--gap-2) 0 var(--gap-6)', caretColor: 'var(--ink)' },
   '.cm-line': { padding: '0 var(--gap-4) 0 1ch' },
   '.cm-content ::selection': { background: 'color-mix(in srgb, var(--accent) 30%, transparent)' },

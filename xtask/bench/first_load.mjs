@@ -26,7 +26,7 @@ export async function* measureFirstLoad(launch, url) {
   }
 }
 
-/** Measures the time until the home page has its crash map, on the faster line. */
+/** Measures the time until the home page has its crash map, if that is opened at once, on the faster line. */
 export async function* measureFirstMap(launch, url) {
   const [line] = LINES;
   const times = [];

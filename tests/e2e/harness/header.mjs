@@ -39,6 +39,16 @@ export async function followMenuLink(page, name) {
 }
 
 /**
+ * Presses a button in the menu of Play or Check.
+ * @param {Page} page
+ * @param {string} name
+ */
+export async function pressInMenu(page, name) {
+  await button(page, 'Menu').click();
+  await button(page, name).click();
+}
+
+/**
  * Opens Play's run beside another protocol.
  * @param {Page} page
  */

@@ -4,7 +4,7 @@ import { caretAfter } from './editor.mjs';
 import { importRun } from './header.mjs';
 import { block } from './learn.mjs';
 import { PATIENCE_MS, settled } from './patience.mjs';
-import { button, crashMap, family, lastStep, link, outcome, process as processCard, showPanel, slider, stage, step, tab } from './play.mjs';
+import { button, family, lastStep, link, outcome, process as processCard, showCrashMap, showPanel, slider, stage, step, tab } from './play.mjs';
 import { downloadInPage, executeInPage } from './runner.mjs';
 import { SAGA, openRow, paste, pick } from './saga.mjs';
 
@@ -75,18 +75,19 @@ export async function timeLoad(page, url, name) {
   // One script, because the order of several is undefined.
   await page.addInitScript(`(${definePaintedWhen})(); (${watch})(${JSON.stringify(moments)});`);
   await page.goto(url + path, { waitUntil: 'commit' });
+  if (name === 'map') await button(page, 'Crash map').click();
   return patiently(Object.values(moments).join(' or '), page.evaluate(() => globalThis.loaded));
 }
 
 /**
- * Opens the home page and does nothing, until it has its crash map and its run has ended with a conclusion.
+ * Opens the home page and does nothing, until its later code has loaded and its run has ended with a conclusion.
  * @param {Page} page
  * @param {string} url
  * @param {() => Promise<unknown>} [letPlay] Moves a clock that is stopped.
  */
 export async function visitIdly(page, url, letPlay) {
   await page.goto(url);
-  await crashMap(page).waitFor();
+  await button(page, 'Crash map').waitFor();
   await letPlay?.();
   await outcome(page).waitFor();
   await page.waitForLoadState('networkidle');
@@ -99,7 +100,7 @@ export async function visitIdly(page, url, letPlay) {
  */
 export async function systemTimers(page, url) {
   await page.goto(`${url}#/play/2pc-commit@0`);
-  await crashMap(page).waitFor();
+  await button(page, 'Crash map').waitFor();
   await page.evaluate(definePaintedWhen);
 
   // A change has been made when the button is pressed, or when the network view has another number of processes.
@@ -286,7 +287,7 @@ export async function timeCrashMaps(page, url, count) {
   });
 
   await page.goto(`${url}#/play/2pc-commit@0`);
-  await crashMap(page).waitFor();
+  await showCrashMap(page);
 
   const times = [];
   for (let index = 1; index <= count; index += 1) {

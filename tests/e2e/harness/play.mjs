@@ -64,8 +64,23 @@ export async function showPanel(page, name) {
 /** The button that chooses a family of protocols, such as `3PC` or `Saga`. */
 export const family = (page, name) => button(page.getByRole('group', { name: 'Protocol', exact: true }), name);
 
+/** Chooses a family of protocols. On a phone, opens the list of families first. */
+export async function chooseFamily(page, name) {
+  const opener = page.getByRole('button', { name: /^Protocol: / });
+  if (await opener.isVisible()) await opener.click();
+  await family(page, name).click();
+}
+
 /** A button that injects a fault. A chip can have the same name. */
 export const faultButton = (page, name) => button(page.getByRole('group', { name: 'Inject a fault' }), name);
+
+/** Returns a button that injects a fault, after opening *More* or *Break it* if the button is in that list. */
+export async function revealFault(page, name) {
+  const opener = faultButton(page, 'More').or(faultButton(page, 'Break it'));
+  await opener.waitFor();
+  if (!(await faultButton(page, name).isVisible())) await opener.click();
+  return faultButton(page, name);
+}
 
 /** The chips of the run's faults and repairs. */
 export const faultChips = (page) => page.getByRole('list', { name: 'Faults in this run' }).getByRole('listitem');

@@ -28,11 +28,11 @@ struct Windows {
 
 const WIDE: Windows = Windows {
     class: "wide-only",
-    rooms: [Size { width: 948, height: 524 }, Size { width: 1_394, height: 695 }],
+    rooms: [Size { width: 948, height: 546 }, Size { width: 1_394, height: 717 }],
 };
 const NARROW: Windows = Windows {
     class: "narrow-only",
-    rooms: [Size { width: 372, height: 340 }, Size { width: 412, height: 428 }],
+    rooms: [Size { width: 372, height: 440 }, Size { width: 412, height: 528 }],
 };
 
 fn main() -> Result<()> {

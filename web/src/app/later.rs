@@ -25,7 +25,7 @@ use crate::{
             branches::Branches, files_menu::FilesMenu, help::protocol_guide, levels::level_help,
             library::Library, notices::problem_panel, run_next::RunNext, share::run::ShareRun,
         },
-        counters::{convention::ConventionNote, definition::meaning},
+        counters::about::about_costs,
         crash_map::tool::CrashMapTool,
         design_guide::DesignGuide,
         design_link::DesignLink,
@@ -81,9 +81,7 @@ fn widget(widget: Lazy) -> Html {
         Lazy::Challenges(props) => html! { <Challenges ..props /> },
         Lazy::CrashMap(run, dispatch) => html! { <CrashMapTool {run} {dispatch} /> },
         Lazy::Menu(props) => html! { <ActionMenu ..props /> },
-        Lazy::Definition(measure, run, convention) => {
-            meaning(measure, html! { <ConventionNote {run} {convention} /> })
-        }
+        Lazy::Definitions(run, convention) => about_costs(&run, convention),
         Lazy::Library(props) => html! { <Library ..props /> },
         Lazy::Branches(props) => html! { <Branches ..props /> },
         Lazy::Files(props) => html! { <FilesMenu ..props /> },

@@ -4,6 +4,7 @@ use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use super::use_listener::use_listener;
+use crate::run::store::{Action, Dispatch};
 
 /// Returns whether the popover `id` is open. The caller must include the popover in its first
 /// render, or opening it is never detected.
@@ -18,4 +19,22 @@ pub fn use_popover_open(id: &'static str) -> bool {
     });
     use_listener(move || popover().map(EventTarget::from), "toggle", toggled);
     *opened
+}
+
+/// Holds a run at `cursor` while the popover `id` is open, so that the moment of a fault does not
+/// pass while the user chooses its kind.
+#[hook]
+pub(crate) fn use_held_while_open(id: &'static str, cursor: u32, dispatch: &Dispatch) {
+    let is_open = use_popover_open(id);
+    let dispatch = dispatch.clone();
+    use_effect_with(is_open, move |&is_open| {
+        if is_open {
+            dispatch.dispatch(Action::Hold(cursor));
+        }
+        move || {
+            if is_open {
+                dispatch.dispatch(Action::Release);
+            }
+        }
+    });
 }

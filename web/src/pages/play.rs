@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::{
     platform::{focus, worker::WorkerHandle},
-    routes::{self, theme::Theme},
+    routes::theme::Theme,
     run::{
         model::{
             at_cursor::AtCursor,
@@ -20,11 +20,11 @@ use crate::{
     },
     widgets::{
         controls::{
-            footer::footer, help::RunHelp, live_line::live_line, notices::notice, picker::Picker,
-            top_bar::top_bar, transport::beat_controls,
+            help::RunHelp, live_line::live_line, notices::notice, picker::Picker, top_bar::top_bar,
+            transport::beat_controls,
         },
         counters::{MessageCount, StageCounters},
-        dashboard::dashboard,
+        dashboard::{dashboard, focus_fault_buttons},
         lazy::{Lazy, lazy},
         menu::ActionMenuProps,
         scene::lean_scene,
@@ -64,7 +64,7 @@ pub fn Play(props: &PlayProps) -> Html {
         state.details().diagram.then_some("has-diagram"),
         state.shows_outcome().then_some("has-outcome")
     );
-    let skip_to_faults = |_| _ = focus::give_first(".fault-buttons button");
+    let skip_to_faults = |_| focus_fault_buttons();
 
     html! {
         <div class="app">
@@ -73,14 +73,21 @@ pub fn Play(props: &PlayProps) -> Html {
             </nav>
             { top_bar(state, *theme, on_theme, worker) }
             <main {class} tabindex="-1">
-                { system_row(state, &dispatch) }
+                <div class="system-row">
+                    <SystemRow run={run.clone()} acts={state.acts} playing={state.is_playing()} dispatch={dispatch.clone()} />
+                    if is_wide {
+                        { run_tools(state, &dispatch) }
+                    }
+                </div>
                 { stage(state, &at, is_wide, &dispatch) }
+                if !is_wide {
+                    { run_tools(state, &dispatch) }
+                }
                 <div class="play-side">
                     { side_column(state, &at, is_wide, &dispatch, worker) }
                     if let Some(shown) = &state.notice {
                         { notice(&shown.words, &dispatch) }
                     }
-                    { footer() }
                 </div>
             </main>
             { live_line(&at, state.playback, state.notice.as_ref().map(|notice| &*notice.words)) }
@@ -92,8 +99,9 @@ pub fn Play(props: &PlayProps) -> Html {
     }
 }
 
-/// Renders the row that chooses the system or an example, and opens the other settings.
-fn system_row(state: &State, dispatch: &Dispatch) -> Html {
+/// Renders the buttons that choose an example and open the settings. The narrow layout has them
+/// after the first screen.
+fn run_tools(state: &State, dispatch: &Dispatch) -> Html {
     let run = &state.run;
     let is_open = state.column() == Column::Settings;
     let details = if is_open { Details::default() } else { Column::Settings.details() };
@@ -111,14 +119,13 @@ fn system_row(state: &State, dispatch: &Dispatch) -> Html {
         });
 
     html! {
-        <div class="system-row">
-            <SystemRow run={run.clone()} acts={state.acts} playing={state.is_playing()} dispatch={dispatch.clone()} />
+        <div class="run-tools">
             if Family::of(run.scenario()) == Some(Family::Isolation) {
                 <button type="button" class="edit-transactions" onclick={edit_transactions}>{ "Edit transactions" }</button>
             }
             <Picker run={run.clone()} view={state.view} dispatch={dispatch.clone()} />
-            <button type="button" class="more-settings" aria-label="More settings" aria-expanded={is_open.to_string()} onclick={toggle_settings}>
-                { "More" }<span>{ " settings" }</span>
+            <button type="button" class="more-settings" aria-expanded={is_open.to_string()} onclick={toggle_settings}>
+                { "More settings" }
             </button>
         </div>
     }
@@ -128,8 +135,7 @@ fn system_row(state: &State, dispatch: &Dispatch) -> Html {
 /// under the picture.
 fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -> Html {
     let run = &state.run;
-    let family = Family::of(run.scenario());
-    let is_store = family == Some(Family::Isolation);
+    let is_store = Family::of(run.scenario()) == Some(Family::Isolation);
     let is_at_end = state.cursor == run.end();
 
     html! {
@@ -140,12 +146,12 @@ fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -
                 { conclusion(state, is_wide, dispatch) }
             }
             <div class="transport" role="group" aria-label="Transport">
+                if !is_wide {
+                    { challenges(state, is_wide, dispatch) }
+                }
                 { beat_controls(state, (0, run.end()), dispatch) }
                 if !is_wide && run.capabilities().has_costs() {
                     <MessageCount at={at.clone()} convention={state.view.convention} />
-                }
-                if !is_wide {
-                    { challenges(state, is_wide, dispatch) }
                 }
                 { lazy(Lazy::CrashMap(run.clone(), dispatch.clone())) }
                 if is_store {
@@ -155,9 +161,6 @@ fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -
             if run.capabilities().has_costs() {
                 <div class="cost-row">
                     <StageCounters at={at.clone()} convention={state.view.convention} acts={state.acts} />
-                    if family.is_some_and(|family| family != Family::Isolation) {
-                        <a href={routes::compare::cost_url(run.scenario().votes.len())}>{ "Compare costs" }</a>
-                    }
                 </div>
             }
         </div>

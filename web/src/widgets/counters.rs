@@ -1,5 +1,6 @@
 //! Live counters for messages, message delays and forced writes.
 
+pub(crate) mod about;
 pub(crate) mod convention;
 pub(crate) mod definition;
 pub(crate) mod paxos_commit;
@@ -58,7 +59,7 @@ pub fn Counters(props: &CountersProps) -> Html {
                 <dt>{ definition(measure, label) }{ " " }<small>{ formula }</small></dt>
                 <dd><b>{ number(now.map(shown)) }</b>{ rest }</dd>
                 if *is_split {
-                    <dd class="addend">{ closing.map(|(_, words)| format!("+ {words}")) }</dd>
+                    <dd class="addend">{ closing.map(|words| format!("+ {words}")) }</dd>
                 }
             </div>
         }
@@ -104,11 +105,7 @@ pub(crate) fn StageCounters(
     let retries = labels::count(now.retries as usize, "retry", "retries");
     let has_retries = now.retries > 0;
 
-    let defined = |measure, label: &str| {
-        let definition = lazy(Lazy::Definition(measure, at.run.clone(), *convention));
-        html! { <Defined label={label.to_owned()}>{ definition }</Defined> }
-    };
-    let addend = |measure, label: &str| html! { <span class="addend">{ " + " }{ defined(measure, label) }</span> };
+    let addend = |words: &str| html! { <span class="addend">{ " + " }{ words }</span> };
 
     let counter = |measure,
                    [one, many]: [&'static str; 2],
@@ -122,12 +119,12 @@ pub(crate) fn StageCounters(
         html! {
             <li>
                 <b>{ number(leading) }</b>{ " " }
-                { defined(measure, if leading == Some(1) { one } else { many }) }
-                if let Some((part, words)) = closing_part(measure, now).filter(|_| closes) {
-                    { addend(part, &words) }
+                { if leading == Some(1) { one } else { many } }
+                if let Some(words) = closing_part(measure, now).filter(|_| closes) {
+                    { addend(&words) }
                 }
                 if measure == Measure::Messages && has_retries {
-                    { addend(Measure::Retries, &retries) }
+                    { addend(&retries) }
                 }
                 <small>{ usual.map(|usual| format!("Without faults: {}", usual.equation())) }</small>
             </li>
@@ -141,6 +138,7 @@ pub(crate) fn StageCounters(
                 { counter(Measure::Hops, ["network hop in a row", "network hops in a row"], now.hops.map(Split::whole), |all| &all.hops) }
                 { counter(Measure::Writes, ["forced write", "forced writes"], Some(now.writes), |all| &all.writes) }
             </ul>
+            <Defined label="About costs">{ lazy(Lazy::Definitions(at.run.clone(), *convention)) }</Defined>
             if let Some(note) = note(&at.run) {
                 <p class="counters-note">{ note }</p>
             }
@@ -182,12 +180,12 @@ fn number(value: Option<u32>) -> String {
     value.map_or_else(|| "–".into(), |value| value.to_string())
 }
 
-/// Returns the measure and the label of a counter's closing part, if the counter can have one.
-fn closing_part(measure: Measure, count: Option<Split>) -> Option<(Measure, String)> {
+/// Returns the label of a counter's closing part, if the counter can have one.
+fn closing_part(measure: Measure, count: Option<Split>) -> Option<String> {
     let closing = count?.closing;
     match measure {
-        Measure::Messages => Some((Measure::FinalAcks, closing_messages(closing))),
-        Measure::Writes => Some((Measure::OutcomeRecords, closing_writes(closing))),
+        Measure::Messages => Some(closing_messages(closing)),
+        Measure::Writes => Some(closing_writes(closing)),
         Measure::FinalAcks | Measure::Retries | Measure::Hops | Measure::OutcomeRecords => None,
     }
 }

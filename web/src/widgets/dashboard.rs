@@ -5,20 +5,37 @@ use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::lazy::{Lazy, lazy};
-use crate::run::{
-    diagram::round,
-    model::{
-        at_cursor::AtCursor,
-        run::Run,
-        vote::{Vote, Words},
-    },
-    store::{Action, Dispatch, FaultButton, MenuRequest, Rules, Selection},
+use super::{
+    controls::icon::{Icon, icon},
+    lazy::{Lazy, lazy},
 };
+use crate::{
+    hooks::use_popover_open::use_held_while_open,
+    platform::{dialog, focus},
+    run::{
+        diagram::round,
+        model::{
+            at_cursor::AtCursor,
+            run::Run,
+            vote::{Vote, Words},
+        },
+        store::{Action, Dispatch, FaultButton, MenuRequest, Rules, Selection},
+    },
+};
+
+/// The id of the list of further fault buttons.
+const LIST: &str = "fault-list";
+/// The selector of the button that opens a list of fault buttons.
+const OPENER: &str = ".fault-buttons > [popovertarget]";
 
 /// Renders the fault buttons, and a chip for each fault of the run.
 pub fn dashboard(at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
-    html! { <Dashboard run={at.run.clone()} dispatch={dispatch.clone()} /> }
+    html! {
+        <>
+            <Dashboard run={at.run.clone()} dispatch={dispatch.clone()} />
+            <Hold cursor={at.cursor} dispatch={dispatch.clone()} />
+        </>
+    }
 }
 
 #[derive(PartialEq, Properties)]
@@ -28,26 +45,70 @@ struct DashboardProps {
 }
 
 /// A component, so that playback does not render it again.
+///
+/// The list has every button, and the style sheet hides either its entry or the button in the row,
+/// because the prerendered page does not know the size of the window.
 #[component]
 fn Dashboard(DashboardProps { run, dispatch }: &DashboardProps) -> Html {
     let rules = Rules::default();
     let has_chips = !run.scenario().interventions.is_empty() || Vote::all(run).any(Vote::is_no);
+    let is_common =
+        |button: &FaultButton| !matches!(button, FaultButton::Delay | FaultButton::Duplicate);
+
+    let entry = |button: FaultButton| {
+        let dispatch = dispatch.clone();
+        let onclick = move |_| {
+            dialog::close_popover(LIST);
+            // The menu returns the focus to the element that has it now.
+            focus::give_first(OPENER);
+            focus::active().inspect(|opener| open_menu(button, opener, &dispatch));
+        };
+        html! {
+            <li class={is_common(&button).then_some("narrow-only")}>
+                <button type="button" aria-haspopup="menu" title={button.title()} {onclick}>{ name(run, button) }</button>
+            </li>
+        }
+    };
 
     html! {
         <section class="dashboard" aria-label="Faults">
             <h2>{ "Break it" }</h2>
             <div class="fault-buttons" role="group" aria-label="Inject a fault">
-                { for offered_buttons(run, &rules).map(|button| fault_button(run, button, false, dispatch)) }
+                { for offered_buttons(run, &rules).filter(is_common).map(|button| fault_button(run, button, false, dispatch)) }
+                <button type="button" popovertarget={LIST}>
+                    <span class="wide-only">{ "More" }</span><span class="narrow-only">{ "Break it" }</span>{ icon(Icon::Down) }
+                </button>
+                <ul id={LIST} class="popover" popover="auto">{ for offered_buttons(run, &rules).map(entry) }</ul>
             </div>
             if has_chips {
                 { lazy(Lazy::FaultChips(run.clone(), dispatch.clone())) }
             } else {
                 <p class="fault-hint">
-                    { "Or switch a box off, tap a message" }<span class="with-mouse">{ ", or drag across the wires" }</span>{ "." }
+                    { "Switch a box off, " }<span class="with-mouse">{ "drag across the wires, " }</span>{ "or tap a message." }
                 </p>
             }
         </section>
     }
+}
+
+#[derive(PartialEq, Properties)]
+struct HoldProps {
+    cursor: u32,
+    dispatch: Dispatch,
+}
+
+/// Holds the run while the list of fault buttons is open.
+#[component]
+fn Hold(HoldProps { cursor, dispatch }: &HoldProps) -> Html {
+    use_held_while_open(LIST, *cursor, dispatch);
+    html! {}
+}
+
+/// Focuses the first fault button that is visible.
+pub(crate) fn focus_fault_buttons() {
+    // A hidden button does not take the focus, which then stays on the opener of the list.
+    focus::give_first(OPENER);
+    focus::give_first(".fault-buttons > button");
 }
 
 /// Returns the buttons that apply to a run and that the rules allow.
@@ -66,15 +127,20 @@ pub(crate) fn fault_button(
     dispatch: &Dispatch,
 ) -> Html {
     let dispatch = dispatch.clone();
-    let onclick = move |event: MouseEvent| {
-        let bounds = event.target_unchecked_into::<Element>().get_bounding_client_rect();
-        let request =
-            MenuRequest::new(Selection::None, round(bounds.left()), round(bounds.bottom()));
-        dispatch.dispatch(Action::OpenFaultMenu(button, request));
-    };
+    let onclick =
+        move |event: MouseEvent| open_menu(button, &event.target_unchecked_into(), &dispatch);
 
-    let name = if button == FaultButton::Vote { Words::of(run).button } else { button.name() };
     html! {
-        <button key={button.name()} type="button" aria-haspopup="menu" title={button.title()} {disabled} {onclick}>{ name }</button>
+        <button key={button.name()} type="button" aria-haspopup="menu" title={button.title()} {disabled} {onclick}>{ name(run, button) }</button>
     }
+}
+
+fn name(run: &Run, button: FaultButton) -> &'static str {
+    if button == FaultButton::Vote { Words::of(run).button } else { button.name() }
+}
+
+fn open_menu(button: FaultButton, below: &Element, dispatch: &Dispatch) {
+    let bounds = below.get_bounding_client_rect();
+    let request = MenuRequest::new(Selection::None, round(bounds.left()), round(bounds.bottom()));
+    dispatch.dispatch(Action::OpenFaultMenu(button, request));
 }

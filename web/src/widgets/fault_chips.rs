@@ -5,7 +5,10 @@ use std::rc::Rc;
 use coordinator_core::{analysis::narrate, fault::Nature, protocol::WorkOutcome, scenario::Fault};
 use yew::prelude::*;
 
-use super::controls::icon::{Icon, IconButton};
+use super::{
+    controls::icon::{Icon, IconButton},
+    dashboard::focus_fault_buttons,
+};
 use crate::{
     platform::focus,
     run::{
@@ -34,13 +37,14 @@ pub(crate) struct FaultChipsProps {
 /// Renders a chip for each fault, repair and NO vote.
 #[component]
 pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) -> Html {
-    // On a phone the chips are one line that scrolls, and the latest should be in view.
+    // The chips scroll within a fixed space, and the latest should be in view.
     let list = use_node_ref();
     let scrolled = list.clone();
     use_effect_with(run.clone(), move |_| {
-        scrolled
-            .cast::<web_sys::Element>()
-            .inspect(|list| list.set_scroll_left(list.scroll_width()));
+        if let Some(list) = scrolled.cast::<web_sys::Element>() {
+            list.set_scroll_left(list.scroll_width());
+            list.set_scroll_top(list.scroll_height());
+        }
     });
 
     let chips = Chip::all(run);
@@ -129,7 +133,7 @@ impl Chip {
 
         // The button disappears with its fault.
         let remove = on_remove.on_click(removal.clone()).reform(|event| {
-            focus::give_first(".fault-buttons button");
+            focus_fault_buttons();
             event
         });
 

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{protocol::Convention, scenario::FIRST};
+use coordinator_core::protocol::Convention;
 use yew::prelude::*;
 
 use super::{
@@ -15,7 +15,6 @@ use super::{
         branches::BranchesProps, exports::ExportsProps, library::LibraryProps,
         share::run::DialogProps,
     },
-    counters::definition::Measure,
     menu::ActionMenuProps,
 };
 use crate::{
@@ -41,7 +40,7 @@ pub(crate) enum Lazy {
     Challenges(ChallengesProps),
     CrashMap(Rc<Run>, Dispatch),
     Menu(ActionMenuProps),
-    Definition(Measure, Rc<Run>, Convention),
+    Definitions(Rc<Run>, Convention),
     Library(LibraryProps),
     Branches(BranchesProps),
     Files(ExportsProps),
@@ -76,12 +75,8 @@ fn Slot(props: &SlotProps) -> Html {
         (Ok(render), widget) => render.emit(widget.clone()),
         (
             Err(status),
-            Lazy::Panel(..) | Lazy::Definition(..) | Lazy::Files(_) | Lazy::Problem(..),
+            Lazy::Panel(..) | Lazy::Definitions(..) | Lazy::Files(_) | Lazy::Problem(..),
         ) => placeholder(status),
-        // The first run has a map, whose room is kept so that the picture does not move.
-        (Err(_), Lazy::CrashMap(run, _)) if run.entry.is_some_and(|entry| entry.id == FIRST.id) => {
-            html! { <div class="crash-map" /> }
-        }
         (Err(_), Lazy::Challenges(_)) => html! { <div class="challenges" /> },
         _ => html! {},
     }

@@ -6,11 +6,14 @@ use coordinator_core::num::bounded;
 use yew::prelude::*;
 
 use super::{
-    controls::field::{SelectField, number_field},
+    controls::{
+        field::{SelectField, number_field},
+        icon::{Icon, icon},
+    },
     lazy::{Lazy, lazy},
 };
 use crate::{
-    platform::media::reduced_motion,
+    platform::{dialog, media::reduced_motion},
     run::{
         model::{
             labels,
@@ -20,6 +23,9 @@ use crate::{
         store::{Action, Acts, Dispatch},
     },
 };
+
+/// The id of the choice of the protocol, which is a popover in the narrow layout.
+const CHOICE: &str = "protocol-choice";
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct SystemRowProps {
@@ -44,6 +50,7 @@ pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
     // A refused change leaves the run as it is, so only another render resets the field of N.
     let on_change = apply(props).reform(move |change| {
         update.force_update();
+        dialog::close_popover(CHOICE);
         change
     });
     let on_resize = on_change.reform(Change::Participants);
@@ -54,11 +61,14 @@ pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
 
     html! {
         <fieldset class="system" disabled={acts.is_none()}>
-            { families(family, &on_change) }
-            { variant(family, variants, &on_change) }
-            if family == Family::Isolation {
-                { lazy(Lazy::LevelHelp(run.clone())) }
-            }
+            { choice_button(family, &variants) }
+            <div id={CHOICE} class="protocol-choice" popover="auto">
+                { families(family, &on_change) }
+                { variant(family, variants, &on_change) }
+                if family == Family::Isolation {
+                    { lazy(Lazy::LevelHelp(run.clone())) }
+                }
+            </div>
             { size_field(run.trace.setup.participants, run.scenario().info().participants, family.participant(), &on_resize, dispatch) }
         </fieldset>
     }
@@ -85,6 +95,20 @@ fn apply(props: &SystemRowProps) -> Callback<Change> {
             dispatch.dispatch(Action::Play);
         }
     })
+}
+
+/// Renders the button that names the protocol in the narrow layout, and opens its choice.
+fn choice_button(family: Family, variants: &Variants) -> Html {
+    let variant = variants.entries.get(variants.chosen).map(|(label, _)| label);
+    html! {
+        <button type="button" class="protocol-button" popovertarget={CHOICE}>
+            <span>
+                <span class="visually-hidden">{ "Protocol: " }</span>{ family.name() }{ " " }
+                <small>{ variant.filter(|label| *label != "Standard").cloned() }</small>
+            </span>
+            { icon(Icon::Down) }
+        </button>
+    }
 }
 
 fn families(chosen: Family, on_change: &Callback<Change>) -> Html {

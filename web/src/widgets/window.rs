@@ -16,9 +16,9 @@ pub fn stage_room() -> Size {
     if is_wide() {
         let side = ((width * 31 + 50) / 100).clamp(320, 480);
         let caption = ((height * 89 + 500) / 1000).clamp(63, 89);
-        Size { width: width - side - 46, height: height - caption - 296 }
+        Size { width: width - side - 46, height: height - caption - 274 }
     } else {
-        Size { width: width - 18, height: (height - 504).clamp(220, 440) }
+        Size { width: width - 18, height: (height - 404).clamp(260, 530) }
     }
 }
 

@@ -9,7 +9,7 @@ use super::{
     state::{Action, State},
 };
 use crate::{
-    hooks::use_popover_open::use_popover_open,
+    hooks::use_popover_open::use_held_while_open,
     platform::{dialog, focus},
     run::{
         diagram::round,
@@ -58,20 +58,9 @@ fn BreakIt(BreakItProps { state }: &BreakItProps) -> Html {
     let pane = &state.panes[place];
     let run = &pane.state.run;
 
-    // The moment of the fault must not pass while the user chooses its kind.
-    let cursor = pane.state.cursor;
     let dispatch = state.dispatcher();
-    let is_open = use_popover_open(FAULTS);
-    use_effect_with(is_open, move |&is_open| {
-        if is_open {
-            dispatch.dispatch(Action::In(place, RunAction::Hold(cursor)));
-        }
-        move || {
-            if is_open {
-                dispatch.dispatch(Action::In(place, RunAction::Release));
-            }
-        }
-    });
+    let in_pane = Callback::from(move |action| dispatch.dispatch(Action::In(place, action)));
+    use_held_while_open(FAULTS, pane.state.cursor, &Dispatch::Pane(in_pane));
 
     let entry = |button: FaultButton| {
         let dispatch = state.dispatcher();

@@ -26,6 +26,15 @@ pub struct ExportsProps {
     pub dispatch: Dispatch,
     /// Reads and writes the files.
     pub worker: WorkerHandle,
+    /// The colour theme.
+    #[prop_or(Theme::System)]
+    pub theme: Theme,
+    /// Selects the next theme.
+    #[prop_or_default]
+    pub on_theme: Callback<()>,
+    /// Whether the menu ends with the site's footer, because the page has none.
+    #[prop_or_default]
+    pub has_footer: bool,
 }
 
 /// The id of the menu.
@@ -34,7 +43,9 @@ pub const POPOVER: &str = "exports";
 /// Renders the menu of Play and Check.
 #[component]
 pub fn Exports(props: &ExportsProps) -> Html {
-    files("Do more with this run, or open another", lazy(Lazy::Files(props.clone())))
+    let content =
+        html! { <><ul>{ presenting(&props.dispatch) }</ul>{ lazy(Lazy::Files(props.clone())) }</> };
+    files("Present, search, help, theme and more", content)
 }
 
 /// Renders a menu with `content`, summarised by `about`.
@@ -65,7 +76,7 @@ pub fn presenting(dispatch: &Dispatch) -> Html {
     entry("Present", present(dispatch))
 }
 
-/// Renders the header's Present button. Narrow screens use [`presenting`] instead.
+/// Renders the Present button of a wide header.
 pub fn present_button(dispatch: &Dispatch) -> Html {
     html! {
         <button type="button" class="present-button wide-only" title="Present in full screen" onclick={present(dispatch)}>

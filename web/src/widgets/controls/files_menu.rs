@@ -7,12 +7,14 @@ use yew::prelude::*;
 
 use super::{
     branches,
-    exports::{ExportsProps, POPOVER, presenting},
+    exports::{ExportsProps, POPOVER, colours},
+    footer::footer_links,
     import,
 };
 use crate::{
+    hooks::use_keys::HELP_DIALOG,
     platform::{dialog, worker::WorkerHandle},
-    routes::{compare::many_runs, comparison},
+    routes::{SEARCH_PAGE, compare::many_runs, comparison},
     run::store::{Action, Dispatch},
     widgets::design_link::DesignLink,
 };
@@ -20,7 +22,7 @@ use crate::{
 /// Renders the menu's entries.
 #[component]
 pub fn FilesMenu(props: &ExportsProps) -> Html {
-    let ExportsProps { run, branched, dispatch, worker } = props;
+    let ExportsProps { run, branched, dispatch, worker, theme, on_theme, has_footer } = props;
     let act = |action: Action| {
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()))
@@ -43,7 +45,6 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
                     <li><button type="button" popovertarget={branches::POPOVER}>{ "Branches" }</button></li>
                 }
                 <li><button type="button" onclick={act(Action::Redo)}>{ "Redo" }</button></li>
-                { presenting(dispatch) }
             </ul>
             <ul>
                 if run.capabilities().can_compare().is_err() {
@@ -59,8 +60,22 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
                 <input type="file" accept=".json,application/json" {onchange} />
             </label>
             <p class="about">{ "You can also open a run by pasting or dropping a file or link onto the page." }</p>
+            <ul class="site-entries">
+                <li><a href={SEARCH_PAGE}>{ "Search" }</a></li>
+                <li><button type="button" onclick={|_| open_help()}>{ "Help" }</button></li>
+                { colours(*theme, on_theme) }
+            </ul>
+            if *has_footer {
+                <div class="site-footer">{ footer_links() }</div>
+            }
         </>
     }
+}
+
+fn open_help() {
+    // Closing the menu first gives the focus to its button, to which the dialog returns it.
+    dialog::close_popover(POPOVER);
+    dialog::open(HELP_DIALOG);
 }
 
 /// Opens the file that was picked.

@@ -7,9 +7,12 @@ use crate::{platform::page, routes::learn};
 /// Renders the footer. In a release build, `web/offline/page.js` appends the control for offline
 /// use.
 pub(crate) fn footer() -> Html {
-    html! {
-        <footer class="site-footer">{ manual_link("index", "Manual") }{ manual_link("install", "Install") }</footer>
-    }
+    html! { <footer class="site-footer">{ footer_links() }</footer> }
+}
+
+/// Renders the links of the footer.
+pub(super) fn footer_links() -> Html {
+    html! { <>{ manual_link("index", "Manual") }{ manual_link("install", "Install") }</> }
 }
 
 /// Renders a link to the manual's page for `docs/<name>.md`.

@@ -1,11 +1,12 @@
-//! The header of Play and Check, with the run picker, Undo, Share, Present and a menu.
+//! The header of Play and Check, with the run picker, Undo, Share and a menu.
 
+use coordinator_core::scenario::FIRST;
 use yew::prelude::*;
 
 use super::{
     branches::BranchesProps,
-    exports::{Exports, present_button},
-    header::header,
+    brand::{brand, brand_at_home},
+    exports::Exports,
     icon::{Icon, IconButton},
     picker::Picker,
     screens::{MENU, entries},
@@ -48,14 +49,14 @@ pub fn top_bar(
                     { branches(state, &dispatch) }
                 }
                 { share_button(act(Action::ShowDialog(Some(Dialog::Share)))) }
-                if state.screen.plays() {
-                    { present_button(&dispatch) }
-                }
                 <Exports
                     run={state.run.clone()}
                     branched={state.history.branches().len() > 1}
                     worker={worker.clone()}
                     dispatch={dispatch.clone()}
+                    {theme}
+                    on_theme={on_theme.clone()}
+                    has_footer={state.screen == Screen::Play}
                 />
             </nav>
             if state.dialog.is_some() {
@@ -65,7 +66,15 @@ pub fn top_bar(
     };
 
     let play = screen_link(Screen::Play.name(), state.screen.plays(), Screen::Play, state);
-    header(entries(state.screen.section().name(), play), tools, theme, on_theme)
+    let is_home =
+        state.screen == Screen::Play && state.run.entry.is_some_and(|entry| entry.id == FIRST.id);
+    html! {
+        <header class="top-bar">
+            { if is_home { brand_at_home() } else { brand() } }
+            { entries(state.screen.section().name(), play) }
+            <div class="page-tools">{ tools }</div>
+        </header>
+    }
 }
 
 /// Renders the Branches button if there are several branches.

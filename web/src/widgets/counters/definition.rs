@@ -19,7 +19,7 @@ pub(crate) enum Measure {
 
 impl Measure {
     /// Returns the term that papers use, and its meaning.
-    const fn meaning(self) -> (&'static str, &'static str) {
+    pub(super) const fn meaning(self) -> (&'static str, &'static str) {
         match self {
             Self::Messages => (
                 "Message complexity",
@@ -61,20 +61,18 @@ impl Measure {
 
 /// Renders a label that opens the definition of a measure.
 pub(crate) fn definition(measure: Measure, label: &str) -> Html {
-    html! { <Defined label={label.to_owned()}>{ meaning(measure, html! {}) }</Defined> }
+    let (term, meaning) = measure.meaning();
+    html! {
+        <Defined label={label.to_owned()}>
+            <p><b>{ term }{ ". " }</b>{ meaning }</p>
+            <a href={glossary_url(measure)}>{ "More in the glossary" }</a>
+        </Defined>
+    }
 }
 
-/// Renders the definition of a measure, followed by `more` about the run at hand.
-pub(crate) fn meaning(measure: Measure, more: Html) -> Html {
-    let (term, meaning) = measure.meaning();
-    let href = page::root() + &routes::learn::page("concepts", measure.concept());
-    html! {
-        <>
-            <p><b>{ term }{ ". " }</b>{ meaning }</p>
-            { more }
-            <a {href}>{ "More in the glossary" }</a>
-        </>
-    }
+/// Returns the URL of a measure's page in the glossary.
+pub(super) fn glossary_url(measure: Measure) -> String {
+    page::root() + &routes::learn::page("concepts", measure.concept())
 }
 
 #[derive(PartialEq, Properties)]
