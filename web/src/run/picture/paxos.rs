@@ -1,50 +1,50 @@
-//! The picture of Paxos Commit: the leaders, a table of the votes that each acceptor holds, and the
-//! participants.
+//! The picture of Paxos Commit, in which a card is a machine.
+//!
+//! The machines of the leaders and the acceptors stand above those of the databases. A card has a
+//! section for each of its processes, and one power button for all of them.
 
 mod layout;
-mod routes;
 mod states;
-mod table;
 #[cfg(test)]
 mod tests;
+mod text_box;
+mod votes;
+mod wires;
 
 use coordinator_core::{
     analysis::stored_votes::StoredVotes,
     protocol::{ProcessId, ProcessSet, Role, Setup},
+    trace::Trace,
 };
 
-use super::{Card, Drawing, Part, Picture, Room, Tone, rect};
+use super::{Card, Controls, Drawing, Part, Picture, Room, Tone};
 use crate::run::{
     diagram::{
-        Point,
-        links::Way,
+        links::{Pair, Way, links},
         nodes::{Density, StageLayout},
         route::Route,
         wall,
     },
     model::{at_cursor::AtCursor, run::Run},
 };
-use layout::Layout;
-use table::Table;
+use layout::{Layout, Machine};
+use votes::Votes;
+
+/// The number of databases above which wires that never carry a message are left out.
+const MAX_MESHED: usize = 8;
 
 struct Paxos {
-    setup: Setup,
     layout: Layout,
 }
 
-/// Arranges the picture, unless the room is too small for the table.
+/// Arranges the picture, unless the room is too small for it and cannot grow.
 pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
-    let setup = run.trace.setup.clone();
-    Some(Box::new(Paxos { layout: Layout::new(&setup, room)?, setup }))
+    Some(Box::new(Paxos { layout: Layout::new(&run.trace.setup, room)? }))
 }
 
 impl Picture for Paxos {
     fn style(&self) -> (&'static str, &'static [&'static str]) {
-        let class = match self.layout.scale {
-            scale if scale.is_low() => "paxos is-low",
-            scale if scale.promises == 0 => "paxos is-narrow",
-            _ => "paxos",
-        };
+        let class = if self.layout.scale.is_low { "paxos is-low" } else { "paxos" };
         (class, &[include_str!("paxos.css")])
     }
 
@@ -53,69 +53,96 @@ impl Picture for Paxos {
     }
 
     fn draw(&self, at: &AtCursor) -> Drawing {
-        let Some(votes) = StoredVotes::at(&at.run.trace, at.cursor) else {
-            return Drawing::default();
-        };
+        let mut drawing = Drawing::default();
+        let Some(stored) = StoredVotes::at(&at.run.trace, at.cursor) else { return drawing };
         let layout = &self.layout;
-        let table = Table { at, votes: &votes, layout };
+        let setup = &at.run.trace.setup;
+        let votes = Votes { setup, stored: &stored, layout };
+        let leader_lines = if layout.scale.is_low { 1 } else { 2 };
 
-        let mut cards = Vec::new();
-        for leader in votes.leaders() {
-            cards.push(self.card(leader.id, "leader", states::leader(at, leader), Vec::new()));
+        for leader in stored.leaders() {
+            let state = states::leader(at, leader, layout.state(leader.id, leader_lines));
+            drawing.cards.push(self.section(leader.id, Some(state), Vec::new()));
         }
-        for (id, acceptor) in votes.acceptors() {
-            let state = states::acceptor(at, *id, acceptor, layout.scale.promises > 0);
-            cards.push(self.card(*id, "acceptor", state, table.row(*id, acceptor)));
+        for (id, acceptor) in stored.acceptors() {
+            let state = states::acceptor(at, &stored, *id, acceptor, layout.state(*id, 1));
+            drawing.cards.push(self.section(*id, Some(state), vec![votes.held(*id, acceptor)]));
+        }
+        for id in setup.workers() {
+            drawing.cards.push(self.section(id, None, votes.beside(id)));
         }
 
-        let paths = vec![("vote-stem", self.stems())];
-        Drawing { cards, panels: table.panels(), paths, taken: vec![layout.table] }
+        for machine in layout.machines.iter().filter(|machine| machine.is_shared()) {
+            drawing.panels.push(frame(machine, &drawing.cards));
+            drawing.taken.push(machine.place);
+        }
+        drawing
     }
 
     fn route(&self, from: ProcessId, to: ProcessId) -> Route {
-        routes::route(&self.layout, &self.setup, from, to)
+        wires::route(&self.layout, from, to)
     }
 
-    /// Treats each acceptor as its whole row, and the row of chosen values as a part of the last
-    /// one.
     fn wall(&self, sides: &[ProcessSet]) -> Vec<Way> {
-        let Layout { stage, table, chosen, .. } = &self.layout;
-        let mut rows = stage.clone();
-        for id in self.setup.with_role(Role::Acceptor) {
-            let row = &mut rows.cards[id.index()];
-            let bottom = if row.bottom() == chosen.y { table.bottom() } else { row.bottom() };
-            let top = if row.y == table.y + self.layout.scale.header { table.y } else { row.y };
-            *row = rect(table.x, top, table.size.width, bottom - top);
-        }
-        wall::between_cells(&rows, sides)
+        wall::between_cells(&self.layout.cells(), sides)
+    }
+
+    fn links(&self, trace: &Trace) -> Vec<Pair> {
+        let setup = &trace.setup;
+        let is_meshed = setup.workers().into_iter().count() <= MAX_MESHED;
+
+        let mut pairs = if is_meshed { mesh(setup) } else { links(trace) };
+        pairs.retain(|Pair(a, b)| !setup.share_host(*a, *b));
+        pairs
+    }
+
+    fn joins_machines(&self) -> bool {
+        true
+    }
+
+    fn density(&self, id: ProcessId) -> Density {
+        self.layout.density(id)
+    }
+
+    fn controls(&self, id: ProcessId) -> Option<Controls> {
+        Some(self.layout.controls(id))
     }
 }
 
 impl Paxos {
-    /// Returns a card with a state in words. The smallest cards have only an icon, so its body
-    /// repeats the words.
-    fn card(
+    /// Returns a process's section of its machine's card.
+    fn section(
         &self,
         id: ProcessId,
-        class: &'static str,
-        state: (Tone, String),
-        mut body: Vec<Part>,
+        state: Option<(Tone, String)>,
+        body: Vec<Part>,
     ) -> (ProcessId, Card) {
-        if self.layout.stage.density == Density::Micro {
-            let name = Part::text("node-name", self.setup.display_name(id));
-            body.insert(0, Part::group("node-words", [name, Part::text("node-state", &state.1)]));
-        }
-        (id, Card { class, state: Some(state), body })
-    }
-
-    /// Returns the lines that join each column to its participant, as an SVG path.
-    fn stems(&self) -> String {
-        let Layout { stage, table, columns, .. } = &self.layout;
-        let own = columns.iter().filter(|column| column.participants.len() == 1);
-        let stem = |id| {
-            let (x, y) = (stage.card(id).center().x, stage.card(id).y);
-            Route::straight(Point { x, y: table.bottom() }, Point { x, y }).path()
+        let machine = self.layout.machine(id);
+        let class = match (Some(id), machine.is_shared()) {
+            (id, false) if id == machine.database => "database",
+            (id, true) if id == machine.database => "database is-section",
+            (id, false) if id == machine.acceptor => "acceptor",
+            (id, true) if id == machine.acceptor => "acceptor is-section",
+            (_, false) => "leader",
+            (_, true) => "leader is-section",
         };
-        own.flat_map(|column| column.participants).map(stem).collect()
+        (id, Card { class, state, body })
     }
+}
+
+/// Returns the outline of a machine with several processes, in the colour of its leader or else of
+/// its acceptor.
+fn frame(machine: &Machine, cards: &[(ProcessId, Card)]) -> Part {
+    let speaker = machine.leader.or(machine.acceptor);
+    let card = cards.iter().find(|(id, _)| Some(*id) == speaker);
+    let tone = card.and_then(|(_, card)| card.state.as_ref()).map_or(Tone::Idle, |state| state.0);
+    Part::text("machine", "").with(tone.class()).at(machine.place)
+}
+
+/// Returns the pairs of processes that can exchange messages.
+fn mesh(setup: &Setup) -> Vec<Pair> {
+    let role = |id: ProcessId| setup.processes[id.index()].role;
+    let all = setup.ids().flat_map(|a| setup.ids().map(move |b| Pair(a, b)));
+    all.filter(|Pair(a, b)| a < b && (role(*a) != role(*b) || role(*a) == Role::Coordinator))
+        .collect()
 }

@@ -287,7 +287,7 @@ pub fn groups(
         (Page::Partition(side), _) => vec![of_link::partition(&around, ProcessId(0), side)],
         (Page::Root | Page::More, Selection::Process(id)) => of_process::groups(&around, id),
         (Page::Root | Page::More, Selection::Message(id)) => of_message::groups(&around, id),
-        (Page::Root | Page::More, Selection::Link(a, b)) => of_link::groups(&around, a, b),
+        (Page::Root | Page::More, Selection::Link(a, b)) => of_link::groups(&around, a, b, request),
         (Page::Root | Page::More, Selection::None) => {
             vec![Group::new("Network", vec![around.heal()])]
         }

@@ -1,14 +1,54 @@
 //! Menu entries for a link, and the partition editor.
 
 use coordinator_core::{
+    analysis::stored_votes::StoredVotes,
     event::Event,
     protocol::{ProcessId, ProcessSet},
     scenario::{Fault, MessageRef, Trigger},
 };
 
 use super::entries::{Act, Around, Entry, Group, Page};
+use crate::run::store::{Action, MenuRequest, Selection};
 
-pub(super) fn groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Group> {
+pub(super) fn groups(
+    around: &Around<'_>,
+    a: ProcessId,
+    b: ProcessId,
+    request: MenuRequest,
+) -> Vec<Group> {
+    shared_wire(around, a, b, request).into_iter().chain(own_groups(around, a, b)).collect()
+}
+
+/// Returns the entries for the whole wire, if the picture draws other links on the same line.
+fn shared_wire(
+    around: &Around<'_>,
+    a: ProcessId,
+    b: ProcessId,
+    request: MenuRequest,
+) -> Option<Group> {
+    let setup = &around.run.trace.setup;
+    let (from, to) = (around.machine(a), around.machine(b));
+    if !StoredVotes::applies(setup) || from == to || from.len() + to.len() == 2 {
+        return None;
+    }
+
+    let links = from.into_iter().flat_map(|a| to.into_iter().map(move |b| (a, b)));
+    let is_open = |(a, b)| around.world.connected(a, b) || around.world.connected(b, a);
+    let cut =
+        Entry::now("cut-wire", "Cut the whole wire", Fault::Cut { from, to, both_ways: true })
+            .unless((!links.clone().any(is_open)).then(|| "The wire is already cut".into()));
+
+    let role = |id: ProcessId| setup.processes[id.index()].role;
+    let can_talk = |a, b| role(a) != role(b) || role(a).leads();
+    let others = links.filter(|link| *link != (a, b) && can_talk(link.0, link.1)).map(|(a, b)| {
+        let label = format!("Link between {} and {}…", around.name(a), around.name(b));
+        let target = Selection::Link(a.min(b), a.max(b));
+        Entry::act("other-link", label, Action::OpenMenu(MenuRequest { target, ..request }))
+    });
+    Some(Group::new("Between the two machines", [cut].into_iter().chain(others).collect()))
+}
+
+fn own_groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Group> {
     let shares_host = around.run.trace.setup.share_host(a, b);
     let local = shares_host
         .then(|| "These processes share a machine, so their link cannot fail".to_string());
@@ -94,4 +134,28 @@ pub(super) fn partition(around: &Around<'_>, of: ProcessId, side: ProcessSet) ->
 
 fn short(around: &Around<'_>, set: ProcessSet) -> String {
     if set.len() > 6 { format!("{} processes", set.len()) } else { around.names(set) }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::entry;
+
+    use super::*;
+    use crate::run::model::run::Run;
+
+    fn wire(id: &str, a: &str, b: &str) -> Option<Vec<String>> {
+        let run = Run::of(&entry(id).unwrap().scenario());
+        let around = Around { run: &run, cursor: 0, world: run.trace.snapshot(0), past_of: None };
+        let [a, b] = [a, b].map(|name| run.trace.setup.named(name).unwrap());
+
+        let group = shared_wire(&around, a, b, MenuRequest::new(Selection::Link(a, b), 0, 0))?;
+        Some(group.entries.into_iter().map(|entry| entry.label).collect())
+    }
+
+    #[test]
+    fn a_wire_with_several_links_is_cut_whole_or_leads_to_each() {
+        let entries = wire("paxos-commit-happy", "p1", "a1").unwrap();
+        assert_eq!(entries, ["Cut the whole wire", "Link between Inventory and Checkout…"]);
+        assert_eq!(wire("paxos-commit-happy", "p1", "a2"), None);
+    }
 }

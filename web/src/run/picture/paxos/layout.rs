@@ -1,286 +1,376 @@
-//! Places the leaders, the table of votes and the participants of Paxos Commit.
+//! Places the machines of Paxos Commit.
+//!
+//! The upper row has the machines without a database. A leader's card is taller than an acceptor's,
+//! so the wires between them run in the space above the acceptors.
 
 use coordinator_core::{
     num::bounded,
-    protocol::{ProcessSet, Role, Setup},
+    protocol::{ProcessId, ProcessSet, Role, Setup},
 };
 
+use super::text_box::TextBox;
 use crate::run::{
     diagram::{
-        Rect, Size,
+        Point, Rect, Size,
         nodes::{Density, StageLayout},
     },
-    picture::{Room, rect},
+    picture::{Controls, Room, rect, tenths},
 };
 
 /// A room below this height does not grow with its content.
 const LOW: i32 = 270;
-/// The width from which a room has the table's optional parts, and longer words in the rows'
-/// headings.
-const WIDE: i32 = 640;
-/// The space above the leaders and below the participants.
 const MARGIN: i32 = 4;
+/// The width of the outline of a machine.
+const BORDER: i32 = 2;
+/// The least width of a card that shows its name and state in words.
+const WORDED: i32 = 62;
+/// The same for an acceptor whose name may take two lines.
+const WORDED_IF_TALL: i32 = 54;
+/// The least width of a card with a power button.
+const POWERED: i32 = 39;
+/// The least width of any card.
+const NARROWEST: i32 = 26;
+const POWER: i32 = 26;
+/// The height by which a power button on the top edge rises above its card.
+const POWER_RISE: i32 = 22;
+/// The height of a row of a database's full card.
+const ROW: i32 = 30;
+const VOTE: Size = Size { width: 84, height: 24 };
 
 /// The positions of everything in the picture.
 #[derive(Clone, Debug)]
 pub(super) struct Layout {
-    /// The cards. That of an acceptor is the heading of its row.
+    /// The section of each process.
     pub(super) stage: StageLayout,
     pub(super) scale: Scale,
-    pub(super) table: Rect,
-    /// The columns of votes: one for each participant, or one for all if they are too many.
-    pub(super) columns: Vec<Column>,
-    /// The row of chosen values.
-    pub(super) chosen: Rect,
+    pub(super) machines: Vec<Machine>,
 }
 
-/// A column of the table.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Column {
-    pub(super) participants: ProcessSet,
-    /// The left edge of its cells.
-    pub(super) x: i32,
-    pub(super) width: i32,
+/// The processes that crash together, and their card.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Machine {
+    pub(super) database: Option<ProcessId>,
+    pub(super) leader: Option<ProcessId>,
+    pub(super) acceptor: Option<ProcessId>,
+    pub(super) place: Rect,
 }
 
-/// The sizes of one way to draw the picture, in pixels.
+impl Machine {
+    /// Returns the machines of a run, in the order of their first processes.
+    fn all(setup: &Setup) -> Vec<Self> {
+        let mut hosts: Vec<_> = setup.ids().map(|id| setup.on_host_of(id)).collect();
+        hosts.sort_by_key(|host| host.into_iter().next());
+        hosts.dedup();
+
+        let machine = |host: ProcessSet| {
+            let with = |role| setup.with_role(role).into_iter().find(|id| host.contains(*id));
+            Self {
+                database: with(Role::Participant),
+                leader: with(Role::Coordinator),
+                acceptor: with(Role::Acceptor),
+                place: Rect::default(),
+            }
+        };
+        hosts.into_iter().map(machine).collect()
+    }
+
+    /// Returns the processes, from the top of the card to its bottom.
+    fn processes(self) -> impl Iterator<Item = ProcessId> {
+        [self.database, self.leader, self.acceptor].into_iter().flatten()
+    }
+
+    pub(super) fn is_shared(self) -> bool {
+        self.processes().count() > 1
+    }
+}
+
+/// One way to draw the picture.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Scale {
-    pub(super) density: Density,
+    /// The level of detail of the databases.
+    density: Density,
     font: i32,
-    /// The distance between two parallel lines.
-    pub(super) lane: i32,
-    /// The space on each side of the table, in which lines pass it.
-    pub(super) side: i32,
-    /// The space beside a cell, in which votes reach it.
-    pub(super) inset: i32,
-    /// The width of the rows' headings, each with a name, a state and a power button.
-    heading: i32,
-    /// The width of the column of promises, or 0 if it is left out.
-    pub(super) promises: i32,
-    /// The least and the greatest width of a participant's card.
-    widths: (i32, i32),
-    /// The gap between two participants.
-    pub(super) gutter: i32,
-    leader: i32,
-    /// The height of the columns' headings, or 0 if they are left out.
-    pub(super) header: i32,
-    /// The least height of a row.
-    row: i32,
-    participant: i32,
-    /// The least gaps above and below the table.
-    gaps: (i32, i32),
+    /// Whether every state has only one line, and an acceptor's slots have no names.
+    pub(super) is_low: bool,
+    /// The spare height that the leaders take, to leave more room for labels between them.
+    lift: i32,
 }
 
 impl Scale {
-    const fn full(font: i32) -> Self {
-        Self {
-            density: Density::Full,
-            font,
-            lane: font / 3,
-            side: font * 5 / 2,
-            inset: font * 2,
-            heading: font * 13,
-            promises: font * 11 / 2,
-            widths: (font * 25 / 2, font * 16),
-            gutter: font * 3 / 2,
-            leader: font * 41 / 10 + 4,
-            header: font * 3 / 2,
-            row: font * 5 / 2,
-            participant: font * 13 / 2,
-            gaps: (font * 3 + 2, font * 7 / 2),
+    /// Returns the scales to try, the largest first.
+    fn all() -> impl Iterator<Item = Self> {
+        let kinds = [
+            (Density::Full, 12..=17, false),
+            (Density::Compact, 11..=14, false),
+            (Density::Dense, 11..=12, false),
+            (Density::Dense, 11..=11, true),
+            (Density::Micro, 11..=12, false),
+            (Density::Micro, 11..=11, true),
+        ];
+        kinds.into_iter().flat_map(|(density, fonts, is_low)| {
+            fonts.rev().map(move |font| Self { density, font, is_low, lift: 0 })
+        })
+    }
+
+    /// Returns the least and the greatest width of a database's card.
+    fn widths(self) -> (i32, i32) {
+        match self.density {
+            Density::Full => ((self.font * 23 / 2).max(150), self.font * 17),
+            Density::Compact => (self.font * 8, self.font * 14),
+            Density::Dense => (WORDED, 170),
+            Density::Micro => (36, WORDED - 1),
         }
     }
 
-    /// Returns a scale with small cards. It has the table's optional parts if the room is wide.
-    const fn small(density: Density, font: i32, room: Size) -> Self {
-        let is_wide = room.width >= WIDE;
-        let (widths, participant) = match density {
-            Density::Full | Density::Compact => ((font * 7, font * 16), font * 11 / 2),
-            Density::Dense => ((66, 96), 44),
-            Density::Micro => ((38, 46), 30),
-        };
-        Self {
-            density,
-            font,
-            lane: 3,
-            side: if is_wide { 30 } else { 15 },
-            inset: if is_wide { 20 } else { 12 },
-            heading: if is_wide { font * 14 } else { font * 17 / 2 },
-            promises: if is_wide { font * 11 / 2 } else { 0 },
-            widths,
-            gutter: if is_wide { 12 } else { 6 },
-            leader: if is_wide { font * 7 / 2 } else { font * 4 + 2 },
-            header: if is_wide { font * 3 / 2 } else { 0 },
-            row: if is_wide { font * 9 / 4 } else { font * 5 / 2 },
-            participant,
-            gaps: (font * 3, font * 3 + 2),
+    /// Returns the least width of a card in the upper row.
+    const fn least_upper_width(self) -> i32 {
+        match (self.density, self.font) {
+            (Density::Full, font) => font * 10 + 10,
+            (_, font @ 12..) => font * 7,
+            _ => NARROWEST,
         }
     }
 
-    /// Returns the scale for a low room, in which each row is one line.
-    const fn low(room: Size) -> Self {
-        let small = Self::small(Density::Dense, 11, room);
-        Self {
-            heading: if room.width >= WIDE { 226 } else { 124 },
-            leader: 32,
-            header: 0,
-            row: 16,
-            participant: 34,
-            gaps: (18, 24),
-            ..small
+    /// Returns the height that the power buttons need above cards of a width.
+    fn headroom(self, width: i32) -> i32 {
+        if self.density != Density::Full && width >= POWERED { POWER_RISE } else { 0 }
+    }
+
+    /// Returns the least gap between two cards of a row.
+    const fn gutter(self) -> i32 {
+        if matches!(self.density, Density::Full) { self.font } else { 6 }
+    }
+
+    /// Returns the least gap between the two rows, in which the labels of messages stand.
+    const fn gap(self) -> i32 {
+        if self.is_low { 32 } else { 52 + 9 * (self.font - 11) }
+    }
+
+    pub(super) const fn leader(self) -> i32 {
+        self.lift + if self.is_low { 32 } else { tenths(self.font, 42) + 2 }
+    }
+
+    const fn acceptor(self) -> i32 {
+        if self.is_low { 46 } else { tenths(self.font, 40) + 26 }
+    }
+
+    const fn database(self) -> i32 {
+        match self.density {
+            Density::Full => tenths(self.font, 38) + 2 * ROW + 2 * BORDER,
+            Density::Compact => tenths(self.font, 50) + 6,
+            Density::Dense | Density::Micro => 48,
         }
     }
 
-    /// Returns whether a row has room for only one line.
-    pub(super) const fn is_low(self) -> bool {
-        self.row < 2 * self.font
+    /// Returns the heights of a machine's sections, in the order of [`Machine::processes`].
+    fn sections(self, machine: Machine) -> impl Iterator<Item = i32> {
+        let database = machine.database.map(|_| self.database());
+        let leader = machine.leader.map(|_| self.leader());
+        [database, leader, machine.acceptor.map(|_| self.acceptor())].into_iter().flatten()
+    }
+
+    /// Returns the font size of states and votes, as the style sheet sets it.
+    fn small_font(self) -> i32 {
+        (self.font * 85 / 100).max(10)
     }
 }
 
 impl Layout {
-    /// Returns the layout with the largest cards that fit. It prefers a column for each
-    /// participant.
+    /// Returns the layout with the largest cards that fit. The databases take several lines only if
+    /// the narrowest cards do not fit in one.
     pub(super) fn new(setup: &Setup, Room { size, whole }: Room) -> Option<Self> {
-        let small = |density, font| Scale::small(density, font, size);
-        let full = (12..=17).rev().map(Scale::full);
-        let compact = (11..=14).rev().map(|font| small(Density::Compact, font));
-        let [dense, micro] = [Density::Dense, Density::Micro].map(|density| small(density, 11));
-        let mut scales: Vec<_> =
-            full.chain(compact).chain([dense]).map(|scale| (scale, false)).collect();
-        scales.extend([(dense, true), (micro, true)]);
-
-        let fitting =
-            |(scale, is_summed): &(Scale, bool)| Self::at(setup, size, *scale, *is_summed);
+        let machines = Machine::all(setup);
+        let with = |may_wrap| {
+            let machines = &machines;
+            Scale::all().filter_map(move |scale| Self::at(machines, size, scale, may_wrap))
+        };
         let fits = |layout: &Self| layout.stage.size.height <= size.height;
-        let may_grow = !whole && size.height >= LOW;
-        let has_columns = fitting(&(dense, false)).is_some();
-        // One column for all saves width, not height.
-        scales.retain(|(_, is_summed)| *is_summed != has_columns);
 
-        if !may_grow {
-            let low = Scale::low(size);
-            let low_micro = Scale {
-                density: micro.density,
-                widths: (36, micro.widths.1),
-                participant: 30,
-                heading: low.heading.max(160),
-                ..low
-            };
-            scales.extend([(low, false), (low_micro, true)]);
-        }
-
-        let mut layouts = scales.iter().filter_map(fitting);
-        layouts.clone().find(fits).or_else(|| layouts.next_back().filter(|_| may_grow))
+        let may_wrap = with(false).next().is_none();
+        let tallest = || with(may_wrap).filter(|layout| whole || !layout.scale.is_low);
+        let lowest = || tallest().min_by_key(|layout| layout.stage.size.height);
+        let grown = || lowest().filter(|_| size.height >= LOW);
+        with(may_wrap).find(fits).or_else(grown)
     }
 
     /// Returns the layout at one scale, which may be taller than the room, or `None` if the room is
     /// too narrow.
-    fn at(setup: &Setup, room: Size, scale: Scale, is_summed: bool) -> Option<Self> {
-        let Scale { font, side, heading, promises, widths, gutter, .. } = scale;
-        let participants = setup.workers();
-        let acceptors = setup.with_role(Role::Acceptor);
-        let count = bounded::<i32>(participants.len());
-        let rows = bounded::<i32>(acceptors.len()) + 1;
+    fn at(machines: &[Machine], room: Size, scale: Scale, may_wrap: bool) -> Option<Self> {
+        let (mut lower, mut upper): (Vec<Machine>, Vec<_>) =
+            machines.iter().partition(|machine| machine.database.is_some());
+        let (least, most) = scale.widths();
+        let gutter = scale.gutter();
+        let whole = room.width - 2 * MARGIN;
 
-        let free = room.width - 2 * side - heading - promises;
-        // A few columns leave the table wide enough for both leaders.
-        let pitch = (free / count).min((widths.1 + gutter).max(font * 30 / count));
-        let is_narrow = if is_summed { free < font * 11 } else { pitch < widths.0 + gutter };
-        if is_narrow {
+        let above = Columns::new(whole, bounded(upper.len()), gutter, scale.font * 14);
+        let count = bounded::<i32>(lower.len());
+        let lines = if may_wrap { lines(count, (whole + gutter) / (least + gutter)) } else { 1 };
+        let across = (count + lines - 1) / lines;
+        // Several lines have no room for power buttons between them.
+        let below = Columns::new(whole, across, gutter, if lines > 1 { POWERED - 1 } else { most });
+        if below.width < least || above.width < scale.least_upper_width() {
             return None;
         }
 
-        let votes = if is_summed { free } else { pitch * count };
-        let width = heading + votes + promises;
-        let across = if is_summed { (width / (widths.0 + gutter)).min(count) } else { count };
-        let lines = (count + across - 1) / across;
-        let line = scale.participant + gutter;
+        let top = scale.headroom(above.width).max(2 * MARGIN);
+        let between = gutter + scale.headroom(below.width);
+        let gap = scale.gap() + scale.headroom(below.width) / 2;
+        let tower = |scale: Scale| scale.leader() + scale.acceptor();
+        let height = |machine: &Machine| scale.sections(*machine).sum::<i32>();
+        let line = lower.iter().map(height).max()? + between;
+        let needed = top + tower(scale) + gap + lines * line - between + MARGIN;
 
-        let top = MARGIN + if scale.density == Density::Micro { 0 } else { font / 2 };
-        let fixed = top + scale.leader + scale.header + lines * line - gutter + 2 * MARGIN;
-        let spare = (room.height - fixed - scale.gaps.0 - scale.gaps.1 - rows * scale.row).max(0);
-        let row = scale.row + (spare / 2 / rows).min(font * 3 / 4);
-        let spare = spare - (row - scale.row) * rows;
-        let wider = (spare / 2).min(font);
-        let top = top + spare / 2 - wider;
+        // Spare height goes to the two spaces for labels, and then to the margins.
+        let spare = (room.height - needed).max(0);
+        let is_leader_above = lower.iter().all(|machine| machine.leader.is_none());
+        let lift = if is_leader_above { (spare / 3).min(24) } else { 0 };
+        let wider = (spare - lift).min(scale.font * 7);
+        let top = top + (spare - lift - wider) / 2;
+        let scale = Scale { lift, ..scale };
+        let tower = tower(scale);
 
-        let table = rect(
-            (room.width - width) / 2,
-            top + scale.leader + scale.gaps.0 + wider,
-            width,
-            scale.header + rows * row,
-        );
-        let below = table.bottom() + scale.gaps.1 + wider;
-
-        let mut cards = vec![Rect::default(); setup.processes.len()];
-        for (id, card) in setup.leaders().into_iter().zip(leaders(table, top, scale)) {
-            cards[id.index()] = card;
+        for (nth, machine) in (0..).zip(&mut upper) {
+            let own = if machine.leader.is_some() { tower } else { scale.acceptor() };
+            machine.place = above.card(nth, top + tower - own, own);
         }
-        for (nth, id) in (0..).zip(acceptors) {
-            cards[id.index()] = rect(table.x, table.y + scale.header + nth * row, heading, row);
+        for (nth, machine) in (0..).zip(&mut lower) {
+            let y = top + tower + gap + wider + nth / across * line;
+            machine.place = below.card(nth % across, y, height(machine));
         }
 
-        let (left, pitch) =
-            if is_summed { (table.x, width / across) } else { (table.x + heading, pitch) };
-        let card = (pitch - gutter).min(widths.1);
-        for (nth, id) in (0..).zip(participants) {
-            let x = left + nth % across * pitch + (pitch - card) / 2;
-            cards[id.index()] = rect(x, below + nth / across * line, card, scale.participant);
-        }
-
-        let height = room.height.max(below + lines * line - gutter + 2 * MARGIN);
-        let size = Size { height, ..room };
-        let stage = StageLayout { size, density: scale.density, font, cards, machines: Vec::new() };
-        let all = Some(rect(table.x + heading, 0, votes - gutter, 0)).filter(|_| is_summed);
-        let chosen = rect(table.x, table.bottom() - row, width, row);
-        Some(Self {
-            columns: columns(&stage, participants, all, scale),
-            stage,
-            scale,
-            table,
-            chosen,
-        })
+        upper.extend(lower);
+        Some(Self::of(upper, scale, Size { height: room.height.max(needed), ..room }))
     }
 
-    /// Returns the box of a column's cell in the row that has this heading.
-    pub(super) const fn cell(&self, row: Rect, column: Column) -> Rect {
-        let padding = if self.scale.is_low() { 1 } else { row.size.height / 10 };
-        rect(column.x, row.y + padding, column.width, row.size.height - 2 * padding)
+    /// Divides the placed machines into sections.
+    fn of(machines: Vec<Machine>, scale: Scale, size: Size) -> Self {
+        let mut cards =
+            vec![Rect::default(); machines.iter().flat_map(|it| it.processes()).count()];
+
+        for machine in &machines {
+            let whole = machine.place;
+            let mut y = whole.y;
+            for (id, height) in machine.processes().zip(scale.sections(*machine)) {
+                let top = y.max(whole.y + BORDER);
+                y += height;
+                let bottom = y.min(whole.bottom() - BORDER);
+                let section =
+                    rect(whole.x + BORDER, top, whole.size.width - 2 * BORDER, bottom - top);
+                cards[id.index()] = if machine.is_shared() { section } else { whole };
+            }
+        }
+
+        let Scale { density, font, .. } = scale;
+        let stage = StageLayout { size, density, font, cards, machines: Vec::new() };
+        Self { stage, scale, machines }
+    }
+
+    /// Returns the machine of a process.
+    pub(super) fn machine(&self, id: ProcessId) -> Machine {
+        let own = self.machines.iter().find(|machine| machine.processes().any(|it| it == id));
+        own.copied().unwrap_or_default()
+    }
+
+    /// Returns the level of detail of a process's section.
+    pub(super) fn density(&self, id: ProcessId) -> Density {
+        let machine = self.machine(id);
+        let worded = if self.scale.is_low { WORDED } else { WORDED_IF_TALL };
+        match machine.place.size.width {
+            _ if machine.database == Some(id) => self.scale.density,
+            width if width < worded => Density::Micro,
+            _ => Density::Dense,
+        }
+    }
+
+    /// Returns the places of a process's controls. The topmost section has the machine's power
+    /// button.
+    pub(super) fn controls(&self, id: ProcessId) -> Controls {
+        let machine = self.machine(id);
+        let card = machine.place;
+        let power = match card.size.width {
+            _ if machine.processes().next() != Some(id) => None,
+            ..POWERED => None,
+            _ if self.scale.density == Density::Full => {
+                Some((card.right() - 4 - POWER, card.y + 4))
+            }
+            _ => Some((card.right() + 2 - POWER, card.y - POWER_RISE)),
+        };
+
+        let has_vote = machine.database == Some(id) && self.scale.density == Density::Full;
+        let row = self.stage.card(id).bottom() - BORDER - 2 * ROW;
+        let vote = Rect { x: card.right() - 10 - VOTE.width, y: row + 4, size: VOTE };
+        Controls {
+            power: power.map(|(x, y)| rect(x, y, POWER, POWER)),
+            vote: has_vote.then_some(vote),
+        }
+    }
+
+    /// Returns the point at which wires reach the top edge of a machine, beside its power button.
+    pub(super) fn inlet(&self, machine: Machine) -> Point {
+        let card = machine.place;
+        let power = machine.processes().next().and_then(|id| self.controls(id).power);
+        let beside = power.filter(|it| it.y < card.y).map_or(i32::MAX, |it| it.x - 6);
+        Point { x: card.center().x.min(beside), y: card.y }
+    }
+
+    /// Returns a line of small text across a process's section.
+    pub(super) fn line(&self, id: ProcessId) -> TextBox {
+        let padding = if self.scale.density == Density::Full { 20 } else { 6 };
+        let width = self.stage.card(id).size.width - padding;
+        TextBox { width, lines: 1, font: self.scale.small_font() }
+    }
+
+    /// Returns the space for the state of a process, which has `lines` lines.
+    pub(super) fn state(&self, id: ProcessId, lines: i32) -> TextBox {
+        let line = self.line(id);
+        let card = self.machine(id).place;
+        let is_beside = self.controls(id).power.is_some_and(|it| it.y > card.y);
+        let width = if is_beside { line.width - POWER + 4 } else { line.width };
+        TextBox { width, lines, ..line }
+    }
+
+    /// Returns the layout in which every process fills its machine's place in its row, so that a
+    /// wall never separates the sections of a card.
+    pub(super) fn cells(&self) -> StageLayout {
+        let mut cells = self.stage.clone();
+        for machine in &self.machines {
+            let own = machine.place;
+            let row = self.machines.iter().map(|other| other.place);
+            let row = row.filter(|other| other.y < own.bottom() && own.y < other.bottom());
+            let tallest = row.max_by_key(|other| other.size.height).unwrap_or(own);
+
+            for id in machine.processes() {
+                cells.cards[id.index()] =
+                    rect(own.x, tallest.y, own.size.width, tallest.size.height);
+            }
+        }
+        cells
     }
 }
 
-/// Returns the cards of the two leaders, each above its half of the table.
-fn leaders(table: Rect, y: i32, scale: Scale) -> [Rect; 2] {
-    let font = scale.font;
-    let whole = table.size.width;
-    // The gap has room for the label of a message between them, unless that would squeeze their
-    // text.
-    let gap = (whole / 8).min(font * 7);
-    let width = ((whole - gap) / 2).min(font * 18);
-    let middle = table.center().x;
-    [middle - gap / 2 - width, middle + gap / 2].map(|x| rect(x, y, width, scale.leader))
+/// Returns the number of lines for `count` cards, of which `across` fit in one.
+fn lines(count: i32, across: i32) -> i32 {
+    let across = across.max(1);
+    (count + across - 1) / across
 }
 
-/// Returns a column above each participant's card, or one column above `all`.
-fn columns(
-    stage: &StageLayout,
-    participants: ProcessSet,
-    all: Option<Rect>,
-    scale: Scale,
-) -> Vec<Column> {
-    let column = |participants, card: Rect| {
-        let right = if scale.density == Density::Full { scale.inset } else { 0 };
-        Column {
-            participants,
-            x: card.x + scale.inset,
-            width: card.size.width - scale.inset - right,
-        }
-    };
-    match all {
-        Some(all) => vec![column(participants, all)],
-        None => {
-            participants.into_iter().map(|id| column(ProcessSet::one(id), stage.card(id))).collect()
-        }
+/// Equal cards that are spread over the width of the picture.
+#[derive(Clone, Copy)]
+struct Columns {
+    left: i32,
+    pitch: i32,
+    width: i32,
+}
+
+impl Columns {
+    fn new(whole: i32, count: i32, gutter: i32, greatest: i32) -> Self {
+        let count = count.max(1);
+        let pitch = ((whole + gutter) / count).min(greatest * 3 / 2);
+        let width = (pitch - gutter).min(greatest);
+        Self { left: MARGIN + (whole - pitch * (count - 1) - width) / 2, pitch, width }
+    }
+
+    const fn card(self, nth: i32, y: i32, height: i32) -> Rect {
+        rect(self.left + nth * self.pitch, y, self.width, height)
     }
 }

@@ -1,104 +1,134 @@
 //! Describes the states of the leaders and the acceptors in words.
 
 use coordinator_core::{
-    analysis::stored_votes::{Acceptor, Activity, Leader},
+    analysis::stored_votes::{Acceptor, Activity, Custody, Leader, StoredVotes},
     protocol::{Decision, ProcessId, ProcessSet},
 };
 
+use super::text_box::TextBox;
 use crate::run::{model::at_cursor::AtCursor, picture::Tone};
 
 /// Returns the colour and the state of a leader.
-pub(super) fn leader(at: &AtCursor, leader: &Leader) -> (Tone, String) {
+pub(super) fn leader(at: &AtCursor, leader: &Leader, room: TextBox) -> (Tone, String) {
     let ballot = leader.ballot.unwrap_or(0);
-    let tone =
-        |decision| if decision == Decision::Commit { Tone::Committed } else { Tone::Aborted };
-
     if !at.snapshot.processes[leader.id.index()].up {
-        let words = match leader.activity {
+        let long = match leader.activity {
             Activity::Decided(decision) => format!("Decided to {}, crashed", decision.name()),
             Activity::Collecting | Activity::Asked => "Leader, crashed".into(),
             Activity::Reading | Activity::Proposing => format!("Crashed in ballot {ballot}"),
             _ => "Crashed".into(),
         };
-        return (Tone::Down, words);
+        return (Tone::Down, room.choose(&[&long, "Crashed"]));
     }
 
     let is_first = at.run.trace.setup.leaders().into_iter().next() == Some(leader.id);
+    let plain = |tone, wordings: &[&str]| (tone, room.choose(wordings));
+    let in_ballot = |tone, doing: &str, short: &str| {
+        let wordings = [format!("Ballot {ballot}: {doing}"), format!("Ballot {ballot}: {short}")];
+        plain(tone, &[&wordings[0], &wordings[1], &format!("Ballot {ballot}")])
+    };
+    let knows = |decision, long: &str| match decision {
+        Decision::Commit => plain(Tone::Committed, &[&format!("{long} commit"), "Committed"]),
+        Decision::Abort => plain(Tone::Aborted, &[&format!("{long} abort"), "Aborted"]),
+    };
+
     match leader.activity {
-        Activity::Collecting => (Tone::Active, "Leader, waiting for votes".into()),
-        Activity::Asked => (Tone::Idle, "Leader, asked for votes".into()),
-        Activity::Reading => (Tone::Active, format!("Ballot {ballot}: reading votes")),
-        Activity::Proposing => (Tone::Active, format!("Ballot {ballot}: proposing votes")),
-        Activity::Overtaken => (Tone::Idle, format!("Ballot {ballot} rejected")),
-        Activity::Decided(decision) if ballot == 0 => {
-            (tone(decision), format!("Leader, decided to {}", decision.name()))
+        Activity::Collecting => {
+            plain(Tone::Active, &["Leader, waiting for votes", "Leader, waiting", "Waiting"])
         }
-        Activity::Decided(decision) => {
-            (tone(decision), format!("Ballot {ballot}: decided to {}", decision.name()))
+        Activity::Asked => plain(Tone::Idle, &["Leader, asked for votes", "Leader"]),
+        Activity::Reading => in_ballot(Tone::Active, "reading votes", "reading"),
+        Activity::Proposing => in_ballot(Tone::Active, "proposing votes", "proposing"),
+        Activity::Overtaken => {
+            plain(Tone::Idle, &[&format!("Ballot {ballot} rejected"), "Rejected"])
         }
-        Activity::Refused => (Tone::Aborted, "Got a NO, decided to abort".into()),
-        Activity::Told(decision) if ballot == 0 => {
-            (tone(decision), format!("Was told to {}", decision.name()))
-        }
-        Activity::Told(decision) => {
-            (tone(decision), format!("Led ballot {ballot}; told to {}", decision.name()))
-        }
-        _ if is_first && at.cursor == 0 => (Tone::Idle, "Leader".into()),
-        _ if is_first => (Tone::Idle, "Restarted, waiting".into()),
-        _ => (Tone::Idle, "Spare leader, waiting".into()),
+        Activity::Decided(decision) if ballot == 0 => knows(decision, "Leader, decided to"),
+        Activity::Decided(decision) => knows(decision, &format!("Ballot {ballot}: decided to")),
+        Activity::Refused => knows(Decision::Abort, "Got a NO, decided to"),
+        Activity::Told(decision) if ballot == 0 => knows(decision, "Was told to"),
+        Activity::Told(decision) => knows(decision, &format!("Led ballot {ballot}; told to")),
+        _ if is_first && at.cursor == 0 => plain(Tone::Idle, &["Leader"]),
+        _ if is_first => plain(Tone::Idle, &["Restarted, waiting", "Restarted"]),
+        _ => plain(Tone::Idle, &["Spare leader", "Spare"]),
     }
 }
 
-/// Returns the colour of an acceptor and the most important fact about it besides its votes.
-///
-/// A wide table has longer words, and a column for the promises.
+/// Returns the colour and the state of an acceptor: its trouble, if any, and its ballot once a
+/// leader has started a second one.
 pub(super) fn acceptor(
+    at: &AtCursor,
+    stored: &StoredVotes,
+    id: ProcessId,
+    acceptor: &Acceptor,
+    room: TextBox,
+) -> (Tone, String) {
+    let databases = at.run.trace.setup.workers();
+    let mut held = databases.into_iter().filter_map(|database| acceptor.vote(database));
+    let newest = held.next();
+
+    let has_ballots = stored.leaders().iter().any(|leader| leader.ballot > Some(0));
+    let ballot = newest.map_or(acceptor.promised, |(vote, _)| vote.ballot);
+    let promised = acceptor.promised.max(acceptor.broken_promise.unwrap_or(0));
+
+    if let Some((tone, long, short)) = trouble(at, id, acceptor) {
+        let [a, b] = [&*long, short].map(|words| format!("{words}, ballot {ballot}"));
+        let wordings: &[&str] = match tone {
+            _ if !has_ballots || newest.is_none() => &[&long, short],
+            // A mistake matters more than the ballot.
+            Tone::Wrong => &[&a, &long, short],
+            _ => &[&a, &b, &long, short],
+        };
+        return (tone, room.choose(wordings));
+    }
+
+    let words = match newest.map(|(_, custody)| custody) {
+        Some(Custody::Received) => room.choose(&["Not stored yet", "Unstored"]),
+        Some(Custody::Unsaved) => room.choose(&["Confirmed, but not on disk", "Unsaved"]),
+        Some(_) if promised > ballot => room.choose(&[
+            &format!("Ballot {ballot}, promised {promised}"),
+            &format!("Promised {promised}"),
+        ]),
+        Some(_) if has_ballots => {
+            room.choose(&[&format!("Stored in ballot {ballot}"), &format!("Ballot {ballot}")])
+        }
+        Some(_) => room.choose(&["Votes stored", "Stored"]),
+        None if promised > 0 => {
+            room.choose(&[&format!("Promised ballot {promised}"), &format!("Promised {promised}")])
+        }
+        None => room.choose(&["No votes stored", "No votes"]),
+    };
+    (Tone::Idle, words)
+}
+
+/// Returns what is wrong with an acceptor, as a colour, a phrase and a shorter one.
+fn trouble(
     at: &AtCursor,
     id: ProcessId,
     acceptor: &Acceptor,
-    is_wide: bool,
-) -> (Tone, String) {
+) -> Option<(Tone, String, &'static str)> {
     let setup = &at.run.trace.setup;
     let now = &at.snapshot;
-    let words = |long: String, short: &str| if is_wide { long } else { short.into() };
     let is_cut = |other: &ProcessId| {
         let is_linked = now.connected(id, *other) && now.connected(*other, id);
         !is_linked && !setup.share_host(id, *other)
     };
     let unreached: ProcessSet = setup.leaders().into_iter().filter(is_cut).collect();
-    let mate = setup
-        .on_host_of(id)
-        .into_iter()
-        .find(|other| *other != id)
-        .map(|other| setup.display_name(other));
-    let has_lost = acceptor.lost_log || acceptor.lost_unsaved;
 
-    if !now.processes[id.index()].up {
-        let long = match mate {
-            _ if has_lost => "Crashed, lost its votes".into(),
-            Some(mate) => format!("Crashed with {mate}"),
-            None => "Crashed".into(),
-        };
-        (Tone::Down, words(long, "Crashed"))
+    Some(if !now.processes[id.index()].up {
+        let has_lost = acceptor.lost_log || acceptor.lost_unsaved;
+        let long = if has_lost { "Crashed, lost its votes" } else { "Crashed" };
+        (Tone::Down, long.into(), "Crashed")
     } else if acceptor.broken_promise.is_some() {
-        (Tone::Wrong, words("Broke its promise".into(), "Broke promise"))
+        (Tone::Wrong, "Broke its promise".into(), "Broke rule")
     } else if acceptor.lost_log {
-        (Tone::Wrong, "Lost its log".into())
+        (Tone::Wrong, "Lost its log".into(), "Lost log")
     } else if acceptor.lost_unsaved {
-        (Tone::Wrong, words("Lost confirmed votes".into(), "Lost votes"))
+        (Tone::Wrong, "Lost confirmed votes".into(), "Lost votes")
     } else if unreached == setup.leaders() {
-        (Tone::InDoubt, words("Cut off from leaders".into(), "Cut off"))
-    } else if !unreached.is_empty() {
-        (
-            Tone::InDoubt,
-            words(format!("Cut off from {}", setup.display_names(unreached)), "Link cut"),
-        )
-    } else if acceptor.promised > 0 && !is_wide {
-        (Tone::Idle, format!("Promised {}", acceptor.promised))
-    } else if acceptor.has_restarted {
-        (Tone::Idle, words("Crashed and restarted".into(), "Restarted"))
+        (Tone::InDoubt, "Cut off from leaders".into(), "Cut off")
+    } else if unreached.is_empty() {
+        return None;
     } else {
-        let long = mate.map_or_else(|| "Up".into(), |mate| format!("On {mate}’s machine"));
-        (Tone::Idle, words(long, "Up"))
-    }
+        (Tone::InDoubt, format!("Cut off from {}", setup.display_names(unreached)), "Link cut")
+    })
 }

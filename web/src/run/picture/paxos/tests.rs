@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     protocols::ProtocolId,
-    scenario::{Draft, LIBRARY, entry},
+    scenario::{Draft, entry},
 };
 
 use super::*;
@@ -12,176 +12,200 @@ use crate::run::diagram::{Rect, Size};
 
 /// Play on two desktops and a phone, and panes of Compare and of a lesson.
 const ROOMS: [(i32, i32); 6] =
-    [(1_028, 557), (907, 405), (372, 290), (372, 420), (560, 300), (400, 200)];
+    [(1_028, 557), (837, 340), (372, 290), (372, 420), (560, 300), (400, 200)];
 
-fn room(width: i32, height: i32, whole: bool) -> Room {
-    Room { size: Size { width, height }, whole }
+fn room(width: i32, height: i32) -> Room {
+    Room { size: Size { width, height }, whole: true }
 }
 
-fn setup(participants: u8, faults: u8) -> Setup {
-    let protocol = ProtocolId::named("paxos-commit").expect("it is in the registry");
-    Draft::new(protocol, participants).with_option("faults", faults).setup()
+fn setup(participants: u8, faults: u8, machines: u8) -> Option<Setup> {
+    let protocol = ProtocolId::named("paxos-commit").unwrap();
+    let draft = Draft::new(protocol, participants).with_option("faults", faults);
+    Some(draft.with_option("machines", machines).build().ok()?.setup())
 }
 
-/// Returns the layouts of the library's runs, and those of other sizes.
+/// Returns a setup for every F and placement, at several N.
+fn setups() -> Vec<Setup> {
+    let placed = |count, faults| (0..3).filter_map(move |machines| setup(count, faults, machines));
+    let sized = |count| (0..=4).flat_map(move |faults| placed(count, faults));
+    [1, 2, 3, 5, 8, 32].into_iter().flat_map(sized).collect()
+}
+
 fn layouts() -> Vec<(Setup, Layout)> {
-    let mut setups: Vec<_> =
-        LIBRARY.iter().map(|it| it.scenario().setup()).filter(StoredVotes::applies).collect();
-    setups.dedup_by(|a, b| a.processes == b.processes);
-    setups.extend(
-        [1, 2, 5, 8, 32].into_iter().flat_map(|count| [0, 1, 2].map(|it| setup(count, it))),
-    );
-    let rooms =
-        ROOMS.iter().flat_map(|(width, height)| [true, false].map(|it| room(*width, *height, it)));
-    let of_room =
-        |room| setups.iter().filter_map(move |it| Some((it.clone(), Layout::new(it, room)?)));
-    rooms.flat_map(of_room).collect()
+    let in_rooms = |setup: Setup| {
+        let layouts = ROOMS.map(|(width, height)| Layout::new(&setup, room(width, height)));
+        layouts.into_iter().flatten().map(move |layout| (setup.clone(), layout))
+    };
+    setups().into_iter().flat_map(in_rooms).collect()
 }
 
-/// Returns the pairs of processes that can exchange messages, in both directions.
-fn pairs(setup: &Setup) -> Vec<(ProcessId, ProcessId)> {
-    let role = |id: &ProcessId| setup.processes[id.index()].role;
-    let all = setup.ids().flat_map(|a| setup.ids().map(move |b| (a, b)));
-    all.filter(|(a, b)| a != b && (role(a) != role(b) || role(a).leads())).collect()
+fn run(id: &str) -> Rc<Run> {
+    Rc::new(Run::of(&entry(id).unwrap().scenario()))
 }
 
-/// Returns the words of each leader and acceptor, and of the row of chosen values, at the end of a
-/// run.
-fn ending(id: &str) -> Vec<String> {
-    let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
-    let picture = arrange(&run, room(1_028, 557, true)).expect("it fits");
-    let Drawing { cards, panels, .. } = picture.draw(&AtCursor::new(&run, run.end()));
+/// Returns the words of each leader, acceptor and database.
+fn words(run: &Rc<Run>, cursor: u32, room: Room) -> Vec<String> {
+    let picture = arrange(run, room).unwrap();
     let words = |(_, card): (_, Card)| {
         let state = Part::text("", card.state.map(|it| it.1).unwrap_or_default());
         Part::group("", [state].into_iter().chain(card.body)).words()
     };
-    cards.into_iter().map(words).chain(panels.last().map(Part::words)).collect()
+    picture.draw(&AtCursor::new(run, cursor)).cards.into_iter().map(words).collect()
+}
+
+fn ending(id: &str) -> Vec<String> {
+    let run = run(id);
+    words(&run, run.end(), room(1_028, 557))
 }
 
 #[test]
 fn no_delivered_message_covers_the_votes_at_the_end() {
-    let run = Rc::new(Run::of(
-        &entry("paxos-commit-partition").expect("it is in the library").scenario(),
-    ));
+    let run = run("paxos-commit-partition");
     assert_eq!(AtCursor::new(&run, run.end()).messages(), []);
 }
 
 #[test]
-fn the_table_shows_what_each_acceptor_holds_and_what_is_chosen() {
+fn acceptors_show_their_votes_and_databases_what_is_chosen() {
     assert_eq!(
         ending("paxos-commit-two-leaders"),
         [
             "Ballot 1 rejected",
             "Ballot 2: decided to abort",
-            "Cut off from Standby YES ballot 1 YES ballot 1 YES ballot 1 ballot 1",
-            "Up YES ballot 2 Abort ballot 2 YES ballot 2 ballot 2",
-            "Up YES ballot 2 Abort ballot 2 YES ballot 2 ballot 2",
-            "Chosen by 2 of 3 in one ballot YES Abort YES",
+            "Link cut, ballot 1 Inv. YES Pay. YES Ship. YES",
+            "Stored in ballot 2 Inv. YES Pay. Abort Ship. YES",
+            "Stored in ballot 2 Inv. YES Pay. Abort Ship. YES",
+            "Acceptors chose YES",
+            "Acceptors chose Abort",
+            "Acceptors chose YES",
         ]
     );
 }
 
 #[test]
-fn each_mistake_is_visible_in_the_table() {
-    for (id, row, chosen) in [
-        ("m10-ignores-mbal", "Broke its promise", "YES and Abort in ballots 1 and 2"),
-        ("m11-answer-before-force", "Lost confirmed votes", "YES and Abort in ballots 0 and 2"),
-        ("paxos-commit-log-lost", "Lost its log", "YES and Abort in ballots 0 and 2"),
-        ("m12-free-choice-prepared", "Up", "YES never voted"),
+fn a_single_ballot_is_not_mentioned() {
+    let run = run("paxos-commit-happy");
+    let all = (0..=run.end()).flat_map(|cursor| words(&run, cursor, room(1_028, 557)));
+    assert_eq!(all.filter(|words| words.to_lowercase().contains("ballot")).count(), 0);
+}
+
+#[test]
+fn a_value_is_chosen_before_its_database_knows() {
+    let run = run("paxos-commit-happy");
+    let is_chosen = |cursor: &u32| words(&run, *cursor, room(1_028, 557))[5].ends_with("YES");
+    let first = (0..=run.end()).find(is_chosen).unwrap();
+
+    let told = words(&run, first, room(1_028, 557));
+    assert_eq!(told.iter().filter(|words| words.starts_with("Votes stored")).count(), 2);
+    let inventory = &run.trace.snapshot(first).processes[1];
+    assert_eq!(inventory.status.outcome_status, coordinator_core::protocol::OutcomeStatus::InDoubt);
+}
+
+#[test]
+fn narrow_acceptors_count_their_votes() {
+    let run = run("paxos-commit-two-leaders");
+    assert_eq!(words(&run, run.end(), room(372, 420))[3], "Ballot 2 2 YES 1 Abort");
+}
+
+#[test]
+fn each_mistake_is_visible() {
+    for (id, acceptor, chosen) in [
+        ("m10-ignores-mbal", "Broke its promise", "YES and Abort"),
+        ("m11-answer-before-force", "Lost ", "YES and Abort"),
+        ("paxos-commit-log-lost", "Lost its log", "YES and Abort"),
+        ("m12-free-choice-prepared", "Stored", "YES, never voted"),
     ] {
         let words = ending(id);
-        assert!(words[3].starts_with(row) && words[5].contains(chosen), "{id}: {words:?}");
+        let is_chosen = words[5..].iter().any(|it| it.contains(chosen));
+        assert!(words[3].starts_with(acceptor) && is_chosen, "{id}: {words:?}");
     }
 }
 
 #[test]
-fn common_sizes_have_the_table_in_every_room() {
-    for (width, height) in ROOMS {
-        for participants in [1, 3, 5] {
-            let layout = Layout::new(&setup(participants, 1), room(width, height, true));
-            assert_eq!(
-                layout.map(|it| it.stage.size),
-                Some(Size { width, height }),
-                "{participants}"
-            );
+fn every_setup_has_the_picture_in_play() {
+    for setup in setups() {
+        for (width, height) in [(1_028, 557), (837, 340), (372, 340)] {
+            let layout = Layout::new(&setup, room(width, height));
+            let fits = layout.map(|it| it.stage.size.height == height);
+            let which = format!("{:?} in {width}x{height}", setup.processes);
+            assert!(fits == Some(true) || (fits.is_some() && setup.participants > 8), "{which}");
         }
     }
-    for (width, height) in [(907, 405), (372, 420)] {
-        assert!(Layout::new(&setup(32, 1), room(width, height, true)).is_some(), "{width}");
+}
+
+#[test]
+fn a_pane_has_the_picture_unless_it_is_too_small() {
+    let setup = setup(3, 1, 0).unwrap();
+    for (width, height) in [(400, 200), (300, 195)] {
+        assert!(Layout::new(&setup, room(width, height)).is_some(), "{width}");
     }
     for (width, height) in [(0, 0), (120, 600), (900, 60)] {
-        assert!(Layout::new(&setup(3, 1), room(width, height, true)).is_none(), "{width}");
+        assert!(Layout::new(&setup, room(width, height)).is_none(), "{width}");
     }
 }
 
 #[test]
-fn the_table_fills_the_width_of_a_laptop() {
-    for height in [328, 360] {
-        let layout = Layout::new(&setup(3, 1), room(837, height, true)).expect("it fits");
-        assert!(layout.table.size.width > 750, "{layout:?}");
-    }
-}
-
-#[test]
-fn no_route_passes_under_a_card_or_a_cell() {
+fn each_machine_is_one_card_with_at_most_one_power_button() {
     for (setup, layout) in layouts() {
-        let (stage, acceptors) = (&layout.stage, setup.with_role(Role::Acceptor));
-        let rows = acceptors.into_iter().map(|id| stage.card(id)).chain([layout.chosen]);
-        let cells = rows.flat_map(|row| layout.columns.iter().map(move |it| (row, *it)));
-        let cells: Vec<_> = cells.map(|(row, column)| layout.cell(row, column)).collect();
-        let whole = Rect { x: 0, y: 0, size: stage.size };
-        for (nth, card) in stage.cards.iter().enumerate() {
-            assert!(
-                card.x >= 0 && card.right() <= whole.right() && card.bottom() <= whole.bottom()
-            );
-            assert!(stage.cards[..nth].iter().all(|it| !it.closer_than(*card, 0)), "{layout:?}");
-        }
-        for (from, to) in pairs(&setup) {
-            let route = routes::route(&layout, &setup, from, to);
-            let others = setup.ids().filter(|id| ![from, to].contains(id)).map(|id| stage.card(id));
-            let under = route.passes_under(others.chain(cells.iter().copied()));
-            assert_eq!(under, None, "{from:?} to {to:?}: {route:?} in {layout:?}");
-            assert!(route.legs().all(|it| it.to.x > 0 && it.to.x < whole.right()), "{route:?}");
-        }
-    }
-}
+        let whole = Rect { x: 0, y: 0, size: layout.stage.size };
+        for id in setup.ids() {
+            let card = layout.machine(id).place;
+            assert!(is_within(layout.stage.card(id), card) && is_within(card, whole), "{layout:?}");
 
-#[test]
-fn routes_share_a_line_only_if_they_share_their_sender_or_their_receiver() {
-    let overlap = |a: [i32; 2], b: [i32; 2]| {
-        a[0].max(a[1]).min(b[0].max(b[1])) > a[0].min(a[1]).max(b[0].min(b[1]))
-    };
-    let share = |a: Way, b: Way| {
-        let (xs, ys) = (|it: Way| [it.from.x, it.to.x], |it: Way| [it.from.y, it.to.y]);
-        let is_level = |a: [i32; 2], b: [i32; 2]| a == b && a[0] == a[1];
-        (is_level(xs(a), xs(b)) && overlap(ys(a), ys(b)))
-            || (is_level(ys(a), ys(b)) && overlap(xs(a), xs(b)))
-    };
-    for (setup, layout) in layouts().iter().filter(|(_, it)| it.columns[0].participants.len() == 1)
-    {
-        let all = pairs(setup).into_iter().map(|it| (it, routes::route(layout, setup, it.0, it.1)));
-        let all: Vec<(_, Vec<_>)> = all
-            .filter(|(_, it)| it.is_bundled())
-            .map(|(pair, it)| (pair, it.legs().collect()))
-            .collect();
-        for (nth, (one, legs)) in all.iter().enumerate() {
-            for (other, more) in all[..nth].iter().filter(|(it, _)| it.0 != one.0 && it.1 != one.1)
-            {
-                let is_shared = legs.iter().any(|a| more.iter().any(|b| share(*a, *b)));
-                assert!(!is_shared, "{one:?} and {other:?} in {layout:?}");
+            let buttons =
+                setup.on_host_of(id).into_iter().filter_map(|it| layout.controls(it).power);
+            let buttons: Vec<_> = buttons.collect();
+            assert_eq!(buttons.len(), usize::from(card.size.width >= 39));
+
+            for other in setup.ids().filter(|other| *other != id) {
+                let place = layout.machine(other).place;
+                assert_eq!(place == card, setup.share_host(id, other));
+                assert!(!layout.stage.card(id).closer_than(layout.stage.card(other), 0));
+                let is_clear = |it: &Rect| is_within(*it, whole) && !it.closer_than(place, 0);
+                assert!(place == card || buttons.iter().all(is_clear), "{layout:?}");
             }
         }
     }
 }
 
+fn is_within(inner: Rect, outer: Rect) -> bool {
+    inner.x >= outer.x
+        && inner.y >= outer.y
+        && inner.right() <= outer.right()
+        && inner.bottom() <= outer.bottom()
+}
+
 #[test]
-fn a_partition_has_a_wall_between_the_rows() {
-    let run = Run::of(&entry("paxos-commit-partition").expect("it is in the library").scenario());
-    let setup = &run.trace.setup;
-    let picture = arrange(&run, room(1_028, 557, true)).expect("it fits");
-    let mut sides = (0..run.end()).map(|cursor| wall::sides(setup, &run.trace.snapshot(cursor)));
-    let walls = picture.wall(&sides.find(|it| it.len() > 1).expect("the network splits"));
-    let card = |name| picture.layout().card(setup.named(name).expect("it is in the run"));
-    assert!(walls.iter().any(|it| it.from.y == card("a2").y && it.to.y == card("a2").y));
-    assert!(walls.iter().all(|way| picture.layout().cards.iter().all(|it| !way.passes(*it, 0))));
+fn a_wire_is_direct_and_the_same_in_both_directions() {
+    for (setup, layout) in layouts().iter().filter(|(setup, _)| setup.participants <= 8) {
+        for Pair(a, b) in mesh(setup).into_iter().filter(|it| !setup.share_host(it.0, it.1)) {
+            let route = wires::route(layout, a, b);
+            assert_eq!(route.reversed(), wires::route(layout, b, a));
+
+            let ends = [a, b].map(|id| layout.machine(id).place);
+            let others = layout.machines.iter().map(|it| it.place).filter(|it| !ends.contains(it));
+            assert!(!route.is_bundled());
+            assert_eq!(route.passes_under(others), None, "{a:?} to {b:?} in {layout:?}");
+        }
+    }
+}
+
+#[test]
+fn checkout_has_a_wire_to_every_database_from_the_start() {
+    let run = run("paxos-commit-happy");
+    let links = arrange(&run, room(1_028, 557)).unwrap().links(&run.trace);
+    assert!(
+        run.trace.setup.workers().into_iter().all(|id| links.contains(&Pair(ProcessId(0), id)))
+    );
+}
+
+#[test]
+fn a_wall_crosses_no_card_however_the_machines_are_divided() {
+    for (setup, layout) in layouts().into_iter().filter(|(setup, _)| setup.participants <= 3) {
+        let (all, cells): (ProcessSet, _) = (setup.ids().collect(), layout.cells());
+        for side in setup.ids().map(|id| setup.on_host_of(id)) {
+            let walls = wall::between_cells(&cells, &[side, all.without(side)]);
+            let is_clear = |way: &Way| layout.machines.iter().all(|it| !way.passes(it.place, 0));
+            assert!(!walls.is_empty() && walls.iter().all(is_clear), "{layout:?}");
+        }
+    }
 }
