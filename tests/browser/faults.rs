@@ -186,7 +186,7 @@ async fn a_long_press_opens_the_menu_and_its_click_does_nothing_more() {
             break;
         }
     }
-    let menu = bench.state().menu.expect("the menu is open");
+    let menu = bench.state().menu.clone().expect("the menu is open");
     assert_eq!(menu.target, Selection::Process(P1));
     fire(&node, touch("pointerup"));
     fire(&node, mouse("click"));

@@ -55,7 +55,7 @@ fn Workbench(props: &WorkbenchProps) -> Html {
             <div style="height:300px">
                 <SpaceTime run={run.clone()} {cursor} {selection} dispatch={dispatch.clone()} />
             </div>
-            if let Some(request) = state.menu {
+            if let Some(request) = state.menu.clone() {
                 <ActionMenu {run} {cursor} {request} {dispatch} />
             }
         </div>

@@ -39,7 +39,7 @@ export const cardFlaws = (page) =>
         const range = document.createRange();
         range.selectNode(texts.currentNode);
         const box = range.getBoundingClientRect();
-        // Play hides the short names on a phone, and Paxos Commit hides the logs.
+        // Play hides the short names, and Paxos Commit hides the logs.
         if (parent.closest('.node-id, .paxos') && !parent.checkVisibility()) continue;
         // A badge sits on the border of its card, and an acceptor's votes are beside it.
         const frame = parent.closest('.node-id, .node-note, .vote-cell, .vote-promise') ? card.closest('.stage') : card;

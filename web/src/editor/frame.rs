@@ -150,7 +150,7 @@ fn Playback(player: &Player) -> Html {
         <>
             { transport(state, (0, state.run.end()), dispatch) }
             { live_line(at, state.playback, state.notice.as_ref().map(|it| &*it.words)) }
-            if let Some(request) = state.menu {
+            if let Some(request) = state.menu.clone() {
                 <ActionMenu run={state.run.clone()} cursor={state.cursor} {request} past_of={state.past_of}
                     dispatch={dispatch.clone()} />
             }

@@ -9,12 +9,12 @@ use coordinator_core::{
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, Event};
 
-use crate::run::store::Selection;
+use crate::run::store::{MenuRequest, Selection};
 
 /// The attribute that holds a target.
 pub const ATTRIBUTE: &str = "data-target";
 
-/// The attribute that marks the label of several messages.
+/// The attribute in which the label of several messages lists them.
 pub(crate) const SHARED: &str = "data-shared";
 
 /// Encodes a selection as a value of [`ATTRIBUTE`].
@@ -25,6 +25,22 @@ pub fn code(target: Selection) -> String {
         Selection::Message(message) => format!("m{}", message.0),
         Selection::Link(a, b) => format!("l{}-{}", a.0, b.0),
     }
+}
+
+/// Encodes messages as a value of [`SHARED`].
+pub(crate) fn list(messages: &[MessageId]) -> String {
+    messages.iter().map(|id| code(Selection::Message(*id)) + " ").collect()
+}
+
+/// Returns the request for the menu of a target's element, at a position in the window.
+pub(crate) fn request(target: Selection, element: &Element, x: i32, y: i32) -> MenuRequest {
+    let message = |code| match parse(code)? {
+        Selection::Message(id) => Some(id),
+        Selection::None | Selection::Process(_) | Selection::Link(..) => None,
+    };
+    let list = element.get_attribute(SHARED);
+    let shared = list.as_ref().map(|list| list.split(' ').filter_map(message).collect());
+    MenuRequest { target, x, y, shared }
 }
 
 /// Parses a value of [`ATTRIBUTE`].

@@ -63,7 +63,7 @@ pub fn use_gestures(dispatch: &Dispatch) -> Gestures {
             // An event from the context-menu key has no coordinates.
             let request = match (event.client_x(), event.client_y()) {
                 (0, 0) => at_element(hit, &element),
-                (x, y) => MenuRequest::new(hit, x, y),
+                (x, y) => target::request(hit, &element, x, y),
             };
             dispatch.dispatch(Action::OpenMenu(request));
         })
@@ -100,7 +100,7 @@ fn begin_press(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Pre
     if event.pointer_type() == "mouse" {
         return;
     }
-    let Some((hit, _)) = target::of(event) else {
+    let Some((hit, element)) = target::of(event) else {
         return;
     };
 
@@ -109,7 +109,7 @@ fn begin_press(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Pre
     let later = press.clone();
     let timer = Timeout::new(LONG_PRESS_MS, move || {
         later.borrow_mut().done = true;
-        dispatch.dispatch(Action::OpenMenu(MenuRequest::new(hit, x, y)));
+        dispatch.dispatch(Action::OpenMenu(target::request(hit, &element, x, y)));
     });
 
     let mut press = press.borrow_mut();
@@ -121,12 +121,9 @@ fn begin_press(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Pre
 pub fn at_element(hit: Selection, element: &Element) -> MenuRequest {
     let bounds = element.get_bounding_client_rect();
     let pixels = crate::run::diagram::round;
-    MenuRequest {
-        target: hit,
-        x: pixels(bounds.left() + bounds.width() / 2.0),
-        y: pixels(bounds.top() + bounds.height() * 0.75),
-        is_shared: false,
-    }
+    let x = pixels(bounds.left() + bounds.width() / 2.0);
+    let y = pixels(bounds.top() + bounds.height() * 0.75);
+    target::request(hit, element, x, y)
 }
 
 /// Focuses a target's element in a drawing. Returns whether it exists.

@@ -91,7 +91,7 @@ pub fn Play(props: &PlayProps) -> Html {
                 </div>
             </main>
             { live_line(&at, state.playback, state.notice.as_ref().map(|notice| &*notice.words)) }
-            if let Some(request) = state.menu {
+            if let Some(request) = state.menu.clone() {
                 { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor: *cursor, request, may: None, button: state.fault_button, past_of: state.past_of, dispatch })) }
             }
             <RunHelp run={run.clone()} />

@@ -72,7 +72,7 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     }
 
     // The open page names processes, so another run or target starts again at the first page.
-    let MenuRequest { target, is_shared, .. } = props.request;
+    let (target, is_shared) = (props.request.target, props.request.shared.is_some());
     let key = format!("{} {} {is_shared}", props.run.digest, target::code(target));
     html! { <Popup {key} ..props.clone() /> }
 }
@@ -83,9 +83,9 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
 fn use_selected_message(props: &ActionMenuProps) -> bool {
     let selected = use_mut_ref(|| None::<MenuRequest>);
     let action = if let Some(fault) = props.button.and_then(FaultButton::message_fault) {
-        selected.borrow().and_then(|request| message_action(props, request, fault))
+        selected.borrow().as_ref().and_then(|request| message_action(props, request, fault))
     } else {
-        selected.replace(Some(props.request).filter(|request| !request.is_shared));
+        selected.replace(Some(props.request.clone()).filter(|request| request.shared.is_none()));
         None
     };
 
@@ -104,7 +104,7 @@ fn use_selected_message(props: &ActionMenuProps) -> bool {
 /// that fault.
 fn message_action(
     props: &ActionMenuProps,
-    request: MenuRequest,
+    request: &MenuRequest,
     fault: MessageFault,
 ) -> Option<Action> {
     let Selection::Message(id) = request.target else { return None };
@@ -166,7 +166,7 @@ fn Popup(props: &ActionMenuProps) -> Html {
             <div class="menu-sheet">
                 { close_button(&props.dispatch) }
                 <div ref={root} class={classes!("menu", is_row.then_some("is-row"))} role="menu" aria-label={title.clone()}
-                    style={place(props.request, &groups, is_row)} {onkeydown}>
+                    style={place(&props.request, &groups, is_row)} {onkeydown}>
                     <div class="menu-title" aria-hidden="true">{ title }</div>
                     if *page != Page::Root {
                         { line(&Entry::turn("back", "‹ Back", Page::Root), &choose) }
@@ -202,16 +202,16 @@ fn perform(act: Act, page: &UseStateHandle<Page>, dispatch: &Dispatch) {
 /// Returns the menu's title and the entries on `page`.
 fn contents(props: &ActionMenuProps, page: Page) -> (String, Vec<Group>) {
     let ActionMenuProps { run, cursor, request, .. } = props;
-    if let (Selection::Message(id), true) = (request.target, request.is_shared) {
+    if let Some(messages) = &request.shared {
         return (
             "Which message?".into(),
-            vec![of_message::which(&AtCursor::new(run, *cursor), id, *request)],
+            of_message::which(&AtCursor::new(run, *cursor), messages, request),
         );
     }
 
     let groups = match (props.button, page) {
         (Some(button), Page::Root) => of_button::groups(run, *cursor, button),
-        _ => groups(run, *cursor, *request, page, props.past_of),
+        _ => groups(run, *cursor, request, page, props.past_of),
     };
     let groups = match &props.may {
         Some(may) => only(groups, may),
@@ -279,7 +279,7 @@ fn line(entry: &Entry, choose: &Callback<Act>) -> Html {
 
 /// Positions the menu next to the click and within the window. On small screens, CSS turns it into
 /// a bottom sheet.
-fn place(request: MenuRequest, groups: &[Group], is_row: bool) -> String {
+fn place(request: &MenuRequest, groups: &[Group], is_row: bool) -> String {
     let height = |entry: &Entry| if entry.note.is_some() { 46 } else { 32 };
     let lines: i32 = groups.iter().flat_map(|group| &group.entries).map(height).sum();
     let titles = bounded::<i32>(groups.len()) * 30 + 48;

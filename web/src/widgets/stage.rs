@@ -14,12 +14,16 @@ mod node_model;
 mod part;
 mod pointer;
 mod switches;
+mod wires;
+mod wording;
 
 use std::rc::Rc;
 
 use coordinator_core::{
+    event::MessageId,
     fault::FaultKind,
     protocol::{ProcessId, ProcessSet},
+    trace::MessageView,
 };
 use yew::prelude::*;
 
@@ -28,14 +32,13 @@ use crate::{
     run::{
         diagram::{
             Rect, Size,
-            free_space::FreeSpace,
             links::{Pair, Way, links},
             nodes::StageLayout,
             route::Route,
             wall,
         },
         model::{at_cursor::AtCursor, run::Run},
-        picture::{Card, Picture, Room},
+        picture::{Card, Drawing, Picture, Room},
         store::{Dispatch, Rules, Selection},
     },
     widgets::window::stage_room,
@@ -43,8 +46,9 @@ use crate::{
 pub(crate) use acceptors::quorum;
 use arrival::use_arrival;
 use flight::{FlightPill, arrows};
+use flight_model::FlightModel;
 use keys::use_keys;
-use link::{Backdrop, BackdropModel};
+use link::{Backdrop, BackdropModel, link_of};
 use node::NodeCard;
 use node_model::NodeModel;
 use pointer::{Pointer, Press};
@@ -58,15 +62,16 @@ struct Input<'a> {
     at: &'a AtCursor,
     layout: &'a StageLayout,
     picture: Option<&'a dyn Picture>,
-    selection: Selection,
-    /// The view's only tab stop.
-    tab_stop: Selection,
 }
 
 impl<'a> Input<'a> {
-    /// Returns the input of a view without a selection or a picture.
-    const fn plain(at: &'a AtCursor, layout: &'a StageLayout) -> Self {
-        Self { at, layout, picture: None, selection: Selection::None, tab_stop: Selection::None }
+    fn message(&self, id: MessageId) -> &'a MessageView {
+        &self.at.run.trace.messages[id.index()]
+    }
+
+    /// Returns whether a machine is one card, so that the messages within it are not drawn.
+    fn joins_machines(&self) -> bool {
+        self.picture.is_some_and(Picture::joins_machines)
     }
 
     /// Returns the route of the link and the messages between two processes.
@@ -111,20 +116,29 @@ pub struct StageProps {
 #[component]
 pub fn Stage(props: &StageProps) -> Html {
     let StageProps { dispatch, rules, .. } = props;
-    let run = &props.at.run;
+    let selection = props.selection;
     let frame = use_node_ref();
     let root = use_node_ref();
 
     let measured = use_element_size(&frame, || props.at_first.unwrap_or_else(stage_room));
-    let arrangement = use_arrangement(run, Room { size: measured, whole: props.whole });
-    let Arrangement { layout, least_height, picture, pairs } = &*arrangement;
+    let room = Room { size: measured, whole: props.whole };
+    let arrangement =
+        use_memo((props.at.run.clone(), room), |(run, room)| Arrangement::new(run, *room));
+    let Arrangement { layout, least_height, pairs, .. } = &*arrangement;
     let StageLayout { font, size: Size { width, height }, .. } = **layout;
 
     let pace = TRAVEL_MS * 100 / props.speed_percent.max(1);
     let previous = use_arrival(&root, &props.at, pace, dispatch);
     let at = previous.as_ref().unwrap_or(&props.at);
 
-    let keys = use_keys(&root, at, pairs, dispatch);
+    let input = arrangement.input(at);
+    let Content { mut drawing, cards, switches } = Content::new(&input, rules);
+    let flights = flight_model::flights(&input, props.at.cursor, &drawing.taken);
+    drawing.taken.extend(flights.labels.iter().map(|label| label.place));
+    let backdrop = use_backdrop(&input, pairs, &drawing.taken, rules.allows(FaultKind::Heal));
+
+    let keys = use_keys(&root, at, targets(at, &flights.labels, pairs), dispatch);
+    let tab_stop = keys.tab_stop;
     let pointer = Rc::new(Pointer {
         root: root.clone(),
         at: at.clone(),
@@ -136,20 +150,6 @@ pub fn Stage(props: &StageProps) -> Html {
         stroke: use_state_eq(|| None),
         dispatch: dispatch.clone(),
     });
-
-    let input =
-        Input { selection: props.selection, tab_stop: keys.tab_stop, ..arrangement.input(at) };
-    let mut drawing = picture.as_ref().map(|picture| picture.draw(at)).unwrap_or_default();
-    let switches: Vec<_> =
-        run.trace.setup.ids().map(|id| SwitchesModel::new(&input, rules, id)).collect();
-    drawing.taken.extend(switches.iter().flat_map(SwitchesModel::places));
-
-    let backdrop = use_backdrop(&input, pairs, &drawing.taken, rules.allows(FaultKind::Heal));
-    let mut space = FreeSpace::new(layout);
-    for spot in backdrop.spots().chain(drawing.taken) {
-        space.take(spot);
-    }
-    let flights = flight_model::flights(&input, props.at.cursor, &mut space);
 
     let (own_class, sheets) = input.picture.map(Picture::style).unwrap_or_default();
     let class = classes!(
@@ -175,23 +175,25 @@ pub fn Stage(props: &StageProps) -> Html {
                 <div class="stage-layer">{ for drawing.panels.iter().map(part::part) }</div>
                 <svg class="stage-backdrop" width={width.to_string()} height={height.to_string()}
                     viewBox={format!("0 0 {width} {height}")} preserveAspectRatio="none">
-                    <Backdrop model={backdrop} dispatch={dispatch.clone()} />
+                    <Backdrop model={backdrop} selected={link_of(selection)} tab_stop={link_of(tab_stop)}
+                        dispatch={dispatch.clone()} />
                     <g>for (class, d) in drawing.paths { <path {class} {d} /> }</g>
                     <g>{ arrows(&flights, font) }</g>
                 </svg>
                 <div class="stage-layer">
-                    for (key, model) in cards(&input, drawing.cards).into_iter().enumerate() {
-                        <NodeCard {key} {model} />
+                    for (key, id, model) in cards.into_iter().map(|model| (model.id.0, Selection::Process(model.id), model)) {
+                        <NodeCard {key} {model} selected={selection == id} tab_stop={tab_stop == id} />
                     }
                 </div>
                 <div class="stage-layer">
-                    for (key, model) in switches.into_iter().enumerate() {
-                        <Switches {key} {model} dispatch={dispatch.clone()} />
+                    for (key, model) in (0..).zip(switches) {
+                        <Switches {key} {model} tab_stop={tab_stop == Selection::Process(ProcessId(key))} dispatch={dispatch.clone()} />
                     }
                 </div>
                 <div class="stage-layer">
-                    for (key, model) in flights.into_iter().map(|model| (model.key.clone(), model)) {
-                        <FlightPill {key} {model} {font} />
+                    for model in &flights.labels {
+                        <FlightPill key={model.key.clone()} model={model.clone()}
+                            selected={model.stands_for(selection)} tab_stop={model.stands_for(tab_stop)} />
                     }
                 </div>
                 { pointer.preview(&input) }
@@ -210,18 +212,12 @@ fn use_backdrop(
 ) -> Rc<BackdropModel> {
     let AtCursor { run, snapshot, .. } = input.at;
     let up: Vec<_> = snapshot.processes.iter().map(|process| process.up).collect();
-    let dependencies = (
-        run.clone(),
-        input.layout.clone(),
-        snapshot.cuts.clone(),
-        up,
-        input.selection,
-        input.tab_stop,
-    );
+    // Only a cut has a label that must avoid other things.
+    let taken = if snapshot.cuts.is_empty() { &[] } else { taken };
+    let dependencies =
+        (run.clone(), input.layout.clone(), snapshot.cuts.clone(), up, taken.to_vec());
 
-    use_memo(dependencies, |_| {
-        BackdropModel::new(input, pairs, &wall::sides(&run.trace.setup, snapshot), taken, may_heal)
-    })
+    use_memo(dependencies, |_| BackdropModel::new(input, pairs, taken, may_heal))
 }
 
 /// The positions of everything in the view.
@@ -231,25 +227,17 @@ struct Arrangement {
     /// The protocol's own picture, if it has one that suits the room.
     picture: Option<Box<dyn Picture>>,
     /// The links to draw.
-    pairs: Rc<Vec<Pair>>,
+    pairs: Vec<Pair>,
 }
 
 impl Arrangement {
-    /// Returns the input of a view without a selection.
-    fn input<'a>(&'a self, at: &'a AtCursor) -> Input<'a> {
-        Input { picture: self.picture.as_deref(), ..Input::plain(at, &self.layout) }
-    }
-}
-
-#[hook]
-fn use_arrangement(run: &Rc<Run>, room: Room) -> Rc<Arrangement> {
-    use_memo((run.clone(), room), |(run, room)| {
-        if let Some(picture) = run.picture.and_then(|arrange| arrange(run, *room)) {
+    fn new(run: &Run, room: Room) -> Self {
+        if let Some(picture) = run.picture.and_then(|arrange| arrange(run, room)) {
             let layout = Rc::new(picture.layout().clone());
-            return Arrangement {
+            return Self {
                 least_height: layout.size.height,
                 layout,
-                pairs: picture.links(&run.trace).into(),
+                pairs: picture.links(&run.trace),
                 picture: Some(picture),
             };
         }
@@ -257,13 +245,38 @@ fn use_arrangement(run: &Rc<Run>, room: Room) -> Rc<Arrangement> {
         let setup = &run.trace.setup;
         let least_height = StageLayout::least_height_in(setup, room.size, room.whole);
         let size = Size { height: room.size.height.max(least_height), ..room.size };
-        Arrangement {
+        Self {
             layout: Rc::new(StageLayout::new(setup, size)),
             least_height,
             picture: None,
-            pairs: links(&run.trace).into(),
+            pairs: links(&run.trace),
         }
-    })
+    }
+
+    fn input<'a>(&'a self, at: &'a AtCursor) -> Input<'a> {
+        Input { at, layout: &self.layout, picture: self.picture.as_deref() }
+    }
+}
+
+/// The parts of the view that have fixed places, around which the labels find theirs.
+struct Content {
+    /// The picture's own parts. Its `taken` also has the controls and the cards' notes.
+    drawing: Drawing,
+    cards: Vec<NodeModel>,
+    switches: Vec<SwitchesModel>,
+}
+
+impl Content {
+    fn new(input: &Input<'_>, rules: &Rules) -> Self {
+        let mut drawing = input.picture.map(|picture| picture.draw(input.at)).unwrap_or_default();
+        let cards = cards(input, std::mem::take(&mut drawing.cards));
+        let switches: Vec<_> =
+            cards.iter().map(|card| SwitchesModel::new(input, rules, card.id)).collect();
+
+        drawing.taken.extend(switches.iter().flat_map(SwitchesModel::places));
+        drawing.taken.extend(cards.iter().filter_map(|card| card.note_place(input.layout.font)));
+        Self { drawing, cards, switches }
+    }
 }
 
 /// Returns the card of every process, with the content that the picture gives it.
@@ -279,9 +292,9 @@ fn cards(input: &Input<'_>, mut picture_cards: Vec<(ProcessId, Card)>) -> Vec<No
 }
 
 /// Returns all targets in arrow key order.
-fn targets(at: &AtCursor, pairs: &[Pair]) -> Vec<Selection> {
+fn targets(at: &AtCursor, labels: &[FlightModel], pairs: &[Pair]) -> Vec<Selection> {
     let processes = at.run.trace.setup.ids().map(Selection::Process);
-    let messages = at.messages().iter().map(|(id, _)| Selection::Message(*id));
+    let messages = labels.iter().map(|label| Selection::Message(label.messages[0]));
     let links = pairs.iter().map(|pair| Selection::Link(pair.0, pair.1));
     processes.chain(messages).chain(links).collect()
 }

@@ -122,7 +122,7 @@ mod tests {
         let request = MenuRequest::new(target, 0, 0);
         let shown = frame.clone().reduce(Action::In(1, RunAction::OpenMenu(request)));
         let run = &shown.0.panes[1].state;
-        assert_eq!((run.selection, run.menu), (target, None));
+        assert_eq!((run.selection, &run.menu), (target, &None));
         let dismissed = shown.reduce(Action::All(RunAction::Dismiss));
         assert_eq!(dismissed.0.panes[1].state.selection, Selection::None);
         let crash = RunAction::Intervene(Fault::Crash(ProcessId(0)));

@@ -107,7 +107,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
                 }
             </div>
             { rows(&at, props.database) }
-            if let Some(request) = state.menu {
+            if let Some(request) = state.menu.clone() {
                 <ActionMenu run={run.clone()} {cursor} {request} past_of={state.past_of}
                     button={state.fault_button} dispatch={on_run} />
             }

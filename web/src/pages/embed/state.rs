@@ -110,6 +110,6 @@ mod tests {
             after(run.clone(), [Action::Intervene(Fault::Crash(ProcessId(1))), Action::Undo]);
         assert!(Rc::ptr_eq(&run, &same));
         let shown = after(run, [Action::OpenMenu(request)]);
-        assert_eq!((shown.state.menu, shown.state.selection), (None, target));
+        assert_eq!((&shown.state.menu, shown.state.selection), (&None, target));
     }
 }

@@ -194,7 +194,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
                 <div class="diagram-zone">{ diagram(&state, &dispatch) }</div>
             }
             { live_line(&at, state.playback, state.notice.as_ref().map(|it| &*it.words)) }
-            if let Some(request) = state.menu {
+            if let Some(request) = state.menu.clone() {
                 <ActionMenu run={run.clone()} {cursor} {request} {dispatch} may={props.may.clone()}
                     button={state.fault_button} past_of={state.past_of} />
             }

@@ -1,6 +1,6 @@
 //! The line that a link or a message follows between two cards.
 
-use coordinator_core::protocol::ProcessId;
+use coordinator_core::{num::bounded, protocol::ProcessId};
 
 use super::{
     Point, Rect,
@@ -53,6 +53,12 @@ impl Route {
             route.count += 1;
         }
         Self { own_leg: route.count, ..route }
+    }
+
+    /// Returns a line that goes up or down to the level `y`, along it, and back. The middle leg is
+    /// its own.
+    pub(crate) fn bridge(from: Point, y: i32, to: Point) -> Self {
+        Self { own_leg: 1, ..Self::through(from, &[Point { y, ..from }, Point { y, ..to }], to) }
     }
 
     /// Returns the same line in the opposite direction.
@@ -157,8 +163,13 @@ impl Route {
     }
 
     /// Returns the first `percent` of the route. A route with corners loses only a part of its last
-    /// leg, because a line that ended on a shared trunk would not show its receiver.
+    /// leg, because a line that ended on a shared trunk would not show its receiver. A bridge shares
+    /// no trunk, and ends on its middle leg.
     pub(crate) const fn until(self, percent: i32) -> Self {
+        if percent < 100 && self.own_leg == 1 && self.count == 2 {
+            let [control, corner, ..] = self.corners;
+            return Self { control, to: control.towards(corner, percent), count: 1, ..self };
+        }
         if self.is_bundled() {
             return Self { to: self.control.towards(self.to, percent), ..self };
         }
@@ -167,13 +178,28 @@ impl Route {
         Self::curve(self.from, control, to)
     }
 
-    /// Returns the point at which a label rests: `percent` of the way, or on its own leg if the
-    /// route has corners.
-    pub(crate) fn rest(self, percent: i32) -> Point {
-        match self.legs().nth(self.own_leg) {
-            Some(leg) if self.is_bundled() => leg.middle(),
+    /// Returns the point `percent` of the way, of which each leg is an equal part.
+    pub(crate) fn point(self, percent: i32) -> Point {
+        let along = percent * bounded::<i32>(self.count + 1);
+        match self.legs().nth(bounded(along / 100)) {
+            Some(leg) if self.is_bundled() => leg.from.towards(leg.to, along % 100),
             _ => self.until(percent).to,
         }
+    }
+
+    /// Returns the percentage of the way at which a label rests: `percent`, or the middle of its own
+    /// leg if the route has corners.
+    pub(crate) fn resting(self, percent: i32) -> i32 {
+        if self.is_bundled() {
+            bounded((100 * self.own_leg + 50) / (self.count + 1))
+        } else {
+            percent
+        }
+    }
+
+    /// Returns the point at which a label rests.
+    pub(crate) fn rest(self, percent: i32) -> Point {
+        self.point(self.resting(percent))
     }
 
     /// Returns the straight parts of a route with corners, or the chord of a curve.
@@ -272,7 +298,7 @@ mod tests {
     fn a_route_with_corners_keeps_its_own_leg_in_both_directions() {
         let at = |x, y| Point { x, y };
         let route = Route::through(at(100, 0), &[at(0, 0), at(0, 80)], at(40, 80));
-        assert_eq!([route.rest(50), route.reversed().rest(50)], [at(20, 80); 2]);
+        assert_eq!([route.rest(50), route.reversed().rest(50)], [at(19, 80), at(21, 80)]);
         assert_eq!(route.until(25).to, at(10, 80));
         assert_eq!(route.reversed().until(25).to, at(25, 0));
         assert_eq!(route.reversed().reversed(), route);

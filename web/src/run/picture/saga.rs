@@ -83,10 +83,9 @@ fn is_over(at: &AtCursor) -> bool {
     at.cursor == at.run.end() && at.run.trace.end != End::StepLimit
 }
 
-/// Returns whether the network view shows a message between two processes.
-fn is_busy(at: &AtCursor, a: ProcessId, b: ProcessId) -> bool {
-    let mut shown = at.messages().iter().map(|(id, _)| &at.run.trace.messages[id.index()]);
-    shown.any(|message| [(a, b), (b, a)].contains(&(message.from, message.to)))
+/// Returns whether the network view shows a message from one process to another.
+fn is_busy(at: &AtCursor, from: ProcessId, to: ProcessId) -> bool {
+    at.shown().any(|(_, message)| (message.from, message.to) == (from, to))
 }
 
 /// Adds a panel that the labels of messages must not cover.

@@ -13,7 +13,9 @@ mod waits;
 use coordinator_core::{
     event::Event,
     num::bounded,
-    protocol::{ProcessId, ProcessSet, Role},
+    protocol::{ProcessId, ProcessSet, Role, Setup},
+    scenario::{Draft, Scenario},
+    simulate::simulate,
     trace::Trace,
 };
 
@@ -39,32 +41,74 @@ pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
     Some(Box::new(Store { layout: layout(&run.trace, room)? }))
 }
 
-/// Returns the layout with the most detail that fits.
+/// Returns the layout of a run. Its cards stand where they would without faults, so that adding one
+/// moves nothing, unless the text about the faults would not fit there.
 fn layout(trace: &Trace, room: Room) -> Option<Layout> {
-    let setup = &trace.setup;
-    let samples = samples(trace)?;
-    let clients = setup.with_role(Role::Client);
-    let others = setup.ids().filter(|id| !clients.union(setup.workers()).contains(*id));
-    let servers: Vec<_> = setup.workers().into_iter().chain(others).collect();
-    let lanes = samples.iter().map(|facts| waits::waiters(&facts.history.waits()).len()).max()?;
+    let mut content = Content::of(trace)?;
+    let kept = without_faults(&trace.scenario).and_then(|calm| {
+        let frame = Content::of(&simulate(&calm).with_shop_names())?.arrange(room)?;
+        let smaller = Scale::all().skip_while(|scale| *scale != frame.scale);
+        smaller
+            .take_while(|scale| scale.detail.is_tiny() == frame.scale.detail.is_tiny())
+            .filter(|scale| scale.shape == frame.scale.shape && scale.font <= frame.scale.font)
+            .find_map(|scale| frame.refilled(&content.cards(scale.detail), scale))
+    });
+    kept.or_else(|| content.arrange(room))
+}
 
-    let mut measured = None;
-    let mut extents = Vec::new();
-    let mut lowest: Option<Layout> = None;
-    for scale in Scale::all() {
-        if measured.replace(scale.detail) != Some(scale.detail) {
-            extents = setup.ids().map(|id| extent(&samples, id, scale.detail)).collect();
-        }
+/// Returns a scenario without its faults and refusals, or `None` if it has none.
+fn without_faults(scenario: &Scenario) -> Option<Scenario> {
+    let Draft { votes, .. } = Draft::new(scenario.protocol, bounded(scenario.votes.len()));
+    let calm = Draft { votes, interventions: Vec::new(), ..scenario.draft() };
+    calm.build().ok().filter(|calm| calm != scenario)
+}
 
-        let cards = Cards { extents: &extents, clients, servers: &servers, lanes: bounded(lanes) };
-        let Some(layout) = Layout::new(&cards, room.size, scale) else { continue };
-        let height = layout.stage.size.height;
-        if height <= room.size.height {
-            return Some(layout);
-        }
-        lowest = lowest.filter(|lowest| lowest.stage.size.height <= height).or(Some(layout));
+/// Everything that the cards show during a run.
+struct Content<'a> {
+    setup: &'a Setup,
+    samples: Vec<Facts<'a>>,
+    servers: Vec<ProcessId>,
+    lanes: i32,
+    /// The level of detail that was measured last, and the result for each card.
+    measured: (Option<Detail>, Vec<Extent>),
+}
+
+impl<'a> Content<'a> {
+    fn of(trace: &'a Trace) -> Option<Self> {
+        let setup = &trace.setup;
+        let samples = samples(trace)?;
+        let clients = setup.with_role(Role::Client);
+        let others = setup.ids().filter(|id| !clients.union(setup.workers()).contains(*id));
+        let servers = setup.workers().into_iter().chain(others).collect();
+        let lanes =
+            samples.iter().map(|facts| waits::waiters(&facts.history.waits()).len()).max()?;
+        Some(Self { setup, samples, servers, lanes: bounded(lanes), measured: (None, Vec::new()) })
     }
-    lowest.filter(|_| !room.whole)
+
+    fn cards(&mut self, detail: Detail) -> Cards<'_> {
+        let (measured, extents) = &mut self.measured;
+        if measured.replace(detail) != Some(detail) {
+            *extents = self.setup.ids().map(|id| extent(&self.samples, id, detail)).collect();
+        }
+        let clients = self.setup.with_role(Role::Client);
+        Cards { extents, clients, servers: &self.servers, lanes: self.lanes }
+    }
+
+    /// Returns the layout with the most detail that fits.
+    fn arrange(&mut self, room: Room) -> Option<Layout> {
+        let mut lowest: Option<Layout> = None;
+        for scale in Scale::all() {
+            let Some(layout) = Layout::new(&self.cards(scale.detail), room.size, scale) else {
+                continue;
+            };
+            let height = layout.stage.size.height;
+            if height <= room.size.height {
+                return Some(layout);
+            }
+            lowest = lowest.filter(|lowest| lowest.stage.size.height <= height).or(Some(layout));
+        }
+        lowest.filter(|_| !room.whole)
+    }
 }
 
 /// Returns the facts at each cursor at which a card may have grown.

@@ -195,7 +195,7 @@ pub enum Selection {
 }
 
 /// A request to open an action menu at a position in the window.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MenuRequest {
     /// The menu's target.
     pub target: Selection,
@@ -203,14 +203,14 @@ pub struct MenuRequest {
     pub x: i32,
     /// The distance from the top edge of the window, in CSS pixels.
     pub y: i32,
-    /// Whether the target is a label that stands for several messages, so that the menu has to ask
-    /// which.
-    pub is_shared: bool,
+    /// The messages that the target's label stands for, if there are several, so that the menu has
+    /// to ask which.
+    pub shared: Option<Vec<MessageId>>,
 }
 
 impl MenuRequest {
     pub(crate) const fn new(target: Selection, x: i32, y: i32) -> Self {
-        Self { target, x, y, is_shared: false }
+        Self { target, x, y, shared: None }
     }
 }
 

@@ -274,7 +274,7 @@ impl Around<'_> {
 pub fn groups(
     run: &Run,
     cursor: u32,
-    request: MenuRequest,
+    request: &MenuRequest,
     page: Page,
     past_of: Option<ProcessId>,
 ) -> Vec<Group> {

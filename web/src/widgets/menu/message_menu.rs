@@ -18,7 +18,7 @@ use crate::{
     platform::outside_press,
     run::{
         model::at_cursor::AtCursor,
-        store::{Action, Dispatch, MenuRequest, MessageFault, Selection},
+        store::{Action, Dispatch, MessageFault, Selection},
     },
     widgets::controls::icon::{Icon, IconButton},
 };
@@ -116,7 +116,8 @@ pub(super) fn MessageMenu(props: &MessageMenuProps) -> Html {
 /// lesson has several.
 fn highlight(messages: &[MessageId]) -> String {
     let selector = |id: &MessageId| {
-        format!("[{}={}]", target::ATTRIBUTE, target::code(Selection::Message(*id)))
+        let code = target::code(Selection::Message(*id));
+        format!("[{}={code}],[{}~={code}]", target::ATTRIBUTE, target::SHARED)
     };
     let all: Vec<_> = messages.iter().map(selector).collect();
     format!(
@@ -197,8 +198,7 @@ fn choose_in_view(event: &Event, props: &MessageMenuProps, choose: &Callback<Act
 
     let breakable = Breakable::new(&props.at);
     if label.has_attribute(target::SHARED) {
-        let request = MenuRequest { is_shared: true, ..at_element(hit, &label) };
-        props.dispatch.dispatch(Action::OpenMenu(request));
+        props.dispatch.dispatch(Action::OpenMenu(at_element(hit, &label)));
     } else if breakable.shown.contains(&id) {
         choose.emit(Act::Do(breakable.action(id, props.fault).into()));
     }

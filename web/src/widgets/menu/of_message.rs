@@ -1,7 +1,5 @@
 //! Menu entries for a message.
 
-use std::mem::discriminant;
-
 use coordinator_core::{
     event::MessageId,
     scenario::{Fault, Trigger},
@@ -16,8 +14,6 @@ use crate::run::{
 
 /// The shorter of the two delays, in ticks.
 const SHORT_DELAY: u32 = 30;
-/// The maximum number of messages to choose from.
-const MAX_CHOICES: usize = 200;
 
 pub(super) fn groups(around: &Around<'_>, id: MessageId) -> Vec<Group> {
     let Some(message) = around.run.trace.messages.get(id.index()) else {
@@ -60,21 +56,23 @@ fn faults(message: &MessageView, action: impl Fn(Fault) -> Action) -> Vec<Entry>
 }
 
 /// Returns the choice among the messages that a label stands for. Each entry opens the menu of one.
-pub(super) fn which(at: &AtCursor, id: MessageId, request: MenuRequest) -> Group {
+pub(super) fn which(at: &AtCursor, messages: &[MessageId], request: &MenuRequest) -> Vec<Group> {
     let trace = &at.run.trace;
-    // A narrow picture labels a message with the first word of its name.
-    let look = |message: &MessageView| {
-        let label = trace.setup.message_label(&message.name);
-        (label.split(' ').next().map(String::from), discriminant(&at.fate_of(message)))
-    };
-    let wanted = trace.messages.get(id.index()).map(look);
+    let mut groups = ["In flight", "Lost", "Delivered"].map(|title| Group::new(title, Vec::new()));
 
-    let alike = at.shown().filter(|(_, message)| Some(look(message)) == wanted);
-    let entries = alike.take(MAX_CHOICES).map(|(id, message)| {
+    let mut messages = messages.to_vec();
+    messages.sort_unstable();
+    for id in messages {
+        let Some(message) = trace.messages.get(id.index()) else { continue };
+        let group = match at.fate_of(message) {
+            Fate::InFlight => 0,
+            Fate::Lost(..) => 1,
+            Fate::Received(_) => 2,
+        };
         let own = MenuRequest::new(Selection::Message(id), request.x, request.y);
-        entry_for(trace, message, "which", Action::OpenMenu(own))
-    });
-    Group::new("In the picture", entries.collect())
+        groups[group].entries.push(entry_for(trace, message, "which", Action::OpenMenu(own)));
+    }
+    groups.into_iter().filter(|group| !group.entries.is_empty()).collect()
 }
 
 /// Returns an entry that names a message and its ends.

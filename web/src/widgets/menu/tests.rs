@@ -22,7 +22,7 @@ fn page(colocated: u8, cursor: u32) -> State {
 
 fn offered(state: &State, target: Selection) -> Vec<Entry> {
     let request = MenuRequest::new(target, 0, 0);
-    let groups = groups(&state.run, state.cursor, request, Page::Root, state.past_of);
+    let groups = groups(&state.run, state.cursor, &request, Page::Root, state.past_of);
     groups.into_iter().flat_map(|group| group.entries).collect()
 }
 
@@ -209,7 +209,7 @@ fn a_partition_needs_both_sides() {
     let request = MenuRequest::new(Selection::Link(ProcessId(0), ProcessId(1)), 0, 0);
     let offered = |side: ProcessSet| {
         let mut groups =
-            groups(&state.run, state.cursor, request, Page::Partition(side), state.past_of);
+            groups(&state.run, state.cursor, &request, Page::Partition(side), state.past_of);
         groups.remove(0)
     };
     let cut = |side| offered(side).entries.last().cloned().expect("the last entry cuts");
@@ -255,7 +255,7 @@ fn a_task_offers_only_what_may_be_done_in_it_and_a_look_around() {
         let request = MenuRequest::new(target, 0, 0);
         let may: Vec<String> = may.iter().map(|&id| id.into()).collect();
         let groups =
-            only(groups(&state.run, state.cursor, request, Page::Root, state.past_of), &may);
+            only(groups(&state.run, state.cursor, &request, Page::Root, state.past_of), &may);
         assert!(groups.iter().all(|group| !group.entries.is_empty()));
         groups.into_iter().flat_map(|group| group.entries).map(|entry| entry.id).collect()
     };
@@ -272,7 +272,7 @@ fn a_task_offers_only_what_may_be_done_in_it_and_a_look_around() {
 fn the_first_page_is_short_and_leads_to_the_rest() {
     let state = page(0, 6);
     let request = MenuRequest::new(Selection::Process(ProcessId(1)), 0, 0);
-    let all = || groups(&state.run, state.cursor, request, Page::Root, state.past_of);
+    let all = || groups(&state.run, state.cursor, &request, Page::Root, state.past_of);
     let ids = |page| -> Vec<&str> {
         let shown = on_page(all(), page).into_iter().flat_map(|group| group.entries);
         shown.map(|entry| entry.id).collect()

@@ -1,290 +1,280 @@
-//! Places the arrow and the label of each message in the picture.
+//! Places the labels and the arrows of the messages in the picture.
+//!
+//! A wire has at most one label in each direction, and a label never leaves its wire. Where there
+//! is no room, wires with messages of one name share a count, and then the text gets shorter.
 
-use std::mem::discriminant;
+#[cfg(test)]
+mod tests;
 
-use coordinator_core::{
-    event::{Event, Loss, MessageId},
-    num::bounded,
-    trace::{Fate, MessageView},
+use coordinator_core::{event::MessageId, trace::Fate};
+
+use super::{
+    Input,
+    wires::{Status, Wire, wires},
+    wording::{SHORT_NAME, TOUCH, Text, Wording},
 };
-
-use super::Input;
 use crate::run::{
-    diagram::{Point, Rect, Size, free_space::FreeSpace, links::reach, route::Route, text_width},
-    picture::Picture,
+    diagram::{Point, Rect, Size, route::Route},
     store::Selection,
 };
 
-/// With more messages than this, each name is labelled once and the other messages are dots.
+/// With more wires in use than this, each name is labelled once.
 const MAX_LABELS: usize = 12;
-const LONG_NAME: usize = 10;
-const SHORT_NAME: usize = 6;
-/// The diameter of a dot.
-const DOT: i32 = 12;
-/// The least font size of the cards at which every label has room for an arrow.
-const ROOMY_FONT: i32 = 14;
+/// The greatest number of labels that repeat a name which is not short.
+const MAX_REPEATS: usize = 5;
+/// The greatest number of wires on which a count looks for room.
+const MAX_TRIES: usize = 12;
+/// The greatest number of wires of a count whose ended messages are all drawn, even on curves.
+const MAX_CURVES: usize = 3;
+/// The distance between a wire and an arrow that shares it with one in the opposite direction.
+const LANE: i32 = 7;
 
-/// A message.
+/// The labels and the arrows at one cursor.
+#[derive(Debug, Default)]
+pub(super) struct Flights {
+    pub(super) labels: Vec<FlightModel>,
+    pub(super) arrows: Vec<Arrow>,
+}
+
+/// The label of one or more messages.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct FlightModel {
-    /// Identifies the message across runs.
+    /// Identifies the first message across runs.
     pub(super) key: String,
-    pub(super) id: MessageId,
-    pub(super) name: String,
-    /// Text after the name, such as ` ×3`.
-    pub(super) mark: String,
+    /// The messages that the label stands for, starting with the one that it names.
+    pub(super) messages: Vec<MessageId>,
+    pub(super) text: Text,
     /// The accessible name.
-    pub(super) label: String,
-    /// The fate at the cursor.
-    pub(super) fate: Fate,
-    /// The part of its route that the message has covered.
-    pub(super) route: Route,
-    /// The end of its route, if the label is moving there because the next frame has begun.
+    pub(super) spoken: String,
+    pub(super) status: Status,
+    /// The touch target, which encloses the label.
+    pub(super) place: Rect,
+    /// The start of its wire.
+    pub(super) from: Point,
+    /// The end of its wire, if the label is moving there because the next frame has begun.
     pub(super) lands_at: Option<Point>,
-    /// The number of messages that a tap on it could mean.
-    pub(super) meanings: u32,
-    /// The centre of the label.
-    pub(super) at: Point,
-    /// Whether the message is a dot, for lack of room.
-    pub(super) dot: bool,
-    pub(super) selected: bool,
-    pub(super) tab_stop: bool,
-}
-
-/// Returns the messages in the picture, with their labels clear of everything else in `space`.
-/// Those in flight that arrive before the cursor `next` are landing.
-pub(super) fn flights(input: &Input<'_>, next: u32, space: &mut FreeSpace) -> Vec<FlightModel> {
-    let shown = input.at.messages();
-    let message = |id: MessageId| &input.at.run.trace.messages[id.index()];
-    let mut flights: Vec<FlightModel> = Vec::new();
-
-    for (id, times) in shown {
-        let MessageView { from, to, fate, .. } = *message(*id);
-        let is_answered =
-            shown.iter().any(|(id, _)| (message(*id).to, message(*id).from) == (from, to));
-        let mut flight = FlightModel::new(input, *id, *times, is_answered);
-
-        let lands = matches!(fate, Fate::Received(step) if (input.at.cursor..next).contains(&step));
-        flight.lands_at = lands.then(|| input.route(from, to).to);
-
-        if let Some(labelled) = flights.iter_mut().find(|other| other.is_label_of(&flight, input)) {
-            labelled.meanings += 1;
-            flight.dot = true;
-        } else {
-            flight.reserve(input.layout.font, space);
-        }
-        flights.push(flight);
-    }
-
-    count_overlaps(&mut flights);
-    flights
-}
-
-/// Notes the dots that are too close to a dot of the same name for a finger to choose between them.
-fn count_overlaps(flights: &mut [FlightModel]) {
-    let spot = |flight: &FlightModel| Rect::around(flight.at, Size { width: DOT, height: DOT });
-
-    for index in 0..flights.len() {
-        let own = &flights[index];
-        let is_near = |other: &FlightModel| {
-            other.dot
-                && other.id != own.id
-                && spot(other).closer_than(spot(own), DOT)
-                && other.name == own.name
-        };
-        let is_crowded = own.dot && flights.iter().any(is_near);
-        flights[index].meanings += u32::from(is_crowded);
-    }
-}
-
-/// Returns the part of its route that a message has covered, in percent.
-fn covered(input: &Input<'_>, message: &MessageView, is_answered: bool) -> i32 {
-    match input.at.fate_of(message) {
-        // It has to stay on its sender's side of the wall.
-        Fate::InFlight if !input.at.snapshot.connected(message.from, message.to) => {
-            reach(Fate::Lost(0, Loss::Cut))
-        }
-        Fate::InFlight if !is_answered => {
-            // The wires of a leader fan out, so its messages have more room further from it.
-            let count = input.at.messages().len();
-            let shift = 4 * bounded::<i32>(count.clamp(1, 6) - 1);
-            let leads = |id| i32::from(input.at.run.trace.setup.leaders().contains(id));
-            50 + shift * (leads(message.from) - leads(message.to))
-        }
-        fate => reach(fate),
-    }
-}
-
-/// Returns an arrow in the direction of a route.
-const fn direction(Route { from, to, .. }: Route) -> &'static str {
-    let is_level = (to.y - from.y).abs() * 5 < (to.x - from.x).abs();
-    match (is_level, to.x < from.x, to.y < from.y) {
-        (true, true, _) => " ←",
-        (true, false, _) => " →",
-        (false, _, true) => " ↑",
-        (false, _, false) => " ↓",
-    }
 }
 
 impl FlightModel {
-    fn new(input: &Input<'_>, id: MessageId, times: u32, is_answered: bool) -> Self {
-        let trace = &input.at.run.trace;
-        let message = &trace.messages[id.index()];
-        let fate = input.at.fate_of(message);
-
-        let whole = input.route(message.from, message.to);
-        let route = whole.aside(if is_answered { 7 } else { 0 }).until(covered(
-            input,
-            message,
-            is_answered,
-        ));
-        let rest = if matches!(fate, Fate::Received(_)) { 80 } else { 100 };
-
-        let is_late = fate == Fate::InFlight && is_delayed(input, id, message);
-        let (from, to) =
-            (trace.setup.display_name(message.from), trace.setup.display_name(message.to));
-        let state = match fate {
-            Fate::InFlight => "in flight".into(),
-            Fate::Received(_) => "delivered".into(),
-            Fate::Lost(_, Loss::Dropped) => "lost: dropped".into(),
-            Fate::Lost(_, Loss::Cut) => "lost: link cut".into(),
-            Fate::Lost(_, Loss::ReceiverDown) => format!("lost: {to} is down"),
-        };
-
-        let mut name = trace.setup.message_label(&message.name).into_owned();
-        let has_room =
-            !whole.is_bundled() && (input.layout.font >= ROOMY_FONT || name.len() <= SHORT_NAME);
-        let (mark, remark) = match times {
-            2.. => (format!(" ×{times}"), format!(", {times} times")),
-            _ if is_late => (" late".into(), ", delayed".into()),
-            _ if message.copy > 0 => (" copy".into(), ", a copy".into()),
-            _ if message.again => (" again".into(), ", sent again".into()),
-            _ if fate == Fate::InFlight && has_room => (direction(whole).into(), String::new()),
-            _ => (String::new(), String::new()),
-        };
-        let label = format!("Message {name} from {from} to {to}, {state}{remark}");
-        if input.picture.is_some_and(Picture::shortens_labels) {
-            name.truncate(name.find(' ').unwrap_or(name.len()));
-        }
-
-        Self {
-            key: format!("{}-{}-{}-{}", message.from.0, message.to.0, message.nth, message.copy),
-            id,
-            label,
-            name,
-            mark,
-            lands_at: None,
-            meanings: times,
-            fate,
-            route,
-            at: route.rest(rest),
-            dot: false,
-            selected: input.selection == Selection::Message(id),
-            tab_stop: input.tab_stop == Selection::Message(id),
-        }
-    }
-
-    /// Returns whether this label also stands for another message, which then is a dot.
-    ///
-    /// That is so for messages on one trunk, for a long name from one sender, and for every name in
-    /// a crowd.
-    fn is_label_of(&self, other: &Self, input: &Input<'_>) -> bool {
-        if self.dot
-            || self.name != other.name
-            || discriminant(&self.fate) != discriminant(&other.fate)
-        {
-            return false;
-        }
-        if other.route.is_bundled() {
-            return self.fate != Fate::InFlight || self.mark == other.mark;
-        }
-
-        let count = input.at.messages().len();
-        let sender = |flight: &Self| input.at.run.trace.messages[flight.id.index()].from;
-        count > MAX_LABELS
-            || (count > MAX_LABELS / 2 && self.name.len() > SHORT_NAME)
-            || (count > 3 && self.name.len() > LONG_NAME && sender(self) == sender(other))
-    }
-
-    /// Moves the label to a free spot, or else makes it a dot.
-    fn reserve(&mut self, font: i32, space: &mut FreeSpace) {
-        let mut free = space.reserve_on(self.size(font), self.at, self.route);
-        self.dot = free.is_none();
-
-        if self.dot && !self.route.is_bundled() {
-            free = space.reserve_on(self.size(font), self.at, self.route);
-        }
-        self.at = free.unwrap_or(self.at);
-    }
-
-    /// Returns the size of the label, given the font size of the cards.
-    pub(super) fn size(&self, font: i32) -> Size {
-        if self.dot {
-            return Size { width: DOT, height: DOT };
-        }
-        let font = (font - font / 8).max(11);
-        let sign = if self.fate == Fate::InFlight { 0 } else { font * 5 / 4 };
-        let text = text_width(&self.name, font + 1) + text_width(&self.mark, font + 3);
-        Size { width: text + sign + font * 3 / 2 + 2, height: font * 7 / 4 + 4 }
+    pub(super) fn stands_for(&self, target: Selection) -> bool {
+        matches!(target, Selection::Message(id) if self.messages.contains(&id))
     }
 }
 
-fn is_delayed(input: &Input<'_>, id: MessageId, message: &MessageView) -> bool {
-    let trace = &input.at.run.trace;
-    let since = &trace.events_until(input.at.cursor)[trace.events_until(message.sent_in).len()..];
-    !trace.scenario.is_undisturbed() && since.contains(&Event::Delayed { message: id })
+/// The part of a wire that its messages have covered.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Arrow {
+    pub(super) route: Route,
+    pub(super) status: Status,
+    /// Whether it ends in an arrowhead.
+    pub(super) has_head: bool,
 }
 
-#[cfg(test)]
-mod tests {
-    use std::rc::Rc;
+/// Returns the messages in the picture, with their labels clear of the cards and of the boxes in
+/// `taken`. Those in flight that arrive before the cursor `next` are landing.
+pub(super) fn flights(input: &Input<'_>, next: u32, taken: &[Rect]) -> Flights {
+    let wires = wires(input);
+    let mut board = Board { input, taken, labels: Vec::new() };
 
-    use coordinator_core::scenario::{LIBRARY, entry};
+    for (nth, wire) in wires.iter().enumerate() {
+        if wires[..nth].iter().any(|earlier| earlier.is_like(wire)) {
+            continue;
+        }
 
-    use super::*;
-    use crate::run::{
-        diagram::{Rect, nodes::StageLayout},
-        model::{at_cursor::AtCursor, run::Run},
-    };
-
-    fn placed(run: &Rc<Run>, cursor: u32, layout: &StageLayout) -> Vec<FlightModel> {
-        let at = AtCursor::new(run, cursor);
-        flights(&Input::plain(&at, layout), cursor, &mut FreeSpace::new(layout))
+        let alike: Vec<_> = wires[nth..].iter().filter(|other| other.is_like(wire)).collect();
+        let is_long = input.at.run.trace.setup.message_label(&wire.first.name).len() > SHORT_NAME;
+        let is_crowd = wires.len() > MAX_LABELS || (is_long && alike.len() > MAX_REPEATS);
+        if is_crowd || alike.len() == 1 || !board.label_each(&alike) {
+            board.label_together(alike);
+        }
     }
 
-    #[test]
-    fn the_retries_of_a_beat_are_folded() {
-        let run = Rc::new(Run::of(&entry("2pc-coordinator-crash").expect("it exists").scenario()));
-        let layout = StageLayout::new(&run.trace.setup, Size { width: 900, height: 480 });
-        let words = |it: &FlightModel| format!("{}{}", it.name, it.mark);
-        assert_eq!(placed(&run, 22, &layout).iter().map(words).collect::<Vec<_>>(), ["YES"; 3]);
-        assert_eq!(
-            placed(&run, 50, &layout).iter().map(words).collect::<Vec<_>>(),
-            ["INQUIRY ×3"; 3]
-        );
+    let mut flights = Flights::default();
+    for label in board.labels {
+        label.add_arrows(input, &mut flights.arrows);
+        flights.labels.push(label.model(input, next));
+    }
+    flights
+}
+
+/// A label that has found room.
+struct Label<'a> {
+    /// The wires that it stands for. It lies on the first.
+    wires: Vec<&'a Wire<'a>>,
+    text: Text,
+    spot: Spot,
+}
+
+#[derive(Clone, Copy)]
+struct Spot {
+    /// The position along the wire, in percent.
+    percent: i32,
+    /// The touch target.
+    place: Rect,
+}
+
+/// The labels so far, and the things that they must not cover.
+struct Board<'a> {
+    input: &'a Input<'a>,
+    taken: &'a [Rect],
+    labels: Vec<Label<'a>>,
+}
+
+impl<'a> Board<'a> {
+    /// Gives every wire a label with its whole name, or else adds none and returns `false`.
+    fn label_each(&mut self, wires: &[&'a Wire<'a>]) -> bool {
+        let before = self.labels.len();
+        let fits = wires.iter().all(|wire| {
+            let wording = Wording::new(self.input, &[wire]);
+            wording.whole.iter().any(|text| self.add(&[wire], text, 0))
+        });
+
+        if !fits {
+            self.labels.truncate(before);
+        }
+        fits
     }
 
-    #[test]
-    fn no_label_is_clipped_or_covers_anything_in_any_library_run() {
-        for entry in LIBRARY {
-            let run = Rc::new(Run::of(&entry.scenario()));
-            for (width, height) in [(1_030, 520), (880, 340), (372, 300)] {
-                let layout = StageLayout::new(&run.trace.setup, Size { width, height });
-                for cursor in 0..=run.end() {
-                    let mut boxes = layout.cards.clone();
-                    for flight in placed(&run, cursor, &layout).iter().filter(|it| !it.dot) {
-                        let label = Rect::around(flight.at, flight.size(layout.font));
-                        let is_inside = label.x >= 0 && label.y >= 0 && label.right() <= width;
-                        let is_clear = boxes.iter().all(|it| !it.closer_than(label, 0));
-                        assert!(
-                            is_inside && is_clear,
-                            "{}@{cursor}, {width} px: {label:?}",
-                            entry.id
-                        );
-                        boxes.push(label);
-                    }
+    /// Gives the wires one label. If not even a dot fits, they join a label that has room.
+    fn label_together(&mut self, mut wires: Vec<&'a Wire<'a>>) {
+        // The middle of a fan is the natural place for its count.
+        let mut start = wires.len() / 2;
+        loop {
+            let Wording { whole, shorter, .. } = Wording::new(self.input, &wires);
+            if whole.iter().chain(&shorter).any(|text| self.add(&wires, text, start)) {
+                return;
+            }
+
+            let ends = [wires[0].first.from, wires[0].first.to];
+            let neighbour = self.labels.iter().rposition(|label| {
+                let other = label.wires[0].first;
+                ends.contains(&other.from) || ends.contains(&other.to)
+            });
+            let Some(host) = neighbour.or_else(|| self.labels.len().checked_sub(1)) else { break };
+            let mut joined = self.labels.remove(host).wires;
+            joined.append(&mut wires);
+            (wires, start) = (joined, 0);
+        }
+
+        // The picture has no room at all, and the messages must remain reachable.
+        let place = Rect::around(wires[0].route.point(50), Size { width: TOUCH, height: TOUCH });
+        self.labels.push(Label { wires, text: Text::default(), spot: Spot { percent: 50, place } });
+    }
+
+    /// Adds a label on one of the wires whose messages it names, trying them from the index
+    /// `start`. Returns whether there was room.
+    fn add(&mut self, wires: &[&'a Wire<'a>], text: &Text, start: usize) -> bool {
+        let size = text.size(wires[0].status, self.input.layout.font);
+        for offset in (0..wires.len()).step_by(wires.len().div_ceil(MAX_TRIES)) {
+            let nth = (start + offset) % wires.len();
+            if wires[nth].is_like(wires[0])
+                && let Some(spot) = self.spot(wires[nth], size)
+            {
+                let mut wires = wires.to_vec();
+                wires.swap(0, nth);
+                self.labels.push(Label { wires, text: text.clone(), spot });
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns the free spot on a wire that is nearest to its message. A label that is centred on
+    /// the wire is better than one that only touches it.
+    fn spot(&self, wire: &Wire<'_>, size: Size) -> Option<Spot> {
+        let Size { width, height } = size;
+        let route = wire.route;
+        let wanted =
+            route.resting(if wire.status == Status::Delivered { 80 } else { wire.covered });
+        let last = if wire.is_stopped(self.input) { wanted.max(50) } else { 96 };
+
+        // Opposite labels keep to their right, and stand side by side if the wire is too short.
+        let (across, down) = (route.to.x - route.from.x, route.to.y - route.from.y);
+        let lane = match wire.is_answered {
+            true if across.abs() > down.abs() => (0, across.signum() * (height + 1) / 2),
+            true if down.abs() < 2 * height + 4 => (-down.signum() * (width + 1) / 2, 0),
+            true => (-down.signum() * LANE, 0),
+            false => (0, 0),
+        };
+        let shifts =
+            [lane, (0, 0), (0, -height / 2), (0, height / 2), (-width / 4, 0), (width / 4, 0)];
+
+        for (x, y) in shifts {
+            for step in 0..96 {
+                let percent = wanted + if step % 2 == 0 { step } else { -step - 1 };
+                if !(4..=last).contains(&percent) {
+                    continue;
+                }
+
+                let on_wire = route.point(percent);
+                let center = Point { x: on_wire.x + x, y: on_wire.y + y };
+                let target = Size { width: width.max(TOUCH), height: height.max(TOUCH) };
+                let place = Rect::around(center, target);
+                if self.is_free(Rect::around(center, size), place) {
+                    return Some(Spot { percent, place });
                 }
             }
+        }
+        None
+    }
+
+    /// Returns whether a label has room. The touch target of a dot may reach under a card.
+    fn is_free(&self, visible: Rect, target: Rect) -> bool {
+        let layout = self.input.layout;
+        let is_clear =
+            |own: Rect, all: &[Rect]| !all.iter().any(|other| own.closer_than(*other, 0));
+
+        visible.x.min(visible.y) >= 0
+            && visible.right() <= layout.size.width
+            && visible.bottom() <= layout.size.height
+            && !self.labels.iter().any(|label| target.closer_than(label.spot.place, 0))
+            && is_clear(visible, &layout.cards)
+            && is_clear(target, self.taken)
+    }
+}
+
+impl Label<'_> {
+    /// Adds an arrow for each wire. The one under the label ends there, unless it has arrived.
+    fn add_arrows(&self, input: &Input<'_>, arrows: &mut Vec<Arrow>) {
+        let joins_machines = input.joins_machines();
+        for (nth, wire) in self.wires.iter().enumerate() {
+            let Wire { route, status, .. } = **wire;
+            let is_labelled = nth == 0;
+
+            // The curves of a crowd would form a scribble.
+            let is_tangled = route.is_curved() && self.wires.len() > MAX_CURVES && !joins_machines;
+            if is_tangled && !is_labelled && status != Status::Flying {
+                continue;
+            }
+
+            let ends_at_label = is_labelled && status != Status::Delivered && !route.is_bundled();
+            let covered = if ends_at_label { self.spot.percent } else { wire.covered };
+            arrows.push(Arrow {
+                route: route.aside(if wire.is_answered { LANE } else { 0 }).until(covered),
+                status,
+                has_head: status == Status::Delivered || (status == Status::Flying && !is_labelled),
+            });
+        }
+    }
+
+    fn model(self, input: &Input<'_>, next: u32) -> FlightModel {
+        let Wire { route, first, status, .. } = *self.wires[0];
+        let mut messages = Vec::new();
+        for wire in &self.wires {
+            messages.extend_from_slice(&wire.messages);
+        }
+
+        let lands =
+            matches!(first.fate, Fate::Received(step) if (input.at.cursor..next).contains(&step));
+        FlightModel {
+            key: format!("{}-{}-{}-{}", first.from.0, first.to.0, first.nth, first.copy),
+            messages,
+            text: self.text,
+            spoken: Wording::new(input, &self.wires).spoken,
+            status,
+            place: self.spot.place,
+            from: route.from,
+            lands_at: lands.then_some(route.to),
         }
     }
 }

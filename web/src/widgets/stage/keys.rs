@@ -10,14 +10,12 @@ use std::{cell::Cell, rc::Rc};
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use super::targets;
 use crate::{
     hooks::{
         target,
         use_gestures::{at_element, focus},
     },
     run::{
-        diagram::links::Pair,
         model::at_cursor::AtCursor,
         store::{Action, Dispatch, Selection},
     },
@@ -35,19 +33,19 @@ pub(super) struct Keys {
     pub(super) focus_out: Callback<FocusEvent>,
 }
 
-/// Enables keyboard navigation between the view's elements.
+/// Enables keyboard navigation between the view's `targets`.
 #[hook]
 pub(super) fn use_keys(
     root: &NodeRef,
-    at: &Rc<AtCursor>,
-    pairs: &Rc<Vec<Pair>>,
+    at: &AtCursor,
+    targets: Vec<Selection>,
     dispatch: &Dispatch,
 ) -> Keys {
     let last_focused = use_state_eq(|| Selection::None);
     let focused = use_mut_ref(|| None::<Selection>);
-    let tab_stop = shown_or_successor(*last_focused, at, pairs);
+    let tab_stop = shown_or_successor(*last_focused, at, &targets);
     let is_leaving =
-        focused.borrow().is_some_and(|target| target != shown_or_successor(target, at, pairs));
+        focused.borrow().is_some_and(|target| target != shown_or_successor(target, at, &targets));
     use_focus_handover(root, is_leaving, tab_stop);
 
     let is_pointing = use_memo((), |()| Cell::new(false));
@@ -60,14 +58,14 @@ pub(super) fn use_keys(
 
     let down = {
         let is_pointing = is_pointing.clone();
-        let (root, at, pairs) = (root.clone(), at.clone(), pairs.clone());
+        let root = root.clone();
         let dispatch = dispatch.clone();
         Callback::from(move |event: KeyboardEvent| {
             let Some(root) = root.cast::<Element>() else {
                 return;
             };
             if !is_pointing.get() || event.key() == "Enter" {
-                handle_key(&event, &root, &targets(&at, &pairs), &dispatch);
+                handle_key(&event, &root, &targets, &dispatch);
             } else if event.key() == " " && target::of(&event).is_some() {
                 event.prevent_default();
                 dispatch.dispatch(Action::TogglePlay);
@@ -110,20 +108,12 @@ fn use_focus_handover(root: &NodeRef, is_leaving: bool, successor: Selection) {
 }
 
 /// Returns `wanted` if it is still shown, or else its replacement.
-fn shown_or_successor(wanted: Selection, at: &AtCursor, pairs: &[Pair]) -> Selection {
-    let AtCursor { run, snapshot, .. } = at;
-    let first = run.trace.setup.ids().next().map_or(Selection::None, Selection::Process);
-    let is_shown = match wanted {
-        Selection::None => false,
-        Selection::Process(id) => id.index() < snapshot.processes.len(),
-        Selection::Message(id) => at.messages().iter().any(|(shown, _)| *shown == id),
-        Selection::Link(a, b) => pairs.contains(&Pair::of(a, b)),
-    };
-
+fn shown_or_successor(wanted: Selection, at: &AtCursor, targets: &[Selection]) -> Selection {
+    let first = targets.first().copied().unwrap_or(Selection::None);
     match wanted {
-        _ if is_shown => wanted,
+        _ if targets.contains(&wanted) => wanted,
         Selection::Message(id) => {
-            let message = run.trace.messages.get(id.index());
+            let message = at.run.trace.messages.get(id.index());
             message.map_or(first, |message| Selection::Process(message.to))
         }
         Selection::None | Selection::Process(_) | Selection::Link(..) => first,

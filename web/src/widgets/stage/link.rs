@@ -18,6 +18,7 @@ use crate::{
             nodes::{Density, StageLayout},
             route::Route,
             text_width,
+            wall::sides,
         },
         store::{Action, Dispatch, Selection},
     },
@@ -42,19 +43,13 @@ struct LinkModel {
     route: Route,
     label: String,
     class: Classes,
-    tab_stop: bool,
 }
 
 impl BackdropModel {
     /// Builds the backdrop, with its labels clear of the cards and of the boxes in `taken`.
-    pub(super) fn new(
-        input: &Input<'_>,
-        pairs: &[Pair],
-        sides: &[ProcessSet],
-        taken: &[Rect],
-        may_heal: bool,
-    ) -> Self {
+    pub(super) fn new(input: &Input<'_>, pairs: &[Pair], taken: &[Rect], may_heal: bool) -> Self {
         let layout = input.layout;
+        let sides = &sides(&input.at.run.trace.setup, &input.at.snapshot);
         let wall = input.wall(sides);
         let mut labels = Labels { layout, space: FreeSpace::new(layout), all: Vec::new() };
         for spot in taken {
@@ -75,11 +70,6 @@ impl BackdropModel {
             labels: labels.all,
             machines: layout.machines.clone(),
         }
-    }
-
-    /// Returns the boxes of all labels.
-    pub(super) fn spots(&self) -> impl Iterator<Item = Rect> {
-        self.labels.iter().chain(&self.wall_label).map(|(_, spot)| *spot)
     }
 }
 
@@ -109,8 +99,6 @@ impl LinkModel {
         }
 
         let is_down = [a, b].iter().any(|id| !snapshot.processes[id.index()].up);
-        let is_selected =
-            matches!(input.selection, Selection::Link(a, b) if Pair::of(a, b) == pair);
 
         Self {
             pair,
@@ -123,10 +111,8 @@ impl LinkModel {
                 "link",
                 own_cut.map(|_| "is-cut"),
                 (is_walled || is_down).then_some("is-dead"),
-                route.is_curved().then_some("is-curved"),
-                is_selected.then_some("is-selected")
+                route.is_curved().then_some("is-curved")
             ),
-            tab_stop: input.tab_stop == Selection::Link(a, b),
         }
     }
 }
@@ -167,15 +153,27 @@ impl Labels<'_> {
     }
 }
 
+/// Returns the link that a target is, if it is one.
+pub(super) fn link_of(target: Selection) -> Option<Pair> {
+    match target {
+        Selection::Link(a, b) => Some(Pair::of(a, b)),
+        Selection::None | Selection::Process(_) | Selection::Message(_) => None,
+    }
+}
+
 #[derive(PartialEq, Properties)]
 pub(super) struct BackdropProps {
     pub(super) model: Rc<BackdropModel>,
+    pub(super) selected: Option<Pair>,
+    pub(super) tab_stop: Option<Pair>,
     pub(super) dispatch: Dispatch,
 }
 
 /// Renders the backdrop, inside an SVG element.
 #[component]
-pub(super) fn Backdrop(BackdropProps { model, dispatch }: &BackdropProps) -> Html {
+pub(super) fn Backdrop(
+    BackdropProps { model, selected, tab_stop, dispatch }: &BackdropProps,
+) -> Html {
     html! {
         <g>
             for frame in &model.machines {
@@ -186,9 +184,10 @@ pub(super) fn Backdrop(BackdropProps { model, dispatch }: &BackdropProps) -> Htm
                 </g>
             }
             for link in &model.links {
-                <g class={link.class.clone()} role="button" aria-haspopup="menu" aria-label={link.label.clone()}
+                <g class={classes!(link.class.clone(), (*selected == Some(link.pair)).then_some("is-selected"))}
+                    role="button" aria-haspopup="menu" aria-label={link.label.clone()}
                     data-target={target::code(Selection::Link(link.pair.0, link.pair.1))}
-                    tabindex={if link.tab_stop { "0" } else { "-1" }}>
+                    tabindex={if *tab_stop == Some(link.pair) { "0" } else { "-1" }}>
                     <path class="link-hit" d={link.route.path()} />
                     <path class="link-line" d={link.route.path()} />
                 </g>

@@ -20,28 +20,30 @@ const LONG_STATE: usize = 22;
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct NodeCardProps {
     pub(super) model: NodeModel,
+    pub(super) selected: bool,
+    pub(super) tab_stop: bool,
 }
 
 /// Renders a process as a card. Each text ends with a space, which separates it from the next for
 /// screen readers.
 #[component]
-pub(super) fn NodeCard(NodeCardProps { model }: &NodeCardProps) -> Html {
+pub(super) fn NodeCard(NodeCardProps { model, selected, tab_stop }: &NodeCardProps) -> Html {
     let NodeModel { card, density, .. } = model;
     let class = classes!(
         "node",
         model.tone.class(),
         model.own.as_ref().map(|(class, _)| *class),
-        model.selected.then_some("is-selected")
+        selected.then_some("is-selected")
     );
     let is_full = *density == Density::Full;
     let lock = || model.locks.then(|| icon(Icon::Lock));
 
     html! {
         <div {class} style={position(*card)}
-            role="button" aria-haspopup="menu" aria-label={model.label()} aria-pressed={model.selected.to_string()}
+            role="button" aria-haspopup="menu" aria-label={model.label()} aria-pressed={selected.to_string()}
             title={format!("{}, {}, in state {}", model.name, model.role_name, model.state_name)}
             data-target={target::code(Selection::Process(model.id))}
-            tabindex={if model.tab_stop { "0" } else { "-1" }}>
+            tabindex={if *tab_stop { "0" } else { "-1" }}>
             <div class="node-head">
                 if is_full {
                     { glyph(if model.role.works() { DATABASE } else { SERVER }) }

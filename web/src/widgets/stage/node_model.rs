@@ -8,14 +8,13 @@ use coordinator_core::{
 
 use super::{Input, acceptors};
 use crate::run::{
-    diagram::{Rect, nodes::Density},
+    diagram::{Rect, Size, nodes::Density, text_width},
     model::{
         at_cursor::AtCursor,
         labels,
         stake::{self, Stake},
     },
     picture::{Card, Part, Tone},
-    store::Selection,
 };
 
 /// The maximum combined length of the log records on a card. The newest is always shown.
@@ -47,8 +46,6 @@ pub(super) struct NodeModel {
     /// The CSS classes and the content that the protocol's own picture gives the card, in place of
     /// its data and log.
     pub(super) own: Option<(&'static str, Vec<Part>)>,
-    pub(super) selected: bool,
-    pub(super) tab_stop: bool,
 }
 
 impl NodeModel {
@@ -98,8 +95,6 @@ impl NodeModel {
                 && (view.up || view.status.outcome_status == OutcomeStatus::InDoubt),
             log: if density == Density::Full { log(at, id) } else { (0, vec![]) },
             own: None,
-            selected: input.selection == Selection::Process(id),
-            tab_stop: input.tab_stop == Selection::Process(id),
         }
     }
 
@@ -107,6 +102,14 @@ impl NodeModel {
     pub(super) fn showing(self, Card { class, state, body }: Card) -> Self {
         let (tone, state) = state.unwrap_or((self.tone, self.state));
         Self { tone, state, stake: None, own: Some((class, body)), ..self }
+    }
+
+    /// Returns the part of the note that hangs below the card.
+    pub(super) fn note_place(&self, font: i32) -> Option<Rect> {
+        let small = (font * 3 / 4).max(10);
+        let width = text_width(self.note.as_ref()?, small) + 2 * small;
+        let size = Size { width, height: small * 3 / 4 };
+        Some(Rect { x: self.card.right() - width, y: self.card.bottom(), size })
     }
 
     /// Returns the accessible name, which repeats the visible text in order (WCAG 2.5.3).
@@ -253,16 +256,13 @@ mod tests {
     use coordinator_core::scenario::entry;
 
     use super::*;
-    use crate::run::{
-        diagram::{Size, nodes::StageLayout},
-        model::run::Run,
-    };
+    use crate::run::{diagram::nodes::StageLayout, model::run::Run};
 
     fn cards(id: &str, cursor: u32) -> Vec<(Tone, String)> {
         let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
         let layout = StageLayout::new(&run.trace.setup, Size { width: 1_000, height: 500 });
         let at = AtCursor::new(&run, cursor.min(run.end()));
-        let input = Input::plain(&at, &layout);
+        let input = Input { at: &at, layout: &layout, picture: None };
         run.trace
             .setup
             .ids()

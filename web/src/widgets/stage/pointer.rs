@@ -6,22 +6,23 @@ use std::{
     rc::Rc,
 };
 
-use coordinator_core::{protocol::ProcessSet, scenario::Fault, trace::Fate};
+use coordinator_core::{protocol::ProcessSet, scenario::Fault};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{Arrangement, Input, link::segment, part::position};
+use super::{
+    Arrangement, Input,
+    link::segment,
+    part::position,
+    wires::{Status, Wire, wires},
+};
 use crate::{
     hooks::{
         target,
         use_gestures::{Gestures, at_element},
     },
     run::{
-        diagram::{
-            Point,
-            links::{Pair, Way},
-            round, stroke,
-        },
+        diagram::{Point, links::Way, round, stroke},
         model::{at_cursor::AtCursor, fault_label::fault_label},
         store::{Action, Dispatch, MenuRequest, Selection},
     },
@@ -140,17 +141,18 @@ impl Pointer {
     /// is in flight.
     fn request(&self, event: &MouseEvent) -> Option<MenuRequest> {
         let (hit, element) = target::of(event)?;
-        let mut on_wire = self.at.shown().filter(|(_, message)| {
-            let Pair(a, b) = Pair::of(message.from, message.to);
-            hit == Selection::Link(a, b) && self.at.fate_of(message) == Fate::InFlight
-        });
+        let request = target::request(hit, &element, event.client_x(), event.client_y());
+        let Selection::Link(a, b) = hit else { return Some(request) };
 
-        Some(MenuRequest {
-            target: on_wire.next().map_or(hit, |(id, _)| Selection::Message(id)),
-            x: event.client_x(),
-            y: event.client_y(),
-            is_shared: element.has_attribute(target::SHARED),
-        })
+        let input = self.arrangement.input(&self.at);
+        let routes = [input.route(a, b), input.route(b, a)];
+        let wires = wires(&input);
+        let wire =
+            wires.iter().find(|wire| wire.status == Status::Flying && routes.contains(&wire.route));
+        let Some(Wire { messages, .. }) = wire else { return Some(request) };
+
+        let shared = (messages.len() > 1).then(|| messages[..].into());
+        Some(MenuRequest { target: Selection::Message(messages[0]), shared, ..request })
     }
 
     /// Returns the pointer's position in the view.

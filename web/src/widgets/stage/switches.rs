@@ -11,13 +11,16 @@ use yew::prelude::*;
 use super::{Input, part::position};
 use crate::{
     run::{
-        diagram::{Rect, Size, nodes::StageLayout},
+        diagram::{
+            Rect, Size,
+            nodes::{Density, StageLayout},
+        },
         model::{
             labels,
             vote::{Vote, Words},
         },
         picture::Controls,
-        store::{Action, Dispatch, Rules, Selection},
+        store::{Action, Dispatch, Rules},
     },
     widgets::controls::icon::glyph,
 };
@@ -38,8 +41,6 @@ pub(super) struct SwitchesModel {
     power: Option<Switch<Fault>>,
     vote: Option<Switch<Vote>>,
     positions: [&'static str; 2],
-    /// Whether Tab reaches the controls, as it does those of the card that is the view's tab stop.
-    tab_stop: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -61,7 +62,6 @@ impl SwitchesModel {
             power: power.filter(|switch| rules.allows(switch.change.kind())),
             vote: vote.filter(|_| rules.allows_votes()),
             positions: Words::of(&input.at.run).positions,
-            tab_stop: input.tab_stop == Selection::Process(id),
         }
     }
 
@@ -106,28 +106,40 @@ fn vote(input: &Input<'_>, id: ProcessId, place: Rect) -> Option<Switch<Vote>> {
     })
 }
 
-/// Returns the places on a card's top edge, for the controls that fit there.
+/// Returns the places on a card's top edge, for the controls that fit there. A control that would
+/// cover the card above moves down into a large card, and is left to the menu of a small one.
 fn on_top_edge(layout: &StageLayout, id: ProcessId) -> Controls {
     let card = layout.card(id);
-    let place = |x, size: Size| Rect { x, y: (card.y + OVERLAP - size.height).max(0), size };
+    let place = |x, size: Size| {
+        let place = Rect { x, y: (card.y + OVERLAP - size.height).max(0), size };
+        match layout.cards.iter().find(|other| **other != card && other.closer_than(place, 0)) {
+            Some(above) if layout.density == Density::Full && above.bottom() < card.y => {
+                Some(Rect { y: above.bottom(), ..place })
+            }
+            Some(_) => None,
+            None => Some(place),
+        }
+    };
     let right = (card.right() + 4).min(layout.size.width);
 
     Controls {
-        power: (card.size.width >= POWER_CARD).then(|| place(right - POWER.width, POWER)),
-        vote: (card.size.width >= VOTE_CARD).then(|| place(card.x + 6, VOTE)),
+        power: (card.size.width >= POWER_CARD).then(|| place(right - POWER.width, POWER)).flatten(),
+        vote: (card.size.width >= VOTE_CARD).then(|| place(card.x + 6, VOTE)).flatten(),
     }
 }
 
 #[derive(PartialEq, Properties)]
 pub(super) struct SwitchesProps {
     pub(super) model: SwitchesModel,
+    /// Whether Tab reaches the controls, as it does those of the card that is the view's tab stop.
+    pub(super) tab_stop: bool,
     pub(super) dispatch: Dispatch,
 }
 
 /// Renders the controls of one process.
 #[component]
-pub(super) fn Switches(SwitchesProps { model, dispatch }: &SwitchesProps) -> Html {
-    let tabindex = if model.tab_stop { "0" } else { "-1" };
+pub(super) fn Switches(SwitchesProps { model, tab_stop, dispatch }: &SwitchesProps) -> Html {
+    let tabindex = if *tab_stop { "0" } else { "-1" };
     let [yes, no] = model.positions;
     // If a click took the focus, Space would press the control again instead of playing.
     let keep_focus = |event: MouseEvent| event.prevent_default();

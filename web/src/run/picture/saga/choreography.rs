@@ -11,7 +11,7 @@ use super::{
     Detail, STYLE, add_panel,
     chain::{self, Chain},
     grid::{GUTTER, Grid},
-    is_busy, is_over,
+    is_busy,
     service::Service,
     tenths,
 };
@@ -21,8 +21,13 @@ use crate::run::{
     picture::{Drawing, Part, Picture, Room},
 };
 
-/// The height of the arc between two neighbours that stand too close for a label between them.
+/// The depth of the arc below two neighbours that stand too close for a label between them.
 const ARC: i32 = 12;
+/// The height of the bridge above them, which clears the controls on their top edges.
+const BRIDGE: i32 = 25;
+/// The distances from a card's left and right edges at which a bridge passes its controls.
+const PAST_VOTE: i32 = 100;
+const PAST_POWER: i32 = 32;
 /// The height of the label of an arrow, in tenths of the font size.
 const LABEL: i32 = 24;
 
@@ -92,14 +97,15 @@ fn in_a_row(
     let span = pitch * (count - 1) + width;
     let wide = span.max(em(320).min(room.width - 2 * margin));
 
-    // Each event in the list takes about this much room, including a remark on a few of them.
-    let events = bounded::<i32>(end.events.len() + end.ahead.len()) + 2;
-    let lines = events * em(88) / wide.max(1) + 1;
+    // Each event in the list takes about this much room, including a remark on a few of them. The
+    // cards leave room for the events of a rollback, so that no fault moves them.
+    let lines_of = |events: i32| (events + 2) * em(88) / wide.max(1) + 1;
+    let lines = lines_of(2 * count - 1);
     let list = if has_list { em(36 + 21 * lines) } else { 0 };
 
-    let above = if is_spaced { em(20) } else { ARC + em(LABEL) + 2 };
+    let above = if is_spaced { em(20) } else { BRIDGE + em(LABEL) + 2 };
     let height = em(height) + 4;
-    let below = above.max(em(34)) + 4;
+    let below = (ARC + em(LABEL) + 2).max(em(34)) + 4;
     let pipe = em(24).max(26);
     let spare = room.height - above - height - below - pipe - list - 4;
     if width < em(least) || spare < 0 || (has_list && lines > 3) {
@@ -118,9 +124,11 @@ fn in_a_row(
         y: y + height + below + wider,
         size: Size { width: wide, height: pipe },
     };
+    let used = lines_of(bounded(end.events.len() + end.ahead.len()));
+    let y = bus.bottom() + em(10);
     let list = has_list.then_some(Rect {
-        y: bus.bottom() + em(10),
-        size: Size { width: wide, height: list - em(10) },
+        y,
+        size: Size { width: wide, height: em(26 + 21 * used).min(room.height - y) },
         ..bus
     });
 
@@ -214,6 +222,14 @@ impl Choreography {
             return Route::straight(Point { x, y }, Point { x: to_x, y });
         }
 
+        if is_forward && self.detail != Detail::Tiny {
+            let width = a.size.width;
+            let landing = if width >= PAST_VOTE + PAST_POWER + ARC { PAST_VOTE } else { width / 4 };
+            let start = Point { x: a.right() - PAST_POWER, y: a.y };
+            let y = a.y - BRIDGE - if is_next { 0 } else { ARC / 2 };
+            return Route::bridge(start, y.max(2), Point { x: b.x + landing, y: b.y });
+        }
+
         let inwards = (b.x - a.x).signum() * a.size.width / 6;
         let edge = |card: Rect, x| Point {
             x: card.center().x + x,
@@ -239,6 +255,12 @@ impl Choreography {
         Route::through(start, &[first, Point { x, ..first }, Point { x, ..last }, last], end)
     }
 
+    /// Returns whether a message's label takes the place of an arrow's. The wire to the bus has room
+    /// for one of them only, whichever way the message goes.
+    fn is_labelled(&self, at: &AtCursor, from: ProcessId, to: ProcessId) -> bool {
+        is_busy(at, from, to) || (to == self.bus && is_busy(at, to, from))
+    }
+
     /// Draws the arrow of an event that has arrived, or has failed to.
     fn arrow(&self, at: &AtCursor, event: &SagaEvent, is_relayed: bool, drawing: &mut Drawing) {
         let Some(((line, tip), remark)) = chain::remark(event) else { return };
@@ -248,14 +270,11 @@ impl Choreography {
         drawing.paths.push((line, route.path()));
         drawing.paths.push((tip, head));
 
-        let is_shown = event.delivery != Delivery::Forgotten
-            && !is_over(at)
-            && is_busy(at, event.source, event.target);
-        if self.detail == Detail::Tiny || is_shown {
+        if self.detail == Detail::Tiny || self.is_labelled(at, event.source, event.target) {
             return;
         }
 
-        let middle = route.until(50).to;
+        let middle = route.point(50);
         let height = tenths(font, LABEL);
         let width = text_width(&event.label, tenths(font, 8).max(10));
         let is_narrow = self.layout.card(event.source).size.width < tenths(font, 90);

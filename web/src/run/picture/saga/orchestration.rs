@@ -7,15 +7,14 @@ use coordinator_core::{
 };
 
 use super::{
-    Detail, STYLE, add_panel,
+    Detail, STYLE,
     grid::{GUTTER, Grid},
-    is_busy, is_over,
     plan::{self, Plan},
     service::Service,
     tenths,
 };
 use crate::run::{
-    diagram::{Point, Rect, Size, nodes::StageLayout, route::Route, text_width},
+    diagram::{Point, Rect, Size, nodes::StageLayout, route::Route},
     model::{at_cursor::AtCursor, run::Run},
     picture::{Drawing, Part, Picture, Room},
 };
@@ -186,35 +185,6 @@ impl Orchestration {
         let side = if self.leaders.first() == Some(&leader) { -1 } else { 1 };
         Route::straight(from, Point { x: to.x + side * lower.size.width / 5, ..to })
     }
-
-    /// Adds the retries and the faults on the link to a service, if no message needs the room.
-    fn label_link(
-        &self,
-        at: &AtCursor,
-        plan: &Plan<'_>,
-        service: ProcessId,
-        drawing: &mut Drawing,
-    ) {
-        let font = self.layout.font;
-        let card = self.layout.card(service);
-        let gap = card.y - self.layout.card(plan.leader()).bottom();
-        let small = tenths(font, 8).max(11);
-        let mut lines = plan.traffic(service);
-        lines.retain(|line| text_width(&line.text, small) + 8 <= card.size.width);
-
-        // The last picture keeps the label above a message, because it explains the ending.
-        let message = if is_busy(at, plan.leader(), service) { 2 * font + 4 } else { 0 };
-        lines.truncate(bounded(((gap - 14 - message) / (small + 4)).max(0)));
-        let widest = lines.iter().map(|line| text_width(&line.text, small)).max();
-        let Some(width) = widest.filter(|_| message == 0 || is_over(at)) else { return };
-
-        let size =
-            Size { width: width + 22, height: bounded::<i32>(lines.len()) * (small + 4) + 6 };
-        let middle = self.descent(plan.leader(), service).until(50).to;
-        let place = Rect::around(Point { y: middle.y - message / 2, ..middle }, size);
-
-        add_panel(drawing, Part::group("saga-traffic", lines).at(place));
-    }
 }
 
 impl Picture for Orchestration {
@@ -238,9 +208,6 @@ impl Picture for Orchestration {
                 width: self.layout.card(saga.leader).size.width * 10 / font,
             };
             drawing.cards.push((saga.leader, plan.card(room)));
-            if self.leaders.len() == 1 && self.detail != Detail::Tiny {
-                self.services().for_each(|id| self.label_link(at, &plan, id, &mut drawing));
-            }
         }
 
         let stock = Stock::at(trace, at.cursor, at.sagas());

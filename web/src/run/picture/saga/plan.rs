@@ -2,10 +2,8 @@
 
 use coordinator_core::{
     analysis::saga_progress::{Kind, PlanStep, Reply, Request, SagaProgress, SagaState},
-    event::Event,
     num::bounded,
     protocol::{Decision, OutcomeStatus, ProcessId},
-    trace::MessageView,
 };
 
 use super::{Detail, is_over, service, times};
@@ -61,7 +59,7 @@ impl<'a> Plan<'a> {
         Self { at, saga, steps: saga.plan(&at.run.trace, at.cursor), is_built_in, is_stalled }
     }
 
-    pub(super) const fn leader(&self) -> ProcessId {
+    const fn leader(&self) -> ProcessId {
         self.saga.leader
     }
 
@@ -252,49 +250,5 @@ impl<'a> Plan<'a> {
                 either(format!("undoing: {sent}"), times("undoing", backward.attempts)),
             ),
         }
-    }
-
-    /// Returns a line for each command to a service that was retried, and for each kind of fault on
-    /// its link.
-    pub(super) fn traffic(&self, service: ProcessId) -> Vec<Part> {
-        let trace = &self.at.run.trace;
-        let cursor = self.at.cursor;
-
-        let steps =
-            self.steps.iter().zip(&self.saga.rows).filter(|(_, row)| row.service == service);
-        let requests = steps.flat_map(|(step, _)| [&step.forward, &step.backward]);
-        let retried = requests
-            .filter(|request| request.attempts > 1)
-            .filter_map(|request| Some(times(request.label.as_ref()?, request.attempts)));
-        let mut lines: Vec<_> = retried.map(|label| Part::text("", format!("↓ {label}"))).collect();
-
-        let mut faults: Vec<(String, u32)> = Vec::new();
-        for event in trace.events_until(cursor) {
-            let (message, what) = match event {
-                Event::Lost { message, .. } => (message, "lost"),
-                Event::Duplicated { message, .. } => (message, "duplicated"),
-                Event::Delayed { message } if !trace.scenario.is_undisturbed() => {
-                    (message, "delayed")
-                }
-                _ => continue,
-            };
-            let text = match &trace.messages[message.index()] {
-                MessageView { from, .. } if *from == service => format!("reply {what}"),
-                MessageView { to, copy: 1.., .. } if *to == service => format!("copy {what}"),
-                MessageView { to, name, .. } if *to == service => {
-                    format!("{} {what}", trace.setup.message_label(name))
-                }
-                _ => continue,
-            };
-            match faults.iter_mut().find(|(known, _)| *known == text) {
-                Some((_, count)) => *count += 1,
-                None => faults.push((text, 1)),
-            }
-        }
-
-        lines
-            .extend(faults.iter().map(|(text, count)| Part::text("is-fault", times(text, *count))));
-        lines.dedup();
-        lines
     }
 }

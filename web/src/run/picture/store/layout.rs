@@ -19,6 +19,8 @@ use crate::run::{
 
 /// The space at the left and right edges.
 const MARGIN: i32 = 4;
+/// The least gap below a row of clients whose cards have grown.
+const WIRES: i32 = 44;
 
 /// The arrangement of the cards. In both, the clients form one row, above which the waits are
 /// drawn.
@@ -123,6 +125,37 @@ impl Layout {
             card.y += layout.top;
         }
         layout.stage.size.height = room.height.max(above + height + margin);
+        Some(layout)
+    }
+
+    /// Returns the layout with other content at another scale, or `None` if that does not fit. The
+    /// cards keep their corners and widths, and grow only into the free space below them.
+    pub(super) fn refilled(&self, cards: &Cards<'_>, scale: Scale) -> Option<Self> {
+        let mut layout = Self { scale, ..self.clone() };
+        let is_in_rows = scale.shape != Shape::Columns;
+
+        for (id, card) in (0..).map(ProcessId).zip(&self.stage.cards) {
+            let needed =
+                layout.place(cards, id, Point { x: card.x, y: card.y }, card.size.width)?;
+            let is_below = |other: &&Rect| other.y > card.y && (is_in_rows || other.x == card.x);
+            let next = self.stage.cards.iter().filter(is_below).map(|other| other.y).min();
+            // The wires of the clients need room for a label.
+            let gap = if is_in_rows && self.clients.contains(id) { WIRES } else { scale.font };
+            let floor = next.map_or(self.stage.size.height - MARGIN, |y| y - gap);
+            if needed > card.size.height.max(floor - card.y) {
+                return None;
+            }
+            layout.stage.cards[id.index()].size.height = needed.max(card.size.height);
+        }
+
+        // The cards of a row stay level, as in `place_row`.
+        let grown = layout.stage.cards.clone();
+        for card in layout.stage.cards.iter_mut().filter(|_| is_in_rows) {
+            if grown.iter().any(|other| other.y > card.y) {
+                let row = grown.iter().filter(|other| other.y == card.y);
+                card.size.height = row.map(|other| other.size.height).max()?;
+            }
+        }
         Some(layout)
     }
 

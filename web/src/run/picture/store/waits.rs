@@ -21,6 +21,11 @@ pub(super) fn draw(drawing: &mut Drawing, facts: &Facts<'_>, layout: &Layout) {
 
     for (lane, waiter) in (0..).zip(waiters(&waits)) {
         let y = layout.top - font / 2 - (lane + 1) * layout.scale.lane() + font / 3;
+        // The layout may have no lane for a wait that a fault has caused. The cards also name it.
+        if y < layout.scale.lane() / 2 - 1 {
+            break;
+        }
+
         for (nth, wait) in waits.iter().filter(|wait| wait.waiter == waiter).enumerate() {
             let (from, to) = (layout.stage.card(waiter), layout.stage.card(wait.blocker));
             // A higher arrow encloses the lower ones.

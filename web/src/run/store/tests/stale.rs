@@ -13,7 +13,7 @@ fn an_action_on_something_that_the_run_lacks_is_ignored() {
     let inject = |cursor, fault| Action::InjectAt { cursor, fault, play: true };
 
     for action in [
-        Action::OpenMenu(link),
+        Action::OpenMenu(link.clone()),
         Action::OpenFaultMenu(FaultButton::Partition, link),
         Action::Select(Selection::Process(gone)),
         Action::Select(Selection::Message(MessageId(500))),

@@ -80,7 +80,7 @@ impl Random {
             10 => self.entry(button_menu(shown, cursor, FaultButton::ALL[cursor as usize % 6]))?,
             _ => {
                 let request = self.request(shown);
-                self.entry(groups(&shown.run, cursor, request, Page::Root, None))?
+                self.entry(groups(&shown.run, cursor, &request, Page::Root, None))?
             }
         })
     }
@@ -117,7 +117,7 @@ fn render(state: &State) {
         drop(CausalPast::of(&run.trace, *process, *cursor).told(&run.trace));
     }
 
-    let Some(request) = state.menu else { return };
+    let Some(request) = &state.menu else { return };
     let page = |page| groups(run, *cursor, request, page, *past_of);
     let root = state
         .fault_button
@@ -133,7 +133,7 @@ fn render(state: &State) {
 fn assert_within_run(state: &State) {
     let trace = &state.run.trace;
     let has = |process: ProcessId| process.index() < trace.setup.processes.len();
-    let targets = [Some(state.selection), state.menu.map(|menu| menu.target)];
+    let targets = [Some(state.selection), state.menu.as_ref().map(|menu| menu.target)];
 
     for target in targets.into_iter().flatten().chain(state.past_of.map(Selection::Process)) {
         let exists = match target {

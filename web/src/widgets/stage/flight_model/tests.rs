@@ -1,0 +1,237 @@
+use std::rc::Rc;
+
+use coordinator_core::{
+    num::bounded,
+    protocol::WorkOutcome,
+    scenario::{Fault, LIBRARY, Link, Scenario, entry},
+};
+use yew::Reducible;
+
+use super::*;
+use crate::{
+    run::{
+        model::{
+            at_cursor::AtCursor,
+            run::Run,
+            system::{Change, Family},
+        },
+        picture::Room,
+        store::{Action, Acts, MessageFault, Rules, State},
+    },
+    widgets::stage::{Arrangement, Content},
+};
+
+/// The network view on a desktop, a laptop and a phone, and in a pane of a comparison.
+const ROOMS: [(i32, i32); 4] = [(948, 560), (820, 390), PHONE, (406, 228)];
+const PHONE: (i32, i32) = (372, 300);
+/// Each family, with the variants whose pictures differ.
+const SYSTEMS: [(Family, Option<&str>); 8] = [
+    (Family::TwoPhase, None),
+    (Family::ThreePhase, None),
+    (Family::ThreePhase, Some("3pc-quorum")),
+    (Family::PaxosCommit, None),
+    (Family::Saga, None),
+    (Family::Saga, Some("saga-choreographed")),
+    (Family::Saga, Some("saga-choreographed-bus")),
+    (Family::Isolation, None),
+];
+/// The number of runs with random faults, unless `COORDINATOR_CASES` sets another.
+const CASES: u64 = 32;
+
+fn arrange(run: &Run, (width, height): (i32, i32)) -> Arrangement {
+    Arrangement::new(run, Room { size: Size { width, height }, whole: true })
+}
+
+/// Returns the messages as the view places them, and the boxes that they have to avoid.
+fn placed(input: &Input<'_>) -> (Flights, Vec<Rect>) {
+    let taken = Content::new(input, &Rules::default()).drawing.taken;
+    (flights(input, input.at.cursor, &taken), taken)
+}
+
+fn texts(run: &Rc<Run>, cursor: u32, room: (i32, i32)) -> Vec<String> {
+    let (arrangement, at) = (arrange(run, room), AtCursor::new(run, cursor.min(run.end())));
+    let (flights, _) = placed(&arrangement.input(&at));
+    flights.labels.into_iter().map(|label| label.text.name + &label.text.mark).collect()
+}
+
+fn named(id: &str) -> Rc<Run> {
+    Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()))
+}
+
+/// Returns a run whose lines are separated by semicolons.
+fn written(lines: &str) -> Rc<Run> {
+    Rc::new(Run::of(&Scenario::from_text(&lines.replace("; ", "\n")).expect("the run is valid")))
+}
+
+/// Checks the rules for labels at every stop of a run.
+fn check(run: &Rc<Run>, room: (i32, i32)) {
+    let arrangement = arrange(run, room);
+    let layout = &arrangement.layout;
+    if !run.trace.setup.acceptors().is_empty()
+        && !arrangement.input(&AtCursor::new(run, 0)).joins_machines()
+    {
+        return;
+    }
+
+    for cursor in run.timeline.stops() {
+        let at = AtCursor::new(run, cursor);
+        let input = arrangement.input(&at);
+        let (flights, mut boxes) = placed(&input);
+        let which = || format!("at {cursor} in {room:?} of\n{}", run.scenario().to_text());
+        let route = |id: &MessageId| input.route(input.message(*id).from, input.message(*id).to);
+
+        let mut wires = Vec::new();
+        for label in &flights.labels {
+            let size = label.text.size(label.status, layout.font);
+            let visible = Rect::around(label.place.center(), size);
+            let is_clear = layout.cards.iter().all(|card| !card.closer_than(visible, 0))
+                && boxes.iter().all(|other| !other.closer_than(label.place, 0));
+            assert!(is_clear, "{label:?} covers something {}", which());
+            boxes.push(label.place);
+
+            let own = route(&label.messages[0]);
+            let touches = |percent| Rect::around(own.point(percent), Size::default());
+            let is_on_wire = (0..100).any(|percent| touches(percent).closer_than(visible, 2));
+            assert!(is_on_wire, "{label:?} has left its wire {}", which());
+
+            let routes: Vec<_> = label.messages.iter().map(route).collect();
+            assert!(routes.iter().all(|it| !wires.contains(it)), "a second label {}", which());
+            wires.extend(routes);
+        }
+
+        for (id, message) in at.shown() {
+            let labels = flights.labels.iter().filter(|label| label.messages.contains(&id));
+            let is_drawn = !(message.local && input.joins_machines());
+            assert_eq!(labels.count(), usize::from(is_drawn), "{message:?} {}", which());
+        }
+    }
+}
+
+/// A seeded linear congruential generator.
+struct Random(u64);
+
+impl Random {
+    fn pick<T>(&mut self, choices: impl IntoIterator<Item = T>) -> Option<T> {
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        let mut choices: Vec<T> = choices.into_iter().collect();
+        let index = bounded::<usize>(self.0 >> 33).checked_rem(choices.len())?;
+        Some(choices.swap_remove(index))
+    }
+
+    /// Goes to a stop and makes a change that the picture offers there.
+    fn fault(&mut self, state: Rc<State>) -> Rc<State> {
+        let run = state.run.clone();
+        let setup = &run.trace.setup;
+        let at = AtCursor::new(&run, self.pick(run.timeline.stops()).unwrap());
+        let id = self.pick(setup.ids()).unwrap();
+
+        let from = setup.on_host_of(id);
+        let to = setup.ids().filter(|other| !from.contains(*other)).collect();
+        let is_up = at.snapshot.processes[id.index()].up;
+        let power = if is_up { Fault::Crash(id) } else { Fault::Recover(id) };
+        let mut faults = vec![power, Fault::Cut { from, to, both_ways: true }];
+        let flying = at.shown().filter(|(_, it)| at.fate_of(it) == Fate::InFlight && !it.local);
+        if let Some((_, message)) = self.pick(flying) {
+            faults.extend(MessageFault::ALL.map(|fault| fault.of(message.named())));
+        }
+
+        let refusal = Action::SetVote(self.pick(setup.workers()).unwrap(), WorkOutcome::Refused);
+        let action = self.pick(faults.into_iter().map(Action::Intervene).chain([refusal])).unwrap();
+        state.reduce(Action::Seek(at.cursor)).reduce(action)
+    }
+}
+
+/// Returns sequences of a run without faults and the same run after one, two and three.
+fn random_runs() -> impl Iterator<Item = Vec<Rc<Run>>> {
+    let cases = std::env::var("COORDINATOR_CASES").ok().and_then(|cases| cases.parse().ok());
+    let systems = [3, 2, 5, 8].into_iter().flat_map(|size| SYSTEMS.map(|system| (system, size)));
+
+    systems.cycle().zip(0..cases.unwrap_or(CASES)).map(|(((family, variant), size), seed)| {
+        let mut state = Rc::new(State::new(&Link::new(named("2pc-commit").scenario().clone())));
+        let changes = [Change::Family(family)].into_iter().chain(variant.map(Change::Variant));
+        for change in changes.chain([Change::Participants(size)]) {
+            let actions = (Acts::ALL.change)(&state.run, change);
+            state = actions.into_iter().fold(state, Reducible::reduce);
+        }
+        let mut random = Random(seed);
+
+        let mut runs = vec![state.run.clone()];
+        for _ in 0..3 {
+            state = random.fault(state);
+            runs.push(state.run.clone());
+        }
+        runs
+    })
+}
+
+#[test]
+fn every_message_of_the_library_has_one_label_which_is_on_its_wire_and_covers_nothing() {
+    for (entry, room) in LIBRARY.iter().zip(ROOMS.into_iter().cycle()) {
+        check(&named(entry.id), room);
+    }
+}
+
+#[test]
+fn labels_keep_to_their_wires_after_random_faults() {
+    for runs in random_runs() {
+        for run in &runs[1..] {
+            ROOMS.into_iter().for_each(|room| check(run, room));
+        }
+    }
+}
+
+#[test]
+fn no_fault_moves_a_card() {
+    for runs in random_runs() {
+        for room in ROOMS {
+            let corners = |run: &Run| {
+                let Arrangement { layout, least_height, .. } = arrange(run, room);
+                let cards = layout.cards.iter().map(|card| (card.x, card.y, card.size.width));
+                (least_height, cards.collect::<Vec<_>>())
+            };
+            for run in &runs[1..] {
+                let text = run.scenario().to_text();
+                assert_eq!(corners(run), corners(&runs[0]), "in {room:?} of\n{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_retries_of_a_beat_are_folded() {
+    let run = named("2pc-coordinator-crash");
+    assert_eq!(texts(&run, 22, ROOMS[0]), ["YES"; 3]);
+    assert_eq!(texts(&run, 50, ROOMS[0]), ["INQUIRY ×3"; 3]);
+}
+
+#[test]
+fn a_broadcast_to_many_is_one_count() {
+    for size in [8, 64] {
+        let run = written(&format!("protocol: 2pc; participants: {size}"));
+        let first = run.timeline.next_frame(0);
+        assert_eq!(texts(&run, first, ROOMS[0]), [format!("{size} × VOTE-REQ")]);
+    }
+}
+
+#[test]
+fn a_lost_command_is_counted_once_and_as_on_the_card() {
+    let run = written(
+        "protocol: saga-orchestrated; participants: 3; votes: yes, yes, no; \
+         once the 2nd message from O to s2 is in flight: crash s2",
+    );
+    assert_eq!(texts(&run, u32::MAX, ROOMS[0]), ["Refund ×4"]);
+
+    let (arrangement, at) = (arrange(&run, ROOMS[0]), AtCursor::new(&run, run.end()));
+    let Content { drawing, cards, .. } = Content::new(&arrangement.input(&at), &Rules::default());
+    assert!(cards[0].label().contains("Refund ×4") && drawing.panels.is_empty());
+}
+
+#[test]
+fn an_event_gets_its_label_before_a_receipt() {
+    let run = named("saga-events-bus");
+    let stops = run.timeline.stops().map(|cursor| texts(&run, cursor, (336, 240)));
+    let shared: Vec<_> = stops.filter(|texts| texts.len() > 1).collect();
+
+    assert!(shared.iter().any(|texts| texts[0] == "CardCharged"), "{shared:?}");
+    assert!(shared.iter().all(|texts| !texts[0].is_empty()), "{shared:?}");
+}

@@ -1,0 +1,154 @@
+//! Sorts the messages in the picture by the wire on which they travel.
+
+use coordinator_core::{
+    event::{Loss, MessageId},
+    num::bounded,
+    protocol::Phase,
+    trace::{Fate, MessageView},
+};
+
+use super::Input;
+use crate::run::diagram::{links::reach, route::Route};
+
+/// The state of a message, in the order in which labels get room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Status {
+    Flying,
+    Lost,
+    Delivered,
+}
+
+impl Status {
+    const fn of(fate: Fate) -> Self {
+        match fate {
+            Fate::InFlight => Self::Flying,
+            Fate::Lost(..) => Self::Lost,
+            Fate::Received(_) => Self::Delivered,
+        }
+    }
+
+    /// Returns the CSS class.
+    pub(super) const fn class(self) -> &'static str {
+        match self {
+            Self::Flying => "is-flying",
+            Self::Lost => "is-lost",
+            Self::Delivered => "is-delivered",
+        }
+    }
+}
+
+/// The messages on one wire in one direction.
+#[derive(Debug)]
+pub(super) struct Wire<'a> {
+    pub(super) route: Route,
+    /// The most important message, after which the wire is labelled.
+    pub(super) first: &'a MessageView,
+    /// The state of that message.
+    pub(super) status: Status,
+    /// All messages, starting with that one.
+    pub(super) messages: Vec<MessageId>,
+    /// Whether the wire also has messages in the opposite direction.
+    pub(super) is_answered: bool,
+    /// The part of the route that the first message has covered, in percent.
+    pub(super) covered: i32,
+}
+
+/// Returns the wires that have messages, the most important first: messages in flight precede lost
+/// and delivered ones, and commands and events precede receipts.
+pub(super) fn wires<'a>(input: &Input<'a>) -> Vec<Wire<'a>> {
+    let at = input.at;
+    let hides_local = input.joins_machines();
+
+    // Buckets keep a sorting algorithm out of the first load.
+    let mut ranks: [Vec<_>; 6] = Default::default();
+    for (id, message) in at.shown().filter(|(_, message)| !(hides_local && message.local)) {
+        let status = Status::of(at.fate_of(message));
+        let rank = 2 * status as usize + usize::from(message.phase == Phase::Receipt);
+        ranks[rank].push((id, message, status));
+    }
+    // Of the messages that have ended, the latest names the wire.
+    for ended in &mut ranks[2..] {
+        ended.reverse();
+    }
+
+    let mut wires: Vec<Wire<'_>> = Vec::new();
+    for &(id, first, status) in ranks.iter().flatten() {
+        let route = input.route(first.from, first.to);
+        if let Some(wire) = wires.iter_mut().find(|wire| wire.route == route) {
+            wire.messages.push(id);
+            continue;
+        }
+
+        let mut is_answered = false;
+        for other in &mut wires {
+            if (other.route.from, other.route.to) == (route.to, route.from) {
+                (is_answered, other.is_answered) = (true, true);
+            }
+        }
+        wires.push(Wire { route, first, status, messages: vec![id], is_answered, covered: 0 });
+    }
+
+    let count = wires.len();
+    for wire in &mut wires {
+        wire.covered = wire.progress(input, count);
+        wire.add_earlier_attempts(input);
+    }
+    wires
+}
+
+impl Wire<'_> {
+    /// Returns whether two wires would have labels of one name and one style.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        self.status == other.status && self.first.name == other.first.name
+    }
+
+    /// Returns the number of messages with the name and the state of another wire's first one.
+    pub(super) fn count_like(&self, other: &Self, input: &Input<'_>) -> usize {
+        let messages = self.messages.iter().map(|id| input.message(*id));
+        let named = messages.filter(|message| message.name == other.first.name);
+        named.filter(|message| Status::of(input.at.fate_of(message)) == other.status).count()
+    }
+
+    /// Returns whether a cut keeps the first message on its sender's side.
+    pub(super) fn is_stopped(&self, input: &Input<'_>) -> bool {
+        match input.at.fate_of(self.first) {
+            Fate::InFlight => !input.at.snapshot.connected(self.first.from, self.first.to),
+            fate => matches!(fate, Fate::Lost(_, Loss::Cut)),
+        }
+    }
+
+    /// Returns the part of the route that the first message has covered, given the number of wires.
+    fn progress(&self, input: &Input<'_>, wires: usize) -> i32 {
+        match input.at.fate_of(self.first) {
+            _ if self.is_stopped(input) => reach(Fate::Lost(0, Loss::Cut)),
+            Fate::InFlight if !self.is_answered => {
+                // The wires of a leader fan out, so its messages have more room further from it.
+                let shift = 4 * bounded::<i32>(wires.clamp(1, 6) - 1);
+                let leads = |id| i32::from(input.at.run.trace.setup.leaders().contains(id));
+                50 + shift * (leads(self.first.from) - leads(self.first.to))
+            }
+            fate => reach(fate),
+        }
+    }
+
+    /// Adds the earlier losses of a saga's command or event. Its card counts every attempt, and the
+    /// label has to agree.
+    fn add_earlier_attempts(&mut self, input: &Input<'_>) {
+        let first = self.first;
+        let is_step = matches!(first.phase, Phase::Forward | Phase::Compensation);
+        if self.status != Status::Lost || !first.again || !is_step {
+            return;
+        }
+
+        for (id, message) in
+            (0..self.messages[0].0).map(MessageId).zip(&input.at.run.trace.messages)
+        {
+            let is_attempt = (message.from, message.to) == (first.from, first.to)
+                && message.name == first.name
+                && Status::of(input.at.fate_of(message)) == Status::Lost;
+            if is_attempt && !self.messages.contains(&id) {
+                self.messages.push(id);
+            }
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The texts that the label of some messages can have.
+
+use coordinator_core::{
+    event::{Event, Loss, MessageId},
+    trace::Fate,
+};
+
+use super::{
+    Input,
+    wires::{Status, Wire},
+};
+use crate::run::{
+    diagram::{Size, route::Route, text_width},
+    picture::Picture,
+};
+
+/// The length up to which a name is short.
+pub(super) const SHORT_NAME: usize = 6;
+/// The least font size of the cards at which a long name has room for an arrow.
+const ROOMY_FONT: i32 = 14;
+/// The diameter of a dot.
+const DOT: i32 = 12;
+/// The least width and height of a touch target (WCAG 2.5.8).
+pub(super) const TOUCH: i32 = 24;
+
+/// The text of a label. Without one, the label is a dot.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Text {
+    pub(super) name: String,
+    /// Lighter text after the name, such as ` ×3`.
+    pub(super) mark: String,
+}
+
+impl Text {
+    pub(super) const fn is_dot(&self) -> bool {
+        self.name.is_empty()
+    }
+
+    /// Returns the size of the label, given the font size of the cards.
+    pub(super) fn size(&self, status: Status, font: i32) -> Size {
+        if self.is_dot() {
+            return Size { width: DOT, height: DOT };
+        }
+
+        let font = (font - font / 8).max(11);
+        let sign = if status == Status::Flying { 0 } else { font * 5 / 4 };
+        let text = text_width(&self.name, font + 1) + text_width(&self.mark, font + 3);
+        Size { width: text + sign + font * 3 / 2 + 2, height: (font * 7 / 4 + 4).max(TOUCH) }
+    }
+}
+
+/// The words for the messages on one or more wires.
+pub(super) struct Wording {
+    /// The texts that give the whole name, the longest first.
+    pub(super) whole: Vec<Text>,
+    /// The texts for a tighter spot, down to a dot.
+    pub(super) shorter: Vec<Text>,
+    /// The accessible name.
+    pub(super) spoken: String,
+}
+
+impl Wording {
+    /// Names the messages after the first one of the first wire.
+    pub(super) fn new(input: &Input<'_>, wires: &[&Wire<'_>]) -> Self {
+        let wire = wires[0];
+        let setup = &input.at.run.trace.setup;
+        let total: usize = wires.iter().map(|wire| wire.messages.len()).sum();
+        let alike: usize = wires.iter().map(|other| other.count_like(wire, input)).sum();
+        let is_crowd = alike > wire.count_like(wire, input);
+
+        let label = setup.message_label(&wire.first.name);
+        let word = label.split(' ').next().unwrap_or_default();
+        let name = if input.picture.is_some_and(Picture::shortens_labels) { word } else { &label };
+        let count = if is_crowd { format!("{alike} × ") } else { String::new() };
+
+        let (mut mark, mut remark) = match alike {
+            _ if is_crowd => Default::default(),
+            2.. => (format!(" ×{alike}"), format!(", {alike} times")),
+            _ => history(input, wire),
+        };
+        if total > alike {
+            mark += &format!(" +{}", total - alike);
+            remark += &format!(", and {} more", total - alike);
+        }
+
+        let text = |name: &str, mark: &str| Text { name: name.into(), mark: mark.into() };
+        let full = format!("{count}{name}");
+        let mut whole = Vec::new();
+        let is_roomy = input.layout.font >= ROOMY_FONT || label.len() <= SHORT_NAME;
+        if total == 1 && mark.is_empty() && wire.status == Status::Flying && is_roomy {
+            whole.push(text(&full, direction(wire.route)));
+        }
+        whole.push(text(&full, &mark));
+
+        let mut shorter = Vec::new();
+        if !mark.is_empty() {
+            shorter.push(text(&full, ""));
+        }
+        if word != name {
+            shorter.push(text(&format!("{count}{word}…"), ""));
+        }
+        if total > 1 {
+            shorter.push(text(&format!("{total} messages"), ""));
+            shorter.push(text(&total.to_string(), ""));
+        }
+        shorter.push(Text::default());
+
+        let spoken = spoken(input, wire, is_crowd.then_some(&count)) + &remark;
+        Self { whole, shorter, spoken }
+    }
+}
+
+/// Describes the first message of a wire, or the `count` of those like it on several wires.
+fn spoken(input: &Input<'_>, wire: &Wire<'_>, count: Option<&String>) -> String {
+    let setup = &input.at.run.trace.setup;
+    let name = setup.message_label(&wire.first.name);
+    let (from, to) = (setup.display_name(wire.first.from), setup.display_name(wire.first.to));
+
+    let state = match input.at.fate_of(wire.first) {
+        Fate::InFlight => "in flight",
+        Fate::Received(_) => "delivered",
+        Fate::Lost(..) if count.is_some() => "lost",
+        Fate::Lost(_, Loss::Dropped) => "lost: dropped",
+        Fate::Lost(_, Loss::Cut) => "lost: link cut",
+        Fate::Lost(_, Loss::ReceiverDown) => &format!("lost: {to} is down"),
+    };
+    match count {
+        Some(count) => format!("Messages {count}{name}, {state}"),
+        None => format!("Message {name} from {from} to {to}, {state}"),
+    }
+}
+
+/// Returns the mark and the spoken remark of a message that is late, a copy or a retry.
+fn history(input: &Input<'_>, wire: &Wire<'_>) -> (String, String) {
+    let (mark, remark) = match wire.first {
+        _ if wire.status == Status::Flying && is_delayed(input, wire.messages[0]) => {
+            (" late", ", delayed")
+        }
+        message if message.copy > 0 => (" copy", ", a copy"),
+        message if message.again => (" again", ", sent again"),
+        _ => ("", ""),
+    };
+    (mark.into(), remark.into())
+}
+
+fn is_delayed(input: &Input<'_>, id: MessageId) -> bool {
+    let trace = &input.at.run.trace;
+    let before = trace.events_until(input.message(id).sent_in).len();
+    let since = &trace.events_until(input.at.cursor)[before..];
+    !trace.scenario.is_undisturbed() && since.contains(&Event::Delayed { message: id })
+}
+
+/// Returns an arrow in the direction of a route.
+const fn direction(Route { from, to, .. }: Route) -> &'static str {
+    let is_level = (to.y - from.y).abs() * 5 < (to.x - from.x).abs();
+    match (is_level, to.x < from.x, to.y < from.y) {
+        (true, true, _) => " ←",
+        (true, false, _) => " →",
+        (false, _, true) => " ↑",
+        (false, _, false) => " ↓",
+    }
+}
