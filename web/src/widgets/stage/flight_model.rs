@@ -218,18 +218,18 @@ impl<'a> Board<'a> {
         None
     }
 
-    /// Returns whether a label has room. The touch target of a dot may reach under a card.
+    /// Returns whether a label has room. The touch target of a dot may reach under a card or a
+    /// control, which stays on top.
     fn is_free(&self, visible: Rect, target: Rect) -> bool {
         let layout = self.input.layout;
-        let is_clear =
-            |own: Rect, all: &[Rect]| !all.iter().any(|other| own.closer_than(*other, 0));
+        let is_clear = |all: &[Rect]| !all.iter().any(|other| visible.closer_than(*other, 0));
 
         visible.x.min(visible.y) >= 0
             && visible.right() <= layout.size.width
             && visible.bottom() <= layout.size.height
             && !self.labels.iter().any(|label| target.closer_than(label.spot.place, 0))
-            && is_clear(visible, &layout.cards)
-            && is_clear(target, self.taken)
+            && is_clear(&layout.cards)
+            && is_clear(self.taken)
     }
 }
 

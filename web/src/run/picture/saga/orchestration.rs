@@ -75,7 +75,7 @@ fn in_a_row(
     let (least, most, between, gaps) = if detail == Detail::Full {
         (135, 140 + 40 * needs.leaders, 14, (52, 76))
     } else {
-        (60, 140, 4, (36, 90))
+        (60, 140, 4, (40, 90))
     };
 
     let pitch = ((room.width - em(between)) / needs.services).min(em(most + 30));
@@ -117,7 +117,7 @@ fn in_a_row(
 /// Places the smallest cards in a grid, which may be taller than the room.
 fn in_a_grid(run: &Run, needs: &Needs, room: Size) -> Orchestration {
     const FONT: i32 = 11;
-    const GAP: i32 = 36;
+    const GAP: i32 = 44;
     let upper = leader_height(needs, Detail::Tiny, FONT);
     let taken = upper + GAP + 2 * GUTTER;
     let grid = Grid::new(bounded(needs.services), Size { height: room.height - taken, ..room });

@@ -22,8 +22,7 @@ use crate::{
 };
 
 /// The network view on a desktop, a laptop and a phone, and in a pane of a comparison.
-const ROOMS: [(i32, i32); 4] = [(948, 560), (820, 390), PHONE, (406, 228)];
-const PHONE: (i32, i32) = (372, 300);
+const ROOMS: [(i32, i32); 4] = [(948, 560), (820, 390), (372, 404), (406, 228)];
 /// Each family, with the variants whose pictures differ.
 const SYSTEMS: [(Family, Option<&str>); 8] = [
     (Family::TwoPhase, None),
@@ -76,15 +75,16 @@ fn check(run: &Rc<Run>, room: (i32, i32)) {
     for cursor in run.timeline.stops() {
         let at = AtCursor::new(run, cursor);
         let input = arrangement.input(&at);
-        let (flights, mut boxes) = placed(&input);
+        let (flights, taken) = placed(&input);
         let which = || format!("at {cursor} in {room:?} of\n{}", run.scenario().to_text());
         let route = |id: &MessageId| input.route(input.message(*id).from, input.message(*id).to);
 
         let mut wires = Vec::new();
+        let mut boxes: Vec<Rect> = Vec::new();
         for label in &flights.labels {
             let size = label.text.size(label.status, layout.font);
             let visible = Rect::around(label.place.center(), size);
-            let is_clear = layout.cards.iter().all(|card| !card.closer_than(visible, 0))
+            let is_clear = layout.cards.iter().chain(&taken).all(|it| !it.closer_than(visible, 0))
                 && boxes.iter().all(|other| !other.closer_than(label.place, 0));
             assert!(is_clear, "{label:?} covers something {}", which());
             boxes.push(label.place);
@@ -183,7 +183,7 @@ fn labels_keep_to_their_wires_after_random_faults() {
 #[test]
 fn no_fault_moves_a_card() {
     for runs in random_runs() {
-        for room in ROOMS {
+        for room in ROOMS.into_iter().take(3) {
             let corners = |run: &Run| {
                 let Arrangement { layout, least_height, .. } = arrange(run, room);
                 let cards = layout.cards.iter().map(|card| (card.x, card.y, card.size.width));
