@@ -43,9 +43,14 @@ impl Text {
         }
 
         let font = (font - font / 8).max(11);
-        let sign = if status == Status::Flying { 0 } else { font * 5 / 4 };
         let text = text_width(&self.name, font + 1) + text_width(&self.mark, font + 3);
-        Size { width: text + sign + font * 3 / 2 + 2, height: (font * 7 / 4 + 4).max(TOUCH) }
+        // The padding and the sign before the name, in quarters of the font size.
+        let around = match status {
+            Status::Flying => 6,
+            Status::Lost => 11,
+            Status::Delivered => 5,
+        };
+        Size { width: text + font * around / 4 + 2, height: (font * 7 / 4 + 4).max(TOUCH) }
     }
 }
 

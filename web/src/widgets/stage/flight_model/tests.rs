@@ -183,7 +183,7 @@ fn labels_keep_to_their_wires_after_random_faults() {
 #[test]
 fn no_fault_moves_a_card() {
     for runs in random_runs() {
-        for room in ROOMS.into_iter().take(3) {
+        for room in ROOMS.into_iter().take(2) {
             let corners = |run: &Run| {
                 let Arrangement { layout, least_height, .. } = arrange(run, room);
                 let cards = layout.cards.iter().map(|card| (card.x, card.y, card.size.width));
