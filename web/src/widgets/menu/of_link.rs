@@ -14,7 +14,7 @@ pub(super) fn groups(
     around: &Around<'_>,
     a: ProcessId,
     b: ProcessId,
-    request: MenuRequest,
+    request: &MenuRequest,
 ) -> Vec<Group> {
     shared_wire(around, a, b, request).into_iter().chain(own_groups(around, a, b)).collect()
 }
@@ -24,7 +24,7 @@ fn shared_wire(
     around: &Around<'_>,
     a: ProcessId,
     b: ProcessId,
-    request: MenuRequest,
+    request: &MenuRequest,
 ) -> Option<Group> {
     let setup = &around.run.trace.setup;
     let (from, to) = (around.machine(a), around.machine(b));
@@ -43,7 +43,11 @@ fn shared_wire(
     let others = links.filter(|link| *link != (a, b) && can_talk(link.0, link.1)).map(|(a, b)| {
         let label = format!("Link between {} and {}…", around.name(a), around.name(b));
         let target = Selection::Link(a.min(b), a.max(b));
-        Entry::act("other-link", label, Action::OpenMenu(MenuRequest { target, ..request }))
+        Entry::act(
+            "other-link",
+            label,
+            Action::OpenMenu(MenuRequest::new(target, request.x, request.y)),
+        )
     });
     Some(Group::new("Between the two machines", [cut].into_iter().chain(others).collect()))
 }
@@ -148,7 +152,7 @@ mod tests {
         let around = Around { run: &run, cursor: 0, world: run.trace.snapshot(0), past_of: None };
         let [a, b] = [a, b].map(|name| run.trace.setup.named(name).unwrap());
 
-        let group = shared_wire(&around, a, b, MenuRequest::new(Selection::Link(a, b), 0, 0))?;
+        let group = shared_wire(&around, a, b, &MenuRequest::new(Selection::Link(a, b), 0, 0))?;
         Some(group.entries.into_iter().map(|entry| entry.label).collect())
     }
 
