@@ -127,6 +127,18 @@ mod tests {
     }
 
     #[test]
+    fn a_timeout_calls_a_client_by_the_name_in_the_picture() {
+        let text = "protocol: kv\nparticipants: 1\nscript: T1: r(x); T2: w(y) w(z)\nat tick 15: crash T2\n";
+        let run = Run::of(&Scenario::from_text(text).expect("it is valid"));
+
+        let captions = run.beats.iter().map(|beat| beat.caption.clone()).collect::<String>();
+        let steps = (0..run.end()).map(|step| narrate::step(&run.trace, step)).collect();
+        for text in [captions, steps] {
+            assert!(text.contains("waiting for word from Client 2"), "{text}");
+        }
+    }
+
+    #[test]
     fn an_edited_run_is_named_after_its_first_fault_and_counts_a_delay() {
         let message = "the 1st message from p2 to C";
         let text = format!(

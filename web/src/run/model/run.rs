@@ -11,7 +11,7 @@ use coordinator_core::{
     event::Event,
     fault::Nature,
     num::bounded,
-    protocol::{ProcessId, WorkOutcome},
+    protocol::ProcessId,
     scenario::{Capabilities, Entry, FIRST, Fault, Scenario, entry_of},
     simulate::{continued, simulate, simulate_first_run},
     story::{Beat, Explanation},
@@ -23,6 +23,7 @@ use super::{
     markers::{Marker, MarkerKind, markers, with_violation},
     subject::Subject,
     timeline::Timeline,
+    vote,
 };
 use crate::{
     routes,
@@ -220,18 +221,7 @@ impl Run {
         let faults = narrate::faults(&self.trace);
         let participants = labels::count(scenario.votes.len(), "participant", "participants");
 
-        let votes = scenario.votes.iter().zip(self.trace.setup.workers());
-        let dissenting: Vec<_> = votes.filter(|(vote, _)| **vote != WorkOutcome::Done).collect();
-        let votes = match *dissenting {
-            [] => String::new(),
-            [(vote, id)] => {
-                let word = scenario.info().outcome(*vote);
-                format!(", {} {word}", self.trace.setup.display_name(id))
-            }
-            _ => {
-                format!(", {} not {}", dissenting.len(), scenario.info().outcome(WorkOutcome::Done))
-            }
-        };
+        let votes = vote::dissent(self).map(|clause| format!(", {clause}")).unwrap_or_default();
 
         format!("{participants}{votes}, {faults}")
     }

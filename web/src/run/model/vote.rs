@@ -76,9 +76,50 @@ impl Vote {
     }
 }
 
+/// Describes the votes that differ from YES in a clause, such as `Inventory refuses`.
+pub(super) fn dissent(run: &Run) -> Option<String> {
+    let (info, setup) = (run.scenario().info(), &run.trace.setup);
+    let has_steps = info.family.info().has_steps;
+
+    let votes = setup.workers().into_iter().zip(run.scenario().votes.iter().copied());
+    let dissenting: Vec<_> = votes.filter(|(_, outcome)| *outcome != WorkOutcome::Done).collect();
+
+    Some(match *dissenting {
+        [] => return None,
+        [(process, outcome)] => {
+            let verb = if has_steps { "" } else { "votes " };
+            format!("{} {verb}{}", setup.display_name(process), info.outcome(outcome))
+        }
+        _ if has_steps => format!("{} do not succeed", dissenting.len()),
+        _ => format!("{} do not vote YES", dissenting.len()),
+    })
+}
+
 /// Returns the step in which a process first finishes its local work, which decides its vote.
 pub(crate) fn step_of_vote(run: &Run, id: ProcessId) -> Option<u32> {
     let is_vote =
         |event: &Event| matches!(event, Event::WorkEnded { process, .. } if *process == id);
     (0..run.end()).find(|step| run.trace.events_of(*step).iter().any(is_vote))
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::Scenario;
+
+    use super::*;
+
+    #[test]
+    fn a_title_describes_the_votes_as_their_chips_do() {
+        for (protocol, votes, clause) in [
+            ("saga-orchestrated", "no, yes, yes", "Inventory refuses"),
+            ("saga-choreographed", "no, yes, yes", "Inventory refuses"),
+            ("saga-orchestrated", "no, no, yes", "2 do not succeed"),
+            ("2pc", "no, yes, yes", "Inventory votes NO"),
+            ("2pc", "no, no, yes", "2 do not vote YES"),
+        ] {
+            let text = format!("protocol: {protocol}\nvotes: {votes}\nseed: 7\n");
+            let run = Run::of(&Scenario::from_text(&text).expect("it is valid"));
+            assert_eq!(run.title(), format!("3 participants, {clause}, no fault"));
+        }
+    }
 }

@@ -30,7 +30,7 @@ pub(crate) fn ConventionNote(props: &ConventionNoteProps) -> Html {
         <>
             { difference(run, *convention) }
             if run.capabilities().family() == Some(ProtocolFamily::Saga) {
-                <p>{ "In a formula, N is the number of steps, and k is the step that is refused." }</p>
+                <p>{ "In a formula, N is the number of steps." }</p>
             }
             if is_derived {
                 <p>{ "We derived the formulas for this run; they are not from a paper." }</p>

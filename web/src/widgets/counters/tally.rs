@@ -17,11 +17,14 @@ use crate::run::model::{
 /// The formulas that have a closing part of N, each with what remains without it.
 const MINUS_N: [(&str, &str); 4] = [("4N", "3N"), ("6N", "5N"), ("2N+1", "N+1"), ("3N+1", "2N+1")];
 
+/// The variables of formulas whose values appear nowhere near the counters.
+const UNSEEN_VARIABLES: [char; 2] = ['k', 'r'];
+
 /// A value at the end of a run.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Total {
     pub(super) value: Split,
-    /// The protocol's formula, if the run matches it and it is not a constant.
+    /// The protocol's formula, if the run matches it and the page shows all of its variables.
     pub(super) formula: Option<&'static str>,
     /// The formula of the leading part, if the closing part is 0 or N.
     pub(super) leading_formula: Option<&'static str>,
@@ -38,6 +41,7 @@ impl Total {
         let is_shown =
             |formula: &&Formula| formula.value == sum && formula.expression != sum.to_string();
         let formula = formula.filter(is_shown).map(|formula| formula.expression);
+        let formula = formula.filter(|expression| !expression.contains(UNSEEN_VARIABLES));
 
         let leading_formula = match value.closing {
             0 => formula,
@@ -227,9 +231,7 @@ mod tests {
         assert_eq!(equations("2pc-commit", Convention::RStar), ["3N + N = 12", "(N+1) + N = 7"]);
         assert_eq!(equations("course-9-3", Convention::RStar), ["5N + N = 18", "(2N+1) + N = 10"]);
         assert_eq!(equations("2pc-commit", Convention::Bernstein), ["3N = 9", "4 + 3 = 7"]);
-        assert_eq!(
-            equations("2pc-abort", Convention::RStar),
-            ["2N+2(N−k) = 8 + 2", "1+2(N−k)+k = 3 + 3"]
-        );
+        assert_eq!(equations("2pc-abort", Convention::RStar), ["8 + 2 = 10", "3 + 3 = 6"]);
+        assert_eq!(equations("saga-refused", Convention::RStar)[0], "6");
     }
 }

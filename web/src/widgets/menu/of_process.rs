@@ -191,12 +191,13 @@ fn timers(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> 
         return vec![Entry::now("fire", "Trigger a timeout", fire).unless(why)];
     }
 
+    let setup = &around.run.trace.setup;
     let fire = |timer: &coordinator_core::protocol::Timer| {
         let awaits =
             info.timers.get(usize::from(timer.kind)).map_or("something", |kind| &kind.awaits);
         let is_interrupt = info.is_interrupt(timer.kind);
         let verb = if is_interrupt { "Interrupt with" } else { "Time out waiting for" };
-        let label = format!("{verb} {awaits}");
+        let label = format!("{verb} {}", labels::with_display_names(setup, awaits));
         Entry::now("fire", label, Fault::Fire { process: id, timer: timer.kind })
             .unless(around.busy(id))
     };
@@ -212,6 +213,9 @@ fn votes(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
     let note = (!around.run.may_change_vote(id, around.cursor))
         .then(|| "Rewinds to its answer".to_owned());
 
+    let family = info.family.info();
+    let subject =
+        if family.has_steps { around.run.trace.setup.display_name(id) } else { family.work };
     let vote = |known: &WorkOutcomeInfo| {
         let (key, words) = match known.outcome {
             WorkOutcome::Done => ("vote-yes", ""),
@@ -219,7 +223,7 @@ fn votes(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
             WorkOutcome::ReadOnly => ("vote-read", " (nothing to write)"),
             WorkOutcome::Failed => ("vote-fail", ""),
         };
-        let label = format!("{} {}{words}", info.family.info().work, known.name);
+        let label = format!("{subject} {}{words}", known.name);
         let entry =
             Entry::act(key, label, Action::SetVote(id, known.outcome)).with_note(note.clone());
         if known.outcome == opposite { entry.main() } else { entry }

@@ -174,6 +174,7 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
     let plan = labels::plan(setup, plan.iter());
     let works: Vec<String> = view.work.iter().map(|work| labels::work_in(setup, *work)).collect();
     let timers: Vec<String> = view.timers.iter().map(|timer| labels::timer(info, *timer)).collect();
+    let timers = labels::with_display_names(setup, &timers.join("; "));
     let rival = match view.rival {
         Rival::Absent => None,
         Rival::Waiting => Some("another transaction waits for its locks"),
@@ -193,7 +194,7 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
                 { row("working on".into(), works.join(", ")) }
             }
             if !timers.is_empty() {
-                { row(term("timeout-handling", "timer"), timers.join("; ")) }
+                { row(term("timeout-handling", "timer"), timers) }
             }
             if let Some(rival) = rival {
                 { row(term("rival", "rows"), rival.into()) }
