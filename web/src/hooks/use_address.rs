@@ -180,7 +180,7 @@ impl Writer {
             return;
         }
 
-        write(state, before.is_some_and(|before| before.opened != now.opened));
+        write(state, before.as_ref());
         self.seen.replace(page::fragment());
         self.wanted.take();
         self.written.replace(Some(now));
@@ -196,21 +196,28 @@ impl Writer {
     }
 }
 
-/// Updates the URL. Only a new screen or a newly opened run adds a history entry, so that Back does
-/// not go through every step.
-fn write(state: &State, opened: bool) {
+/// Updates the URL. Only a new screen, a newly opened run and the first edit of a run add a history
+/// entry, so that Back does not go through every step.
+fn write(state: &State, before: Option<&Written>) {
     let address = whole_address(state);
     let shown = received();
     let route = opening::route(&shown);
+
+    let is_opened = before.is_some_and(|before| before.opened != state.opened);
+    let is_changed = is_opened || before.is_some_and(|before| before.run != state.run);
     // If the URL already contains the run, the run was opened from it and needs no new history
     // entry.
     let holds = |link: &str| {
         routes::link::parse(link).is_ok_and(|link| link.scenario == *state.run.scenario())
     };
-    let new_place = route.screen != state.screen || (opened && !holds(&route.run));
+    let is_new_run = is_changed && !holds(&route.run);
 
-    if new_place && !shown.is_empty() {
+    if shown.is_empty() {
+        page::write_address(&address);
+    } else if route.screen != state.screen || (is_new_run && is_opened) {
         page::push_address(&address);
+    } else if is_new_run {
+        page::write_edit(&address);
     } else {
         page::write_address(&address);
     }

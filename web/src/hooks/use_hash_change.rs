@@ -69,6 +69,11 @@ impl UrlWriter {
         self.write(page::write_address, url);
     }
 
+    /// Writes the URL of an edit; see [`page::write_edit`].
+    pub(crate) fn edit(&self, url: &str) {
+        self.write(page::write_edit, url);
+    }
+
     /// Adds a history entry.
     pub fn push(&self, url: &str) {
         self.write(page::push_address, url);

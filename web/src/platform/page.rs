@@ -4,6 +4,9 @@ use coordinator_input::repair_link;
 use gloo_events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsValue;
 
+/// The state of a history entry that [`write_edit`] has added. The browser keeps it across a reload.
+const EDITS: &str = "edits";
+
 /// Returns the relative path to the site root. Learn pages declare it, with a trailing `/`, on
 /// their root element. The playground is already at the root.
 pub fn root() -> String {
@@ -62,7 +65,19 @@ pub fn navigate(url: &str) {
 pub fn write_address(address: &str) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     // If the browser refuses, the old URL remains; nothing else depends on it.
-    let _ = history.map(|it| it.replace_state_with_url(&JsValue::NULL, "", Some(address)));
+    let _ = history.map(|it| it.replace_state_with_url(&it.state()?, "", Some(address)));
+}
+
+/// Writes the URL of an edit. The first edit of what was opened adds a history entry, and later
+/// ones share it, so that Back undoes them all before it leaves the page.
+pub(crate) fn write_edit(address: &str) {
+    let Some(history) = web_sys::window().and_then(|window| window.history().ok()) else { return };
+    if history.state().is_ok_and(|state| state == EDITS) {
+        return write_address(address);
+    }
+
+    // If the browser refuses, the old URL remains; nothing else depends on it.
+    let _ = history.push_state_with_url(&EDITS.into(), "", Some(address));
 }
 
 /// Adds a history entry for a URL without loading it.

@@ -15,6 +15,7 @@ use super::{
 };
 use crate::{
     hooks::{
+        use_address::of_link,
         use_hash_change::use_hash_change,
         use_pasted_link::{follow, use_pasted_link},
         use_theme::use_theme,
@@ -48,8 +49,10 @@ pub(super) fn CostView() -> Html {
     let rows = use_memo(settings, |settings| Row::all(*settings));
     let curves = use_memo(Growth::key(settings), |settings| Growth::all(*settings));
     let change = Callback::from(move |settings: CostSettings| {
-        url.replace(&settings.to_string());
-        state.set(settings);
+        if settings != *state {
+            url.edit(&of_link(&settings.to_string()));
+            state.set(settings);
+        }
     });
 
     html! {

@@ -60,6 +60,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
     });
     use_pasted_link(follow);
     use_way_back(state, url.clone());
+    use_edit_entry(state, url.clone());
 
     // Leave a URL that could not be parsed in the address bar until its notice is gone.
     let settled = !state.is_playing() && state.notice.is_none();
@@ -102,6 +103,19 @@ fn use_way_back(state: &UseReducerHandle<State>, url: UrlWriter) {
         let is_first = is_first.replace(false);
         if *is_presented && !is_first && !Address::parse(&page::fragment()).0.presented {
             url.push(&whole_address(&shown));
+        }
+    });
+}
+
+/// Writes an edit to the URL at once, even during playback, so that Back always undoes it.
+#[hook]
+fn use_edit_entry(state: &UseReducerHandle<State>, url: UrlWriter) {
+    let shown = state.clone();
+    let is_first = use_mut_ref(|| true);
+    use_effect_with(state.lineup.clone(), move |lineup| {
+        // A lineup that the URL already contains was opened from it.
+        if !is_first.replace(false) && Address::parse(&page::fragment()).0.lineup != **lineup {
+            url.edit(&whole_address(&shown));
         }
     });
 }

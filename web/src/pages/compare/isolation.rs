@@ -13,6 +13,7 @@ use super::{
 };
 use crate::{
     hooks::{
+        use_address::of_link,
         use_hash_change::use_hash_change,
         use_pasted_link::{follow, use_pasted_link},
         use_theme::use_theme,
@@ -56,7 +57,7 @@ pub(super) fn IsolationTable() -> Html {
 
     let select = Callback::from(move |cell: LevelCell| {
         // The URL holds the selection, so that Back returns to it after a run.
-        url.replace(&compare::isolation_of_cell(cell));
+        url.replace(&of_link(&compare::isolation_of_cell(cell)));
         is_chosen.replace(cell.shards == shown.shards);
         selected.set(cell);
     });

@@ -10,6 +10,7 @@ use yew::prelude::*;
 use super::{examples, views::View};
 use crate::{
     hooks::{
+        use_address::of_link,
         use_hash_change::use_hash_change,
         use_pasted_link::{follow, use_pasted_link},
         use_theme::use_theme,
@@ -61,7 +62,7 @@ pub(super) fn Overview() -> Html {
 
     let select = Callback::from(move |id: String| {
         // The URL holds the selection, so that Back returns to it after a run.
-        url.replace(&compare::overview_of_cell(&id));
+        url.replace(&of_link(&compare::overview_of_cell(&id)));
         if selected.as_ref() == Some(&id) {
             show_selection();
         }
