@@ -33,6 +33,33 @@ suite('the challenges', (test) => {
       await challenge(page, /order abort.*Solved by you/).waitFor();
       assert.deepEqual(await marks(page), { '2pc/abort': 'solved' });
     }, { ...MOTION, ...options });
+
+    test(`keep the hint closed, and offer the checker after a failed attempt on ${device}`, async ({ page, open }) => {
+      const hint = list(page).getByText('Checkout needs a YES');
+      const checker = button(page, 'Let the checker try');
+      await open('#/play/2pc-commit@99');
+      await challenge(page, 'Make the order abort').click();
+      await settled(page);
+      assert.deepEqual([await hint.count(), await checker.count()], [0, 0]);
+
+      await choose(page, faultButton(page, 'Duplicate'), 'VOTE-REQ from Checkout to Payment');
+      await page.keyboard.press('End');
+      await checker.waitFor();
+      await settled(page);
+      const { y, height } = await checker.boundingBox();
+      assert.ok(y + height <= page.viewportSize().height, 'the offer is on the first screen');
+      assert.equal(await hint.count(), 0);
+      await assertAccessible(page);
+
+      await checker.click();
+      await challenge(page, /order abort.*Solved by the checker/).waitFor();
+      await endsAs(page, 'Aborted');
+      assert.equal(await hint.count(), 0);
+
+      await challenge(page, /order abort/).click();
+      await challenge(page, 'Hint').click();
+      await hint.waitFor();
+    }, options);
   }
 
   test('give no credit for an example, and keep their marks and their hiding', async ({ page, open }) => {
@@ -57,15 +84,30 @@ suite('the challenges', (test) => {
   test('rule out an impossible one, and then offer its mistake', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     await challenge(page, 'Make two of them disagree').click();
+    await choose(page, faultButton(page, 'Vote NO'), /Payment/);
+    await page.keyboard.press('End');
     await button(page, 'Let the checker try').click();
     await list(page).getByText('No run reaches this goal with 3 databases and any number of crashes').waitFor();
     await assertAccessible(page);
 
     await challenge(page, /^What if/).click();
+    await challenge(page, 'Split impatient databases').waitFor();
+    await challenge(page, 'Hint').click();
     await button(page, 'Let the checker try').click();
     await challenge(page, /Solved by the checker/).waitFor();
     await endsAs(page, 'Went wrong');
-    assert.deepEqual(await marks(page), { '2pc/disagree': 'ruled-out', '2pc/disagree/m4': 'shown' });
+    assert.deepEqual(await marks(page), { '2pc/abort': 'solved', '2pc/disagree': 'ruled-out', '2pc/disagree/m4': 'shown' });
+  });
+
+  test('credit a fault after "What if" enables a mistake', async ({ page, open }) => {
+    await open('#/play/saga-completed@99');
+    await choose(page, faultButton(page, 'Duplicate'), 'Charge from Checkout to Payment');
+    await page.keyboard.press('End');
+    await button(page, 'What if there were no keys?').click();
+    await page.keyboard.press('End');
+
+    await challenge(page, /Repeat a step without keys.*Solved by you/).waitFor();
+    assert.deepEqual(await marks(page), { 'saga/twice/m14': 'solved' });
   });
 
   test('name the assumption that a run breaks', async ({ page, open }) => {

@@ -275,8 +275,11 @@ async function challenges() {
 
   await open('#/play/2pc-commit@0');
   await challenge(/Make two of them disagree/).click();
+  await challenge(/^Hint$/).click();
   await button(page, 'Let the checker try').click();
   await challenge(/^What if/).click();
+  await challenge(/Split impatient databases/).waitFor();
+  await challenge(/^Hint$/).click();
   await button(page, 'Let the checker try').click();
   await challenge(/Solved by the checker/).waitFor();
 

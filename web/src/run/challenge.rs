@@ -3,6 +3,7 @@
 //! Learn's grader judges a run, and the model checker says whether a goal can be reached at all. A
 //! challenge stores neither result.
 
+mod baseline;
 mod list;
 mod setup;
 #[cfg(test)]
@@ -17,6 +18,8 @@ use coordinator_core::{
     protocol::{Convention, WorkOutcome},
     report::SearchResult,
     scenario::{Draft, Scenario},
+    simulate::simulate,
+    trace::Trace,
 };
 use coordinator_learn::{
     judge::{self, Breach, VOTE},
@@ -24,6 +27,7 @@ use coordinator_learn::{
 };
 
 use super::model::{labels, run::Run, system::Family};
+use baseline::baseline;
 pub(crate) use list::{COUNT, Track};
 use setup::{BALLOTS, Case, Setup};
 
@@ -99,12 +103,36 @@ impl Challenge {
             return Attempt::Open;
         }
 
-        let mut starts = earlier.iter().filter(|start| !self.is_reached_in(start));
-        match self.breach(run.scenario()) {
-            Some(breach) if starts.next().is_some() => Attempt::OutsideRules(breach),
-            None if starts.any(|start| self.is_about(start.scenario())) => Attempt::Solved,
-            _ => Attempt::Open,
+        let needs_user = |start: &Rc<Run>| {
+            let misses_goal = |without: Scenario| {
+                without == *start.scenario() || !self.is_reached_in(&simulate(&without))
+            };
+            !self.is_reached_in(&start.trace)
+                && baseline(start.scenario(), run.scenario()).is_some_and(misses_goal)
+        };
+        if !earlier.iter().any(needs_user) {
+            return Attempt::Open;
         }
+
+        self.breach(run.scenario()).map_or(Attempt::Solved, Attempt::OutsideRules)
+    }
+
+    /// Returns whether the user has changed the faults, the votes or the order of a run in the
+    /// challenge's system. `earlier` are the runs from which the user made it.
+    pub(crate) fn is_attempted(&self, earlier: &[Rc<Run>], run: &Run) -> bool {
+        let scenario = run.scenario();
+        let is_changed = |start: &Rc<Run>| {
+            baseline(start.scenario(), scenario).is_some_and(|without| without != *scenario)
+        };
+        earlier.iter().any(is_changed)
+            && self.is_about(scenario)
+            && *scenario != self.start(scenario)
+    }
+
+    /// Returns whether a run is an attempt that never reaches the goal within the rules.
+    pub(crate) fn is_missed(&self, earlier: &[Rc<Run>], run: &Run) -> bool {
+        self.is_attempted(earlier, run)
+            && (!self.is_reached_in(&run.trace) || self.breach(run.scenario()).is_some())
     }
 
     /// Returns whether a scenario has the challenge's protocol, options and transactions.
@@ -164,11 +192,11 @@ impl Challenge {
     }
 
     /// Returns whether the goal holds at any moment of a run.
-    fn is_reached_in(&self, run: &Run) -> bool {
-        self.goal_in(run.scenario()).is_some_and(|goal| {
+    fn is_reached_in(&self, trace: &Trace) -> bool {
+        self.goal_in(&trace.scenario).is_some_and(|goal| {
             // `ever` does not accept a named property, whose violation lasts to the end anyway.
             let ever = if goal.searchable().is_ok() { Expression::Ever(goal.into()) } else { goal };
-            ever.holds(&TraceCursor::at_end(&run.trace))
+            ever.holds(&TraceCursor::at_end(trace))
         })
     }
 
@@ -207,7 +235,7 @@ impl Track {
     /// already reached a goal.
     pub(crate) fn needs_start(&self, challenge: &Challenge, run: &Run) -> bool {
         challenge.breach(run.scenario()).is_some()
-            || self.challenges.iter().any(|other| other.is_reached_in(run))
+            || self.challenges.iter().any(|other| other.is_reached_in(&run.trace))
     }
 }
 

@@ -23,6 +23,7 @@ use crate::{
         store::{Action, Dispatch, State},
     },
 };
+use details::Detail;
 use marks::{Marks, use_marks};
 
 /// The styles, bundled with this code to keep them out of the first load.
@@ -76,15 +77,15 @@ pub(crate) fn Challenges(props: &ChallengesProps) -> Html {
 struct Disclosure {
     /// The index of the challenge that the user last chose or reached.
     chosen: Option<usize>,
-    /// Whether that challenge shows its hint and the checker.
-    has_details: bool,
+    /// The details that this challenge shows.
+    detail: Detail,
     /// Whether all challenges are listed although room is short.
     is_expanded: bool,
 }
 
 impl Disclosure {
-    const fn of(index: usize, has_details: bool) -> Self {
-        Self { chosen: Some(index), has_details, is_expanded: false }
+    const fn of(index: usize, detail: Detail) -> Self {
+        Self { chosen: Some(index), detail, is_expanded: false }
     }
 }
 
@@ -93,6 +94,8 @@ struct ListModel {
     page: ChallengesProps,
     challenges: [&'static Challenge; COUNT],
     attempts: [Attempt; COUNT],
+    /// Whether the run is a failed attempt at each challenge.
+    misses: [bool; COUNT],
     marks: Marks,
     disclosure: UseStateHandle<Disclosure>,
 }
@@ -113,6 +116,18 @@ impl ListModel {
 
     fn current(&self) -> usize {
         self.disclosure.chosen.or_else(|| self.unsettled_from(0)).unwrap_or(COUNT - 1)
+    }
+
+    /// Returns the details of the current challenge. A failed attempt brings up the checker.
+    fn detail(&self) -> Detail {
+        let index = self.current();
+        let has_failed =
+            self.misses[index] && self.mark(index).is_none() && self.page.state.shows_outcome();
+
+        match self.disclosure.detail {
+            Detail::Nothing if has_failed => Detail::Offer,
+            detail => detail,
+        }
     }
 
     /// Returns whether room is short, as on a phone or beside a cause and its fix.
@@ -204,9 +219,14 @@ fn use_list_model(page: &ChallengesProps) -> Rc<ListModel> {
         challenges.map(|challenge| challenge.judge(lineage.before(run), run, *cursor))
     });
 
+    let misses = *use_memo(run.clone(), |run| {
+        challenges.map(|challenge| challenge.is_missed(lineage.before(run), run))
+    });
+
     let marks = use_marks();
     let disclosure = use_state_eq(Disclosure::default);
-    let model = Rc::new(ListModel { page: page.clone(), challenges, attempts, marks, disclosure });
+    let model =
+        Rc::new(ListModel { page: page.clone(), challenges, attempts, misses, marks, disclosure });
 
     // A cause that has just appeared gets the room of an open hint.
     let disclosure = model.disclosure.clone();
@@ -222,6 +242,7 @@ fn use_list_model(page: &ChallengesProps) -> Rc<ListModel> {
 }
 
 /// Ticks the challenges that the user has newly solved, and shows the last one that they reached.
+/// A user who works on another challenge was not aiming at that one, so theirs stays in view.
 fn credit(model: &ListModel) {
     let is_busy = model.disclosure.chosen.is_some_and(|chosen| model.mark(chosen).is_none());
 
@@ -229,10 +250,12 @@ fn credit(model: &ListModel) {
         match attempt {
             _ if model.mark(index) == Some(Mark::Solved) => continue,
             Attempt::Solved => model.marks.set(model.challenges[index], Mark::Solved),
-            // A user who works on another challenge was not aiming at this one.
             Attempt::OutsideRules(Breach::Fault(_)) if !is_busy => {}
             Attempt::OutsideRules(_) | Attempt::Open => continue,
         }
-        model.disclosure.set(Disclosure::of(index, false));
+
+        if !is_busy || index == model.current() {
+            model.disclosure.set(Disclosure::of(index, Detail::Nothing));
+        }
     }
 }

@@ -1,14 +1,15 @@
 use coordinator_core::{
     job::JobBuilder,
-    protocol::ProcessId,
-    scenario::{Fault, LIBRARY, Link, entry},
+    protocol::{Level, ProcessId},
+    scenario::{Fault, LIBRARY, Link, MessageRef, entry},
     simulate::Turns,
+    story::{Fix, Safeguard},
 };
 use yew::Reducible;
 
 use super::*;
 use crate::run::{
-    model::system::Change,
+    model::{next_actions, system::Change},
     store::{Action, Acts, State},
 };
 
@@ -48,6 +49,16 @@ impl User {
         self.does(Action::Open { link: Box::new(Link::new(scenario)), play: false })
     }
 
+    /// Presses a button of the conclusion that plays a variation of the run.
+    fn follows(self, scenario: Scenario) -> Self {
+        self.does(Action::OpenOwn { link: Box::new(Link::new(scenario)), play: false })
+    }
+
+    fn asks_what_if(self) -> Self {
+        let scenario = what_if(&self.0.run).unwrap();
+        self.follows(scenario)
+    }
+
     fn ends(self) -> Self {
         self.does(Action::End)
     }
@@ -82,11 +93,15 @@ impl User {
         self.does(Action::Intervene(Fault::Cut { from, to, both_ways: true }))
     }
 
-    /// Drops the latest message on screen.
     fn drops(self) -> Self {
+        self.disturbs(Fault::Drop)
+    }
+
+    /// Injects a fault into the latest message on screen.
+    fn disturbs(self, fault: fn(MessageRef) -> Fault) -> Self {
         let messages = &self.0.run.trace.messages;
         let message = messages.iter().rfind(|it| it.sent_in < self.0.cursor).unwrap().named();
-        self.does(Action::Intervene(Fault::Drop(message)))
+        self.does(Action::Intervene(fault(message)))
     }
 
     fn runs_next(self, name: &str) -> Self {
@@ -99,6 +114,16 @@ impl User {
         let State { lineage, run, cursor, .. } = &*self.0;
         named(id).judge(lineage.before(run), run, *cursor)
     }
+
+    fn has_missed(&self, id: &str) -> bool {
+        let State { lineage, run, .. } = &*self.0;
+        named(id).is_missed(lineage.before(run), run)
+    }
+}
+
+fn what_if(run: &Run) -> Option<Scenario> {
+    let safeguard = Safeguard::all(&run.trace).into_iter().next()?;
+    Some(Link::parse(&safeguard.link).unwrap().scenario)
 }
 
 /// Follows the hint of a challenge. Returns `None` for those that are expected to have no solution.
@@ -158,7 +183,7 @@ fn the_checker_finds_a_run_exactly_where_a_user_does() {
             assert!(challenge.is_about(&found), "{id}");
 
             let user = User::at(challenge.setup()).opens(found).ends();
-            assert!(challenge.is_reached_in(&user.0.run), "{id}");
+            assert!(challenge.is_reached_in(&user.0.run.trace), "{id}");
             assert_eq!(user.attempt(id), Attempt::Open, "{id} is not the user's own");
         }
     }
@@ -239,6 +264,85 @@ fn a_crash_from_the_map_is_the_users_own() {
     let link = Box::new(Link::new(entry("2pc-coordinator-crash").unwrap().scenario()));
     let user = User::at_example("2pc-commit").does(Action::OpenOwn { link, play: false });
     assert_eq!(user.ends().attempt("2pc/block"), Attempt::Solved);
+}
+
+#[test]
+fn an_own_fault_counts_after_a_mistake_is_enabled() {
+    let duplicated = || User::at_example("saga-completed").steps(3).disturbs(Fault::Duplicate);
+    assert_eq!(duplicated().asks_what_if().ends().attempt("saga/twice/m14"), Attempt::Solved);
+
+    let shared = || User::at(duplicated().0.run.scenario().clone());
+    assert_eq!(shared().asks_what_if().ends().attempt("saga/twice/m14"), Attempt::Open);
+
+    let mistaken = what_if(&shared().0.run).unwrap();
+    let needless = shared().ends().injects(Fault::Flush, "s1").follows(mistaken);
+    assert_eq!(needless.ends().attempt("saga/twice/m14"), Attempt::Open);
+}
+
+#[test]
+fn own_changes_count_in_another_variant_family_or_level() {
+    let crashed = || User::at_example("2pc-commit").ends().crashes("C");
+    let simple = [Change::Family(Family::ThreePhase), Change::Variant("3pc-course")];
+    let user = simple.into_iter().fold(crashed(), User::changes);
+    assert_eq!(user.ends().attempt("3pc/block/simple-timeouts"), Attempt::Solved);
+
+    let refused = User::at_example("2pc-commit").refuses("p2");
+    let user = refused.changes(Change::Family(Family::Saga));
+    assert_eq!(user.ends().attempt("saga/roll-back"), Attempt::Solved);
+
+    let snapshot = User::at(named("isolation/snapshot-lost-update").setup());
+    let interleaved = snapshot.runs_next("T1").runs_next("T2");
+    let shared = User::at(interleaved.0.run.scenario().clone());
+    for (user, expected) in [(interleaved, Attempt::Solved), (shared, Attempt::Open)] {
+        let user = user.changes(Change::Level(Level::ReadCommitted));
+        assert_eq!(user.ends().attempt("isolation/lost-update"), expected);
+    }
+}
+
+#[test]
+fn no_follow_up_makes_an_example_the_users_own() {
+    for example in LIBRARY {
+        let start = User::at(example.scenario()).0;
+        let run = &start.run;
+        let variations = [
+            what_if(run),
+            Fix::of(&run.trace).map(|fix| fix.scenario().clone()),
+            next_actions::in_another_protocol(run).map(|(_, other)| other),
+        ];
+        let followed = variations.into_iter().flatten().map(|it| User(start.clone()).follows(it));
+        let switched = Family::ALL.map(|it| User(start.clone()).changes(Change::Family(it)));
+
+        for user in followed.chain(switched).map(User::ends) {
+            let scenario = user.0.run.scenario();
+            let listed = Family::of(scenario).map(|family| Track::of(family).listed(scenario));
+            for Challenge { id, .. } in listed.into_iter().flatten() {
+                let result = (user.attempt(id), user.has_missed(id));
+                assert_eq!(result, (Attempt::Open, false), "{}: {id}", example.id);
+            }
+        }
+    }
+}
+
+#[test]
+fn an_own_run_stays_own_after_a_look_at_another() {
+    let user = User::at_example("2pc-commit").refuses("p2");
+    let own = user.0.run.scenario().clone();
+    let user = user.opens(entry("2pc-partition").unwrap().scenario()).opens(own);
+    assert_eq!(user.ends().attempt("2pc/abort"), Attempt::Solved);
+}
+
+#[test]
+fn only_an_own_fault_that_fails_is_a_miss() {
+    let fresh = || User::at_example("2pc-commit");
+    assert!(fresh().ends().crashes("C").has_missed("2pc/disagree"));
+    assert!(fresh().ends().crashes("C").has_missed("2pc/abort"));
+    assert!(!fresh().ends().crashes("C").has_missed("2pc/block"));
+
+    assert!(!fresh().changes(Change::Participants(2)).has_missed("2pc/disagree"));
+    assert!(!User::at_example("2pc-coordinator-crash").has_missed("2pc/disagree"));
+
+    let id = "isolation/snapshot-lost-update";
+    assert!(User::at(named(id).setup()).runs_next("T1").runs_next("T2").has_missed(id));
 }
 
 #[test]

@@ -24,7 +24,7 @@ pub(crate) enum Origin {
     Changed,
     /// The user returns to a run of the history.
     Revisited,
-    /// The run comes from a link, an example, a search or another family.
+    /// The run comes from a link, an example or a search.
     Opened,
 }
 
@@ -71,6 +71,7 @@ impl Action {
     pub(crate) const fn kind(&self) -> Kind {
         match *self {
             Self::Edit(..)
+            | Self::Replace(..)
             | Self::OpenOwn { .. }
             | Self::Continue { .. }
             | Self::Intervene(_)
@@ -83,7 +84,7 @@ impl Action {
             Self::Undo | Self::Redo | Self::Switch(_) | Self::Resume(_) => {
                 Kind::Run(Origin::Revisited)
             }
-            Self::Open { .. } | Self::Replace(..) => Kind::Run(Origin::Opened),
+            Self::Open { .. } => Kind::Run(Origin::Opened),
 
             Self::Seek(cursor) => Kind::Move(Move::Seek(cursor)),
             Self::StepBack => Kind::Move(Move::StepBack),

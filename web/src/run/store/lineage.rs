@@ -1,4 +1,4 @@
-//! The runs that the user has made, one from another, since a run was opened.
+//! The runs that the user has made, one from another.
 
 use std::rc::Rc;
 
@@ -18,10 +18,10 @@ impl Lineage {
         &self.0[..self.0.iter().rposition(|known| known == run).unwrap_or(0)]
     }
 
-    /// Records the step from one run to another.
+    /// Records the step from one run to another. Opening a run forgets nothing, so that the user's
+    /// own run is still theirs after a look at another.
     pub(super) fn record(&mut self, origin: Origin, old: &Rc<Run>, new: &Rc<Run>) {
         match origin {
-            Origin::Opened if old != new => self.0.clear(),
             Origin::Changed if old != new => {
                 self.0.truncate(self.before(old).len());
                 self.0.extend([old.clone(), new.clone()]);

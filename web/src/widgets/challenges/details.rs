@@ -17,11 +17,27 @@ use crate::{
     widgets::window::show_picture,
 };
 
+/// The content under the title of the current challenge.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Detail {
+    #[default]
+    Nothing,
+    /// The checker's button, after a failed attempt. It is the same whether or not the goal can be
+    /// reached.
+    Offer,
+    /// The checker's button and its answer, for a settled challenge.
+    Checker,
+    /// The hint, and the checker's button.
+    Hint,
+}
+
 #[derive(PartialEq, Properties)]
 pub(super) struct DetailsProps {
     pub(super) challenge: &'static Challenge,
     pub(super) mark: Option<Mark>,
-    pub(super) is_open: bool,
+    pub(super) detail: Detail,
+    /// Opens the hint of a settled challenge.
+    pub(super) on_hint: Callback<MouseEvent>,
     /// Called when a search settles the challenge.
     pub(super) on_mark: Callback<Mark>,
     /// Opens the same challenge in a system with a mistake.
@@ -32,12 +48,14 @@ pub(super) struct DetailsProps {
 /// Renders the hint or the checker's answer. A search stays in view while it runs.
 #[component]
 pub(super) fn Details(props: &DetailsProps) -> Html {
-    let DetailsProps { challenge, mark, is_open, .. } = *props;
+    let DetailsProps { challenge, mark, detail, .. } = *props;
     let search = use_search();
     let stage = &search.state.stage;
     let is_running = matches!(stage, Stage::Running(_));
     let checked = if let Stage::Done(checked) = stage { Some(checked) } else { None };
 
+    // The offer appears unasked, so it must not scroll the page.
+    let is_open = matches!(detail, Detail::Checker | Detail::Hint);
     use_effect_with((is_open, is_running), |(is_open, _)| {
         if *is_open {
             focus::show_first(".challenge-details");
@@ -52,7 +70,7 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
         }
     });
 
-    if !is_open && !is_running {
+    if detail == Detail::Nothing && !is_running {
         return html! {};
     }
 
@@ -65,12 +83,16 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
             handle.start(Link::new(case).code(), settings);
         }
     };
-    let is_ruled_out = checked.is_some_and(|checked| checked.report.result == SearchResult::None);
+    let is_offer = detail == Detail::Offer && matches!(stage, Stage::Idle);
+    let offers_hint = detail == Detail::Checker && mark != Some(Mark::RuledOut);
     let mistake = challenge.mistake.filter(|_| mark == Some(Mark::RuledOut));
 
     html! {
-        <div class="challenge-details">
-            if !is_ruled_out {
+        <div class={classes!("challenge-details", is_offer.then_some("is-offer"))}>
+            if is_offer {
+                <p>{ "Goal not reached." }</p>
+            }
+            if detail == Detail::Hint {
                 <p>{ challenge.hint }{ " " }{ challenge.allowed.sentence() }</p>
             }
             <div aria-live="polite">{ answer(challenge, stage) }</div>
@@ -81,6 +103,9 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
                 <button type="button" class="plain" onclick={props.on_mistake.reform(move |_| mistaken)}>
                     { format!("What if {words}?") }
                 </button>
+            }
+            if offers_hint {
+                <button type="button" class="plain" onclick={&props.on_hint}>{ "Hint" }</button>
             }
             <button type="button" class="plain" {onclick}>
                 { if is_running { "Stop" } else if checked.is_some() { "Search again" } else { "Let the checker try" } }

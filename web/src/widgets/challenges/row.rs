@@ -5,7 +5,10 @@ use std::rc::Rc;
 use coordinator_learn::progress::Mark;
 use yew::prelude::*;
 
-use super::{Disclosure, ListModel, details::Details};
+use super::{
+    Disclosure, ListModel,
+    details::{Detail, Details},
+};
 use crate::{
     platform::focus,
     run::challenge::{Attempt, COUNT, broken_assumption},
@@ -16,19 +19,27 @@ pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
     let challenge = model.challenges[index];
     let mark = model.mark(index);
     let is_current = index == model.current();
-    let is_open = is_current && model.disclosure.has_details;
 
-    let choose = on(model, move |model, _| model.choose(challenge, Disclosure::of(index, true)));
+    // A settled challenge has no hint in its row, so choosing it shows what can still be done.
+    let on_choice = if mark.is_some() { Detail::Checker } else { Detail::Nothing };
+    let choose =
+        on(model, move |model, _| model.choose(challenge, Disclosure::of(index, on_choice)));
     let toggle_list = on(model, move |model, _| {
-        model.disclosure.set(Disclosure { is_expanded: is_alone, ..Disclosure::of(index, false) });
+        model
+            .disclosure
+            .set(Disclosure { is_expanded: is_alone, ..Disclosure::of(index, Detail::Nothing) });
     });
     let on_mistake = on(model, move |model, mistaken| {
         keep_focus();
-        model.choose(mistaken, Disclosure::of(index, true));
+        model.choose(mistaken, Disclosure::of(index, Detail::Nothing));
     });
     let on_mark = on(model, move |model, mark| {
         model.marks.set(challenge, mark);
-        model.disclosure.set(Disclosure::of(index, true));
+        model.disclosure.set(Disclosure::of(index, Detail::Checker));
+    });
+    let on_hint = on(model, move |model, _| {
+        keep_focus();
+        toggle_hint(model, index);
     });
 
     let (class, sign, words) = look(mark);
@@ -53,7 +64,8 @@ pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
                 <p class="challenge-warning" role="alert">{ broken_assumption(challenge, breach) }</p>
             }
             if is_current {
-                <Details {challenge} {mark} {is_open} {on_mark} {on_mistake} dispatch={model.page.dispatch.clone()} />
+                <Details {challenge} {mark} detail={model.detail()} {on_hint} {on_mark} {on_mistake}
+                    dispatch={model.page.dispatch.clone()} />
             }
         </li>
     }
@@ -72,7 +84,7 @@ const fn look(mark: Option<Mark>) -> (Option<&'static str>, &'static str, &'stat
 /// Renders the hint's button for an open challenge, and otherwise the way to the next one.
 fn next_step(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
     if model.mark(index).is_none() {
-        let is_open = model.disclosure.has_details;
+        let is_open = model.disclosure.detail == Detail::Hint;
         let onclick = on(model, move |model, _| toggle_hint(model, index));
         return html! {
             <button type="button" class="plain" aria-expanded={is_open.to_string()} {onclick}>{ "Hint" }</button>
@@ -83,7 +95,7 @@ fn next_step(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
         Some(next) => {
             let onclick = on(model, move |model, _| {
                 keep_focus();
-                model.choose(model.challenges[next], Disclosure::of(next, false));
+                model.choose(model.challenges[next], Disclosure::of(next, Detail::Nothing));
             });
             html! { <button type="button" class="plain" aria-label="Next challenge" {onclick}>{ "Next" }</button> }
         }
@@ -96,11 +108,10 @@ fn next_step(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
 fn toggle_hint(model: &ListModel, index: usize) {
     let challenge = model.challenges[index];
     let state = &model.page.state;
-    let disclosure = Disclosure::of(index, !model.disclosure.has_details);
+    let was_open = model.disclosure.detail == Detail::Hint;
+    let disclosure = Disclosure::of(index, if was_open { Detail::Nothing } else { Detail::Hint });
 
-    let is_attempt =
-        challenge.is_about(state.run.scenario()) && !state.lineage.before(&state.run).is_empty();
-    if is_attempt || !disclosure.has_details {
+    if was_open || challenge.is_attempted(state.lineage.before(&state.run), &state.run) {
         model.disclosure.set(disclosure);
     } else {
         model.choose(challenge, disclosure);

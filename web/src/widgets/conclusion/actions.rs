@@ -32,8 +32,7 @@ pub(super) fn actions(
     let (mut buttons, link) = match offer {
         Offer::Nothing | Offer::Fix => return html! {},
         Offer::Replay => {
-            let replay = ("Watch this run".into(), open(run.scenario().clone()));
-            ([vec![replay], repairs(run)].concat(), None)
+            ([vec![("Watch this run".into(), replay(run))], repairs(run)].concat(), None)
         }
         Offer::Everything => (everything(run, fix, safeguard), further_reading(run)),
     };
@@ -73,7 +72,7 @@ pub(super) fn actions(
 /// Returns the click handler of an action's button. An action that opens `fix` also remembers it.
 fn on_choice(props: &ConclusionProps, action: Action, fix: Option<&Fix>) -> Callback<MouseEvent> {
     let dispatch = props.dispatch.clone();
-    let is_opened = |fix: &&Fix| matches!(&action, Action::Open { link, .. } if link.scenario == *fix.scenario());
+    let is_opened = |fix: &&Fix| matches!(&action, Action::OpenOwn { link, .. } if link.scenario == *fix.scenario());
     let opened_fix = fix.filter(is_opened).cloned();
 
     Callback::from(move |event: MouseEvent| {
@@ -106,8 +105,13 @@ pub(super) fn link_to(run: &Run, fix: &Fix) -> Html {
     html! { <a {href} target="_blank" rel="noopener">{ next_actions::label_of_fix(run, fix) }</a> }
 }
 
+/// Returns the action that opens a variation of the run. The user's faults remain their own in it.
 pub(super) fn open(scenario: Scenario) -> Action {
-    Action::Open { link: Link::new(scenario).into(), play: !reduced_motion() }
+    Action::OpenOwn { link: Link::new(scenario).into(), play: !reduced_motion() }
+}
+
+fn replay(run: &Run) -> Action {
+    Action::Open { link: Link::new(run.scenario().clone()).into(), play: !reduced_motion() }
 }
 
 fn inject(cursor: u32, fault: Fault) -> Action {
@@ -155,7 +159,7 @@ fn everything(
 fn fallback(run: &Run, alternatives: Option<&Alternatives>) -> (String, Action) {
     match alternatives.and_then(|all| all.rows.iter().find(|row| row.is_fix)) {
         Some(fix) => (format!("Watch the fix: {}", fix.name), open(fix.scenario().clone())),
-        None => ("Watch it again".into(), open(run.scenario().clone())),
+        None => ("Watch it again".into(), replay(run)),
     }
 }
 

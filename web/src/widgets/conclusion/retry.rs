@@ -21,7 +21,7 @@ pub(super) fn button(run: &Run, retry: &Retry, play: bool) -> (String, Action) {
     };
 
     let link = Link { cursor: Some(retry.cursor()), ..Link::new(retry.scenario().clone()) };
-    (label, Action::Open { link: link.into(), play })
+    (label, Action::OpenOwn { link: link.into(), play })
 }
 
 /// Returns whether some transactions of a run have aborted, but each of them has committed on its

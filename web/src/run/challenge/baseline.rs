@@ -1,0 +1,35 @@
+//! Separates the user's own changes from those that came with an example, a link or a search.
+
+use coordinator_core::{
+    fault::Nature,
+    protocol::WorkOutcome,
+    scenario::{Intervention, Scenario},
+};
+
+/// Returns `run` without the changes to its faults, votes and order that the user has made since
+/// `start`. Returns `None` if that is not a valid scenario.
+pub(super) fn baseline(start: &Scenario, run: &Scenario) -> Option<Scenario> {
+    if (start.protocol, &start.options, start.votes.len())
+        == (run.protocol, &run.options, run.votes.len())
+    {
+        return Some(start.clone());
+    }
+
+    // Carrying a fault to another system can change its trigger and its target, and can add
+    // deliveries. Whatever may have come from `start` is therefore kept.
+    let is_inherited = |it: &Intervention| {
+        let is_order = it.fault.nature() == Nature::Order;
+        start.interventions.iter().any(|old| is_order || old.fault.kind() == it.fault.kind())
+    };
+    let mut draft = run.draft();
+    draft.interventions.retain(is_inherited);
+
+    if start.votes.iter().all(|vote| *vote == WorkOutcome::Done) {
+        draft.votes.fill(WorkOutcome::Done);
+    }
+    // A script's program holds the order of its statements.
+    if start.script == run.script {
+        draft.program.clone_from(&start.program);
+    }
+    draft.build().ok()
+}
