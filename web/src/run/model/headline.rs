@@ -100,7 +100,7 @@ pub(super) fn in_display_words(run: &Run, text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use coordinator_core::{
-        scenario::{Scenario, entry},
+        scenario::{Link, Scenario, entry},
         simulate::at_level,
     };
 
@@ -128,11 +128,17 @@ mod tests {
 
     #[test]
     fn a_timeout_calls_a_client_by_the_name_in_the_picture() {
-        let text = "protocol: kv\nparticipants: 1\nscript: T1: r(x); T2: w(y) w(z)\nat tick 15: crash T2\n";
-        let run = Run::of(&Scenario::from_text(text).expect("it is valid"));
+        // The lost update, with Client 2 cut off after its read.
+        let link = "#/play/138hKsQYAEWt2LXJlYWQtY29tbWl0dGVkAQEKCAIBBwIFARFHjYw7CsAgEESvMkWKSJpdS0NukQv460RhG6_\
+            votjbDI_hzQRffI0ZHy4mevGzg9xhtQZ9owqbHjAZNe2p2SRlcXqtm5kL7AALEQ7E_LLRBQ";
+        let run = Run::of(&Link::parse(link).expect("it is valid").scenario);
 
-        let captions = run.beats.iter().map(|beat| beat.caption.clone()).collect::<String>();
-        let steps = (0..run.end()).map(|step| narrate::step(&run.trace, step)).collect();
+        let captions = run
+            .beats
+            .iter()
+            .flat_map(|beat| [beat.caption.as_str(), beat.description()])
+            .collect::<String>();
+        let steps = (0..run.end()).map(|step| narrate::step(&run.trace, step)).collect::<String>();
         for text in [captions, steps] {
             assert!(text.contains("waiting for word from Client 2"), "{text}");
         }
