@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { settled } from './harness/patience.mjs';
-import { button, cardsShow, choose, endsAs, family, faultButton, link, playToEnd, stage } from './harness/play.mjs';
+import { button, cardsShow, choose, endsAs, family, faultButton, link, playToEnd, revealFault, stage } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -25,7 +25,7 @@ suite('the challenges', (test) => {
     test(`tick the first one after two actions on ${device}`, async ({ page, open }) => {
       await open();
       await challenge(page, 'Make the order abort').waitFor();
-      await choose(page, faultButton(page, 'Vote NO'), /Payment/);
+      await choose(page, await revealFault(page, 'Vote NO'), /Payment/);
       await button(page, 'Pause').waitFor();
       assert.equal(await marks(page), undefined, 'the abort is not on screen yet');
 
@@ -42,7 +42,7 @@ suite('the challenges', (test) => {
       await settled(page);
       assert.deepEqual([await hint.count(), await checker.count()], [0, 0]);
 
-      await choose(page, faultButton(page, 'Duplicate'), 'VOTE-REQ from Checkout to Payment');
+      await choose(page, await revealFault(page, 'Duplicate'), 'VOTE-REQ from Checkout to Payment');
       await page.keyboard.press('End');
       await checker.waitFor();
       await settled(page);
@@ -101,7 +101,7 @@ suite('the challenges', (test) => {
 
   test('credit a fault after "What if" enables a mistake', async ({ page, open }) => {
     await open('#/play/saga-completed@99');
-    await choose(page, faultButton(page, 'Duplicate'), 'Charge from Checkout to Payment');
+    await choose(page, await revealFault(page, 'Duplicate'), 'Charge from Checkout to Payment');
     await page.keyboard.press('End');
     await button(page, 'What if there were no keys?').click();
     await page.keyboard.press('End');
