@@ -42,18 +42,22 @@ pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
 }
 
 /// Returns the layout of a run. Its cards stand where they would without faults, so that adding one
-/// moves nothing, unless the text about the faults would not fit there.
+/// moves nothing, unless only the tiniest cards would fit there and larger ones fit elsewhere.
 fn layout(trace: &Trace, room: Room) -> Option<Layout> {
     let mut content = Content::of(trace)?;
+    let own = content.arrange(room);
+    let may_be_tiny = own.as_ref().is_none_or(|own| own.scale.detail.is_tiny());
+
     let kept = without_faults(&trace.scenario).and_then(|calm| {
         let frame = Content::of(&simulate(&calm).with_shop_names())?.arrange(room)?;
-        let smaller = Scale::all().skip_while(|scale| *scale != frame.scale);
-        smaller
-            .take_while(|scale| scale.detail.is_tiny() == frame.scale.detail.is_tiny())
-            .filter(|scale| scale.shape == frame.scale.shape && scale.font <= frame.scale.font)
+        let Scale { detail, shape, font } = frame.scale;
+        Scale::all()
+            .skip_while(|scale| *scale != frame.scale)
+            .filter(|scale| scale.shape == shape && scale.font <= font)
+            .filter(|scale| !scale.detail.is_tiny() || detail.is_tiny() || may_be_tiny)
             .find_map(|scale| frame.refilled(&content.cards(scale.detail), scale))
     });
-    kept.or_else(|| content.arrange(room))
+    kept.or(own)
 }
 
 /// Returns a scenario without its faults and refusals, or `None` if it has none.

@@ -91,7 +91,9 @@ impl Wording {
         let text = |name: &str, mark: &str| Text { name: name.into(), mark: mark.into() };
         let full = format!("{count}{name}");
         let mut whole = Vec::new();
-        let is_roomy = input.layout.font >= ROOMY_FONT || label.len() <= SHORT_NAME;
+        // A label may hide all of a curve, and with it the direction.
+        let is_roomy =
+            input.layout.font >= ROOMY_FONT || label.len() <= SHORT_NAME || wire.route.is_curved();
         if total == 1 && mark.is_empty() && wire.status == Status::Flying && is_roomy {
             whole.push(text(&full, direction(wire.route)));
         }

@@ -22,7 +22,7 @@ use crate::{
 };
 
 /// The network view on a desktop, a laptop and a phone, and in a pane of a comparison.
-const ROOMS: [(i32, i32); 4] = [(948, 560), (820, 390), (372, 404), (406, 228)];
+const ROOMS: [(i32, i32); 4] = [(948, 524), (837, 392), (372, 350), (406, 228)];
 /// Each family, with the variants whose pictures differ.
 const SYSTEMS: [(Family, Option<&str>); 8] = [
     (Family::TwoPhase, None),
@@ -66,11 +66,6 @@ fn written(lines: &str) -> Rc<Run> {
 fn check(run: &Rc<Run>, room: (i32, i32)) {
     let arrangement = arrange(run, room);
     let layout = &arrangement.layout;
-    if !run.trace.setup.acceptors().is_empty()
-        && !arrangement.input(&AtCursor::new(run, 0)).joins_machines()
-    {
-        return;
-    }
 
     for cursor in run.timeline.stops() {
         let at = AtCursor::new(run, cursor);
@@ -182,19 +177,20 @@ fn labels_keep_to_their_wires_after_random_faults() {
 
 #[test]
 fn no_fault_moves_a_card() {
+    let mut moves = Vec::new();
     for runs in random_runs() {
-        for room in ROOMS.into_iter().take(2) {
-            let corners = |run: &Run| {
+        for room in ROOMS.into_iter().take(3) {
+            let places = |run: &Run| {
                 let Arrangement { layout, least_height, .. } = arrange(run, room);
                 let cards = layout.cards.iter().map(|card| (card.x, card.y, card.size.width));
                 (least_height, cards.collect::<Vec<_>>())
             };
-            for run in &runs[1..] {
-                let text = run.scenario().to_text();
-                assert_eq!(corners(run), corners(&runs[0]), "in {room:?} of\n{text}");
-            }
+            let before = places(&runs[0]);
+            let moved = runs[1..].iter().find(|run| places(run) != before);
+            moves.extend(moved.map(|run| format!("in {room:?} of\n{}", run.scenario().to_text())));
         }
     }
+    assert!(moves.is_empty(), "{}", moves.join("\n"));
 }
 
 #[test]
