@@ -105,7 +105,7 @@ suite('a journey', (test) => {
 
     await seek(page, 22);
     await choose(page, button(page, 'Duplicate'), 'YES from Payment to Checkout');
-    await stage(page).getByRole('button', { name: /^Message YES from Payment/ }).nth(1).waitFor();
+    await stage(page).getByRole('button', { name: /^Message YES from Payment.*(2 times|1 more)$/ }).waitFor();
   });
 
   test('through Check finds a crash that blocks, and opens its run', async ({ page, open }) => {

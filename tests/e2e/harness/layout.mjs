@@ -51,3 +51,58 @@ export const cardFlaws = (page) =>
     }
     return flaws;
   });
+
+/**
+ * Describes each label or control in a network view that covers another one, a card's text or a card other than its
+ * own, and each that a tap on its centre would miss.
+ */
+export const stageFlaws = (stage) =>
+  stage.evaluate((view) => {
+    // Rounded corners and the leading of text may touch.
+    const SLACK = 2;
+    const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > SLACK && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > SLACK;
+    const shown = (selector) => [...view.querySelectorAll(selector)].filter((element) => element.checkVisibility());
+    const part = (element) => {
+      const button = element.closest('[role=button], button');
+      return { button, name: button?.ariaLabel ?? element.textContent, box: element.getBoundingClientRect() };
+    };
+
+    const labels = shown('.pill, .link-word, .saga-arrow-label > *, .store-wait-label > *, .phase-tag > *').map(part);
+    const controls = shown('.power, .vote-switch').map(part);
+    const cards = shown('.node').map(part);
+    const texts = cards.flatMap(({ button }) => {
+      const walker = document.createTreeWalker(button, NodeFilter.SHOW_TEXT);
+      const lines = [];
+      while (walker.nextNode()) {
+        const range = document.createRange();
+        range.selectNode(walker.currentNode);
+        const name = walker.currentNode.data.trim();
+        if (name) lines.push(...[...range.getClientRects()].map((box) => ({ name, box })));
+      }
+      return lines;
+    });
+
+    const flaws = cards.length ? [] : ['there are no cards'];
+    const report = (one, others) => flaws.push(...others.filter((other) => overlap(one.box, other.box)).map((other) => `“${one.name}” covers “${other.name}”`));
+    [...labels, ...controls].forEach((one, index, all) => report(one, [...all.slice(0, index), ...texts]));
+    for (const label of labels) report(label, cards);
+    for (const control of controls) {
+      // A control may touch one card, which is its own. The processes of one machine can share it.
+      const touched = cards.filter((card) => overlap(control.box, card.box));
+      if (touched.some((card) => card.box.top !== touched[0].box.top || card.box.left !== touched[0].box.left)) report(control, touched);
+    }
+
+    for (const { button, name, box } of [...shown('.pill').map(part), ...controls]) {
+      const hit = document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
+      if (view.contains(hit) && !button.contains(hit)) flaws.push(`a tap on “${name}” hits “${part(hit).name}”`);
+    }
+    return flaws;
+  });
+
+/** Returns the top left corner and the width of each card, in page coordinates. */
+export const cardPlaces = (stage) =>
+  stage.locator('.node').evaluateAll((cards) =>
+    cards.map((card) => {
+      const { x, y, width } = card.getBoundingClientRect();
+      return [x + scrollX, y + scrollY, width].map(Math.round).join(' ');
+    }));
