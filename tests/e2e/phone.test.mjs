@@ -4,7 +4,7 @@ import { assertAccessible } from './harness/axe.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, cardsShow, choose, chooseFamily, endsAs, faultChips, firstRunPlayed, lastStep, outcome, revealFault, seek, slider, step,
+  button, cardsShow, chooseFamily, endsAs, faultChips, firstRunPlayed, lastStep, outcome, seek, slider, step,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -67,7 +67,8 @@ suite('on a phone', (test) => {
     await firstRunPlayed(page, open);
     const picture = await boxOf(page, '.stage-slot');
 
-    await choose(page, await revealFault(page, 'Crash'), 'Crash Checkout');
+    await page.getByLabel('Participants', { exact: true }).fill('65');
+    await page.keyboard.press('Enter');
     const notice = await boxOf(page, '.notice');
     assert.ok(notice.y >= 0 && notice.y + notice.height <= picture.y);
     assert.deepEqual(await boxOf(page, '.stage-slot'), picture);
