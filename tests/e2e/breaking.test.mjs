@@ -92,7 +92,7 @@ suite('breaking a run', (test) => {
     await open('#/play/2pc-commit@17');
     for (const [id, name] of [['C', 'Checkout'], ['p1', 'Inventory'], ['p2', 'Payment'], ['p3', 'Shipping']]) {
       await process(page, id).tap();
-      await page.getByRole('menu', { name: new RegExp(`Process ${name},`) }).waitFor();
+      await page.getByRole('menu', { name: `Process ${name} (${id}),` }).waitFor();
       await page.keyboard.press('Escape');
       await menu(page).waitFor({ state: 'detached' });
     }

@@ -46,7 +46,10 @@ suite('a run of the store', (test) => {
 
   test('fits five levels and their descriptions on a phone', async ({ page, open }) => {
     await open('#/play/kv-write-skew-across-shards');
+    const opener = page.getByRole('button', { name: /^Protocol: / });
+    await opener.tap();
     await levels(page).selectOption('Global snapshot');
+    await opener.getByText('Global snapshot').tap();
     await isAt(page, 'Global snapshot');
     assert.equal(await levels(page).locator('option').count(), 5);
 

@@ -41,7 +41,7 @@ pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place
 /// Like [`scene`], for Play. It shows notices elsewhere, and its first run needs no summary, which
 /// therefore loads later.
 pub(crate) fn lean_scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
-    let summary = html! { <div>{ lazy(Lazy::Summary(at.clone())) }</div> };
+    let summary = html! { <div class="summary-slot">{ lazy(Lazy::Summary(at.clone())) }</div> };
     scene_with(state, at, dispatch, Place::Page, summary, problem(state, dispatch))
 }
 
@@ -54,7 +54,8 @@ fn scene_with(
     overlays: Html,
 ) -> Html {
     html! {
-        <section class="scene" aria-label="Network view" role={(place == Place::Text).then_some("group")}>
+        <section class="scene" aria-label="Network view" role={(place == Place::Text).then_some("group")}
+            style={format!("--summary-lines:{}", summary_lines(at))}>
             { summary }
             <div class="stage-slot">
                 <Stage
@@ -99,6 +100,13 @@ pub(crate) fn summary(at: &AtCursor) -> Html {
             if at.snapshot.processes.len() > MAX_WORDED_CARDS { { outcome(at) } }
         </div>
     }
+}
+
+/// Returns the number of lines of [`summary`], whose room is kept until its code has loaded.
+fn summary_lines(at: &AtCursor) -> u8 {
+    let is_built_in = at.run.scenario().user_program().is_none();
+    let has_quorum = is_built_in && !at.run.trace.setup.acceptors().is_empty();
+    u8::from(has_quorum) + u8::from(at.snapshot.processes.len() > MAX_WORDED_CARDS)
 }
 
 /// Renders the caption. The author's note for the step takes the place of the remark.
