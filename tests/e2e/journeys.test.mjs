@@ -8,7 +8,7 @@ import { block } from './harness/learn.mjs';
 import { PASTED } from './harness/pasted.mjs';
 import { eventually } from './harness/patience.mjs';
 import {
-  button, card, cardsShow, choose, counters, endsAs, lastStep, library, link, onStage, seek, showSteps, stage, step,
+  button, card, cardsShow, choose, counters, endsAs, lastStep, library, link, onStage, revealFault, seek, showSteps, stage, step,
 } from './harness/play.mjs';
 import { check, download, file } from './harness/programs.mjs';
 import { DEFECTS, SAGA, calls, cards, openRow, pick, template, verdict } from './harness/saga.mjs';
@@ -44,7 +44,7 @@ async function runsTo(page, tag) {
  */
 async function inject(page, name, entry) {
   const before = await library(page).textContent();
-  await choose(page, button(page, name), entry);
+  await choose(page, await revealFault(page, name), entry);
   await eventually(async () => assert.notEqual(await library(page).textContent(), before));
 }
 
