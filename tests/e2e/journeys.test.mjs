@@ -92,7 +92,7 @@ suite('a journey', (test) => {
     await cardsShow(page, 'Crashed', ['C']);
     await cardsShow(page, 'Blocked');
     await countersShow(page, ['9', '–', '3']);
-    await button(counters(page), '6 retries').waitFor();
+    await counters(page).getByText('6 retries').waitFor();
 
     const shown = async () => [await step(page), await lastStep(page), await onStage(page)];
     const [before, shared] = [await shown(), await sharedLink(page)];
@@ -104,7 +104,7 @@ suite('a journey', (test) => {
     await endsAs(page, 'Blocked');
 
     await seek(page, 22);
-    await choose(page, button(page, 'Duplicate'), 'YES from Payment to Checkout');
+    await choose(page, await revealFault(page, 'Duplicate'), 'YES from Payment to Checkout');
     await stage(page).getByRole('button', { name: /^Message YES from Payment.*(2 times|1 more)$/ }).waitFor();
   });
 
