@@ -33,8 +33,8 @@ impl Measure {
             Self::Retries => ("Retries", "Messages that are sent again because no answer came."),
             Self::Hops => (
                 "Message delays",
-                "The longest chain of messages that leads to the outcome, each sent after the one before has \
-                 arrived. It sets the latency, and has nothing to do with the Delay fault.",
+                "The network hops in a row: the longest chain of messages that leads to the outcome, each sent \
+                 after the one before has arrived. It sets the latency, and has nothing to do with the Delay fault.",
             ),
             Self::Writes => (
                 "Forced writes",
