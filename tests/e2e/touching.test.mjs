@@ -100,6 +100,36 @@ suite('the picture', (test) => {
     await page.getByRole('menu', { name: 'Message INQUIRY from Inventory to Checkout' }).waitFor();
   });
 
+  test('counts a crowd, which the keyboard opens and the Drop menu highlights', async ({ page, open }) => {
+    await open('#/play/2pc-commit@0');
+    const participants = page.getByRole('spinbutton', { name: 'Participants' });
+    await participants.fill('8');
+    await participants.press('Enter');
+    await process(page, 'p8').waitFor();
+    await button(page, 'Next beat').click();
+    const count = button(stage(page), 'Messages 8 × VOTE-REQ, in flight');
+
+    await faultButton(page, 'Drop').click();
+    await becomes(() => count.evaluate((label) => getComputedStyle(label).getPropertyValue('--offered')), '1');
+    await page.keyboard.press('Escape');
+    await menu(page).waitFor({ state: 'detached' });
+
+    await process(page, 'p8').press('ArrowRight');
+    await count.and(page.locator(':focus')).press('Enter');
+    await becomes(() => entries(page), [1, 2, 3, 4, 5, 6, 7, 8].map((nth) => `VOTE-REQ from Checkout to p${nth}`));
+    await assertAccessible(page);
+  });
+
+  test('shows short names only while the settings use them', async ({ page, open }) => {
+    await open('#/play/2pc-commit@0');
+    const badge = process(page, 'p1').getByText('p1');
+    await badge.waitFor({ state: 'attached' });
+    assert.equal(await badge.isVisible(), false);
+
+    await button(page, 'More settings').click();
+    await badge.waitFor();
+  });
+
   test('is partitioned by a drag, and healed by a tap on the wall', async ({ page, open }) => {
     await open('#/play/2pc-commit@26');
     const { x, y } = await onWire(page);

@@ -2,7 +2,6 @@
 
 use std::{
     cell::{OnceCell, RefCell},
-    mem::discriminant,
     rc::Rc,
 };
 
@@ -35,7 +34,6 @@ pub struct AtCursor {
     /// Every process, message and link.
     pub snapshot: Snapshot,
     sentence: OnceCell<String>,
-    messages: OnceCell<Vec<(MessageId, u32)>>,
     verdict: OnceCell<Verdict>,
     consequences: OnceCell<Vec<Consequence>>,
     sagas: OnceCell<Vec<SagaProgress>>,
@@ -61,7 +59,6 @@ impl AtCursor {
             cursor,
             snapshot: run.trace.snapshot(cursor),
             sentence: OnceCell::new(),
-            messages: OnceCell::new(),
             verdict: OnceCell::new(),
             consequences: OnceCell::new(),
             sagas: OnceCell::new(),
@@ -75,29 +72,7 @@ impl AtCursor {
         self.run.beat_at(self.cursor)
     }
 
-    /// Returns the messages in flight and those that have just ended, oldest first. A message that
-    /// ended several times appears once, with that number.
-    pub(crate) fn messages(&self) -> &[(MessageId, u32)] {
-        self.messages.get_or_init(|| {
-            let mut shown: Vec<(MessageId, u32)> = Vec::new();
-            let mut ended: Vec<(_, usize)> = Vec::new();
-
-            for (id, message) in self.shown() {
-                let fate = self.fate_of(message);
-                let key = (message.from, message.to, discriminant(&fate), &message.name);
-                if let Some((_, place)) = ended.iter().find(|(known, _)| *known == key) {
-                    shown[*place].1 += 1;
-                } else {
-                    ended.extend((fate != Fate::InFlight).then_some((key, shown.len())));
-                    shown.push((id, 1));
-                }
-            }
-
-            shown
-        })
-    }
-
-    /// Like [`Self::messages`], but returns each repetition of a message.
+    /// Returns the messages in flight and those that have just ended, oldest first.
     pub(crate) fn shown(&self) -> impl Iterator<Item = (MessageId, &MessageView)> {
         let previous = self.run.timeline.previous_frame(self.cursor);
         let all = (0..).map(MessageId).zip(&self.run.trace.messages);

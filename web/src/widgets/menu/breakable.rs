@@ -26,6 +26,7 @@ pub(super) struct Breakable<'a> {
 impl<'a> Breakable<'a> {
     pub(super) fn new(at: &'a AtCursor) -> Self {
         let mut all = Self { at, shown: vec![], earlier: vec![], later: vec![] };
+        let pictured: Vec<_> = at.shown().map(|(id, _)| id).collect();
         for (id, message) in (0..).map(MessageId).zip(&at.run.trace.messages) {
             let is_sent = message.sent_in < at.cursor;
             let is_lost = match message.fate {
@@ -39,7 +40,7 @@ impl<'a> Breakable<'a> {
 
             if !is_sent {
                 all.later.push(id);
-            } else if at.messages().iter().any(|(shown, _)| *shown == id) {
+            } else if pictured.contains(&id) {
                 all.shown.push(id);
             } else {
                 all.earlier.push(id);

@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-/// The number of processes above which most messages are dots, which do not move.
+/// The number of processes above which most messages have no label of their own to move.
 const MAX_PROCESSES: usize = 12;
 
 /// Returns whether a move of the cursor begins with arrivals. Single steps and jumps take effect at

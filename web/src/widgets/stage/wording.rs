@@ -84,8 +84,8 @@ impl Wording {
             _ => history(input, wire),
         };
         if total > alike {
-            mark += &format!(" +{}", total - alike);
-            remark += &format!(", and {} more", total - alike);
+            mark = format!("{mark} +{}", total - alike);
+            remark = format!("{remark}, and {} more", total - alike);
         }
 
         let text = |name: &str, mark: &str| Text { name: name.into(), mark: mark.into() };

@@ -61,7 +61,7 @@ fn ending(id: &str) -> Vec<String> {
 #[test]
 fn no_delivered_message_covers_the_votes_at_the_end() {
     let run = run("paxos-commit-partition");
-    assert_eq!(AtCursor::new(&run, run.end()).messages(), []);
+    assert_eq!(AtCursor::new(&run, run.end()).shown().count(), 0);
 }
 
 #[test]

@@ -170,7 +170,9 @@ fn every_message_of_the_library_has_one_label_which_is_on_its_wire_and_covers_no
 fn labels_keep_to_their_wires_after_random_faults() {
     for runs in random_runs() {
         for run in &runs[1..] {
-            ROOMS.into_iter().for_each(|room| check(run, room));
+            for room in ROOMS {
+                check(run, room);
+            }
         }
     }
 }
