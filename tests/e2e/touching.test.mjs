@@ -45,7 +45,7 @@ suite('the picture', (test) => {
     await open('#/play/2pc-commit@39');
     await button(stage(page), 'Crash Checkout').tap();
     await stage(page).getByText('Back to before Checkout decided.').waitFor();
-    await cardsShow(page, 'Prepared');
+    await cardsShow(page, 'in doubt');
     await button(stage(page), 'Crash Checkout').waitFor();
     await page.clock.runFor(2000);
 

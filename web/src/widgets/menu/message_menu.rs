@@ -121,7 +121,7 @@ fn highlight(messages: &[MessageId]) -> String {
     };
     let all: Vec<_> = messages.iter().map(selector).collect();
     format!(
-        ":is(.play, .player, .pane):has(.message-menu) .stage :is({}) {{ --offered: 1; }}",
+        ":is(.app:has(> .play), .player, .pane):has(.message-menu) .stage :is({}) {{ --offered: 1; }}",
         all.join(",")
     )
 }
