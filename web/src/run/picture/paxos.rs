@@ -14,7 +14,7 @@ mod wires;
 use coordinator_core::{
     analysis::stored_votes::StoredVotes,
     protocol::{ProcessId, ProcessSet, Role, Setup},
-    trace::Trace,
+    trace::{Fate, Trace},
 };
 
 use super::{Card, Controls, Drawing, Part, Picture, Room, Tone};
@@ -32,6 +32,8 @@ use votes::Votes;
 
 /// The number of databases above which wires that never carry a message are left out.
 const MAX_MESHED: usize = 8;
+/// The number of messages in flight above which their whole wires are no longer coloured.
+const MAX_TRACED: usize = 24;
 
 struct Paxos {
     layout: Layout,
@@ -76,6 +78,7 @@ impl Picture for Paxos {
             drawing.panels.push(frame(machine, &drawing.cards));
             drawing.taken.push(machine.place);
         }
+        drawing.paths = self.busy_wires(at);
         drawing
     }
 
@@ -110,6 +113,21 @@ impl Picture for Paxos {
 }
 
 impl Paxos {
+    /// Returns the wires that carry a message, with their arrowheads. Wires cross, so a label alone
+    /// would not show its receiver.
+    fn busy_wires(&self, at: &AtCursor) -> Vec<(&'static str, String)> {
+        let flying = at.shown().filter(|(_, it)| !it.local && at.fate_of(it) == Fate::InFlight);
+        let routes: Vec<_> = flying.map(|(_, it)| self.route(it.from, it.to)).collect();
+        if routes.len() > MAX_TRACED {
+            return Vec::new();
+        }
+
+        vec![
+            ("busy-wire", routes.iter().map(|route| route.path()).collect()),
+            ("busy-head", routes.iter().map(|route| route.head(8)).collect()),
+        ]
+    }
+
     /// Returns a process's section of its machine's card.
     fn section(
         &self,

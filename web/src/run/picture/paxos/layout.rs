@@ -200,14 +200,16 @@ impl Layout {
             machines.iter().partition(|machine| machine.database.is_some());
         let (least, most) = scale.widths();
         let gutter = scale.gutter();
-        let whole = room.width - 2 * MARGIN;
+        let side = if scale.density == Density::Full { gutter } else { MARGIN };
+        let whole = room.width - 2 * side;
 
-        let above = Columns::new(whole, bounded(upper.len()), gutter, scale.font * 14);
+        let above = Columns::new(side, whole, bounded(upper.len()), gutter, scale.font * 14);
         let count = bounded::<i32>(lower.len());
         let lines = if may_wrap { lines(count, (whole + gutter) / (least + gutter)) } else { 1 };
         let across = (count + lines - 1) / lines;
         // Several lines have no room for power buttons between them.
-        let below = Columns::new(whole, across, gutter, if lines > 1 { POWERED - 1 } else { most });
+        let below =
+            Columns::new(side, whole, across, gutter, if lines > 1 { POWERED - 1 } else { most });
         if below.width < least || above.width < scale.least_upper_width() {
             return None;
         }
@@ -363,11 +365,11 @@ struct Columns {
 }
 
 impl Columns {
-    fn new(whole: i32, count: i32, gutter: i32, greatest: i32) -> Self {
+    fn new(left: i32, whole: i32, count: i32, gutter: i32, greatest: i32) -> Self {
         let count = count.max(1);
         let pitch = ((whole + gutter) / count).min(greatest * 3 / 2);
         let width = (pitch - gutter).min(greatest);
-        Self { left: MARGIN + (whole - pitch * (count - 1) - width) / 2, pitch, width }
+        Self { left: left + (whole - pitch * (count - 1) - width) / 2, pitch, width }
     }
 
     const fn card(self, nth: i32, y: i32, height: i32) -> Rect {

@@ -209,3 +209,15 @@ fn a_wall_crosses_no_card_however_the_machines_are_divided() {
         }
     }
 }
+
+#[test]
+fn only_a_wire_that_carries_a_message_is_coloured() {
+    let run = run("paxos-commit-happy");
+    let picture = arrange(&run, room(1_028, 557)).unwrap();
+    let coloured = |cursor| picture.draw(&AtCursor::new(&run, cursor)).paths[0].1.clone();
+
+    let [inventory, first, second] =
+        ["p1", "a1", "a2"].map(|it| run.trace.setup.named(it).unwrap());
+    let votes = [first, second].map(|acceptor| picture.route(inventory, acceptor).path());
+    assert_eq!([0, run.timeline.next_frame(0)].map(coloured), [String::new(), votes.concat()]);
+}
