@@ -1,10 +1,10 @@
-// Play starts with few controls, and nothing that appears around its picture moves it.
+// Play starts with few controls, and nothing that appears around a picture moves it.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { SIZES } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, card, crashMap, faultChips, lastStep, link, outcome, process, seek, showCrashMap, showPanel, stage,
+  button, card, choose, crashMap, faultChips, lastStep, link, outcome, process, seek, showCrashMap, showPanel, stage,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -118,6 +118,26 @@ for (const [size, options] of Object.entries(SIZES)) {
       await open('#/play/paxos-commit-partition');
       await faultChips(page).first().waitFor();
       await assertStillThroughRun(page, before);
+    }, options);
+
+    test('side by side, when chips, captions and a caveat appear', async ({ page, open }) => {
+      await open('compare.html#/compare/paxos-commit-happy,2pc,saga-orchestrated');
+      const first = page.locator('.pane').first();
+      const picture = async () => {
+        await settled(page);
+        return first.locator('.stage-slot').boundingBox();
+      };
+      await card(first, 'p1', '.*').waitFor();
+      const before = await picture();
+
+      for (const name of ['a2', 'p1', 'p2', 'L2']) {
+        await page.keyboard.press('ArrowRight');
+        await choose(page, card(first, name, '.*'), /^Crash/);
+        await card(first, name, 'Crashed').waitFor();
+        assert.deepEqual(await picture(), before, `after the crash of ${name}`);
+      }
+      await page.keyboard.press('End');
+      assert.deepEqual(await picture(), before);
     }, options);
 
     test('when the tags of a large run change', async ({ page, open }) => {
