@@ -103,6 +103,8 @@ export const stageFlaws = (stage) =>
 export const cardPlaces = (stage) =>
   stage.locator('.node').evaluateAll((cards) =>
     cards.map((card) => {
-      const { x, y, width } = card.getBoundingClientRect();
-      return [x + scrollX, y + scrollY, width].map(Math.round).join(' ');
+      const box = card.getBoundingClientRect();
+      // On a phone, the main element scrolls in place of the window.
+      const y = box.y + scrollY + card.closest('main').scrollTop;
+      return [box.x + scrollX, y, box.width].map(Math.round).join(' ');
     }));

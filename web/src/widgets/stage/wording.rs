@@ -44,6 +44,8 @@ impl Text {
 
         let font = (font - font / 8).max(11);
         let text = text_width(&self.name, font + 1) + text_width(&self.mark, font + 3);
+        // Long names in bold lower case are slightly wider than the estimate.
+        let text = text + if status == Status::Delivered { 0 } else { text / 40 };
         // The padding and the sign before the name, in quarters of the font size.
         let around = match status {
             Status::Flying => 6,

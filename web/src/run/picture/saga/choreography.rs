@@ -18,7 +18,7 @@ use super::{
 use crate::run::{
     diagram::{Point, Rect, Size, nodes::StageLayout, route::Route, text_width},
     model::{at_cursor::AtCursor, run::Run},
-    picture::{Drawing, Part, Picture, Room},
+    picture::{Controls, Drawing, Part, Picture, Room},
 };
 
 /// The depth of the arc below two neighbours that stand too close for a label between them.
@@ -390,6 +390,14 @@ impl Picture for Choreography {
             add_panel(&mut drawing, chain.list().at(place));
         }
         drawing
+    }
+
+    /// The power button of the bus is in the end of its pipe, clear of the last event's label.
+    fn controls(&self, id: ProcessId) -> Option<Controls> {
+        let pipe = self.layout.card(self.bus);
+        let center = Point { x: pipe.right() - pipe.size.height / 2, ..pipe.center() };
+        let power = Rect::around(center, Size { width: 26, height: 26 });
+        (id == self.bus).then_some(Controls { power: Some(power), vote: None })
     }
 
     fn route(&self, from: ProcessId, to: ProcessId) -> Route {
