@@ -66,6 +66,12 @@ impl Scale {
         groups.into_iter().chain(tiny).flat_map(fonts)
     }
 
+    /// Returns the distance between the cards and the lowest lane, at which its label clears the
+    /// power buttons.
+    pub(super) const fn lift(self) -> i32 {
+        20 - tenths(self.font, 6)
+    }
+
     /// Returns the distance between the arrows of two waits.
     pub(super) const fn lane(self) -> i32 {
         tenths(self.font, 17)
@@ -113,7 +119,7 @@ impl Layout {
 
         // The margins have room for the tags on a card's edges.
         let margin = tenths(font, 7);
-        let above = margin + cards.lanes * scale.lane() + cards.lanes.min(1) * font / 2;
+        let above = margin + cards.lanes * scale.lane() + cards.lanes.min(1) * scale.lift();
         let free = room.height - above - margin;
         let height = match scale.shape {
             Shape::Columns => layout.place_columns(cards)?,

@@ -20,7 +20,7 @@ pub(super) fn draw(drawing: &mut Drawing, facts: &Facts<'_>, layout: &Layout) {
     let font = layout.scale.font;
 
     for (lane, waiter) in (0..).zip(waiters(&waits)) {
-        let y = layout.top - font / 2 - (lane + 1) * layout.scale.lane() + font / 3;
+        let y = layout.top - layout.scale.lift() - (lane + 1) * layout.scale.lane() + font / 3;
         // The layout may have no lane for a wait that a fault has caused. The cards also name it.
         if y < layout.scale.lane() / 2 - 1 {
             break;
