@@ -13,7 +13,7 @@ mod wires;
 
 use coordinator_core::{
     analysis::stored_votes::StoredVotes,
-    protocol::{ProcessId, ProcessSet, Role, Setup},
+    protocol::{OutcomeStatus, ProcessId, ProcessSet, Role, Setup},
     trace::{Fate, Trace},
 };
 
@@ -71,7 +71,10 @@ impl Picture for Paxos {
             drawing.cards.push(self.section(*id, Some(state), vec![votes.held(*id, acceptor)]));
         }
         for id in setup.workers() {
-            drawing.cards.push(self.section(id, None, votes.beside(id)));
+            let process = &at.snapshot.processes[id.index()];
+            let has_outcome = matches!(process.status.outcome_status, OutcomeStatus::Decided(_));
+            let rows = votes.beside(id, process.up && !has_outcome);
+            drawing.cards.push(self.section(id, None, rows));
         }
 
         for machine in layout.machines.iter().filter(|machine| machine.is_shared()) {

@@ -34,7 +34,7 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader, room: TextBox) -> (Tone, St
 
     match leader.activity {
         Activity::Collecting => {
-            plain(Tone::Active, &["Leader, waiting for votes", "Leader, waiting", "Waiting"])
+            plain(Tone::Active, &["Leader, waiting for acceptors", "Leader, waiting", "Waiting"])
         }
         Activity::Asked => plain(Tone::Idle, &["Leader, asked for votes", "Leader"]),
         Activity::Reading => in_ballot(Tone::Active, "reading votes", "reading"),
@@ -85,7 +85,8 @@ pub(super) fn acceptor(
         Some(Custody::Received) => room.choose(&["Not stored yet", "Unstored"]),
         Some(Custody::Unsaved) => room.choose(&["Confirmed, but not on disk", "Unsaved"]),
         Some(_) if promised > ballot => room.choose(&[
-            &format!("Ballot {ballot}, promised {promised}"),
+            &format!("Ballot {ballot}; promised ballot {promised}"),
+            &format!("Promised ballot {promised}"),
             &format!("Promised {promised}"),
         ]),
         Some(_) if has_ballots => {

@@ -96,8 +96,8 @@ fn a_value_is_chosen_before_its_database_knows() {
 
     let told = words(&run, first, room(1_028, 557));
     assert_eq!(told.iter().filter(|words| words.starts_with("Votes stored")).count(), 2);
-    let inventory = &run.trace.snapshot(first).processes[1];
-    assert_eq!(inventory.status.outcome_status, coordinator_core::protocol::OutcomeStatus::InDoubt);
+    assert_eq!(told[5], "Acceptors chose not known here yet YES");
+    assert_eq!(ending("paxos-commit-happy")[5], "Acceptors chose YES");
 }
 
 #[test]

@@ -71,20 +71,26 @@ impl Votes<'_> {
     }
 
     /// Returns the rows of a database's card: the place of its vote switch, and the chosen value.
-    pub(super) fn beside(&self, database: ProcessId) -> Vec<Part> {
+    /// `is_waiting` is set if the database is up and lacks the outcome.
+    pub(super) fn beside(&self, database: ProcessId, is_waiting: bool) -> Vec<Part> {
         let line = self.layout.line(database);
         let (chip, wordings) = self.chosen(database);
         let value = line.choose(&wordings);
+        let is_full = self.layout.density(database) == Density::Full;
+        let is_unknown = is_waiting && chip != Chip::EMPTY;
 
         // The label has the room that the value leaves.
         let fits = |label: &&str| line.fits(&format!("{label} W {value}"));
-        let labels = ["Acceptors chose", "Chosen"];
-        let label = labels.into_iter().find(fits).map(|label| Part::text("vote-name", label));
+        let brief = (is_unknown && !is_full).then_some("Chosen, not told");
+        let label = brief.into_iter().chain(["Acceptors chose", "Chosen"]).find(fits);
+        let mut label = label.map(|label| Part::text("vote-name", label));
+        if let Some(label) = label.as_mut().filter(|_| is_unknown && is_full) {
+            label.children.push(Part::text("vote-remark", "not known here yet"));
+        }
 
-        let chosen = label.into_iter().chain([chip.with_text(value)]);
-        let has_switch = self.layout.density(database) == Density::Full;
-        let switch = has_switch.then(|| Part::text("vote-own", ""));
-        switch.into_iter().chain([Part::group("vote-chosen", chosen).hint(CHOSEN)]).collect()
+        let chosen = Part::group("vote-chosen", label.into_iter().chain([chip.with_text(value)]));
+        let switch = is_full.then(|| Part::text("vote-own", ""));
+        switch.into_iter().chain([chosen.hint(CHOSEN)]).collect()
     }
 
     fn slot(&self, acceptor: &Acceptor, database: ProcessId) -> Chip {
