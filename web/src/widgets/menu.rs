@@ -83,7 +83,12 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
 fn use_selected_message(props: &ActionMenuProps) -> bool {
     let selected = use_mut_ref(|| None::<MenuRequest>);
     let action = if let Some(fault) = props.button.and_then(FaultButton::message_fault) {
-        selected.borrow().as_ref().and_then(|request| message_action(props, request, fault))
+        let action = selected.borrow().as_ref().and_then(|it| message_action(props, it, fault));
+        // The list that opens instead moves the cursor, and the fault may apply at the new one.
+        if action.is_none() {
+            selected.take();
+        }
+        action
     } else {
         selected.replace(Some(props.request.clone()).filter(|request| request.shared.is_none()));
         None

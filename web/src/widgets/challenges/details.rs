@@ -90,7 +90,7 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
     html! {
         <div class={classes!("challenge-details", is_offer.then_some("is-offer"))}>
             if is_offer {
-                <p>{ "Goal not reached." }</p>
+                <p>{ "Not solved yet." }</p>
             }
             if detail == Detail::Hint {
                 <p>{ challenge.hint }{ " " }{ challenge.allowed.sentence() }</p>
