@@ -74,7 +74,7 @@ pub fn Play(props: &PlayProps) -> Html {
             { top_bar(state, *theme, on_theme, worker) }
             <main {class} tabindex="-1">
                 <div class="system-row">
-                    <SystemRow run={run.clone()} acts={state.acts} playing={state.is_playing()} dispatch={dispatch.clone()} />
+                    <SystemRow run={run.clone()} acts={state.acts} playing={state.is_playing() && state.playback.goes_on()} dispatch={dispatch.clone()} />
                     if is_wide {
                         { run_tools(state, &dispatch) }
                     }

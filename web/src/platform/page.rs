@@ -69,7 +69,8 @@ pub fn write_address(address: &str) {
 }
 
 /// Writes the URL of an edit. The first edit of what was opened adds a history entry, and later
-/// ones share it, so that Back undoes them all before it leaves the page.
+/// ones share it, so that Back undoes them all before it leaves the page. Undo is an edit too, and
+/// leaves the entry in place.
 pub(crate) fn write_edit(address: &str) {
     let Some(history) = web_sys::window().and_then(|window| window.history().ok()) else { return };
     if history.state().is_ok_and(|state| state == EDITS) {

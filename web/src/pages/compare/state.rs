@@ -21,7 +21,7 @@ use crate::{
         lab::url_of_source,
     },
     run::{
-        model::{labels, lock_time::left_locked, rewind::Moment},
+        model::{labels, lock_time::left_locked},
         store::{Action as RunAction, Notice, Playback, Rewind, State as RunState},
     },
 };
@@ -271,11 +271,8 @@ impl State {
         let cursors = self.rows.get(self.row).copied().unwrap_or_default();
         for (place, (pane, cursor)) in self.panes.iter_mut().zip(cursors).enumerate() {
             let playback = match self.playback {
-                // A moment refers to the run in which the change was made.
-                Playback::Rewound(rewind) if place != self.front => {
-                    Playback::Rewound(Rewind { moment: Moment::Earlier, ..rewind })
-                }
-                rewound @ Playback::Rewound(_) => rewound,
+                rewound @ Playback::Rewound(_) if place == self.front => rewound,
+                rewound @ Playback::Rewound(_) => rewound.for_another_run(),
                 shared => Playback::starting(shared.is_playing() && cursor < pane.state.run.end()),
             };
 

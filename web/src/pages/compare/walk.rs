@@ -85,7 +85,7 @@ impl State {
 
     fn tick(&mut self, rows: u32) {
         let wanted = bounded::<u32>(self.row).saturating_add(rows);
-        // A fault at the end leaves a comparison paused, so its end counts as a note.
+        // Pause at the end rather than enter `Ended`, so that a later fault does not resume playback.
         let stop = bounded(self.next_note().unwrap_or_else(|| self.end()));
         let row = self.playback.advance(wanted, Some(stop), stop);
         self.stand(bounded(row));

@@ -70,7 +70,8 @@ impl State {
         let change = self.cursor;
         if earlier < change {
             self.cursor = earlier;
-            self.playback = Playback::Rewound(Rewind { moment, change, goes_on: false });
+            let rewind = Rewind { moment, change, goes_on: false, is_held: false };
+            self.playback = Playback::Rewound(rewind);
         }
     }
 

@@ -5,15 +5,15 @@ use super::Action;
 /// The part of the state that an action changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
-    /// It may replace the run.
+    /// The action may replace the run.
     Run(Origin),
-    /// It moves the cursor, and pauses.
+    /// The action moves the cursor, and pauses.
     Move(Move),
-    /// It starts, stops or advances playback.
+    /// The action starts, stops or advances playback.
     Transport(Transport),
-    /// It changes the speed of playback.
+    /// The action changes the speed of playback.
     Pace(Pace),
-    /// It changes what is selected or open, a setting or the notice.
+    /// The action changes what is selected or open, a setting or the notice.
     View,
 }
 

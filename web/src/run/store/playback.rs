@@ -39,6 +39,8 @@ pub struct Rewind {
     pub(crate) change: u32,
     /// Whether playback goes on from there.
     pub(crate) goes_on: bool,
+    /// Whether the timer waits while the user chooses another fault.
+    pub(crate) is_held: bool,
 }
 
 impl Rewind {
@@ -57,7 +59,7 @@ impl Playback {
 
     /// Returns whether a timer advances the run.
     pub const fn is_playing(self) -> bool {
-        matches!(self, Self::Playing { .. } | Self::Rewound(_))
+        matches!(self, Self::Playing { .. } | Self::Rewound(Rewind { is_held: false, .. }))
     }
 
     /// Returns whether playback goes on after a fault.
@@ -96,10 +98,10 @@ impl Playback {
         }
     }
 
-    /// Returns the playback that leads from a rewind to its change. Other states stay as they are.
-    pub(crate) const fn without_rewind(self) -> Self {
+    /// Returns the same state for another run, in which the moment of a rewind has no meaning.
+    pub(crate) const fn for_another_run(self) -> Self {
         match self {
-            Self::Rewound(_) => Self::Playing { until: self.until() },
+            Self::Rewound(rewind) => Self::Rewound(Rewind { moment: Moment::Earlier, ..rewind }),
             _ => self,
         }
     }
@@ -116,15 +118,19 @@ impl Playback {
 
     /// Interrupts playback until [`Self::release`].
     pub(crate) const fn hold(&mut self) {
-        if self.is_playing() {
-            *self = Self::Held { until: self.until() };
+        match self {
+            Self::Playing { until } => *self = Self::Held { until: *until },
+            Self::Rewound(rewind) => rewind.is_held = true,
+            Self::Paused | Self::Stepping | Self::Held { .. } | Self::Ended => {}
         }
     }
 
     /// Resumes playback that a choice or the end of the run has interrupted.
     pub(crate) const fn release(&mut self) {
-        if matches!(self, Self::Held { .. } | Self::Ended) {
-            *self = Self::Playing { until: self.until() };
+        match self {
+            Self::Held { .. } | Self::Ended => *self = Self::Playing { until: self.until() },
+            Self::Rewound(rewind) => rewind.is_held = false,
+            Self::Paused | Self::Stepping | Self::Playing { .. } => {}
         }
     }
 
@@ -149,7 +155,7 @@ impl Playback {
     /// change instead.
     pub(crate) fn advance(&mut self, mut wanted: u32, mut note: Option<u32>, end: u32) -> u32 {
         if let Self::Rewound(rewind) = *self {
-            *self = self.without_rewind();
+            *self = Self::Playing { until: self.until() };
             wanted = rewind.change;
             note = note.filter(|note| *note == wanted);
         }

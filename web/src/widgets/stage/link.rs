@@ -51,7 +51,12 @@ impl BackdropModel {
         let layout = input.layout;
         let sides = &sides(&input.at.run.trace.setup, &input.at.snapshot);
         let wall = input.wall(sides);
-        let mut labels = Labels { layout, space: FreeSpace::new(layout), all: Vec::new() };
+        let mut labels = Labels {
+            layout,
+            space: FreeSpace::new(layout),
+            all: Vec::new(),
+            cut_wires: Vec::new(),
+        };
         for spot in taken {
             labels.space.take(*spot);
         }
@@ -95,7 +100,7 @@ impl LinkModel {
         let is_walled = !sides.iter().any(|side| side.contains(a) && side.contains(b));
         let own_cut = cut.as_ref().filter(|_| !is_walled);
         if let Some(text) = own_cut.filter(|_| input.layout.density <= Density::Compact) {
-            labels.add(text, route.rest(50));
+            labels.add_cut(input, pair, text);
         }
 
         let is_down = [a, b].iter().any(|id| !snapshot.processes[id.index()].up);
@@ -122,6 +127,8 @@ struct Labels<'a> {
     layout: &'a StageLayout,
     space: FreeSpace,
     all: Vec<(String, Rect)>,
+    /// The ends of the wires that have a label.
+    cut_wires: Vec<[ProcessSet; 2]>,
 }
 
 impl Labels<'_> {
@@ -141,8 +148,23 @@ impl Labels<'_> {
         self.place(text, Point { y: wanted.y - 13, ..wanted })
     }
 
-    fn add(&mut self, text: &str, wanted: Point) {
-        let label = self.place(text, wanted);
+    /// Labels a cut link. A wire that carries several links has one label, which says whether some
+    /// of them still work.
+    fn add_cut(&mut self, input: &Input<'_>, Pair(a, b): Pair, text: &str) {
+        let setup = &input.at.run.trace.setup;
+        let ends = [a, b].map(|id| {
+            if input.joins_machines() { setup.on_host_of(id) } else { ProcessSet::one(id) }
+        });
+        if self.cut_wires.contains(&ends) || self.cut_wires.contains(&[ends[1], ends[0]]) {
+            return;
+        }
+        self.cut_wires.push(ends);
+
+        let state = |a, b| Severed::of(&input.at.snapshot, Pair(a, b));
+        let is_same = |from| ends[1].into_iter().all(|to| state(from, to) == state(a, b));
+        let text = if ends[0].into_iter().all(is_same) { text } else { "partly cut" };
+
+        let label = self.place(text, input.route(a, b).rest(50));
         self.all.extend(label);
     }
 
@@ -240,4 +262,33 @@ fn label((text, spot): &(String, Rect)) -> Html {
 /// Returns a line as an SVG path.
 pub(super) fn segment(Way { from, to }: &Way) -> String {
     format!("M{} {}L{} {}", from.x, from.y, to.x, to.y)
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::Scenario;
+
+    use super::*;
+    use crate::run::{
+        model::{at_cursor::AtCursor, run::Run},
+        picture::Room,
+    };
+
+    fn labels_after(cut: &str) -> Vec<String> {
+        let text = format!("protocol: paxos-commit\nafter step 1: cut the network between {cut}");
+        let run = Rc::new(Run::of(&Scenario::from_text(&text).unwrap()));
+        let room = Room { size: Size { width: 1_000, height: 500 }, whole: true };
+        let picture = run.picture.unwrap()(&run, room).unwrap();
+
+        let at = AtCursor::new(&run, run.end());
+        let input = Input { at: &at, layout: picture.layout(), picture: Some(&*picture) };
+        let backdrop = BackdropModel::new(&input, &picture.links(&run.trace), &[], true);
+        backdrop.labels.into_iter().map(|(text, _)| text).collect()
+    }
+
+    #[test]
+    fn a_wire_with_several_links_has_one_label_for_their_cuts() {
+        assert_eq!(labels_after("p2 and L, a1"), ["cut"]);
+        assert_eq!(labels_after("p2 and a1"), ["partly cut"]);
+    }
 }

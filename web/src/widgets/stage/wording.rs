@@ -102,10 +102,12 @@ impl Wording {
         whole.push(text(&full, &mark));
 
         let mut shorter = Vec::new();
-        if !mark.is_empty() {
+        // Without its mark, a label would understate the number of messages.
+        let is_counted = total == 1 || (is_crowd && total == alike);
+        if !mark.is_empty() && is_counted {
             shorter.push(text(&full, ""));
         }
-        if word != name {
+        if word != name && is_counted {
             shorter.push(text(&format!("{count}{word}…"), ""));
         }
         if total > 1 {
@@ -160,8 +162,11 @@ fn is_delayed(input: &Input<'_>, id: MessageId) -> bool {
 }
 
 /// Returns an arrow in the direction of a route.
-const fn direction(Route { from, to, .. }: Route) -> &'static str {
-    let is_level = (to.y - from.y).abs() * 5 < (to.x - from.x).abs();
+fn direction(route: Route) -> &'static str {
+    // The second half of a curve shows where it leads.
+    let (from, to) = (route.point(50), route.to);
+    let flatness = if route.is_curved() { 2 } else { 5 };
+    let is_level = (to.y - from.y).abs() * flatness < (to.x - from.x).abs();
     match (is_level, to.x < from.x, to.y < from.y) {
         (true, true, _) => " ←",
         (true, false, _) => " →",

@@ -82,10 +82,10 @@ impl State {
         }
 
         let before = pane.state.clone();
+        let made = action.clone();
         // A run that has ended before the others counts as playing, so that an action that pauses
         // it, such as opening a menu, also pauses them.
-        let made = action.clone();
-        let playback = self.playback.without_rewind();
+        let playback = self.playback.for_another_run();
         let mut after = Rc::new(RunState { playback, ..(*before).clone() }).reduce(action);
         let playback = after.playback;
 
@@ -96,9 +96,14 @@ impl State {
         }
 
         if after.run.scenario() != before.run.scenario() {
-            let shown = self.panes.clone();
+            let (shown, unchanged) = (self.panes.clone(), self.lineup.clone());
             self.change(|lineup| share(lineup, place, &shown[place], &made, &after.run));
             let lost = self.notice.take();
+            if lost.is_some() && Rc::ptr_eq(&unchanged, &self.lineup) {
+                self.go(self.row);
+                self.notice = lost;
+                return;
+            }
 
             // A pane reports the removal of a fault that other panes may keep.
             let count = |run: &RunState| run.run.scenario().interventions.len();
@@ -111,11 +116,12 @@ impl State {
             return self.stand(self.row);
         }
 
+        self.playback = playback;
         if after.cursor != before.cursor {
             self.go(self.row_of(place, after.cursor));
+            self.playback = self.in_rows(place, playback);
         }
         self.panes[place].state = after;
-        self.playback = playback;
         self.stand(self.row);
         self.notice = notice.or_else(|| self.notice.take());
     }

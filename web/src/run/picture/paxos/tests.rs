@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     protocols::ProtocolId,
-    scenario::{Draft, entry},
+    scenario::{Draft, Scenario, entry},
 };
 
 use super::*;
@@ -220,4 +220,15 @@ fn only_a_wire_that_carries_a_message_is_coloured() {
         ["p1", "a1", "a2"].map(|it| run.trace.setup.named(it).unwrap());
     let votes = [first, second].map(|acceptor| picture.route(inventory, acceptor).path());
     assert_eq!([0, run.timeline.next_frame(0)].map(coloured), [String::new(), votes.concat()]);
+}
+
+#[test]
+fn no_coloured_wire_crosses_a_partition() {
+    let cut = "just after p1's 2nd message: cut the network between p1 and L, L2, a1, a2, a3";
+    let run =
+        Rc::new(Run::of(&Scenario::from_text(&format!("protocol: paxos-commit\n{cut}")).unwrap()));
+    let at = AtCursor::new(&run, run.step_of(0).unwrap() + 1);
+
+    assert!(at.shown().any(|(_, message)| at.fate_of(message) == Fate::InFlight));
+    assert_eq!(arrange(&run, room(1_028, 557)).unwrap().draw(&at).paths[0].1, "");
 }

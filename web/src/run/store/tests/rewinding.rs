@@ -50,3 +50,10 @@ fn a_lost_message_is_first_shown_in_flight() {
     let rewound = after(open("2pc-commit"), [Action::End, drop]);
     assert_eq!(caption(&rewound), "Back to when “YES” was on its way to Checkout.");
 }
+
+#[test]
+fn another_fault_during_a_rewind_leaves_a_paused_run_paused() {
+    let held = after(crashed_after([Action::End]), [Action::Hold(22)]);
+    assert_eq!(caption(&held), "Back to before Checkout decided.");
+    assert!(!after(held, [Action::Intervene(Fault::Crash(P1))]).is_playing());
+}
