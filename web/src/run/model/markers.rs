@@ -102,8 +102,11 @@ pub(super) fn with_violation(trace: &Trace, violation: Option<u32>) -> Vec<Marke
     let noted = trace.notes().into_iter().filter_map(|(cursor, _)| cursor.checked_sub(1));
     let noted = noted.map(|step| Marker { step, kind: MarkerKind::Noted });
     let violated = violation.map(|step| Marker { step, kind: MarkerKind::Violated });
-    found.extend(violated.into_iter().chain(noted));
-    found.sort_by_key(|marker| marker.step);
+
+    // Inserting in order keeps a sorting algorithm out of the first load.
+    for marker in violated.into_iter().chain(noted) {
+        found.insert(found.partition_point(|other| other.step <= marker.step), marker);
+    }
     found
 }
 

@@ -250,7 +250,9 @@ fn perimeter(radii: (f64, f64)) -> f64 {
 
 /// Raises the magnitude to the power of 0.7 and preserves the sign.
 fn bend(part: f64) -> f64 {
-    part.abs().powf(0.7).copysign(part)
+    // The power 45/64, from square roots, because `powf` would add a kilobyte to the first load.
+    let root = |times| (0..times).fold(part.abs(), |value, _| value.sqrt());
+    (root(1) * root(3) * root(4) * root(6)).copysign(part)
 }
 
 /// Returns `count` evenly spaced points on a rounded rectangle, clockwise from the top.
