@@ -228,12 +228,12 @@ impl Speed {
     }
 
     pub(super) fn changed(self, pace: Pace) -> Self {
-        let place = match pace {
+        let index = match pace {
             Pace::Faster => self.0 + 1,
             Pace::Slower => self.0.saturating_sub(1),
-            Pace::Set(place) => place,
+            Pace::Set(index) => index,
         };
-        if usize::from(place) < Self::PERCENT.len() { Self(place) } else { self }
+        if usize::from(index) < Self::PERCENT.len() { Self(index) } else { self }
     }
 }
 

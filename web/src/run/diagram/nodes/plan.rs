@@ -248,7 +248,7 @@ fn perimeter(radii: (f64, f64)) -> f64 {
     4.0 * (radii.0.max(0.0) + radii.1.max(0.0))
 }
 
-/// Raises the magnitude to the power of 0.7 and preserves the sign.
+/// Raises the magnitude to the power of about 0.7 and preserves the sign.
 fn bend(part: f64) -> f64 {
     // The power 45/64, from square roots, because `powf` would add a kilobyte to the first load.
     let root = |times| (0..times).fold(part.abs(), |value, _| value.sqrt());

@@ -30,7 +30,7 @@ impl TextBox {
 
     /// Returns the first wording that fits, or else the last.
     pub(super) fn choose(self, wordings: &[&str]) -> String {
-        let chosen = wordings.iter().find(|text| self.fits(text)).or(wordings.last());
+        let chosen = wordings.iter().find(|text| self.fits(text)).or_else(|| wordings.last());
         chosen.copied().unwrap_or_default().into()
     }
 }

@@ -132,7 +132,8 @@ impl Votes<'_> {
         let is_clear = |start: &&str| {
             let is_shared =
                 others.clone().any(|it| self.setup.display_name(it).starts_with(*start));
-            !is_shared && !(start.len() == 3 && start.ends_with(['a', 'e', 'i', 'o', 'u']))
+            let is_cut_short = start.len() == 3 && start.ends_with(['a', 'e', 'i', 'o', 'u']);
+            !is_shared && !is_cut_short
         };
 
         let start = (3..name.len()).filter_map(|end| name.get(..end)).find(is_clear);
