@@ -46,7 +46,12 @@ pub(super) fn arrange(run: &Run, room: Room) -> Option<Box<dyn Picture>> {
 
 impl Picture for Paxos {
     fn style(&self) -> (&'static str, &'static [&'static str]) {
-        let class = if self.layout.scale.is_low { "paxos is-low" } else { "paxos" };
+        let class = match (self.layout.scale.is_low, self.layout.is_narrow()) {
+            (true, true) => "paxos is-low is-narrow",
+            (true, false) => "paxos is-low",
+            (false, true) => "paxos is-narrow",
+            (false, false) => "paxos",
+        };
         (class, &[include_str!("paxos.css")])
     }
 

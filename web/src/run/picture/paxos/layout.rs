@@ -24,8 +24,8 @@ const MARGIN: i32 = 4;
 const BORDER: i32 = 2;
 /// The least width of a card that shows its name and state in words.
 const WORDED: i32 = 62;
-/// The same for an acceptor whose name may take two lines.
-const WORDED_IF_TALL: i32 = 54;
+/// The same for a leader or an acceptor, whose name may take two lines.
+const WORDED_IF_WRAPPED: i32 = 54;
 /// The least width of a card with a power button.
 const POWERED: i32 = 39;
 /// The least width of any card.
@@ -273,13 +273,18 @@ impl Layout {
         own.copied().unwrap_or_default()
     }
 
+    /// Returns whether the name of an acceptor is too long for one line.
+    pub(super) fn is_narrow(&self) -> bool {
+        let mut acceptors = self.machines.iter().filter(|machine| machine.acceptor.is_some());
+        acceptors.any(|machine| (WORDED_IF_WRAPPED..WORDED).contains(&machine.place.size.width))
+    }
+
     /// Returns the level of detail of a process's section.
     pub(super) fn density(&self, id: ProcessId) -> Density {
         let machine = self.machine(id);
-        let worded = if self.scale.is_low { WORDED } else { WORDED_IF_TALL };
         match machine.place.size.width {
             _ if machine.database == Some(id) => self.scale.density,
-            width if width < worded => Density::Micro,
+            ..WORDED_IF_WRAPPED => Density::Micro,
             _ => Density::Dense,
         }
     }

@@ -28,7 +28,9 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader, room: TextBox) -> (Tone, St
         plain(tone, &[&wordings[0], &wordings[1], &format!("Ballot {ballot}")])
     };
     let knows = |decision, long: &str| match decision {
-        Decision::Commit => plain(Tone::Committed, &[&format!("{long} commit"), "Committed"]),
+        Decision::Commit => {
+            plain(Tone::Committed, &[&format!("{long} commit"), "Committed", "Commit"])
+        }
         Decision::Abort => plain(Tone::Aborted, &[&format!("{long} abort"), "Aborted"]),
     };
 
