@@ -19,7 +19,10 @@
 //!   other than invariants.
 //!
 //! To enable symmetry reduction, implement [`Model::canonical`]. The crate is `no_std` with `alloc`
-//! and has no dependencies.
+//! and has no required dependencies.
+//!
+//! [`CheckVerdict`] is the common verdict of the checks that other crates build, whichever search
+//! they use. The feature `serde` makes it serialisable.
 //!
 //! # Example
 //!
@@ -103,8 +106,10 @@ mod model;
 mod path;
 mod search;
 mod state_store;
+mod verdict;
 
 pub use limits::{Limit, Limits};
 pub use model::{Invariant, Model, State};
 pub use path::{DescribedPath, Path};
 pub use search::{DynSearch, Progress, Search, SearchOutcome};
+pub use verdict::{Certainty, CheckStatus, CheckVerdict};

@@ -6,33 +6,9 @@ use std::{
     process::ExitCode,
 };
 
+pub(crate) use coordinator_core::checker::CheckStatus as Status;
 use coordinator_core::report::{Unplayable, legible};
 use serde::Serialize;
-
-/// The exit status of a command. In JSON, it is the `check_status` of a check.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub(crate) enum Status {
-    #[serde(rename = "pass")]
-    Fine = 0,
-    /// A property is violated, or an assertion or expectation is not met.
-    #[serde(rename = "fail")]
-    Failed = 1,
-    #[serde(rename = "error")]
-    BadInput = 2,
-    /// A search ended without a result.
-    #[serde(rename = "inconclusive")]
-    Inconclusive = 3,
-}
-
-impl Status {
-    pub(crate) const fn failed_if(failed: bool) -> Self {
-        if failed { Self::Failed } else { Self::Fine }
-    }
-
-    pub(crate) const fn inconclusive_if(inconclusive: bool) -> Self {
-        if inconclusive { Self::Inconclusive } else { Self::Fine }
-    }
-}
 
 /// The output and exit status of a command.
 #[derive(Debug)]

@@ -20,7 +20,7 @@ use crate::{
     base_url::BaseUrl,
     input, lab, output, progress,
     several::{self, Entry},
-    verdict::{Certainty, CheckVerdict, Outcome},
+    verdict::{CheckVerdict, Outcome},
 };
 
 /// Runs a `design` subcommand.
@@ -94,12 +94,7 @@ pub(crate) fn check(
     let runs = of_rules.chain(of_caveats).map(|counterexample| &mut counterexample.run);
     base.apply(runs.chain([&mut report.run]).flat_map(|run| &mut run.link));
 
-    let caveats = report.caveats.iter().map(|caveat| Certainty::undecided_if(caveat.undecided));
-    let verdict = match report.result {
-        DesignResult::Holds => CheckVerdict::of_pass(caveats, args.strict),
-        DesignResult::Broken => CheckVerdict::Fail,
-        _ => CheckVerdict::Inconclusive,
-    };
+    let verdict = report.verdict(args.strict);
     let text = printable(&text(&report, verdict));
     let answer = Answer { text, note: None, status: verdict.status() };
     Ok(Outcome { verdict: Some(verdict), report, answer })

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use coordinator_core::{
     analysis::verdict::Anomaly,
-    explore::{Goal, QueryLimit},
+    explore::{Goal, Query, QueryLimit},
     job::{Job, JobBuilder, JobReport, Options},
     protocol::Level,
     report::SearchResult,
@@ -24,7 +24,7 @@ use crate::{
     explain,
     input::{self, Input},
     progress::{self, SLICE},
-    verdict::{Certainty, CheckVerdict, Outcome},
+    verdict::{CheckVerdict, Outcome},
 };
 pub(crate) use text::Details;
 
@@ -57,12 +57,8 @@ pub(crate) struct Report {
     /// The anomalies that a pass does not rule out.
     #[serde(skip)]
     allowed: Vec<Anomaly>,
-    /// Whether a run that reaches the goal violates a property.
     #[serde(skip)]
-    is_about_properties: bool,
-    /// Whether `--skip` has left out the first runs that reach the goal.
-    #[serde(skip)]
-    has_skipped: bool,
+    query: Query,
 }
 
 #[cfg(not(feature = "stateright"))]
@@ -189,8 +185,7 @@ impl Report {
             is_model_limit,
             level: Level::of(&query.scenario.setup()),
             allowed,
-            is_about_properties: query.target().is_ok_and(|target| target.is_about_properties()),
-            has_skipped: query.skip > 0,
+            query: query.clone(),
         }
     }
 
@@ -201,29 +196,12 @@ impl Report {
 
     /// Returns the verdict, or `None` if the search has succeeded without showing that the properties hold.
     pub(crate) fn verdict(&self, is_strict: bool) -> Option<CheckVerdict> {
-        let search = &self.job.check.search;
-        match search.result {
-            SearchResult::Limit | SearchResult::Stopped => Some(CheckVerdict::Inconclusive),
-            SearchResult::Found => search.is_violation().then_some(CheckVerdict::Fail),
-            SearchResult::None => Some(self.pass(is_strict)).filter(|verdict| match verdict {
-                CheckVerdict::UndecidedCaveat => true,
-                // The run of a caveat fails a check only if it violates a property.
-                CheckVerdict::RejectedCaveat => self.is_about_properties,
-                _ => self.is_about_properties && !self.has_skipped,
-            }),
-        }
+        self.job.verdict(&self.query, is_strict)
     }
 
     /// Returns the exit status that applies without `--expect`.
     pub(crate) fn status(&self, is_strict: bool) -> Status {
         self.verdict(is_strict).map_or(Status::Fine, CheckVerdict::status)
-    }
-
-    /// Returns the verdict on the claim that no run reaches the goal, after a search that has found none.
-    fn pass(&self, is_strict: bool) -> CheckVerdict {
-        let caveats =
-            self.job.caveats.iter().map(|caveat| Certainty::undecided_if(caveat.undecided));
-        CheckVerdict::of_pass(caveats, is_strict)
     }
 
     /// Adds the exit status to the output, and a note if the result is not the expected one.
@@ -233,7 +211,10 @@ impl Report {
                 (self.status(settings.strict), None)
             }
             (Some(Expect::Found), SearchResult::Found) => (Status::Fine, None),
-            (Some(Expect::None), SearchResult::None) => (self.pass(settings.strict).status(), None),
+            (Some(Expect::None), SearchResult::None) => {
+                let verdict = self.job.verdict_of_unreached_goal(settings.strict);
+                (verdict.map_or(Status::Inconclusive, CheckVerdict::status), None)
+            }
             (Some(Expect::Found), SearchResult::None) => {
                 (Status::Failed, Some("`--expect found` failed: no run reaches the goal"))
             }

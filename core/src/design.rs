@@ -2,6 +2,7 @@
 //! and the web worker. Fields may be added, but not renamed or removed.
 
 mod caveats;
+mod verdict;
 
 use alloc::{
     format,

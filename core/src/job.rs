@@ -29,6 +29,7 @@ mod deadlock;
 mod grader;
 mod grades;
 mod script;
+mod verdict;
 
 use alloc::{
     string::{String, ToString},

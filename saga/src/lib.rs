@@ -52,6 +52,7 @@ mod step_functions;
 pub mod table;
 mod templates;
 mod unsupported;
+mod verdict;
 mod words;
 mod yaml;
 
@@ -59,6 +60,7 @@ pub use account::{Account, Fate};
 pub use assumptions::{Acceptance, Assumption, AssumptionRow, Assumptions, TaskRole};
 pub use caution::Caution;
 pub use code::{Code, CodeError, MAX_RECORDING};
+pub use coordinator_checker::CheckVerdict;
 pub use coordinator_workflow as workflow;
 pub use discovery::{Contents, contents, without_rollback};
 pub use edit::Fix;

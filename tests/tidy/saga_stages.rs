@@ -10,7 +10,7 @@ const STAGES: [(&str, &str); 7] = [
         "account caution table assumptions model readings skips lasting single_write import edit importer",
     ),
     ("import", "native step_functions seata paste code formats discovery"),
-    ("search and conclusion", "report review"),
+    ("search and conclusion", "report review verdict"),
     ("fix", "fix"),
     ("output", "shared markdown sarif"),
     ("exports", "lib"),

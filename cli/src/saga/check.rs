@@ -9,9 +9,7 @@ pub(super) mod several;
 use std::path::Path;
 
 use coordinator_core::simulate::workflow_scenario;
-use coordinator_saga::{
-    Checker, Document, MachineReview, Review, SarifLog, Settings, Verdict, suggest_fixes,
-};
+use coordinator_saga::{Checker, Document, Review, SarifLog, Settings, suggest_fixes};
 
 use super::{
     files, link,
@@ -22,7 +20,7 @@ use crate::{
     answer::{Answer, Problem, Status, tell},
     args::saga as args,
     base_url::BaseUrl,
-    verdict::{Certainty, CheckVerdict},
+    verdict::CheckVerdict,
 };
 
 pub(super) const MEMORY_ADVICE: &str =
@@ -143,7 +141,7 @@ impl<'a> Pending<'a> {
         add_links(&mut review, &document, base);
 
         errors(source.file, &document).for_each(|error| tell(&error.to_string()));
-        let verdict = verdict(&review, args.bounds.strict);
+        let verdict = review.check_verdict(args.bounds.strict);
         Checked { source, review, verdict, reached_memory_limit: checker.reached_memory_limit() }
     }
 }
@@ -177,29 +175,10 @@ fn sarif(outcomes: &[Outcome<'_>]) -> String {
     log.finish()
 }
 
-/// Returns the most serious verdict of any state machine. A file passes only if all of them do.
-fn verdict(review: &Review, is_strict: bool) -> CheckVerdict {
-    let verdicts = review.machines.iter().map(|machine| machine_verdict(machine, is_strict));
-    verdicts.max().unwrap_or(CheckVerdict::Error)
-}
-
-fn machine_verdict(machine: &MachineReview, is_strict: bool) -> CheckVerdict {
-    match machine.report.verdict {
-        Verdict::Passed => {
-            CheckVerdict::of_pass(machine.has_caveats().then_some(Certainty::Shown), is_strict)
-        }
-        Verdict::Defects => CheckVerdict::Fail,
-        Verdict::Invalid => CheckVerdict::Error,
-        // The caution would remain if the check were complete.
-        _ if is_strict && !machine.cautions.is_empty() => CheckVerdict::RejectedCaveat,
-        Verdict::Inconclusive | Verdict::NotASaga => CheckVerdict::Inconclusive,
-    }
-}
-
 /// Returns the exit status for a definition, whose review already counts an outage as a defect
 /// under `--strict`.
 pub(super) fn status(review: &Review) -> Status {
-    verdict(review, false).status()
+    review.check_verdict(false).status()
 }
 
 pub(super) fn verdict_of((_, outcome): &Outcome<'_>) -> CheckVerdict {

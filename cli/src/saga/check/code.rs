@@ -4,7 +4,7 @@ use std::path::Path;
 
 use coordinator_saga::{Checker, CodeError, MAX_BYTES, SarifLog, Settings};
 
-use super::{MEMORY_ADVICE, add_links, invalid, json, verdict};
+use super::{MEMORY_ADVICE, add_links, invalid, json};
 use crate::{
     answer::{Answer, Problem, warn},
     args::saga as args,
@@ -59,7 +59,7 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     add_links(&mut review, checker.document(), base);
     let file = review.code.as_ref().map_or("", |it| &it.file);
     let source = source(file).unwrap_or_default();
-    let verdict = verdict(&review, args.flags.bounds.strict);
+    let verdict = review.check_verdict(args.flags.bounds.strict);
 
     let text = if args.flags.json {
         json::one(&review, verdict)

@@ -50,9 +50,9 @@ fn group(outcome: &Outcome<'_>) -> (u8, &'static str) {
     match verdict_of(outcome).status() {
         Status::Failed => (0, "with defects"),
         Status::BadInput => (1, "with errors"),
-        Status::Inconclusive => (2, "inconclusive"),
         Status::Fine if machines.any(|it| !it.accepted.is_empty()) => (3, "with accepted defects"),
         Status::Fine => (4, "passed"),
+        _ => (2, "inconclusive"),
     }
 }
 
