@@ -9,6 +9,7 @@ mod participants;
 mod scenario;
 mod story;
 mod types;
+mod verdict;
 
 use coordinator_core::{
     analysis::script_warning::ScriptWarning,
@@ -23,6 +24,7 @@ use wasm_bindgen::prelude::*;
 
 pub use design::check_design;
 pub use story::{crash_map, explain};
+use verdict::VerdictFields;
 
 /// The number of states to search between checks for a result.
 const SLICE: u32 = 100_000;
@@ -119,6 +121,8 @@ struct Told {
 struct Timed {
     #[serde(flatten)]
     search: JobReport,
+    #[serde(flatten)]
+    verdict: VerdictFields,
     /// Seconds spent searching.
     seconds: f64,
     /// The explanation of the run that was found, if there is one.
@@ -191,7 +195,8 @@ impl Search {
             let asked = search.check.search.asked_properties(&run.scenario);
             AdvisedExplanation::new(Explanation::about(&run, &asked), &run)
         });
-        object(&Timed { search, seconds: self.seconds, explanation })
+        let verdict = VerdictFields::new(search.verdict(self.job.query(), false));
+        object(&Timed { search, verdict, seconds: self.seconds, explanation })
     }
 
     fn go_on(&mut self, states: u32) {

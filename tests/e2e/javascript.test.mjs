@@ -50,6 +50,25 @@ suite(
       assert.match((await evaluate(page, 'check_design()')).thrown, /must be a string/);
     });
 
+    test('gives each check the status that the command line prints', async ({ page, open }) => {
+      await ready(page, open);
+      const design = (/** @type {string} */ rule) =>
+        `check_design('design 1 "T" role A { saved n = 0 once "go" { n = 1 } } always "R": ${rule}')`;
+      for (const [expression, expected] of [
+        ["check('2pc', { participants: 1 })", ['pass', false]],
+        ["check('3pc', { participants: 2 })", ['pass', true]],
+        ["check('3pc', { participants: 2, timing: 'sync' })", ['pass', false]],
+        ["check('2pc-unilateral', { participants: 2, crashes: 1 })", ['fail', undefined]],
+        ["check('2pc', { crashes: 1, states: 10 })", ['inconclusive', undefined]],
+        ["check('2pc', { participants: 1, goal: 'blocked' })", [null, undefined]],
+        [design('A.n <= 1'), ['pass', true]],
+        [design('A.n == 0'), ['fail', undefined]],
+      ]) {
+        const { check_status: status, has_caveats: hasCaveats } = await evaluate(page, expression);
+        assert.deepEqual([status, hasCaveats], expected, expression);
+      }
+    });
+
     test('plays a run on a plain page, and says what is wrong with another', async ({ page, open }) => {
       await ready(page, open);
       await button(page, 'Play').click();

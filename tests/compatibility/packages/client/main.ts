@@ -7,6 +7,7 @@ document.querySelector('output')!.textContent = `${blocked} ${check('2pc-unilate
 
 export const firstLine = (source: string): number | null | undefined => check_design(source).rules[0]?.counterexample?.story[0]?.line;
 export const overlaps = (source: string): boolean => check_design(source).caveats?.[0]?.kind === 'overlap';
+export const statuses = (source: string): ('pass' | 'fail' | 'inconclusive' | null)[] => [check('2pc').check_status, check_design(source).check_status];
 
 // @ts-expect-error The declarations must reject a value of the wrong type.
 limits.crashes = 'many';
