@@ -33,7 +33,8 @@ impl Expr {
 }
 
 impl Design {
-    /// Returns the faults, assumptions and bounds that a pass covers, in one or two sentences.
+    /// Returns the faults, assumptions and bounds that a pass covers, and what it can miss, in a few
+    /// sentences.
     pub fn scope(&self) -> String {
         let ops = || {
             self.handlers.iter().flat_map(|handler| {
@@ -73,8 +74,16 @@ impl Design {
         let bounds = list_distinct(bounds.into_iter().flatten());
         let bounds = if bounds.is_empty() { bounds } else { format!(" It {bounds}.") };
 
+        let livelock = if self.demands_progress() {
+            " It assumes that a race which is retried is won in the end, so a livelock can pass."
+        } else {
+            ""
+        };
+
         format!(
-            "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}"
+            "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}{livelock} \
+             It does not find every test that cannot matter. For other ways to pass by mistake, see \
+             docs/designs.md#passing-by-mistake."
         )
     }
 

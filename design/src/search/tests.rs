@@ -151,8 +151,16 @@ fn the_scope_names_only_the_faults_that_were_tried() {
     assert_eq!(
         design.scope(),
         "The check covers every order of steps for the design's ids, with any number of timeouts, assuming \
-         `no crashes`, `no late calls` (A) and that “b” can tell whether E in B is running."
+         `no crashes`, `no late calls` (A) and that “b” can tell whether E in B is running. \
+         It does not find every test that cannot matter. For other ways to pass by mistake, see \
+         docs/designs.md#passing-by-mistake."
     );
+}
+
+#[test]
+fn the_scope_of_an_eventually_rule_admits_a_livelock() {
+    let design = design(r#"role A { saved n = 0  once "a" { n = 1 } } eventually "r": A.n == 1"#);
+    assert!(design.scope().contains("a livelock can pass"));
 }
 
 #[test]
