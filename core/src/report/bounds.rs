@@ -48,6 +48,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         ("Refusals", refusals(scenario)),
         ("Faults", Some(faults(query))),
         ("Logs", logs(query)),
+        ("Trusted", trusted(scenario)),
         ("Services", services(scenario)),
         ("Task errors", task_errors(scenario)),
         ("Timing", Some(timing(query))),
@@ -184,6 +185,12 @@ fn logs(query: &Query) -> Option<String> {
     let may_restart = query.budget.halts() && query.budget.with_counts().recoveries > 0;
     let program = query.scenario.user_program().filter(|_| may_restart)?;
     program.log_bound()
+}
+
+/// Describes what a search cannot verify about a program in another language.
+fn trusted(scenario: &Scenario) -> Option<String> {
+    let words = "the program's declarations, and that its handlers depend only on their inputs and on the state that its kit saves";
+    scenario.program.as_ref()?.external().map(|_| words.into())
 }
 
 fn refusals(scenario: &Scenario) -> Option<String> {
