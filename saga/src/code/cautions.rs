@@ -47,7 +47,19 @@ pub(super) fn all(recording: &Recording, tree: &Tree<'_>) -> Vec<Caution> {
         failed_alert(line, &quoted(alert), &listed(&compensations, "and"))
     });
 
-    recording.cautions.iter().cloned().chain(reuses).chain(alerts).take(MAX_GAPS).collect()
+    let renamed = tree.renamed_errors.iter().copied().map(renamed_error);
+    let found = reuses.chain(alerts).chain(renamed);
+    recording.cautions.iter().cloned().chain(found).take(MAX_GAPS).collect()
+}
+
+fn renamed_error(line: u32) -> Caution {
+    Caution {
+        line,
+        message: "The caller gets an error whose `name` is not that of its class, and this kit is too old \
+            to record whether it is the step's own"
+            .into(),
+        fix: "Update the kit with the files that `coordinator saga new javascript` writes".into(),
+    }
 }
 
 fn reuse(recording: &Recording, line: u32, step: &str) -> Caution {

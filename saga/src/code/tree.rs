@@ -24,6 +24,8 @@ pub(super) struct Tree<'a> {
     pub(super) overflow: Option<u32>,
     /// The labels of the failed endings that no failure in the recovery and no handover has led to.
     pub(super) routine: BTreeSet<&'a str>,
+    /// The lines of the calls whose error an older kit cannot tell from a replacement.
+    pub(super) renamed_errors: BTreeSet<u32>,
 }
 
 #[derive(Default)]
@@ -103,7 +105,14 @@ impl<'a> Tree<'a> {
     /// If an index is out of range, or the nodes are not a tree.
     pub(super) fn new(recording: &'a Recording) -> Result<Self, String> {
         let (tasks, nodes, routine) = (Tasks::default(), Vec::new(), BTreeSet::new());
-        let mut tree = Self { tasks, nodes, groups: Vec::new(), overflow: None, routine };
+        let mut tree = Self {
+            tasks,
+            nodes,
+            groups: Vec::new(),
+            overflow: None,
+            routine,
+            renamed_errors: BTreeSet::new(),
+        };
         let mut paths: Vec<Option<Box<Path<'_>>>> = vec![None; recording.nodes.len()];
         let mut has_parent = vec![false; paths.len()];
         *paths.first_mut().ok_or("it has no nodes")? = Some(Box::default());
