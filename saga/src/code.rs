@@ -192,6 +192,7 @@ impl Importer for Recorded {
             crash,
             "The inside of a step is not checked, nor whether its arguments are right",
             "Only the recorded arguments, results and errors were tried",
+            "Some mistakes can pass, such as a request too many or a branch that the kit cannot see. For the list, see docs/saga-code.md#passing-by-mistake",
         ]
     }
 

@@ -23,6 +23,9 @@ pub struct FailureTable {
     /// Whether the code was pasted, so that the roles of its calls are guesses. A pass then gets no
     /// tick.
     pub is_pasted: bool,
+    /// The names of the pasted functions that did not run, because stand-ins replaced them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replaced: Vec<String>,
 }
 
 /// An effect of a function.
@@ -180,5 +183,11 @@ impl FailureTable {
     /// Returns the number of rows with this judgement.
     pub fn count(&self, harm: Harm) -> usize {
         self.rows.iter().filter(|row| row.harm == harm).count()
+    }
+
+    /// Returns the sentence that names the [replaced](Self::replaced) functions, if there are any.
+    pub fn note_on_replaced(&self) -> Option<String> {
+        let words = "Replaced by stand-ins, and taken to work whatever their pasted code does";
+        (!self.replaced.is_empty()).then(|| format!("{words}: {}", self.replaced.join(", ")))
     }
 }

@@ -328,6 +328,7 @@ fn conditions(review: &MachineReview) -> Paragraph {
     }
 
     let is_pasted = review.table.as_ref().is_some_and(|table| table.is_pasted);
+    lines.extend(is_pasted.then(|| code::EXPERIMENTAL.into()));
     if is_pasted && review.report.verdict == Verdict::Passed {
         lines.push(
             "  This result relies on the roles that you confirmed for the pasted code.".into(),

@@ -6,6 +6,7 @@ use super::{
     recording::{End, Recording, To},
     tree::{Event, Node, Tree},
 };
+use crate::error::printable;
 
 /// The facts about code that its model does not keep.
 #[derive(Default)]
@@ -14,13 +15,16 @@ pub(crate) struct Provenance {
     pub(crate) endings: Endings,
     /// The names of the calls whose promises the code drops.
     pub(crate) unawaited: Vec<String>,
+    /// The names of the pasted functions that stand-ins have replaced.
+    pub(crate) replaced: Vec<String>,
 }
 
 impl Provenance {
     pub(super) fn new(recording: &Recording, tree: &Tree<'_>) -> Self {
         let unawaited = recording.declared.iter().filter(|call| call.unawaited);
         let unawaited = unawaited.map(|call| call.name.clone()).collect();
-        Self { is_pasted: recording.pasted, endings: Endings::new(tree), unawaited }
+        let replaced = recording.replaced.iter().map(|name| printable(name)).collect();
+        Self { is_pasted: recording.pasted, endings: Endings::new(tree), unawaited, replaced }
     }
 }
 

@@ -33,6 +33,9 @@ pub(super) struct Recording {
     /// Whether everything that the source does not define was a stand-in.
     #[serde(default)]
     pub(super) pasted: bool,
+    /// The functions that the source defines, but that were stand-ins too.
+    #[serde(default)]
+    pub(super) replaced: Vec<String>,
     /// Whether the roles are only proposed.
     #[serde(default)]
     pub(super) unconfirmed: bool,

@@ -213,3 +213,61 @@ fn a_template_for_code_needs_a_folder_and_overwrites_nothing() {
         }
     }
 }
+
+#[test]
+fn a_pass_links_to_the_ways_in_which_code_can_pass_by_mistake() {
+    let sound = refund_then(failed());
+    let out = check("mistakes", "", &sound).exits(0).out;
+    assert_has(&out, &["docs/saga-code.md#passing-by-mistake"]);
+    assert!(!out.contains("experimental") && !out.contains("saga-paste.md"), "{out}");
+
+    let pasted = sound.replacen(',', r#","pasted":true,"#, 1);
+    assert_has(&check("mistakes", "", &pasted).exits(0).out, &["docs/saga-paste.md#stand-ins"]);
+}
+
+#[test]
+fn pasted_code_is_experimental_and_names_its_replaced_functions() {
+    for (recording, status) in [(refund_then(failed()), 0), (recording(&[failed()]), 1)] {
+        let pasted = recording.replacen(',', r#","pasted":true,"replaced":["refund"],"#, 1);
+        for flags in ["", "--verbose"] {
+            let out = check("experimental", flags, &pasted).exits(status).out;
+            let (verdict, _) = out.split_once("\n\n").unwrap();
+            assert_has(verdict, &["experimental"]);
+            assert_has(&out, &["taken to work whatever their pasted code does: refund."]);
+        }
+    }
+}
+
+#[test]
+fn a_renamed_error_from_an_older_kit_is_a_caution() {
+    const KIT: &str = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../tests/compatibility/d49b9469/kits/saga-javascript/coordinator-saga.mjs"
+    );
+    let check = |name: &str, handler: &str, flags: &str| {
+        let program = format!(
+            "import {{ pathToFileURL }} from 'node:url';
+            const {{ Saga }} = await import(pathToFileURL({kit}));
+            class GatewayError extends Error {{ name = '{name}'; }}
+            const shop = {{ async charge() {{}} }};
+            async function checkout(id) {{
+              try {{ await shop.charge(id); }} catch (error) {{ {handler}; }}
+            }}
+            await new Saga(checkout, {{
+              args: ['order-1'], calls: {{ shop }}, steps: {{ 'shop.charge': null }},
+              errors: {{ 'shop.charge': [GatewayError] }},
+            }}).record();",
+            kit = json!(KIT)
+        );
+        let folder = folder("code-older-kit", &[("main.mjs", &program)]);
+        saga_in(&folder, &format!("check {flags} --exec -- node main.mjs"))
+    };
+
+    let out = check("PaymentFailure", "throw error", "").exits(0).out;
+    assert_has(&out, &["Pass, with caveats.", "main.mjs:6: caution: ", "Update the kit"]);
+    check("PaymentFailure", "throw error", "--strict").exits(1);
+
+    let out = check("GatewayError", "throw error", "").exits(0).out;
+    assert!(!out.contains("Update the kit"), "{out}");
+    check("PaymentFailure", "throw new Error(`Not charged: ${error.message}`)", "").exits(1);
+}

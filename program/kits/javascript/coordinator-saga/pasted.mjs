@@ -205,6 +205,12 @@ function untried({ entry, functions, decorators, branches }, { reached, exposed,
   ];
 }
 
+/** Returns the field that names the functions whose bodies are stand-ins, if there are any. A factory is hidden too, but runs. @param {Outline} outline */
+function replacedIn({ functions }) {
+  const mocks = functions.filter(({ id, isHidden }) => isHidden && !functions.some(({ factory }) => factory === id));
+  return mocks.length > 0 ? { replaced: [...new Set(mocks.map(({ name }) => name))] } : {};
+}
+
 /** Prepared source, and the roles of its calls. */
 export class Pasted {
   #source;
@@ -250,7 +256,7 @@ export class Pasted {
     const print = (/** @type {any} */ recording) => {
       const entered = outline.functions.filter((it) => !outline.functions.some(({ factory }) => factory === it.id)).map(linesOf).filter((lines) => lines.some((it) => reached.has(it)));
       const unreached = [...new Set([...entered.flat(), ...linesOf(entry)])].filter((line) => !reached.has(line));
-      host.print({ ...recording, problems: recording.problems?.length ? recording.problems : untried(outline, coverage), name: entry.name, pasted: true, unconfirmed: !roles.confirmed, unreached });
+      host.print({ ...recording, problems: recording.problems?.length ? recording.problems : untried(outline, coverage), name: entry.name, pasted: true, unconfirmed: !roles.confirmed, unreached, ...replacedIn(outline) });
     };
     /** @type {Recorder} */
     const recorder = new Recorder(declareRoles(saga, outline, roles), { ...host, print, unreached: undefined, sources: () => new Map(), locate: () => ({ file: this.#file, line: entry.line, lines: [] }) });

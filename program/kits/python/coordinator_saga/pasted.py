@@ -131,6 +131,8 @@ class Pasted(BaseSaga):
         recording = super()._record(bounds)
         reached = self._reached
         unreached = sorted(line for it in self._parsed.lines.values() if it & reached for line in it - reached)
+        if self._parsed.replaced:
+            recording["replaced"] = [*dict.fromkeys(name for _, name in sorted(self._parsed.replaced.items()))]
         return {**recording, "judged": True, "pasted": True, "unconfirmed": not self.confirmed, "unreached": unreached}
 
     def _explore(self, explorer: Explorer, declared: list[Declared], code: CodeType) -> None:

@@ -9,7 +9,6 @@ import inspect
 import re
 import sys
 from abc import ABCMeta, abstractmethod
-from contextlib import suppress
 from types import FunctionType, MethodType
 from typing import Any, NoReturn
 
@@ -49,10 +48,11 @@ class Scope(Values):
                 known[name] = importlib.import_module(name)
             elif name not in known or name in _REPLACED or name in self.source.modules:
                 known[name] = self.named(name, self.source.modules.get(name, ""))
-        for statement in self.source.statements:
-            # The names that a failed statement would define stay stand-ins.
-            with suppress(Exception):
+        for index, statement in enumerate(self.source.statements):
+            try:
                 exec(statement, self.variables)
+            except Exception:
+                self.source.note_failure(index)
         function = self._function()
         self.shared += self.variables.values()
         self.is_loading = False

@@ -65,10 +65,19 @@ class Source:
         self.lines: dict[ast.AST, set[int]] = {}
         """The lines of each function's statements."""
         self.branches: dict[Branch, int] = {}
+        self.replaced: dict[int, str] = {}
+        """The name of each definition that a stand-in replaces, by its line."""
         body = ast.fix_missing_locations(_Rewriter(self, nodes).visit(tree)).body
         # The code inherits `annotations` from this module, so its own are not evaluated.
         flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
         self.statements = [compile(ast.Module([it], []), FILE, "exec", flags) for it in body]
+        self._body = body
+
+    def note_failure(self, statement: int) -> None:
+        """Records that the statement with this index has failed, so that what it defines stays a stand-in."""
+        node = self._body[statement]
+        if isinstance(node, (*_DEFINITIONS, ast.ClassDef)):
+            self.replaced[node.lineno] = node.name
 
 
 def _parse(text: str) -> ast.Module:
@@ -329,6 +338,9 @@ class _Rewriter(ast.NodeTransformer):
         node.decorator_list = [it if getattr(it, "attr", "") in ("setter", "deleter")
                                else _hook("decorator", it, _later(it), it.lineno) for it in node.decorator_list]
         if is_stub:
+            owner = self._scope(node)[0]
+            prefix = f"{owner.name}." if isinstance(owner, ast.ClassDef) else ""
+            self._source.replaced[node.lineno] = prefix + node.name
             node.decorator_list = [ast.Attribute(ast.Name(HOOKS, ast.Load()), "stub", ast.Load())]
         return node
 

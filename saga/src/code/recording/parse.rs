@@ -110,6 +110,7 @@ impl Recording {
             (self.unreached.len(), MAX_NODES, "unreached lines"),
             (self.values.0.len(), MAX_VALUES, "values"),
             (self.notes.len(), MAX_NOTES, "notes"),
+            (self.replaced.len(), MAX_DECLARED, "replaced functions"),
         ] {
             if count > limit {
                 return Err(format!("it has {count} {things}, but the limit is {limit}"));

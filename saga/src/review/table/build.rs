@@ -87,7 +87,8 @@ fn table(
     // Another branch that ends well is not a failure.
     let is_failure = |replay: &&Replay| replay.culprit.is_some() || !replay.caller.is_success;
     let tried = replays.iter().filter(is_failure).count();
-    FailureTable { columns, rows, tried, is_cut, harmless: harmless(workflow), is_pasted }
+    let (harmless, replaced) = (harmless(workflow), provenance.replaced.clone());
+    FailureTable { columns, rows, tried, is_cut, harmless, is_pasted, replaced }
 }
 
 fn row(workflow: &Workflow, replay: &Replay, steps: &[TaskSet], witnesses: &[Witness<'_>]) -> Row {

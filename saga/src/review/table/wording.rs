@@ -158,7 +158,8 @@ impl FailureTable {
             if self.harmless.is_empty() { "none".into() } else { self.harmless.join(", ") };
         let cut = "The table omits some failures, and those may leave something behind";
         let cut = self.is_cut.then(|| cut.into());
-        cut.into_iter().chain([format!("Calls taken as harmless: {harmless}")]).collect()
+        let harmless = format!("Calls taken as harmless: {harmless}");
+        cut.into_iter().chain([harmless]).chain(self.note_on_replaced()).collect()
     }
 
     /// Returns the headline for pasted code that has no defect, other than this number of accepted

@@ -106,3 +106,11 @@ test('a request has its path, without the host or the query', async () => {
   const { calls } = await surveyed(pasted("await axios.post(`${API}/v1/orders/${order.id}/pay`);\nawait axios.post('https://example.com/ship?key=1');"));
   assert.deepEqual(calls.map(({ name, path }) => [name, path]), [['axios.post #1', '/v1/orders/*/pay'], ['axios.post #2', '/ship']]);
 });
+
+test('a function that only logs is named, because its stand-in is taken to work', async () => {
+  const helpers = "async function restore(id) { console.warn('cannot restore'); }\nconst factory = () => async (id) => { await audit.add(id); };";
+  const body = 'try { await links.remove(order.id); await links.add(order.id); } catch (error) { await restore(order.id); throw error; }';
+  const found = await surveyed(`${helpers}\n${pasted(body)}`, 'checkout');
+  const { output } = check(programOf(found, { 'links.remove': 'restore', 'links.add': null }), ['--json']);
+  assert.deepEqual(JSON.parse(output).machines[0].table.replaced, ['restore']);
+});

@@ -20,6 +20,22 @@ def checkout(db, loan):
         abandon(db, loan)
         raise
 """
+LOGGING_UNDO = """def restore(order_id):
+    log.warning("cannot restore the links")
+
+class Audit:
+    def add(self, text): ...
+
+def broken(limit=1 / 0):
+    return limit
+
+def checkout(order_id):
+    try:
+        links.remove(order_id)
+    except Exception:
+        restore(order_id)
+        raise
+"""
 SHIPPED = """from coordinator_saga import Saga
 
 def charge(order_id): ...
@@ -44,6 +60,13 @@ def rows(source, **roles):
 
 def details(body, key):
     return [call.get(key) for call in survey(function(body))["calls"]]
+
+
+class Replaced(unittest.TestCase):
+    def test_a_function_that_only_logs_is_named_because_its_stand_in_is_taken_to_work(self):
+        source = program(LOGGING_UNDO, function="checkout", steps={"links.remove": "restore"})
+        output = check_once(source.replace("saga.record()", ""))[1]
+        self.assertEqual(json.loads(output)["machines"][0]["table"]["replaced"], ["restore", "Audit.add", "broken"])
 
 
 class Commits(unittest.TestCase):
