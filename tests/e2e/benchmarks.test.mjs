@@ -170,7 +170,7 @@ suite('the benchmarks', (test) => {
     assertAnswer(await paste(FUNCTIONS.TypeScript(['flights']), 'flights'), /reserve/);
 
     const open = await measure.sagaFileTimer(page, url);
-    assertAnswer(await open('Small', source('Small', { steps: 3, parallel: [2, 3] })), /^No defect/);
+    assertAnswer(await open('Small', source('Small', { steps: 3, parallel: [2, 3] })), /^Pass, with caveats\. No defect/);
 
     // Starting Python takes seconds, and what follows its download is the same as for JavaScript.
     const isPython = (response) => /pyodide.*\.wasm$/.test(response.url());

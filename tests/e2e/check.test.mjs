@@ -32,7 +32,7 @@ suite('every schedule', (test) => {
     await open('#/check/m7?recoveries=1&goal=safety');
     await startSearch(page);
     await answer(page).getByText(/^The current run violates “Isolation \(ISO\)”/).waitFor();
-    assert.equal(await answer(page).getByRole('heading', { name: /^No safety property/ }).getAttribute('class'), 'answer limit');
+    assert.equal(await answer(page).getByRole('heading', { name: /^Pass, with caveats\. No safety property/ }).getAttribute('class'), 'answer limit');
   });
 
   test('a crash that blocks two-phase commit is found, and opens in Play', async ({ page, open }) => {

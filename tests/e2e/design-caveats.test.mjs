@@ -54,7 +54,7 @@ suite('the check of a design', (test) => {
     await open('lab.html#/design');
     await setSource(page, OVERSELL);
     await weakened.waitFor();
-    await says(page, /Passes as written, but .*overlap.*Caveat: .*Fix: .*In the weakened design/);
+    await says(page, /Pass, with caveats\. Passes as written, but .*overlap.*Caveat: .*Fix: .*In the weakened design/);
     assert.equal(await page.locator(GREEN).count(), 0);
     await eventually(async () => assert.ok((await markedLines(page, 'is-cause')).includes(4)));
     await assertAccessible(page);

@@ -110,7 +110,7 @@ suite('the page Check my saga', (test) => {
     await page.reload();
     await button(page, 'What was checked').click();
     await page.getByLabel('Frob has an effect').selectOption('No');
-    await verdict(page, /^No defect/);
+    await verdict(page, /^Pass, with caveats\. No defect/);
     assert.match((await download(page, button(page, 'Save the assumptions'))).text, /"Frob has an effect": no/);
     await page.getByLabel('Frob has an effect').selectOption('Ask again');
     await verdict(page, 'The verdict depends on 1 question');

@@ -237,4 +237,18 @@ suite('a pasted function', (test) => {
     await button(page, 'Findings').tap();
     await findings(page).getByText(/no call has an effect/i).first().waitFor();
   }, { ...STILL, ...DEVICES.phone });
+
+  test('names a compensation that only logs, because its stand-in is taken to work', async ({ page, open }) => {
+    await start(page, open, `async function refund(order) { console.warn('cannot refund'); }
+async function checkout(order) {
+  try {
+    await payments.charge(order.id);
+    await shipping.create(order.id);
+  } catch (error) {
+    await refund(order.id);
+    throw error;
+  }
+}`);
+    await findings(page).getByText(/^Replaced by stand-ins, .*: refund\.$/).waitFor();
+  }, STILL);
 });

@@ -106,7 +106,7 @@ suite('the verdict of a script', (test) => {
   test('a pass has its caveat in the headline, with a run to play', async ({ page, open }) => {
     await open(`#/check/${ORPHAN}?crashes=0&goal=violated(SER)`);
     await startSearch(page);
-    const headline = result(page).getByRole('heading', { name: /^Passes as written, but .* T2's write of child matches no row/ });
+    const headline = result(page).getByRole('heading', { name: /^Pass, with caveats\. Passes as written, but .* T2's write of child matches no row/ });
     assert.equal(await headline.getAttribute('class'), 'answer limit');
     await result(page).getByText(/^This result rests on/).waitFor();
 

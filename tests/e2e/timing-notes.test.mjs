@@ -21,7 +21,7 @@ async function playsTheNote(page, before, after) {
   await setSource(page, text.replace(before, after));
   await check(page).getByRole('combobox', { name: 'Crashes', exact: true }).selectOption('0');
   await button(check(page), 'Check').click();
-  await check(page).getByText(/^No property can be violated/).waitFor();
+  await check(page).getByText(/^Pass, with caveats\. No property can be violated/).waitFor();
   await note(page, EARLY).waitFor();
   await play(page).click();
   await stage(page).getByText(/abort/i).first().waitFor();
@@ -32,7 +32,7 @@ suite('notes on timing', (test) => {
     await open('#/check/3pc-commit?crashes=2&crashes=0&goal=safety');
     await page.getByText(/sets “crashes” twice/).first().waitFor();
     await startSearch(page);
-    await page.getByRole('heading', { name: /^No safety property can be violated/ }).waitFor();
+    await page.getByRole('heading', { name: /^Pass, with caveats\. No safety property can be violated/ }).waitFor();
     await note(page, EARLY).waitFor();
     await assertAccessible(page);
     await play(page).click();

@@ -15,6 +15,7 @@ import { suite } from './harness/suite.mjs';
 const STILL = { reducedMotion: 'reduce' };
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const PASSES = /^No property can be violated/;
+const HAS_CAVEATS = /^Pass, with caveats\. No property can be violated/;
 const FAILS = /^A property can be violated/;
 
 const field = (page, name) => page.getByRole('combobox', { name, exact: true });
@@ -93,7 +94,7 @@ suite('a verdict on Check', (test) => {
   test('does not vouch for another run of the same protocol', async ({ page, open }) => {
     await open('#/check/3pc-commit?crashes=0&goal=violated');
     await startSearch(page);
-    await headline(page, PASSES).waitFor();
+    await headline(page, HAS_CAVEATS).waitFor();
     await page.evaluate(() => location.assign('#/check/3pc-only-slow?crashes=0&goal=violated'));
     await page.getByText(/^The form has changed/).waitFor();
   });
@@ -177,11 +178,11 @@ suite('a verdict in the Lab', (test) => {
     const green = await colour(panel(page).getByText(PASSES));
 
     await edit(page, ['compensate(step + 1)', 'compensate(0)']);
-    await checkInLab(page, PASSES);
-    assert.notEqual(await colour(panel(page).getByText(PASSES)), green, 'an early timeout is a caveat');
+    await checkInLab(page, HAS_CAVEATS);
+    assert.notEqual(await colour(panel(page).getByText(HAS_CAVEATS)), green, 'an early timeout is a caveat');
     await choose(page, process(page, 's2'), 'Crash here');
     await panel(page).getByText(/^The current run violates .*\(S1\)\. The run has changed/).waitFor();
-    assert.notEqual(await colour(panel(page).getByText(PASSES)), green);
+    assert.notEqual(await colour(panel(page).getByText(HAS_CAVEATS)), green);
     await checkInLab(page, /outside the bounds of this check/);
     await field(page, 'Timing').selectOption('asynchronous');
     await bounds(page).waitFor({ state: 'detached' });

@@ -43,7 +43,7 @@ pub(crate) fn Headline(props: &HeadlineProps) -> Html {
 
     html! {
         <>
-            { answer(class, shape, &checked.report.sentence, show.clone()) }
+            { answer(class, shape, &checked.headline(), show.clone()) }
             if let Some(property) = violated {
                 <p class="told">
                     { format!("The current run violates “{}” ({}). {}", property.name, property.id,

@@ -53,11 +53,10 @@ pub fn headline_style(report: &SearchReport) -> (&'static str, Icon) {
 
 /// Returns whether a pass has a caveat or a warning, and therefore gets no tick.
 pub(crate) fn is_qualified_pass(checked: &Checked) -> bool {
-    let mut kinds = checked.notes.iter().map(|note| note.kind);
-    checked.report.result == SearchResult::None
-        && kinds.any(|kind| {
-            matches!(kind, NoteKind::Caveat | NoteKind::EarlyTimeout | NoteKind::Warning)
-        })
+    let has_warning = checked.notes.iter().any(|note| {
+        matches!(note.kind, NoteKind::Caveat | NoteKind::EarlyTimeout | NoteKind::Warning)
+    });
+    checked.has_caveats || (checked.report.result == SearchResult::None && has_warning)
 }
 
 /// How a screen opens a counterexample. Both fields take the link from the report.

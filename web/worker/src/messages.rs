@@ -9,6 +9,7 @@ mod envelope;
 
 use coordinator_core::{
     batch::{FaultRates, Tally, Waits},
+    checker::CheckVerdict,
     checker::{Progress, SearchOutcome},
     explore::{Change, Grain, SearchSettings},
     job::Options,
@@ -31,7 +32,7 @@ use crate::{input::Destination, safeguard::Safeguard};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format
 /// changes.
-pub const VERSION: u32 = 33;
+pub const VERSION: u32 = 34;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -349,13 +350,33 @@ pub struct Checked {
     /// Remarks on the timing that the result depends on and on allowed anomalies, and a script's
     /// caveats and warnings.
     pub notes: Vec<NoteReport>,
+    /// Whether the [verdict](coordinator_core::job::JobReport::verdict) is a pass with caveats.
+    pub has_caveats: bool,
 }
 
 impl Checked {
-    /// Creates the reply for a report, without notes.
+    /// Creates the reply for a report, without notes or caveats.
     pub fn new(report: CheckReport, figures: Figures, remarks: Vec<Remark>) -> Self {
         let CheckReport { search, properties, bounds, .. } = report;
-        Self { report: search, properties, bounds, figures, remarks, notes: Vec::new() }
+        Self {
+            report: search,
+            properties,
+            bounds,
+            figures,
+            remarks,
+            notes: Vec::new(),
+            has_caveats: false,
+        }
+    }
+
+    /// Returns the result as a sentence, after the verdict if that is a pass with caveats.
+    pub fn headline(&self) -> String {
+        let sentence = &self.report.sentence;
+        if self.has_caveats {
+            CheckVerdict::PassWithCaveats.headline(sentence)
+        } else {
+            sentence.clone()
+        }
     }
 
     /// Returns whether the search found a run or showed that there is none.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::Scenario;
+use coordinator_core::{checker::CheckVerdict, scenario::Scenario};
 use yew::prelude::*;
 
 use super::{
@@ -13,7 +13,7 @@ use crate::{
     hooks::use_search::SearchHandle,
     run::{
         model::{
-            preset::{Answer, AnswerKind, Status, status},
+            preset::{Answer, Status, status},
             search_state::{Preset, Question, Stage},
         },
         store::Dispatch,
@@ -91,10 +91,10 @@ fn applies(answer: &Answer, asked: &Scenario, current: &Scenario) -> bool {
 }
 
 fn answered(found: &Answer, question: Question, is_current: bool, dispatch: &Dispatch) -> Html {
-    let (class, shape) = match found.kind {
-        AnswerKind::Problem if is_current && question == Question::Safety => ("wrong", Icon::Cross),
-        AnswerKind::Problem if is_current => ("found", Icon::Warning),
-        AnswerKind::Pass if is_current => PASSED,
+    let (class, shape) = match found.verdict {
+        CheckVerdict::Fail if is_current && question == Question::Safety => ("wrong", Icon::Cross),
+        CheckVerdict::Fail if is_current => ("found", Icon::Warning),
+        _ if is_current && found.is_plain_pass() => PASSED,
         _ => UNSETTLED,
     };
     let runs = runs(dispatch);

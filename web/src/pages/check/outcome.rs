@@ -169,7 +169,7 @@ fn done(
 
     html! {
         <>
-            { answer(class, shape, &report.sentence) }
+            { answer(class, shape, &checked.headline()) }
             if let Some(defect) = defect {
                 <p class="scope">{ defect }{ " To find the problem, change the faults, timing or goal in the form." }</p>
             }

@@ -1,6 +1,9 @@
 //! The verdict on a design, which covers all its runs.
 
-use coordinator_core::design::{Caveat, DesignReport, DesignResult, Remark, RuleReport};
+use coordinator_core::{
+    checker::CheckVerdict,
+    design::{Caveat, DesignReport, DesignResult, Remark, RuleReport},
+};
 use yew::prelude::*;
 
 use super::{
@@ -22,7 +25,7 @@ use crate::{
 fn look(state: &State, result: DesignResult) -> (&'static str, Icon, &'static str) {
     match (result, state.report()) {
         (DesignResult::Holds, None) => ("pending", Icon::Check, "Holds as written: "),
-        (DesignResult::Holds, Some(report)) if report.caveats.is_empty() => {
+        (DesignResult::Holds, Some(report)) if report.verdict(false) == CheckVerdict::Pass => {
             ("commit", Icon::Check, "Holds: ")
         }
         (DesignResult::Holds, Some(_)) => ("doubt", Icon::Warning, "Holds as written: "),
@@ -32,8 +35,8 @@ fn look(state: &State, result: DesignResult) -> (&'static str, Icon, &'static st
 }
 
 /// Returns the class of the result, and the result in one sentence, with code in backticks.
-pub(super) fn summary(state: &State) -> (&'static str, &str) {
-    match &state.check {
+pub(super) fn summary(state: &State) -> (&'static str, String) {
+    let (class, words) = match &state.check {
         Check::Pending(Progress { as_written: None, .. }) => ("pending", "Checking…"),
         Check::Pending(_) => ("pending", "Passes as written; looking for caveats…"),
         Check::Stopped(Progress { as_written: None, .. }) => {
@@ -42,8 +45,14 @@ pub(super) fn summary(state: &State) -> (&'static str, &str) {
         Check::Stopped(_) => ("pending", "The check was stopped while it was looking for caveats."),
         Check::Invalid(_) | Check::Halted(..) => ("doubt", "The design has an error."),
         Check::Failed(_) => ("doubt", "The check did not finish."),
-        Check::Done(report) => (look(state, report.result).0, &report.sentence),
-    }
+        Check::Done(report) => match report.verdict(false) {
+            verdict @ CheckVerdict::PassWithCaveats => {
+                return ("doubt", verdict.headline(&report.sentence));
+            }
+            _ => (look(state, report.result).0, &*report.sentence),
+        },
+    };
+    (class, words.into())
 }
 
 pub(super) fn view(state: &Store, on_line: &Callback<u32>) -> Html {
@@ -66,12 +75,12 @@ pub(super) fn view(state: &Store, on_line: &Callback<u32>) -> Html {
     let broken = state.counterexample().filter(|_| matches!(state.subject, Some(Subject::Rule(_))));
     html! {
         <>
-            <p class="visually-hidden" role="status">{ quoting(words) }</p>
+            <p class="visually-hidden" role="status">{ quoting(&words) }</p>
             <section class={classes!("lab-check", "design-verdict", format!("is-{tone}"))} aria-label="Verdict" tabindex="0">
                 if let Some(report) = report {
                     <div class="design-rules">{ for report.rules.iter().enumerate().map(|rule| chip(state, rule)) }</div>
                 }
-                <h3>if let Some(found) = broken { { &found.why } } else { { quoting(words) } }</h3>
+                <h3>if let Some(found) = broken { { &found.why } } else { { quoting(&words) } }</h3>
                 { details }
                 { toolbar::next_step(state) }
             </section>

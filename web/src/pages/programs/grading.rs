@@ -149,9 +149,10 @@ pub(super) async fn check(
         report = search(&settings).await?.0;
     }
 
+    let has_caveats = report.has_caveats();
     let JobReport { check: report, notes, .. } = report;
     let (cases, figures) = (report.smaller_cases.clone(), Figures::of_states(report.search.states));
-    let checked = Checked { notes, ..Checked::new(report, figures, vec![]) };
+    let checked = Checked { notes, has_caveats, ..Checked::new(report, figures, vec![]) };
     Ok(CheckResult { settings, family, checked, cases })
 }
 

@@ -110,6 +110,7 @@ fn machines(check: &Check, dispatch: &Callback<Action>) -> Html {
             Verdict::Passed if !it.review.accepted.is_empty() => {
                 labels::count(it.review.accepted.len(), "accepted defect", "accepted defects")
             }
+            Verdict::Passed if it.review.has_caveats() => "passed with caveats".into(),
             Verdict::Passed => "passed".into(),
             Verdict::Defects => labels::count(it.report().defects.len(), "defect", "defects"),
             Verdict::Inconclusive => "inconclusive".into(),
@@ -272,6 +273,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
             { calls::question(props, machine) }
             { caveat }
             { calls::guesses(props) }
+            { table.and_then(table::replaced) }
             { summary(props, machine, has_gap) }
             { above }
             { table.map(|table| table::view(props, machine, table)) }

@@ -1,11 +1,16 @@
 //! The answer at the top of the page, and the report that repeats it.
 
-use coordinator_saga::{Review, Verdict, markdown, table::Harm};
+use coordinator_saga::{CheckVerdict, Review, markdown, table::Harm};
 
-use super::{check::Problem, state::State};
+use super::{
+    check::{Machine, Problem},
+    state::State,
+};
 
 /// The conclusion of a check that passes, while the selected run does not.
 const OUTSIDE: &str = "No defect within the bounds, but this run goes wrong";
+/// The conclusion of a strict check that has caveats.
+const REJECTED: &str = "A strict check does not pass while a caveat remains";
 
 /// The meaning of a headline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,46 +26,67 @@ pub(super) enum Tone {
 
 /// Returns the headline. It is a pass only for a complete search of the current input that leaves
 /// nothing open.
-pub(super) fn of(state: &State) -> (Tone, &str) {
+pub(super) fn of(state: &State) -> (Tone, String) {
     let check = &state.check;
-    let machine = match (check.problem.as_ref().filter(|_| !check.is_stale()), check.current()) {
-        (Some(Problem::Definition(_)), _) => return (Tone::Failed, "The file cannot be checked"),
-        (Some(Problem::Assumptions(_)), _) => {
-            return (Tone::Failed, "The assumptions file cannot be read");
-        }
-        (Some(Problem::Worker(_)), _) => return (Tone::Failed, "The check failed"),
-        (Some(Problem::Obstacle(obstacle)), _) => return (Tone::Open, obstacle.headline()),
-        (None, None) => return (Tone::Pending, "Checking…"),
-        (None, Some(machine)) => machine,
+    let (tone, text) = match (check.problem.as_ref().filter(|_| !check.is_stale()), check.current())
+    {
+        (Some(Problem::Definition(_)), _) => (Tone::Failed, "The file cannot be checked"),
+        (Some(Problem::Assumptions(_)), _) => (Tone::Failed, "The assumptions file cannot be read"),
+        (Some(Problem::Worker(_)), _) => (Tone::Failed, "The check failed"),
+        (Some(Problem::Obstacle(obstacle)), _) => (Tone::Open, obstacle.headline()),
+        (None, None) => (Tone::Pending, "Checking…"),
+        (None, Some(machine)) => match question(state, machine) {
+            Some(question) => (Tone::Open, question),
+            None => return of_verdict(state, machine),
+        },
     };
-    if state.calls().is_some_and(|pasted| !pasted.doubts(machine).is_empty()) {
-        return (Tone::Open, "Which of these calls change something?");
+    (tone, text.into())
+}
+
+/// Returns the question about the roles of pasted code that takes the place of its verdict.
+fn question(state: &State, machine: &Machine) -> Option<&'static str> {
+    let pasted = state.calls()?;
+    if !pasted.doubts(machine).is_empty() {
+        return Some("Which of these calls change something?");
     }
 
-    let is_unconfirmed = state.calls().is_some_and(|it| !it.is_confirmed());
-    let table = machine.review.table.as_ref();
-    let is_pasted = state.is_pasted() || table.is_some_and(|table| table.is_pasted);
-    let is_clean = machine.rows().iter().all(|row| row.harm == Harm::Clean);
-    let tone = match machine.report().verdict {
-        Verdict::Inconclusive if is_unconfirmed && machine.review.gaps.len() == 1 => {
-            return (Tone::Open, "Confirm the roles to finish the check");
-        }
-        Verdict::Passed if !machine.review.accepted.is_empty() => Tone::Open,
-        Verdict::Passed if state.is_run_outside() => return (Tone::Open, OUTSIDE),
-        Verdict::Passed if !is_pasted && machine.review.has_caveats() => Tone::Open,
-        Verdict::Passed if is_pasted && is_clean => Tone::NothingFound,
-        Verdict::Passed
-            if is_pasted || table.is_some_and(|table| table.count(Harm::Harmful) > 0) =>
-        {
-            Tone::Open
-        }
-        Verdict::Passed if machine.cards().is_empty() && machine.attachment.is_some() => {
-            Tone::Passed
-        }
-        Verdict::Passed | Verdict::Inconclusive | Verdict::NotASaga => Tone::Open,
-        Verdict::Defects | Verdict::Invalid => Tone::Failed,
-    };
-    (tone, &machine.review.headline)
+    let review = &machine.review;
+    let is_only_gap =
+        review.check_verdict(false) == CheckVerdict::Inconclusive && review.gaps.len() == 1;
+    (is_only_gap && !pasted.is_confirmed()).then_some("Confirm the roles to finish the check")
+}
+
+fn of_verdict(state: &State, machine: &Machine) -> (Tone, String) {
+    let review = &machine.review;
+    let is_outside = review.accepted.is_empty() && state.is_run_outside();
+    let passed = if is_outside { OUTSIDE } else { &review.headline };
+
+    let verdict = review.check_verdict(state.settings.strict);
+    match verdict {
+        CheckVerdict::Pass => (tone_of_pass(state, machine), passed.into()),
+        CheckVerdict::PassWithCaveats => (Tone::Open, verdict.headline(passed)),
+        CheckVerdict::RejectedCaveat => (Tone::Failed, verdict.headline(REJECTED)),
+        CheckVerdict::Fail | CheckVerdict::Error => (Tone::Failed, review.headline.clone()),
+        _ => (Tone::Open, review.headline.clone()),
+    }
+}
+
+/// Returns the tone of a pass without caveats. It gets no tick while the page shows a run that
+/// ends half done, or if its assumptions are guessed or unknown.
+fn tone_of_pass(state: &State, machine: &Machine) -> Tone {
+    let review = &machine.review;
+    if !review.accepted.is_empty() || state.is_run_outside() {
+        return Tone::Open;
+    }
+
+    let mut harms = machine.rows().iter().map(|row| row.harm);
+    if state.is_pasted() || review.table.as_ref().is_some_and(|table| table.is_pasted) {
+        let is_clean = harms.all(|harm| harm == Harm::Clean);
+        return if is_clean { Tone::NothingFound } else { Tone::Open };
+    }
+
+    let shows_harm = harms.any(|harm| harm == Harm::Harmful) || !machine.cards().is_empty();
+    if shows_harm || machine.attachment.is_none() { Tone::Open } else { Tone::Passed }
 }
 
 /// Returns the report as Markdown, once every search has ended.
@@ -68,6 +94,6 @@ pub(super) fn report(state: &State) -> Option<String> {
     let selected = state.check.current().filter(|_| !state.check.is_searching())?;
     let mut review = Review::clone(state.check.review.as_ref()?);
     let shown = review.machines.iter_mut().find(|it| it.report.name == selected.report().name)?;
-    shown.headline = of(state).1.into();
+    shown.headline = of(state).1;
     Some(markdown(if state.shared.is_some() { "" } else { &state.draft.name }, &review))
 }

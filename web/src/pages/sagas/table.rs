@@ -91,6 +91,12 @@ fn fold(hidden: &[Harm]) -> String {
     format!("{}: {}", labels::count(hidden.len(), "more case", "more cases"), parts.join(", "))
 }
 
+/// Names the pasted functions that did not run, because the table shows their calls as working.
+pub(super) fn replaced(table: &FailureTable) -> Option<Html> {
+    let sentence = table.note_on_replaced()?;
+    Some(html! { <p class="saga-caveat">{ prose(&sentence) }</p> })
+}
+
 fn footnote(table: &FailureTable) -> String {
     let calls = if table.harmless.is_empty() { "none".into() } else { table.harmless.join(", ") };
     let cut = if table.is_cut { " Some failures may be missing from this table." } else { "" };

@@ -12,6 +12,7 @@ mod words;
 
 use coordinator_core::{
     analysis::verdict::{Blocking, Monitor, Promise, Ruling, Verdict},
+    checker::{CheckStatus, CheckVerdict},
     explore::{Budget, Goal, SearchSettings, Timing},
     job::Options,
     protocol::ProtocolFamily,
@@ -54,7 +55,11 @@ pub(crate) struct Search {
 /// The answer to a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Answer {
-    pub(crate) kind: AnswerKind,
+    /// The verdict, whichever way the question is put. A run that is unsafe, blocks or stalls fails
+    /// it.
+    pub(crate) verdict: CheckVerdict,
+    /// Whether a remark warns against relying on a pass, for a reason that is not a caveat.
+    pub(crate) has_warning: bool,
     pub(crate) short: ShortAnswer,
     /// The cause of a problem, or the main bound of a pass.
     pub(crate) statement: String,
@@ -77,18 +82,30 @@ impl Answer {
         [NoteKind::ClientCopy, NoteKind::Deadlock].into_iter().filter_map(first).collect()
     }
 
-    /// Returns the short answer followed by the statement.
+    /// Returns whether the answer is a pass with neither a caveat nor a warning.
+    pub(crate) fn is_plain_pass(&self) -> bool {
+        self.verdict == CheckVerdict::Pass && !self.has_warning
+    }
+
+    /// Returns the short answer, and says so if it has caveats.
+    pub(crate) fn label(&self) -> String {
+        let has_caveats = self.verdict == CheckVerdict::PassWithCaveats;
+        format!("{}{}", self.short.name(), if has_caveats { ", with caveats" } else { "" })
+    }
+
+    /// Returns the label followed by the statement.
     pub(crate) fn headline(&self) -> String {
-        let Self { short, statement, .. } = self;
+        let Self { verdict, short, statement, .. } = self;
         match short {
+            ShortAnswer::Depends if *verdict == CheckVerdict::PassWithCaveats => {
+                verdict.headline(statement)
+            }
             ShortAnswer::Depends => statement.clone(),
             ShortAnswer::Inconclusive => format!("{}: {statement}", short.name()),
             ShortAnswer::Yes
             | ShortAnswer::No
             | ShortAnswer::InPart
-            | ShortAnswer::Stalls { .. } => {
-                format!("{}. {statement}", short.name())
-            }
+            | ShortAnswer::Stalls { .. } => format!("{}. {statement}", self.label()),
         }
     }
 }
@@ -128,18 +145,6 @@ impl ShortAnswer {
 pub(super) enum Sizes {
     LargestFirst,
     Smallest,
-}
-
-/// The meaning of an answer, whichever way the question is put.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum AnswerKind {
-    /// A run is unsafe, blocks or stalls.
-    Problem,
-    /// Every search finished and found nothing.
-    Pass,
-    /// A pass for a protocol that is known to have another defect.
-    QualifiedPass,
-    Inconclusive,
 }
 
 /// The faults of one search.
@@ -209,7 +214,10 @@ pub(super) fn status_of<'a>(
         Question::Safety => inquiry.safety(),
         Question::Blocking => inquiry.blocking(),
     };
-    answer.map(words::with_script_notes).map_or_else(Status::Searching, Status::Answered)
+    answer
+        .map(words::with_script_notes)
+        .map(words::with_caveats)
+        .map_or_else(Status::Searching, Status::Answered)
 }
 
 /// A value, or the search that is needed to compute it.
@@ -303,7 +311,7 @@ impl<'a> Inquiry<'a, '_> {
         let attempt = self.attempt(if is_saga { &REPAIRED } else { &PERMANENT })?;
         let answer = words::answer(self.question, run, attempt.as_ref());
         if is_saga
-            && matches!(answer.kind, AnswerKind::Pass | AnswerKind::QualifiedPass)
+            && answer.verdict.status() == CheckStatus::Fine
             && let Some(stall) = attempt.and_then(|attempt| Stall::find(run, &attempt.case))
         {
             return Ok(words::with_stall(answer, stall));

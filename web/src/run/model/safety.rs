@@ -9,12 +9,12 @@ mod tests;
 
 use std::rc::Rc;
 
-use coordinator_core::{report::NoteReport, scenario::Scenario};
+use coordinator_core::{checker::CheckVerdict, report::NoteReport, scenario::Scenario};
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
 use super::{
-    preset::{Answer, AnswerKind, Search, Sizes, Status, is_stopped, status_of},
+    preset::{Answer, Search, Sizes, Status, is_stopped, status_of},
     run::Run,
     search_state::Question,
 };
@@ -139,7 +139,7 @@ impl Session {
         let (search, answer) = match (question == Question::Safety).then(|| status(Sizes::Smallest))
         {
             Some(Status::Searching(search)) => (search, None),
-            Some(Status::Answered(answer)) if answer.kind != AnswerKind::Inconclusive => {
+            Some(Status::Answered(answer)) if answer.verdict != CheckVerdict::Inconclusive => {
                 (full, Some(answer))
             }
             _ => (full, None),

@@ -97,12 +97,12 @@ impl SearchState {
     /// Describes the result, noting if it holds only for a smaller case. Returns `None` until the
     /// search ends.
     pub fn result(&self) -> Option<String> {
-        let Stage::Done(Checked { report, .. }) = &self.stage else {
+        let Stage::Done(checked) = &self.stage else {
             return None;
         };
         let scope =
             if self.holds_for_less() { " This result applies only to a smaller case." } else { "" };
-        Some(format!("{}{scope}", report.sentence))
+        Some(format!("{}{scope}", checked.headline()))
     }
 
     /// Returns whether the result applies only to the smaller case. A run found with crashes
@@ -262,6 +262,7 @@ mod tests {
             figures: Figures::default(),
             remarks: vec![],
             notes: vec![],
+            has_caveats: false,
         };
         News::Heard(Ok(Reply::Checked(checked)))
     }

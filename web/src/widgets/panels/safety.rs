@@ -179,7 +179,7 @@ fn evidence(report: &Report, play: Callback<String>) -> Html {
             <details class="safety-evidence">
                 <summary>{ "What was searched" }</summary>
                 for checked in searches {
-                    <p><b>{ &checked.report.sentence }</b>{ " " }{ &checked.report.covered }</p>
+                    <p><b>{ checked.headline() }</b>{ " " }{ &checked.report.covered }</p>
                     { verdict_table(checked, &runs) }
                 }
             </details>

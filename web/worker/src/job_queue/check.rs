@@ -52,6 +52,7 @@ impl Checking {
 
         let finished = job.is_finished().then(|| job.report())?;
         let mut notes = all_notes(&finished);
+        let has_caveats = finished.has_caveats();
         let mut report = finished.check;
         minimise(&mut report, query);
 
@@ -66,7 +67,11 @@ impl Checking {
         let is_exhaustive = report.search.result == SearchResult::None;
         let program = query.scenario.user_program().filter(|_| is_exhaustive);
         let remarks = program.map_or_else(Vec::new, |it| programs::unreached(it, job.reached()));
-        Some(Reply::Checked(Checked { notes, ..Checked::new(report, figures, remarks) }))
+        Some(Reply::Checked(Checked {
+            notes,
+            has_caveats,
+            ..Checked::new(report, figures, remarks)
+        }))
     }
 
     /// Returns the partial result. The `latest` statistics are replaced if they belong to a smaller
@@ -74,6 +79,7 @@ impl Checking {
     pub(super) fn stopped(&self, latest: Figures) -> Reply {
         let partial = self.job.report();
         let notes = all_notes(&partial);
+        let has_caveats = partial.has_caveats();
         let report = partial.check;
 
         let search = &report.search;
@@ -89,7 +95,7 @@ impl Checking {
             }
         };
 
-        Reply::Checked(Checked { notes, ..Checked::new(report, figures, vec![]) })
+        Reply::Checked(Checked { notes, has_caveats, ..Checked::new(report, figures, vec![]) })
     }
 }
 

@@ -82,7 +82,7 @@ fn a_pass_is_final_only_after_the_search_for_caveats() {
     assert!(!as_written.is_last());
 
     let waiting = hear(state, as_written);
-    assert_eq!(summary(&waiting), ("pending", "Passes as written; looking for caveats…"));
+    assert_eq!(summary(&waiting), ("pending", "Passes as written; looking for caveats…".into()));
     assert!(waiting.check.is_pending() && !waiting.passes());
     assert!(hear(waiting.clone(), last.clone()).passes());
 
@@ -105,6 +105,7 @@ fn a_caveat_plays_a_weakened_design_and_leaves_the_text() {
     let state = with_caveats(shop());
     assert_eq!(state.subject, Some(Subject::Caveat(1)));
     assert_eq!(summary(&state).0, "doubt");
+    assert!(summary(&state).1.starts_with("Pass, with caveats. "));
     assert!(state.weakened().is_some() && !state.has_other_run() && !state.passes());
     assert_eq!([&*state.text, &**state.saved.text()], [SHOP; 2]);
 

@@ -155,6 +155,22 @@ fn only_what_the_user_states_is_saved() {
 }
 
 #[test]
+fn a_pass_says_with_caveats_exactly_if_a_strict_check_fails() {
+    let states: Vec<_> = OPEN.lines().skip(2).collect();
+    let mut state =
+        opened(&format!(r#"{{"StartAt": "ReserveStock", "States": {{{}"#, states.join("\n")));
+    let (tone, text) = headline::of(&state);
+    assert!(tone == Tone::Open && text.starts_with("Pass, with caveats. No defect"), "{text}");
+
+    let mut strict = Settings::default();
+    strict.strict = true;
+    perform(&mut state, Action::Configure(strict));
+    assert_eq!(headline::of(&state).0, Tone::Failed);
+
+    assert!(!headline::of(&opened(TEMPLATES[0].source)).1.contains("caveats"));
+}
+
+#[test]
 fn a_link_under_an_open_question_is_never_a_plain_pass() {
     let url = opened(OPEN).share().unwrap().0;
     assert_eq!(verdict(&received(&url)), Verdict::Inconclusive);

@@ -65,11 +65,11 @@ fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
             let headline = answer.headline();
             // The fault matrix does not say whether a saga finishes.
             if question == Question::Blocking && variant(id).info().family == ProtocolFamily::Saga {
-                assert_eq!(answer.kind, AnswerKind::Problem, "{id}: {headline}");
+                assert_eq!(answer.verdict, CheckVerdict::Fail, "{id}: {headline}");
                 continue;
             }
 
-            let has_problem = answer.kind == AnswerKind::Problem;
+            let has_problem = answer.verdict == CheckVerdict::Fail;
             let is_yes = has_problem == (question == Question::Blocking);
             let is_weak =
                 question == Question::Safety && Promise::of(&variant(id).setup()).is_some();
@@ -100,8 +100,8 @@ fn an_anomaly_of_the_run_counts_even_if_the_searched_case_is_too_small_for_it() 
     preset.results.resize(3, pass);
     let Status::Answered(answer) = status(&preset) else { panic!("three searches settle it") };
     assert_eq!(
-        (answer.kind, &*answer.remarks[0]),
-        (AnswerKind::Problem, "The current run has read skew.")
+        (answer.verdict, &*answer.remarks[0]),
+        (CheckVerdict::Fail, "The current run has read skew.")
     );
 }
 
@@ -136,9 +136,9 @@ fn an_inconclusive_search_leads_to_a_smaller_case_and_never_to_a_pass() {
     let pair = || Draft { votes: draft("2pc").votes[..2].into(), ..draft("2pc") }.build().unwrap();
     for question in [Question::Safety, Question::Blocking] {
         let answer = ask_with(question, pair(), |checked, _| make_inconclusive(checked));
-        assert_eq!(answer.kind, AnswerKind::Inconclusive);
+        assert_eq!(answer.verdict, CheckVerdict::Inconclusive);
         let stop = |checked: &mut Checked, _| checked.report.result = SearchResult::Stopped;
-        assert_eq!(ask_with(question, pair(), stop).kind, AnswerKind::Inconclusive);
+        assert_eq!(ask_with(question, pair(), stop).verdict, CheckVerdict::Inconclusive);
     }
 }
 
@@ -171,8 +171,19 @@ fn a_pass_is_qualified_if_the_protocol_has_another_defect() {
         answer.headline().starts_with("No. With 2 participants, 3PC is not blocked"),
         "{answer:?}"
     );
-    assert_eq!(answer.kind, AnswerKind::QualifiedPass);
+    assert_eq!((answer.verdict, answer.has_warning), (CheckVerdict::Pass, true));
     assert!(answer.remarks[0].contains("not safe"), "{answer:?}");
+}
+
+#[test]
+fn a_pass_has_caveats_exactly_if_one_of_its_searches_does() {
+    let single =
+        || Draft { votes: draft("2pc").votes[..1].into(), ..draft("2pc") }.build().unwrap();
+    assert!(ask(Question::Safety, single()).is_plain_pass());
+
+    let answer = ask_with(Question::Safety, single(), |checked, _| checked.has_caveats = true);
+    assert_eq!(answer.verdict, CheckVerdict::PassWithCaveats);
+    assert!(answer.headline().starts_with("Yes, with caveats. "), "{answer:?}");
 }
 
 #[test]
@@ -188,7 +199,7 @@ fn a_workflow_never_passes_because_its_task_errors_are_not_searched() {
     for question in [Question::Safety, Question::Blocking] {
         let preset = Preset { question, scenario: scenario.clone(), results: results.clone() };
         let Status::Answered(answer) = status(&preset) else { panic!("four results suffice") };
-        assert_eq!(answer.kind, AnswerKind::Inconclusive, "{answer:?}");
+        assert_eq!(answer.verdict, CheckVerdict::Inconclusive, "{answer:?}");
     }
 }
 
@@ -196,7 +207,7 @@ fn a_workflow_never_passes_because_its_task_errors_are_not_searched() {
 fn a_saga_that_needs_a_repair_gets_a_stalled_run_instead_of_a_pass() {
     let stalled = entry("saga-orchestrator-gone").unwrap().scenario();
     let answer = ask(Question::Blocking, stalled.clone());
-    assert_eq!((answer.kind, answer.short.name()), (AnswerKind::Problem, "Can stall half done"));
+    assert_eq!((answer.verdict, answer.short.name()), (CheckVerdict::Fail, "Can stall half done"));
     assert_eq!(answer.link, Some(Link::new(stalled).to_string()));
     assert!(answer.remarks[0].ends_with("once the failure is repaired."), "{answer:?}");
     assert_eq!(answer.evidence.len(), REPAIRED.len());

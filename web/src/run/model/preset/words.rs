@@ -2,6 +2,7 @@
 
 use coordinator_core::{
     analysis::verdict::{Occurrence, Promise, Verdict},
+    checker::CheckVerdict,
     explore::{Timing, fault_matrix::ROWS},
     fault::{BUDGET_KINDS, FaultKind, Nature},
     protocol::{ProtocolFamily, WorkOutcome},
@@ -10,16 +11,17 @@ use coordinator_core::{
     trace::Trace,
 };
 
-use super::{Answer, AnswerKind, Attempt, ShortAnswer, Stall, cases, witness};
+use super::{Answer, Attempt, ShortAnswer, Stall, cases, witness};
 use crate::run::model::{
     labels,
     search_state::{Question, differences},
     words::listed,
 };
 
-fn plain(kind: AnswerKind, short: ShortAnswer, statement: String) -> Answer {
+fn plain(verdict: CheckVerdict, short: ShortAnswer, statement: String) -> Answer {
     Answer {
-        kind,
+        verdict,
+        has_warning: false,
         short,
         statement,
         smaller_case: None,
@@ -30,7 +32,7 @@ fn plain(kind: AnswerKind, short: ShortAnswer, statement: String) -> Answer {
 }
 
 fn inconclusive(reason: &str) -> Answer {
-    plain(AnswerKind::Inconclusive, ShortAnswer::Inconclusive, reason.into())
+    plain(CheckVerdict::Inconclusive, ShortAnswer::Inconclusive, reason.into())
 }
 
 pub(super) fn stopped() -> Answer {
@@ -120,7 +122,7 @@ pub(super) fn with_stall(mut pass: Answer, Stall { scenario, is_half_done }: Sta
     let state = if is_half_done { "half done" } else { "unfinished" };
     pass.remarks.insert(0, pass.statement);
     Answer {
-        kind: AnswerKind::Problem,
+        verdict: CheckVerdict::Fail,
         short: ShortAnswer::Stalls { is_half_done },
         statement: format!("An order can stay {state} for as long as a failure lasts."),
         link: Some(Link::new(scenario).to_string()),
@@ -151,11 +153,23 @@ pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
         if note.sentence != answer.statement && !answer.remarks.contains(&note.sentence) {
             answer.remarks.push(note.sentence.clone());
         }
-        if answer.kind == AnswerKind::Pass {
-            answer.kind = AnswerKind::QualifiedPass;
-        }
+        answer.has_warning = true;
     }
     answer
+}
+
+/// Gives a pass the caveats of its searches.
+pub(super) fn with_caveats(mut answer: Answer) -> Answer {
+    let with_caveats = || answer.evidence.iter().filter(|checked| checked.has_caveats);
+    if answer.verdict != CheckVerdict::Pass || with_caveats().next().is_none() {
+        return answer;
+    }
+
+    // The caveats of a script are among the remarks already.
+    let mut notes = with_caveats().flat_map(|checked| &checked.notes);
+    let early = notes.find(|note| note.kind == NoteKind::EarlyTimeout);
+    answer.remarks.extend(early.map(|note| note.sentence.clone()));
+    Answer { verdict: CheckVerdict::PassWithCaveats, ..answer }
 }
 
 /// States that the causes violate the safety property with this id, or else block. The causes may
@@ -172,7 +186,7 @@ fn problem(scenario: &Scenario, causes: Option<&[String]>, property: Option<&str
         Some([]) => format!("{subject} can {outcome} even without a fault"),
         Some(causes) => format!("{} can {verb} {subject}", listed(causes, "and")),
     };
-    plain(AnswerKind::Problem, short, format!("{}.", labels::capitalized(&sentence)))
+    plain(CheckVerdict::Fail, short, format!("{}.", labels::capitalized(&sentence)))
 }
 
 fn pass(question: Question, run: &Trace, size: &str, faults: &str) -> Answer {
@@ -200,10 +214,10 @@ fn pass(question: Question, run: &Trace, size: &str, faults: &str) -> Answer {
     };
 
     let defect = known_defect(question, run);
-    let kind = if defect.is_some() { AnswerKind::QualifiedPass } else { AnswerKind::Pass };
+    let has_warning = defect.is_some();
     let remarks = defect.into_iter().chain([remark.to_owned()]).collect();
     let short = if question == Question::Safety { ShortAnswer::Yes } else { ShortAnswer::No };
-    Answer { remarks, ..plain(kind, short, statement) }
+    Answer { has_warning, remarks, ..plain(CheckVerdict::Pass, short, statement) }
 }
 
 /// Returns the answer for an isolation level that keeps its promises, but allows anomalies.
@@ -236,14 +250,15 @@ fn weak_pass(
             kept,
         ];
         return Answer {
+            has_warning: true,
             remarks,
-            ..plain(AnswerKind::QualifiedPass, ShortAnswer::InPart, statement)
+            ..plain(CheckVerdict::Pass, ShortAnswer::InPart, statement)
         };
     };
     Answer {
         remarks: vec![sentence, kept],
         link,
-        ..plain(AnswerKind::Problem, ShortAnswer::No, statement)
+        ..plain(CheckVerdict::Fail, ShortAnswer::No, statement)
     }
 }
 

@@ -65,8 +65,8 @@ fn the_smallest_case_answers_first_but_does_not_settle_the_question() {
 fn another_system_never_gets_the_old_answers() {
     let first = run("2pc");
     let session = finished(&first, searched);
-    let kinds = answers(&session, &first).map(|answer| answer.unwrap().kind);
-    assert_eq!(kinds, [AnswerKind::Pass, AnswerKind::Problem]);
+    let verdicts = answers(&session, &first).map(|answer| answer.unwrap().verdict);
+    assert_eq!(verdicts, [CheckVerdict::Pass, CheckVerdict::Fail]);
 
     let mut mistaken = first.scenario().draft();
     mistaken.options.set(first.scenario().info().option("mistake").unwrap(), 1);
@@ -78,7 +78,7 @@ fn another_system_never_gets_the_old_answers() {
     assert_ne!(session.report(&Run::of(&larger)).rows[0].progress, Progress::Done);
 
     let [safety, _] = answers(&session, &Run::of(&entry("2pc-log-lost").unwrap().scenario()));
-    assert_eq!(safety.unwrap().kind, AnswerKind::Problem, "the run overrules the proof");
+    assert_eq!(safety.unwrap().verdict, CheckVerdict::Fail, "the run overrules the proof");
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn every_variant_names_its_smaller_case_and_never_passes_without_a_finished_sear
         // Some runs show a problem themselves, whatever the searches find.
         let answers_with = |result: &Checked| {
             let all = answers(&finished(&run, |_| result.clone()), &run).map(Option::unwrap);
-            all.into_iter().filter(|answer| answer.kind != AnswerKind::Problem)
+            all.into_iter().filter(|answer| answer.verdict != CheckVerdict::Fail)
         };
 
         for answer in answers_with(&pass) {
@@ -123,7 +123,7 @@ fn every_variant_names_its_smaller_case_and_never_passes_without_a_finished_sear
             assert!(is_full || answer.smaller_case.is_some(), "{}: {answer:?}", variant.id);
         }
         for answer in answers_with(&limit) {
-            assert_eq!(answer.kind, AnswerKind::Inconclusive, "{}", variant.id);
+            assert_eq!(answer.verdict, CheckVerdict::Inconclusive, "{}", variant.id);
         }
     }
 }

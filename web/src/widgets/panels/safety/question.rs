@@ -1,6 +1,10 @@
 //! One question of the tab, with its progress or its answer.
 
-use coordinator_core::{simulate::simulate, story::Explanation};
+use coordinator_core::{
+    checker::{CheckStatus, CheckVerdict},
+    simulate::simulate,
+    story::Explanation,
+};
 use yew::prelude::*;
 
 use crate::{
@@ -8,7 +12,7 @@ use crate::{
     routes,
     run::model::{
         labels,
-        preset::{Answer, AnswerKind, ShortAnswer},
+        preset::{Answer, ShortAnswer},
         safety::{Halt, Progress, Row, Update},
         search_state::Question,
     },
@@ -43,30 +47,34 @@ fn tag(row: &Row) -> (&'static str, String) {
         (Progress::Waiting | Progress::Done, _) => return ("", "Waiting".into()),
     };
 
-    let word = answer.short.name();
+    let label = answer.label();
     let is_yes_or_no = matches!(answer.short, ShortAnswer::Yes | ShortAnswer::No);
-    match answer.kind {
-        AnswerKind::Problem if row.question == Question::Safety => ("violation", word.into()),
-        AnswerKind::Problem => ("blocked", word.into()),
-        AnswerKind::Pass if answer.smaller_case.is_some() => {
-            ("", format!("{word}, in a smaller case"))
+    match answer.verdict {
+        CheckVerdict::Fail if row.question == Question::Safety => ("violation", label),
+        CheckVerdict::Fail => ("blocked", label),
+        CheckVerdict::PassWithCaveats => ("doubt", label),
+        CheckVerdict::Pass if answer.has_warning && is_yes_or_no => {
+            ("doubt", format!("{label}, with a warning"))
         }
-        AnswerKind::Pass => ("commit", word.into()),
-        AnswerKind::QualifiedPass if is_yes_or_no => ("doubt", format!("{word}, with a caveat")),
-        AnswerKind::QualifiedPass => ("doubt", word.into()),
-        AnswerKind::Inconclusive => ("", word.into()),
+        CheckVerdict::Pass if answer.has_warning => ("doubt", label),
+        CheckVerdict::Pass if answer.smaller_case.is_some() => {
+            ("", format!("{label}, in a smaller case"))
+        }
+        CheckVerdict::Pass => ("commit", label),
+        _ => ("", label),
     }
 }
 
 fn answer(answer: &Answer, is_final: bool, watch: &Callback<String>) -> Html {
     let size = answer.smaller_case.as_deref().unwrap_or("a smaller case");
     // The statement of a pass says "is safe", which a larger case may yet refute.
-    if !is_final && answer.link.is_none() && answer.kind != AnswerKind::Problem {
+    if !is_final && answer.link.is_none() && answer.verdict != CheckVerdict::Fail {
         return html! { <p class="safety-answer">{ format!("So far, no violation with {size}.") }</p> };
     }
 
     let class =
-        classes!("safety-answer", (answer.kind == AnswerKind::Problem).then_some("is-problem"));
+        classes!("safety-answer", (answer.verdict == CheckVerdict::Fail).then_some("is-problem"));
+    let is_qualified = answer.verdict.status() == CheckStatus::Fine && !answer.is_plain_pass();
     html! {
         <>
             <p {class}>{ labels::capitalized(&answer.statement) }</p>
@@ -76,7 +84,7 @@ fn answer(answer: &Answer, is_final: bool, watch: &Callback<String>) -> Html {
             }
             if is_final {
                 for remark in &answer.remarks {
-                    <p class={(answer.kind != AnswerKind::QualifiedPass).then_some("about")}>{ remark }</p>
+                    <p class={(!is_qualified).then_some("about")}>{ remark }</p>
                 }
             } else {
                 <p class="about">{ format!("So far, the search has covered only {size}.") }</p>

@@ -17,6 +17,17 @@ fn a_pass_keeps_its_note() {
 }
 
 #[test]
+fn only_a_pass_that_a_strict_check_rejects_says_with_caveats() {
+    let headline = check("crashes=0&goal=safety").headline();
+    assert!(headline.starts_with("Pass, with caveats. No safety property"), "{headline}");
+
+    for settings in ["crashes=0&goal=safety&async", "crashes=0&goal=diverged"] {
+        assert!(!check(settings).has_caveats, "{settings}");
+    }
+    assert!(!checked(code("2pc-commit"), SearchSettings::default()).has_caveats);
+}
+
+#[test]
 fn a_note_names_a_step_of_the_minimised_run() {
     let Checked { report, notes, .. } = check("crashes=0&goal=safety&async");
     let run = Link::parse(&report.link.expect("3PC needs synchrony")).expect("it opens").scenario;
