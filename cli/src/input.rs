@@ -27,7 +27,7 @@ use crate::{
     lab,
 };
 pub(crate) use advice::{advice, launch, misplaced};
-pub(crate) use file::bytes;
+pub(crate) use file::{bytes, warn_of_ignored_lines};
 pub(crate) use link::{instead_of_file, refuse_settings};
 pub(crate) use pasted::Pasted;
 
@@ -142,7 +142,7 @@ pub(crate) fn source(
     own: Kind,
     is_valid: impl Fn(&str) -> bool,
 ) -> Result<Pasted, Problem> {
-    checked_source(path, file::text(path)?, own, is_valid)
+    checked_source(path, file::text_to_clean(path)?, own, is_valid)
 }
 
 fn checked_source(
@@ -169,7 +169,7 @@ pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
     let scenario = if link::is_link(path) || is_bare_code() {
         link::read(path)?.scenario
     } else {
-        let text = file::text(path)?;
+        let text = file::text_to_clean(path)?;
         match scenario(&text) {
             Ok((scenario, _)) => scenario,
             Err(why) if Kind::of(path, &text) == Kind::Scenario => {
@@ -189,7 +189,7 @@ pub(crate) fn design(path: &str) -> Result<(&str, String), Problem> {
 
 /// Reads the script of a store from a file.
 pub(crate) fn script(path: &str) -> Result<String, Problem> {
-    let text = file::keep(path).and_then(|_| file::text(path))?;
+    let text = file::keep(path).and_then(|_| file::text_to_clean(path))?;
     if let Some(error) = FenceError::of(&text) {
         return Err(Problem::new(format_args!("{}: {error}", file::name(path))));
     }
@@ -202,7 +202,7 @@ pub(crate) fn script(path: &str) -> Result<String, Problem> {
 pub(crate) fn task(path: &str) -> Result<Task, Problem> {
     // TOML writes its strings and comments as Python does.
     let syntax = Kind::Code(Language::Python);
-    let text = file::text(path)?;
+    let text = file::text_to_clean(path)?;
     Ok(Task::parse(&clean(&text, syntax, |raw| Task::parse(raw).is_ok()))?)
 }
 
@@ -281,7 +281,7 @@ fn program(text: &str) -> Result<Program, Vec<Diagnostic>> {
 }
 
 fn from_file(path: &str) -> Result<Input, Problem> {
-    let (name, text) = (file::name(path), file::text(path)?);
+    let (name, text) = (file::name(path), file::text_to_clean(path)?);
     let why = match scenario(&text) {
         Ok((scenario, overridden)) => {
             for setting in overridden.iter().take(MAX_WARNINGS) {

@@ -3,7 +3,7 @@
 use alloc::{borrow::Cow, string::String, vec::Vec};
 use core::{
     fmt::{self, Display, Formatter},
-    ops::Range,
+    ops::{Range, RangeInclusive},
 };
 
 use crate::{prose::first_other_line, spaces::is_blank};
@@ -74,12 +74,66 @@ impl Display for Block {
     }
 }
 
+/// The lines of prose around a Markdown fence, which [`clean`](crate::clean()) removes.
+///
+/// A line of the input can look like prose, so the user should be told about them.
+///
+/// ```
+/// use coordinator_input::IgnoredLines;
+///
+/// let ignored = IgnoredLines::of("```\nprotocol: 2pc\n```\nAt tick 15: crash C.").unwrap();
+/// assert_eq!(
+///     ignored.to_string(),
+///     "ignored line 4, which is outside the Markdown fence on lines 1 to 3"
+/// );
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct IgnoredLines {
+    block: Block,
+    /// The numbers of the first and the last line with text, for each side of the block that has
+    /// any.
+    spans: Vec<RangeInclusive<usize>>,
+}
+
+impl IgnoredLines {
+    /// Returns the lines that cleaning removes from a text, or `None` if it removes only blank
+    /// lines and the fence itself.
+    pub fn of(text: &str) -> Option<Self> {
+        let lines = lines(text);
+        let block = only_block(&lines)?;
+
+        let span = |side: Range<usize>| {
+            let mut filled = side.filter(|index| !lines[*index].chars().all(is_blank));
+            let first = filled.next()?;
+            Some(first + 1..=filled.next_back().unwrap_or(first) + 1)
+        };
+        let sides = [0..block.opening, block.closing + 1..lines.len()];
+        let spans: Vec<_> = sides.into_iter().filter_map(span).collect();
+        (!spans.is_empty()).then_some(Self { block, spans })
+    }
+}
+
+impl Display for IgnoredLines {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let is_one = matches!(&self.spans[..], [only] if only.start() == only.end());
+        let (noun, verb) = if is_one { ("line", "is") } else { ("lines", "are") };
+
+        write!(f, "ignored {noun}")?;
+        for (separator, span) in [" ", " and "].into_iter().zip(&self.spans) {
+            write!(f, "{separator}{}", span.start())?;
+            if span.start() != span.end() {
+                write!(f, " to {}", span.end())?;
+            }
+        }
+        write!(f, ", which {verb} outside the Markdown fence on {}", self.block)
+    }
+}
+
 /// Returns the bytes between the two lines of a Markdown fence, if the rest of the text is blank or
 /// prose. [`clean`](crate::clean()) keeps only this part.
 pub fn inside_fence(text: &str) -> Option<Range<usize>> {
     let lines = lines(text);
-    let block = first_block(&lines).filter(|block| obstacle(&lines, *block).is_none())?;
-    Some(block.inside(&lines))
+    Some(only_block(&lines)?.inside(&lines))
 }
 
 /// Empties the lines of a text's only fence, and the prose around it.
@@ -121,6 +175,11 @@ fn lines(text: &str) -> Vec<&str> {
 /// input, as in a docstring or a block scalar.
 fn first_block(lines: &[&str]) -> Option<Block> {
     next_block(lines, 0).filter(|block| first_other_line(&lines[..block.opening]).is_none())
+}
+
+/// Returns the first block if the rest of the text is blank or prose.
+fn only_block(lines: &[&str]) -> Option<Block> {
+    first_block(lines).filter(|block| obstacle(lines, *block).is_none())
 }
 
 /// Returns whether a fence may be inside a block scalar, a docstring or a comment.
@@ -176,6 +235,25 @@ mod tests {
             for ending in ["\n", "\r\n", "\r"] {
                 let error = FenceError::of(&text.replace('\n', ending)).unwrap().to_string();
                 assert!(error.contains(expected), "{error}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_ignored_lines_are_those_with_text() {
+        for (text, expected) in [
+            ("Here it is:\n\n```\na: 1\n```\n", Some("line 1, which is")),
+            ("```\na: 1\n```\n\n  UnlockBike:\n\nThanks!\n", Some("lines 5 to 7, which are")),
+            ("# A\nB:\n```\na: 1\n```\nDone.", Some("lines 1 to 2 and 6, which are")),
+            ("\u{feff}\n```\na: 1\n```\n \u{a0}\u{200b}\n", None),
+            ("```\na: 1\n```\nb: 2", None),
+            ("No fence.", None),
+        ] {
+            for ending in ["\n", "\r\n", "\r"] {
+                let ignored = IgnoredLines::of(&text.replace('\n', ending));
+                let ignored = ignored.map(|lines| lines.to_string());
+                let lines = ignored.as_ref().and_then(|it| it.split(" outside").next());
+                assert_eq!(lines.and_then(|it| it.strip_prefix("ignored ")), expected, "{text}");
             }
         }
     }

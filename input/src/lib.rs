@@ -24,6 +24,6 @@ mod spaces;
 
 pub use clean::clean;
 pub use code::{Language, is_not_data, is_typescript};
-pub use fence::{FenceError, inside_fence};
+pub use fence::{FenceError, IgnoredLines, inside_fence};
 pub use kind::Kind;
 pub use link::{is_link, repair_link};

@@ -2,7 +2,7 @@
 
 use std::{
     cell::RefCell,
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     fmt::Display,
     fs::File,
     io::{self, ErrorKind, Read},
@@ -11,10 +11,10 @@ use std::{
 
 use coordinator_core::lab::Program;
 use coordinator_design::Design;
-use coordinator_input::Kind;
+use coordinator_input::{IgnoredLines, Kind};
 
 use super::link;
-use crate::answer::Problem;
+use crate::answer::{Problem, warn};
 
 /// The maximum file size, which is far above that of any valid scenario.
 const MAX_BYTES: u64 = 1024 * 1024;
@@ -23,6 +23,8 @@ thread_local! {
     /// The contents of the pipes that were read to identify them, since a pipe cannot be read a
     /// second time.
     static KEPT: RefCell<BTreeMap<String, Vec<u8>>> = RefCell::default();
+    /// The files whose ignored lines have been named, since a command may read a file several times.
+    static WARNED: RefCell<BTreeSet<String>> = RefCell::default();
 }
 
 /// Returns the name of a file for error messages.
@@ -98,6 +100,20 @@ pub(super) fn text(path: &str) -> Result<String, Problem> {
     let text = if text.contains('\n') { text } else { text.replace('\r', "\n") };
     // Some editors start a UTF-8 file with a byte order mark.
     Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
+}
+
+/// Like [`text`], for a reader that cleans the text and then uses it.
+pub(super) fn text_to_clean(path: &str) -> Result<String, Problem> {
+    text(path).inspect(|text| warn_of_ignored_lines(path, text))
+}
+
+/// Names the lines outside a file's Markdown fence, because one of them may belong to the input.
+pub(crate) fn warn_of_ignored_lines(path: &str, text: &str) {
+    if let Some(ignored) = IgnoredLines::of(text)
+        && WARNED.with_borrow_mut(|warned| warned.insert(path.into()))
+    {
+        warn(format_args!("{}: {ignored}; move any part of the input inside it", name(path)));
+    }
 }
 
 fn utf16(name: &impl Display, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem> {

@@ -24,7 +24,15 @@ pub(super) fn is_link(text: &str) -> bool {
 
 /// Returns the text after the `#/` of an address.
 fn fragment(text: &str) -> &str {
-    text.find(ROUTE).or_else(|| text.find("#/")).map_or("", |at| &text[at + 2..])
+    text.split_once("#/").map_or("", |(_, fragment)| fragment)
+}
+
+/// Returns whether an argument holds more than one link. The label of a Markdown link does not
+/// count.
+fn has_several(given: &str, repaired: &str) -> bool {
+    // The repair removes a tracking parameter together with a link that follows it.
+    let target = given.split_once("](").map_or(given, |(_, target)| target);
+    [target, repaired].into_iter().any(|text| fragment(text).contains("#/"))
 }
 
 /// Fails if a link may have settings of a search, because a check without them could pass wrongly.
@@ -46,6 +54,12 @@ pub(super) fn read(given: &str) -> Result<Link, Problem> {
     if !is_address(text) {
         return Link::parse(text).map_err(Problem::new);
     }
+    if has_several(given, text) {
+        return Err(Problem::new(
+            "the argument holds more than one link: keep only the one that you mean",
+        ));
+    }
+
     // The query does not change the run.
     let route = fragment(text).split('?').next().unwrap_or_default().trim_end();
     let (page, rest) = route.split_once('/').unwrap_or((route, ""));

@@ -78,6 +78,7 @@ fn read(file: &str) -> Result<(Vec<u8>, String), Failure> {
     let bytes = input::bytes(file, MAX_BYTES as u64)?;
     let invalid = |error| Failure::Invalid { file: file.into(), text: None, error };
     let text = decode(&bytes).map_err(invalid)?;
+    input::warn_of_ignored_lines(file, &text);
     Ok((bytes, text))
 }
 

@@ -9,7 +9,7 @@ use std::{
 
 use crate::{
     dispatch::{SAGA, assert_alike, design, piped},
-    heard::{Heard, command, program},
+    heard::{Heard, command, program, say},
 };
 
 const STATE_MACHINE: &str = "\
@@ -138,6 +138,67 @@ fn prose_around_one_block_is_ignored_and_two_blocks_are_refused() {
         let twice = piped(line, &in_answer(text).repeat(2)).exits(2);
         assert!(twice.err.contains("Markdown fence on lines 3 to"), "{line}: {}", twice.err);
     }
+}
+
+#[test]
+fn every_reader_names_the_ignored_lines_once() {
+    let lab = command("lab new 2pc").out;
+    let run = piped("check - --json", &design()).json()["run"]["link"].clone();
+    let saved_design = say(&["export", run.as_str().unwrap(), "--format", "json"]).exits(0).out;
+
+    for (line, text) in [
+        ("explain -", "protocol: 2pc\n"),
+        ("check -", "protocol: 2pc\nparticipants: 1\n"),
+        ("run -", &lab),
+        ("lab fmt -", &lab),
+        ("check - --json", &design()),
+        ("design check -", &saved_design),
+        ("check - --sarif", SAGA),
+        ("saga fix -", STATE_MACHINE),
+        ("run kv-lost-update --script -", "T1: r(x)\nT2: w(x)\n"),
+    ] {
+        let heard = piped(line, &in_answer(text));
+        let last = text.lines().count() + 6;
+        let warning = format!("warning: standard input: ignored lines 1 and {last}, which");
+        assert_eq!(heard.err.matches(&warning).count(), 1, "{line}: {}", heard.err);
+
+        let bare = piped(line, &format!("\n```\n{text}```\n\n"));
+        assert!(!bare.err.contains("ignored line"), "{line}: {}", bare.err);
+    }
+}
+
+#[test]
+fn a_folder_check_names_the_ignored_lines_of_the_files_that_it_reads() {
+    let folder = folder("ignored");
+    for (name, text) in [
+        ("a.yaml", format!("```\n{SAGA}```\n  UnlockBike:\n")),
+        ("a.yaml.assumptions.yaml", in_answer("version: 1\nmachines: {}\n")),
+        ("notes.txt", in_answer("make all\n")),
+    ] {
+        fs::write(folder.join(name), text).unwrap();
+    }
+
+    let errors = run_in(&folder, "check .").exits(1).err;
+    assert!(errors.contains("`a.yaml`: ignored line 8, which is outside"), "{errors}");
+    assert!(errors.contains("`a.yaml.assumptions.yaml`: ignored lines 1 and 8"), "{errors}");
+    assert_eq!(errors.lines().count(), 2, "{errors}");
+}
+
+#[test]
+fn two_links_in_one_argument_are_refused() {
+    for text in [
+        "#/embed/2pc-abort\n#/play/3pc-commit",
+        "#/play/2pc-abort #/play/3pc-commit",
+        "#/play/2pc-abort?autoplay\n#/play/3pc-commit",
+        "#/play/2pc-abort?utm_source=mail\n#/play/3pc-commit",
+        "https://a.org/#/present/2pc-abort\r\nhttps://a.org/%23/play/3pc-commit",
+        "[a](#/embed/2pc-abort) [b](#/play/3pc-commit)",
+    ] {
+        for words in [&["explain"][..], &["check"], &["design", "check"], &["saga", "check"]] {
+            say(&[words, &[text]].concat()).is_refused_with(&["more than one link"]);
+        }
+    }
+    say(&["explain", "[#/play/2pc-abort](#/play/2pc-abort)"]).exits(0);
 }
 
 #[test]
