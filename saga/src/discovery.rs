@@ -62,6 +62,8 @@ pub fn contents(bytes: &[u8]) -> Contents {
         let (references, express) = (Vec::new(), Vec::new());
         return if is_marked {
             Contents::Definition { references, express, fits_express: false }
+        } else if has_definition_keys(&text) {
+            Contents::Embedded
         } else {
             Contents::Other
         };
@@ -79,11 +81,27 @@ pub fn contents(bytes: &[u8]) -> Contents {
                 .collect(),
             fits_express: roots.iter().all(step_functions::fits_express),
         }
-    } else if text.contains("States") && (text.contains("StartAt") || text.contains("StartState")) {
+    } else if has_machine_keys(&text) || roots.iter().any(embeds_saga_file) {
         Contents::Embedded
     } else {
         Contents::Other
     }
+}
+
+/// Returns whether a text in any format has the keys of a definition.
+///
+/// [`contents`] expects YAML or JSON, and so takes a single word such as `StartAt` for a definition
+/// with a syntax error. This function does not.
+///
+/// ```
+/// use coordinator_saga::resembles_definition;
+///
+/// assert!(resembles_definition(r#"definition = jsonencode({ StartAt = "A", States = {} })"#));
+/// assert!(!resembles_definition("To do: read: what does StartAt mean?"));
+/// ```
+pub fn resembles_definition(text: &str) -> bool {
+    let Ok(roots) = yaml::parse(text) else { return has_definition_keys(text) };
+    has_machine_keys(text) || roots.iter().any(|it| is_definition(it) || embeds_saga_file(it))
 }
 
 /// Returns the names of the Step Functions state machines of a file that show no sign of a
@@ -126,18 +144,56 @@ fn has_tasks(root: &Node) -> bool {
     value(root, "States").is_some_and(|it| entries(it).iter().any(is_task))
 }
 
+/// Returns whether a word is followed by `:` or `=` anywhere in a text, with or without quotes.
+fn has_key(text: &str, keys: &[&str]) -> bool {
+    let is_value =
+        |rest: &str| rest.trim_start_matches(['"', '\'', '\\', ' ', '\t']).starts_with([':', '=']);
+    keys.iter().any(|key| text.split(key).skip(1).any(is_value))
+}
+
+fn has_machine_keys(text: &str) -> bool {
+    has_key(text, &["StartAt", "StartState"]) && has_key(text, &["States"])
+}
+
+fn has_step_keys(text: &str) -> bool {
+    // A scenario has the option `pivot` too, whose value is a number.
+    has_key(text, &["steps"]) && (has_key(text, &["compensation"]) || text.contains("pivot: true"))
+}
+
+/// Recognises a state machine, a template or a saga file in a text that is not parsed.
+fn has_definition_keys(text: &str) -> bool {
+    let is_template = (text.contains("::StateMachine") || has_key(text, &["stateMachines"]))
+        && has_key(text, &["Definition", "DefinitionString", "DefinitionUri", "definition"]);
+    let has_line = |wanted: &str| text.lines().any(|line| line.trim_end() == wanted);
+    let has_header = has_line("version: 1") && has_line("steps:");
+    has_machine_keys(text) || is_template || has_step_keys(text) || has_header
+}
+
+/// Recognises the steps of a saga file at any depth, and inside a string.
+fn embeds_saga_file(node: &Node) -> bool {
+    has_saga_step(node)
+        || node.as_str().is_some_and(has_step_keys)
+        || children(node).any(embeds_saga_file)
+}
+
+fn children(node: &Node) -> impl Iterator<Item = &Node> {
+    entries(node).iter().map(|it| &it.value).chain(node.as_sequence().unwrap_or_default())
+}
+
+fn has_saga_step(node: &Node) -> bool {
+    let mut steps = node.get("steps").into_iter().flat_map(children);
+    steps.any(|step| ["compensation", "pivot"].iter().any(|key| step.get(key).is_some()))
+}
+
 /// Tells a saga file from the pipelines of build services, which have `steps` too.
 fn is_saga_file(root: &Node) -> bool {
     let steps = root.get("steps");
     let named: Vec<&Node> = steps.into_iter().flat_map(entries).map(|it| &it.value).collect();
-    let listed = steps.and_then(Node::as_sequence).unwrap_or_default();
-    let has_own_key =
-        |step: &Node| ["compensation", "pivot"].iter().any(|it| step.get(it).is_some());
     let has_only_known_keys = |step: &&Node| {
         step.as_mapping()
             .is_some_and(|it| it.iter().all(|it| native::STEP_KEYS.contains(&&*it.key)))
     };
     root.get("version").and_then(Node::as_str) == Some("1")
-        || named.iter().copied().chain(listed).any(has_own_key)
+        || has_saga_step(root)
         || (!named.is_empty() && named.iter().all(has_only_known_keys))
 }

@@ -62,7 +62,7 @@ pub use caution::Caution;
 pub use code::{Code, CodeError, MAX_RECORDING};
 pub use coordinator_checker::CheckVerdict;
 pub use coordinator_workflow as workflow;
-pub use discovery::{Contents, contents, without_rollback};
+pub use discovery::{Contents, contents, resembles_definition, without_rollback};
 pub use edit::Fix;
 pub use error::Error;
 pub use fix::{Fixed, fix_all, suggest_fixes, unified_diff};

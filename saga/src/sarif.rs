@@ -131,6 +131,12 @@ impl SarifLog {
         self.add(&File::new(path, source), Entry { column: error.column, ..entry });
     }
 
+    /// Adds a warning about a file that was not checked although it may be an input. The invocation
+    /// stays successful.
+    pub fn add_skipped_file(&mut self, path: &str, message: &str) {
+        self.add(&File::new(path, None), Entry::new(rules::skipped_file(), escape(message), 1));
+    }
+
     /// Returns the log as JSON.
     pub fn finish(mut self) -> String {
         // Either every result of a run has this property, or none does.

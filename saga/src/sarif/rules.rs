@@ -56,6 +56,15 @@ pub(super) fn unchecked_code() -> Rule {
     Rule { id: "unchecked-code".into(), level: "warning", texts }
 }
 
+pub(super) fn skipped_file() -> Rule {
+    let texts = [
+        "A file that may be an input was not checked",
+        "The search of a folder has skipped the file, so the result does not cover it.",
+        "Name the file in the command to check it, or leave it out with `--exclude`.",
+    ];
+    Rule { id: "skipped-file".into(), level: "warning", texts }
+}
+
 pub(super) fn not_a_saga() -> Rule {
     let texts = [
         "The workflow does not look like a saga",

@@ -1,6 +1,6 @@
 //! Telling definitions from other files.
 
-use coordinator_saga::{Contents, TEMPLATES, contents};
+use coordinator_saga::{Contents, TEMPLATES, contents, resembles_definition};
 
 fn references(source: &[u8]) -> Option<Vec<(String, String)>> {
     let Contents::Definition { references, .. } = contents(source) else { return None };
@@ -45,7 +45,30 @@ fn other_files_are_not_definitions() {
     ] {
         assert_eq!(contents(source.as_bytes()), Contents::Other, "{source}");
     }
-    assert_eq!(contents(b"spec: { body: { StartAt: A, States: {} } }"), Contents::Embedded);
+}
+
+#[test]
+fn a_definition_inside_another_file_is_recognised_by_its_keys() {
+    for source in [
+        "spec: { body: { StartAt: A, States: {} } }",
+        r#"{ "body": ["{\"StartAt\": \"A\",", "\"States\": {}}"] }"#,
+        "defaults: { steps: { A: { compensation: B } } }",
+        "data: |\n  steps:\n    A: { pivot: true }",
+        "{% raw %}\nsteps:\n  A: { pivot: true }",
+    ] {
+        assert_eq!(contents(source.as_bytes()), Contents::Embedded, "{source}");
+        assert!(resembles_definition(source), "{source}");
+    }
+
+    for source in [
+        "{ StartAtLogin: true, Country: United States }",
+        "properties: { steps: { type: array }, compensation: { type: string } }",
+        "Offer: salary: high\ncompensation: none",
+    ] {
+        assert_ne!(contents(source.as_bytes()), Contents::Embedded, "{source}");
+        assert!(!resembles_definition(source), "{source}");
+    }
+    assert!(TEMPLATES.iter().all(|template| resembles_definition(template.source)));
 }
 
 #[test]
