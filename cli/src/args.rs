@@ -5,6 +5,7 @@ mod conflicts;
 pub(crate) mod design;
 pub(crate) mod explain;
 mod faults;
+mod folders;
 mod given;
 mod heading;
 pub(crate) mod lab;

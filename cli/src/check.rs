@@ -10,7 +10,9 @@ use crate::{
         check::{AllFlags, Check, Checker},
     },
     base_url::BaseUrl,
-    design, lab, saga, search,
+    design,
+    input::{classify::Wanted, folder::Search},
+    lab, saga, search,
     several::{self, Entry},
     shell,
 };
@@ -26,11 +28,17 @@ pub(crate) fn check(args: &Check, given: &Given, base: &BaseUrl) -> Result<Answe
         )));
     }
 
+    args.inputs.iter().try_for_each(|argument| inputs::require_unambiguous(argument))?;
+    args.folders.require_folder(args.inputs.iter().any(|argument| inputs::is_folder(argument)))?;
+
     match &args.inputs[..] {
         [argument] if !inputs::is_folder(argument) => {
             one(&Input::identify(argument, given), &args.flags, given, base)
         }
-        arguments => all(&Inputs::find(arguments, given)?, &args.flags, given, base),
+        arguments => {
+            let search = Search::new(Wanted::Everything, &args.folders.exclude);
+            all(&Inputs::find(arguments, &search, given)?, &args.flags, given, base)
+        }
     }
 }
 
@@ -58,7 +66,7 @@ fn all(
         flags::require_applicable(given, checker, Some(name))?;
     }
     if inputs.others.is_empty() {
-        return saga::check_all(&inputs.sagas, &flags.group()?, base);
+        return saga::check_all(&inputs.sagas, &inputs.skipped, &flags.group()?, base);
     }
 
     // A flag such as `--sarif` asks for a report that has no place for an input of an unknown kind.
@@ -74,7 +82,7 @@ fn all(
     if !inputs.sagas.is_empty() {
         entries.extend(saga::entries(&inputs.sagas, &flags.group()?, base)?);
     }
-    Ok(several::answer(&entries, given.has("json")))
+    Ok(several::answer(&entries, &inputs.skipped, given.has("json")))
 }
 
 /// Checks an input that is not a saga. Only an invalid flag is an error; that of the input is in its entry.

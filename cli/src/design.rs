@@ -19,7 +19,7 @@ use crate::{
     args::{check::Checker, design as args},
     base_url::BaseUrl,
     input, lab, output, progress,
-    several::{self, Entry},
+    several::{self, Entry, SkippedFiles},
     verdict::{CheckVerdict, Outcome},
 };
 
@@ -76,7 +76,8 @@ fn check_all(args: &args::Check, base: &BaseUrl) -> Result<Answer, Problem> {
     // An invalid flag is reported once, not for each file.
     flags.limits()?;
     let entry = |file: &String| Entry::new(file, Checker::Design, check(file, flags, base));
-    Ok(several::answer(&files.iter().map(entry).collect::<Vec<_>>(), flags.json))
+    let entries: Vec<_> = files.iter().map(entry).collect();
+    Ok(several::answer(&entries, &SkippedFiles::default(), flags.json))
 }
 
 /// Checks the design in a file or a link.

@@ -2,6 +2,7 @@
 //! program becomes a failure-free run with three participants.
 
 mod advice;
+pub(crate) mod classify;
 pub(crate) mod faults;
 mod file;
 pub(crate) mod folder;
@@ -33,6 +34,8 @@ pub(crate) use pasted::Pasted;
 
 /// The prefix of the code in a link.
 pub(crate) const ROUTE: &str = "#/play/";
+/// The prefix that marks a protocol or a library run, even if a file or a folder has its name.
+pub(crate) const BUILT_IN: &str = "builtin:";
 /// The maximum number of warnings about repeated settings.
 const MAX_WARNINGS: usize = 10;
 /// The default number of participants.
@@ -72,6 +75,9 @@ impl Input {
 
 /// Reads SCENARIO or the name of a protocol. A library run or a file of that name takes precedence.
 pub(crate) fn run_or_protocol(text: &str) -> Result<Input, Problem> {
+    if let Some(name) = text.strip_prefix(BUILT_IN).filter(|_| !is_on_disk(text)) {
+        return built_in(name);
+    }
     if is_protocol(text) {
         return Ok(Input::new(Link::new(protocol(text)?), Origin::Protocol));
     }
@@ -82,6 +88,15 @@ pub(crate) fn run_or_protocol(text: &str) -> Result<Input, Problem> {
             (is_namesake || !is_on_disk(text)) && !is_like_a_path(text) && !link::is_address(text);
         is_name.then(|| protocols::unknown_name(text)).flatten().unwrap_or(problem)
     })
+}
+
+/// Reads the name of a library run or a protocol, whatever is on disk.
+fn built_in(name: &str) -> Result<Input, Problem> {
+    if is_library_name(name) {
+        return link::read(name).map(|link| Input::new(link, Origin::Run));
+    }
+    let scenario = protocol(name).map_err(|why| protocols::unknown_name(name).unwrap_or(why))?;
+    Ok(Input::new(Link::new(scenario), Origin::Protocol))
 }
 
 /// Returns the failure-free run of a protocol or variant.
@@ -106,9 +121,17 @@ pub(crate) fn is_path(text: &str) -> bool {
     !is_protocol(text) && is_on_disk(text)
 }
 
+/// Returns whether [`run_or_protocol`] takes an argument for a protocol or a library run.
+pub(crate) fn is_built_in(text: &str) -> bool {
+    is_protocol(text) || is_library_name(text)
+}
+
+fn is_library_name(text: &str) -> bool {
+    entry(text.split_once('@').map_or(text, |(name, _)| name)).is_some()
+}
+
 fn is_on_disk(text: &str) -> bool {
-    let name = text.split_once('@').map_or(text, |(name, _)| name);
-    text == "-" || !text.contains(ROUTE) && entry(name).is_none() && Path::new(text).exists()
+    text == "-" || !text.contains(ROUTE) && !is_library_name(text) && Path::new(text).exists()
 }
 
 fn is_like_a_path(text: &str) -> bool {
@@ -120,8 +143,7 @@ fn read_with_origin(text: &str) -> Result<Input, Problem> {
     if is_on_disk(text) {
         return from_file(text);
     }
-    let name = text.split_once('@').map_or(text, |(name, _)| name);
-    if is_like_a_path(text) && !link::is_address(text) && entry(name).is_none() {
+    if is_like_a_path(text) && !link::is_address(text) && !is_library_name(text) {
         return Err(file::missing(text));
     }
     link::read(text).map(|link| Input::new(link, Origin::Run))
@@ -212,23 +234,24 @@ pub(crate) fn task(path: &str) -> Result<Task, Problem> {
 /// The input can be read again afterwards, even if it is a pipe. Its errors are left to that
 /// reading.
 pub(crate) fn identify(argument: &str) -> Kind {
-    let of_run =
-        |run: &Scenario| if run.design().is_some() { Kind::Design } else { Kind::Scenario };
     if !is_path(argument) {
-        return link::read(argument).map_or(Kind::Scenario, |link| of_run(&link.scenario));
+        return link::read(argument).map_or(Kind::Scenario, |link| kind_of_run(&link.scenario));
     }
     let Ok(bytes) = file::keep(argument) else { return Kind::Unknown };
     // A saga definition may be larger than a scenario, and has more encodings. The start of a file
     // that is too large for every reader still selects the one whose limit applies.
     let text = file::text(argument).ok().or_else(|| decode(&bytes).ok());
-    let text = text.unwrap_or_else(|| String::from_utf8_lossy(&bytes).into());
+    kind_of(argument, &text.unwrap_or_else(|| String::from_utf8_lossy(&bytes).into()))
+}
 
-    match scenario(&text) {
-        Ok((run, _)) => of_run(&run),
-        Err(_) if program(&text).is_ok() => Kind::Lab,
-        Err(_) => match Kind::of(argument, &text) {
+/// Returns the kind of a file's text.
+fn kind_of(path: &str, text: &str) -> Kind {
+    match scenario(text) {
+        Ok((run, _)) => kind_of_run(&run),
+        Err(_) if program(text).is_ok() => Kind::Lab,
+        Err(_) => match Kind::of(path, text) {
             // No other input is YAML, so the reader of sagas has the most useful error.
-            Kind::Unknown if folder::has_extension(Path::new(argument), &["yaml", "yml"]) => {
+            Kind::Unknown if folder::has_extension(Path::new(path), &["yaml", "yml"]) => {
                 Kind::SagaDefinition
             }
             kind => kind,
@@ -236,24 +259,15 @@ pub(crate) fn identify(argument: &str) -> Kind {
     }
 }
 
+fn kind_of_run(run: &Scenario) -> Kind {
+    if run.design().is_some() { Kind::Design } else { Kind::Scenario }
+}
+
 /// Returns the error that [`run_or_protocol`] would, but prints none of its warnings.
 pub(crate) fn verify(argument: &str) -> Result<(), Problem> {
     let is_valid_file =
         is_path(argument) && file::text(argument).is_ok_and(|text| scenario(&text).is_ok());
     if is_valid_file { Ok(()) } else { run_or_protocol(argument).map(drop) }
-}
-
-/// Returns whether a file that resembles a scenario is one. Other JSON can have a key `protocol`
-/// too.
-pub(crate) fn is_meant_as_scenario(path: &str) -> bool {
-    let is_other_json =
-        |text: String| text.trim_start().starts_with('{') && !text.contains("\"coordinator\"");
-    !file::text(path).is_ok_and(is_other_json)
-}
-
-/// Returns whether a file has a Markdown fence, but too much else for its input to be clear.
-pub(crate) fn has_unclear_fence(path: &str) -> bool {
-    file::text(path).is_ok_and(|text| FenceError::of(&text).is_some())
 }
 
 /// Parses a scenario file, and also returns the settings that it gives twice.

@@ -1,5 +1,7 @@
 //! The report of a check with several inputs.
 
+mod skipped;
+
 use serde::Serialize;
 use serde_json::Value;
 
@@ -8,6 +10,7 @@ use crate::{
     args::check::Checker,
     verdict::{self, CheckVerdict, Outcome},
 };
+pub(crate) use skipped::SkippedFiles;
 
 /// The result for one input.
 #[derive(Serialize)]
@@ -31,6 +34,8 @@ pub(crate) struct Entry {
 #[derive(Serialize)]
 struct Files<'a> {
     files: &'a [Entry],
+    #[serde(flatten)]
+    skipped: &'a SkippedFiles,
 }
 
 impl Entry {
@@ -86,29 +91,32 @@ impl Entry {
 }
 
 /// Returns the report of all inputs, with the most serious verdict and exit status.
-pub(crate) fn answer(entries: &[Entry], as_json: bool) -> Answer {
-    let verdict = most_serious(entries);
+pub(crate) fn answer(entries: &[Entry], skipped: &SkippedFiles, as_json: bool) -> Answer {
+    let verdict = most_serious(entries, skipped);
     let by_seriousness = [Status::BadInput, Status::Failed, Status::Inconclusive, Status::Fine];
-    let occurs = |status: &Status| entries.iter().any(|entry| entry.status == *status);
+    let occurs = |status: &Status| {
+        skipped.verdict().status() == *status || entries.iter().any(|entry| entry.status == *status)
+    };
     let status = by_seriousness.into_iter().find(occurs).unwrap_or(Status::BadInput);
 
     let text = if as_json {
-        verdict::json(verdict, Files { files: entries })
+        verdict::json(verdict, Files { files: entries, skipped })
     } else {
-        printable(&reports(entries, verdict))
+        printable(&reports(entries, skipped, verdict))
     };
     Answer { text, note: None, status }
 }
 
 /// Returns `None` instead of a pass if a search has only answered whether its goal is reachable.
-fn most_serious(entries: &[Entry]) -> Option<CheckVerdict> {
-    let verdict = entries.iter().filter_map(|entry| entry.verdict).max()?;
+fn most_serious(entries: &[Entry], skipped: &SkippedFiles) -> Option<CheckVerdict> {
+    let verdict =
+        entries.iter().filter_map(|entry| entry.verdict).fold(skipped.verdict(), Ord::max);
     let all_have_one = entries.iter().all(|entry| entry.verdict.is_some());
     (all_have_one || verdict.status() != Status::Fine).then_some(verdict)
 }
 
-/// Formats the totals, and then the report of each input. Those that pass come last.
-fn reports(entries: &[Entry], verdict: Option<CheckVerdict>) -> String {
+/// Formats the totals, the skipped files, and then the report of each input. Those that pass come last.
+fn reports(entries: &[Entry], skipped: &SkippedFiles, verdict: Option<CheckVerdict>) -> String {
     let groups = [
         (Some(Status::Failed), "failed"),
         (Some(Status::BadInput), "with errors"),
@@ -128,5 +136,12 @@ fn reports(entries: &[Entry], verdict: Option<CheckVerdict>) -> String {
     let noun = if entries.len() == 1 { "file" } else { "files" };
     let totals = format!("Checked {} {noun}: {}.\n", entries.len(), totals.join(", "));
     let headline = verdict.map_or_else(|| totals.clone(), |verdict| verdict.headline(&totals));
-    headline + &texts.concat()
+    let rejection = if skipped.verdict() == CheckVerdict::RejectedCaveat {
+        "With --strict, a check passes only if it has no caveat.\n"
+    } else {
+        ""
+    };
+    let caveat = skipped.text();
+    let gap = if caveat.is_empty() { "" } else { "\n" };
+    [&headline, rejection, gap, &caveat, &texts.concat()].concat()
 }

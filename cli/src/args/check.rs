@@ -5,7 +5,7 @@
 
 use clap::{Arg, ArgMatches, Args as Arguments, Command, Error, FromArgMatches};
 
-use super::{design, heading, lab, saga, search};
+use super::{design, folders::Folders, heading, lab, saga, search};
 use crate::{answer::Problem, usage};
 
 /// The part of Coordinator that checks one kind of input.
@@ -63,6 +63,8 @@ pub(crate) struct Check {
     // The flag is parsed so that the command can name the one that runs code.
     #[arg(long, hide = true)]
     pub(crate) exec: bool,
+    #[command(flatten)]
+    pub(crate) folders: Folders,
     #[command(flatten)]
     pub(crate) flags: AllFlags,
 }

@@ -46,6 +46,11 @@ impl Given {
         self.flags.iter().any(|flag| flag.name == name)
     }
 
+    /// Returns the value of the flag with this long name, if it was given.
+    pub(crate) fn value(&self, name: &str) -> Option<&str> {
+        self.flags.iter().find(|flag| flag.name == name)?.value.as_deref()
+    }
+
     /// Returns the long names of the flags, except those that every command has.
     pub(crate) fn own_flags(&self) -> impl Iterator<Item = &str> {
         self.flags.iter().filter(|flag| !flag.is_global).map(|flag| &*flag.name)

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args as Arguments, Subcommand, ValueHint, value_parser};
 
-use super::{heading, number, search::MEMORY};
+use super::{folders::Folders, heading, number, search::MEMORY};
 use crate::help::{Topic, text};
 
 /// The default of both bounds on failures.
@@ -127,7 +127,7 @@ pub(crate) struct Check {
     #[arg(last = true, value_name = "COMMAND", value_hint = ValueHint::CommandWithArguments)]
     pub(crate) command: Vec<String>,
     /// Checks a saga in code, by running COMMAND.
-    #[arg(long, conflicts_with_all = ["machine", "assumptions", "save_assumptions"])]
+    #[arg(long, conflicts_with_all = ["machine", "assumptions", "save_assumptions", "exclude"])]
     #[arg(help_heading = heading::CODE)]
     pub(crate) exec: bool,
     /// The time that COMMAND may take.
@@ -135,6 +135,8 @@ pub(crate) struct Check {
     #[arg(value_parser = value_parser!(u16).range(1..))]
     #[arg(help_heading = heading::CODE, hide_short_help = true)]
     pub(crate) exec_timeout: u16,
+    #[command(flatten)]
+    pub(crate) folders: Folders,
     #[command(flatten)]
     pub(crate) flags: CheckFlags,
 }

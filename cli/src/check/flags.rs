@@ -14,7 +14,9 @@ pub(super) fn require_applicable(
     checker: Checker,
     name: Option<&str>,
 ) -> Result<(), Problem> {
-    let Some(flag) = given.own_flags().find(|flag| !checker.has_flag(flag)) else { return Ok(()) };
+    // `--exclude` chooses the inputs, and so belongs to no checker.
+    let is_foreign = |flag: &&str| *flag != "exclude" && !checker.has_flag(flag);
+    let Some(flag) = given.own_flags().find(is_foreign) else { return Ok(()) };
 
     let input = match checker {
         Checker::Protocol => "a protocol",

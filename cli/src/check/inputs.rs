@@ -1,14 +1,22 @@
 //! Finds the inputs that the arguments of `check` name, and the checker of each.
 
-use std::{collections::BTreeSet, path::Path};
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 
 use coordinator_input::Kind;
 
 use crate::{
-    answer::{Problem, warn},
+    answer::Problem,
     args::{Given, check::Checker},
-    input::{self, folder},
+    input::{
+        self, BUILT_IN,
+        classify::Wanted,
+        folder::{self, Search},
+    },
     saga::files::{self, Found},
+    several::SkippedFiles,
 };
 
 /// An argument that is not a folder, or a file in a folder.
@@ -43,46 +51,56 @@ impl Input {
 pub(super) struct Inputs {
     pub(super) sagas: Vec<Found>,
     pub(super) others: Vec<Input>,
+    pub(super) skipped: SkippedFiles,
 }
 
 impl Inputs {
     /// Returns each input once, in the order of the arguments and then of the names in each folder.
-    pub(super) fn find(arguments: &[String], given: &Given) -> Result<Self, Problem> {
-        let mut others = Vec::new();
-        let mut saga_paths = Vec::new();
-        let mut folders_with_others = Vec::new();
+    pub(super) fn find(
+        arguments: &[String],
+        search: &Search,
+        given: &Given,
+    ) -> Result<Self, Problem> {
+        let (mut sagas, mut others, mut look_alikes) = (Vec::new(), Vec::new(), Vec::new());
         for argument in arguments {
-            let found;
-            if is_folder(argument) {
-                found = in_folder(Path::new(argument))?;
-                if !found.is_empty() {
-                    folders_with_others.push(Path::new(argument));
+            let path = Path::new(argument);
+            let found = if is_folder(argument) {
+                let listing = search.list(path)?;
+                if listing.inputs.is_empty() {
+                    sagas.push(Found::failed(path, nothing_in(path)));
                 }
-                saga_paths.push(argument.clone());
+                look_alikes.extend(listing.look_alikes);
+                listing.inputs
             } else {
-                found = vec![(argument.clone(), input::identify(argument))];
-            }
+                vec![Ok((path.into(), input::identify(argument)))]
+            };
 
-            for (name, kind) in found {
-                match kind {
-                    Kind::SagaDefinition => saga_paths.push(name),
-                    kind => others.push(Input::of_kind(&name, kind, given)),
+            for input in found {
+                match input {
+                    Ok((path, Kind::SagaDefinition)) => sagas.push(Found::file(&path)),
+                    Ok((path, kind)) => {
+                        others.push(Input::of_kind(&path.to_string_lossy(), kind, given));
+                    }
+                    Err(unreadable) => sagas.push(Found::unreadable(&unreadable)),
                 }
             }
         }
 
         // A pattern such as `*.yaml` lists a saga's assumptions beside it.
+        let saga_paths: Vec<String> = sagas.iter().map(|saga| saga.path.clone()).collect();
         others.retain(|input| !files::is_assumptions_of(&saga_paths, &input.argument));
+        sagas.retain(|saga| !files::is_assumptions_of(&saga_paths, &saga.path));
 
         let mut seen = BTreeSet::new();
         others.retain(|input| seen.insert(folder::identity(Path::new(&input.argument))));
-        let if_empty =
-            |folder: &Path| (!folders_with_others.contains(&folder)).then(|| nothing_in(folder));
-        let mut sagas = files::find(&saga_paths, if_empty)?;
         sagas.retain(|saga| !seen.contains(&folder::identity(Path::new(&saga.path))));
-
+        let sagas = files::connected(sagas, arguments)?;
         folder::require_few(sagas.len() + others.len())?;
-        Ok(Self { sagas, others })
+
+        let script = given.value("script").map(PathBuf::from);
+        let covered = files::covered(&sagas).chain(seen).chain(script);
+        let skipped = SkippedFiles::new(look_alikes, covered, given.has("strict"));
+        Ok(Self { sagas, others, skipped })
     }
 
     /// Returns the name and the checker of each input that has one.
@@ -98,33 +116,20 @@ pub(super) fn is_folder(argument: &str) -> bool {
     argument != "-" && input::is_path(argument) && Path::new(argument).is_dir()
 }
 
-/// Returns the inputs in a folder that the search for sagas does not find, each with its kind. That
-/// search also reports the paths that cannot be read.
-fn in_folder(folder: &Path) -> Result<Vec<(String, Kind)>, Problem> {
-    let mut found = Vec::new();
-    for path in folder::files(folder)?.into_iter().flatten() {
-        if !folder::has_extension(&path, &["design", "lab", "txt", "json"]) {
-            continue;
-        }
-
-        let name = path.display().to_string();
-        let kind = input::identify(&name);
-        let is_checked = match kind {
-            _ if folder::has_extension(&path, &["design", "lab"]) => true,
-            Kind::Design | Kind::Lab => true,
-            Kind::Scenario => input::is_meant_as_scenario(&name),
-            Kind::SagaDefinition => folder::has_extension(&path, &["txt"]),
-            _ => false,
-        };
-
-        if is_checked {
-            found.push((name, kind));
-            folder::require_few(found.len())?;
-        } else if matches!(kind, Kind::Scenario | Kind::Script) || input::has_unclear_fence(&name) {
-            warn(format_args!("skipped `{name}`, which may be an input: name it to find out"));
-        }
+/// Fails if a built-in name would hide a file or a folder that the user may mean.
+pub(super) fn require_unambiguous(argument: &str) -> Result<(), Problem> {
+    let path = Path::new(argument);
+    if !input::is_built_in(argument)
+        || !Search::new(Wanted::Everything, &[]).finds_anything(path)?
+    {
+        return Ok(());
     }
-    Ok(found)
+
+    let noun = if path.is_dir() { "folder" } else { "file" };
+    Err(Problem::new(format_args!(
+        "`{argument}` is both a built-in name and a {noun} to check: write `./{argument}` for the {noun}, \
+         or `{BUILT_IN}{argument}` for the built-in one"
+    )))
 }
 
 fn nothing_in(folder: &Path) -> String {

@@ -1,13 +1,15 @@
-//! Lists the files in a folder.
+//! Searches a folder for inputs.
 
 use std::{
     fs,
     path::{Path, PathBuf},
 };
 
+use coordinator_input::Kind;
 use walkdir::{DirEntry, WalkDir};
 
-use crate::answer::Problem;
+use super::classify::{Class, Doubt, Wanted, classify};
+use crate::answer::{Problem, warn};
 
 /// The maximum number of inputs in one check.
 const MAX_INPUTS: usize = 1_000;
@@ -20,34 +22,104 @@ pub(crate) struct Unreadable {
     pub(crate) why: String,
 }
 
-/// Returns the files below a folder, in the order of their names. Hidden folders, `node_modules`,
-/// links to folders and special files are left out.
-pub(crate) fn files(folder: &Path) -> Result<Vec<Result<PathBuf, Unreadable>>, Problem> {
-    let walk = WalkDir::new(folder).min_depth(1).sort_by_file_name().into_iter();
-    let mut files = Vec::new();
-    for (index, entry) in walk.filter_entry(|entry| !is_ignored(entry)).enumerate() {
-        if index == MAX_ENTRIES {
-            return Err(Problem::new(format_args!(
-                "`{}` has more than {MAX_ENTRIES} files: name the folders that hold the files to check",
-                folder.display()
-            )));
-        }
+/// A file that is skipped although it may be an input.
+pub(crate) struct LookAlike {
+    pub(crate) path: PathBuf,
+    pub(crate) doubt: Doubt,
+}
 
-        match entry {
-            // Reading a pipe would wait for its writer. A broken link stays, so that the check
-            // reports it.
-            Ok(entry) if fs::metadata(entry.path()).is_ok_and(|it| !it.is_file()) => {}
-            Ok(entry) => {
-                let path = entry.path();
-                files.push(Ok(path.strip_prefix(".").unwrap_or(path).into()));
+/// The files of a folder that concern a check, in the order of their names.
+#[derive(Default)]
+pub(crate) struct Listing {
+    pub(crate) inputs: Vec<Result<(PathBuf, Kind), Unreadable>>,
+    pub(crate) look_alikes: Vec<LookAlike>,
+}
+
+/// The way in which one command searches its folders.
+pub(crate) struct Search {
+    wanted: Wanted,
+    /// The [`identity`] of each file and folder that `--exclude` names.
+    excluded: Vec<PathBuf>,
+}
+
+impl Search {
+    /// Prepares a search. An excluded path may be missing, as the output of a build often is.
+    pub(crate) fn new(wanted: Wanted, excluded: &[PathBuf]) -> Self {
+        for path in excluded.iter().filter(|path| path.symlink_metadata().is_err()) {
+            warn(format_args!(
+                "`{}` does not exist, so it excludes nothing: give --exclude a path from the current folder, \
+                 not a pattern",
+                path.display()
+            ));
+        }
+        Self { wanted, excluded: excluded.iter().map(|path| identity(path)).collect() }
+    }
+
+    /// Classifies the files below a folder.
+    pub(crate) fn list(&self, folder: &Path) -> Result<Listing, Problem> {
+        let mut listing = Listing::default();
+        for file in self.files(folder)? {
+            match file.map(|path| (classify(&path, self.wanted), path)) {
+                Ok((Class::Input(kind), path)) => listing.inputs.push(Ok((path, kind))),
+                Ok((Class::LookAlike(doubt), path)) => {
+                    listing.look_alikes.push(LookAlike { path, doubt });
+                }
+                Ok((Class::Unrelated, _)) => {}
+                Err(unreadable) => listing.inputs.push(Err(unreadable)),
             }
-            Err(error) => {
-                let why = error.io_error().map_or_else(|| error.to_string(), ToString::to_string);
-                files.push(Err(Unreadable { path: error.path().unwrap_or(folder).into(), why }));
+            require_few(listing.inputs.len())?;
+        }
+        Ok(listing)
+    }
+
+    /// Returns whether a path is a file that may be an input, or a folder with such a file.
+    pub(crate) fn finds_anything(&self, path: &Path) -> Result<bool, Problem> {
+        if !path.is_dir() {
+            return Ok(path.is_file() && classify(path, self.wanted) != Class::Unrelated);
+        }
+        let Listing { inputs, look_alikes } = self.list(path)?;
+        Ok(!inputs.is_empty() || !look_alikes.is_empty())
+    }
+
+    /// Returns the files below a folder, in the order of their names. Excluded paths, hidden
+    /// folders, `node_modules`, links to folders and special files are left out.
+    fn files(&self, folder: &Path) -> Result<Vec<Result<PathBuf, Unreadable>>, Problem> {
+        let walk = WalkDir::new(folder).min_depth(1).sort_by_file_name().into_iter();
+        let walk = walk.filter_entry(|entry| !is_ignored(entry) && !self.excludes(entry));
+
+        let mut files = Vec::new();
+        for (index, entry) in walk.enumerate() {
+            if index == MAX_ENTRIES {
+                return Err(Problem::new(format_args!(
+                    "`{}` has more than {MAX_ENTRIES} files: name the folders that hold the files to check",
+                    folder.display()
+                )));
+            }
+
+            match entry {
+                // Reading a pipe would wait for its writer. A broken link stays, so that the check
+                // reports it.
+                Ok(entry) if fs::metadata(entry.path()).is_ok_and(|it| !it.is_file()) => {}
+                Ok(entry) => {
+                    let path = entry.path();
+                    files.push(Ok(path.strip_prefix(".").unwrap_or(path).into()));
+                }
+                Err(error) => {
+                    let why =
+                        error.io_error().map_or_else(|| error.to_string(), ToString::to_string);
+                    files
+                        .push(Err(Unreadable { path: error.path().unwrap_or(folder).into(), why }));
+                }
             }
         }
+        Ok(files)
     }
-    Ok(files)
+
+    fn excludes(&self, entry: &DirEntry) -> bool {
+        // The names are compared first, because resolving every path would be slow.
+        let mut namesakes = self.excluded.iter().filter(|it| it.ends_with(entry.file_name()));
+        namesakes.any(|path| *path == identity(entry.path()))
+    }
 }
 
 fn is_ignored(entry: &DirEntry) -> bool {

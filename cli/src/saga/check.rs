@@ -6,8 +6,6 @@ mod json;
 mod save;
 pub(super) mod several;
 
-use std::path::Path;
-
 use coordinator_core::simulate::workflow_scenario;
 use coordinator_saga::{Checker, Document, Review, SarifLog, Settings, suggest_fixes};
 
@@ -42,10 +40,15 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
         return code::check(args, base);
     }
     let paths = [&args.paths[..], &args.command].concat();
-    match &paths[..] {
-        [file] if file == "-" || !Path::new(file).is_dir() => one(file, &args.flags, base),
-        _ => several::check(&files::find(&paths, files::no_definition)?, &args.flags, base),
+    args.folders.require_folder(paths.iter().any(|path| files::is_folder(path)))?;
+    if let [file] = &paths[..]
+        && !files::is_folder(file)
+    {
+        return one(file, &args.flags, base);
     }
+
+    let (found, skipped_files) = files::find(&paths, args)?;
+    several::check(&found, &skipped_files, &args.flags, base)
 }
 
 /// Checks the definitions in one file.
@@ -162,6 +165,10 @@ fn text<'a>(checked: &'a Checked<'_>, args: &args::CheckFlags) -> Text<'a> {
 }
 
 fn sarif(outcomes: &[Outcome<'_>]) -> String {
+    sarif_log(outcomes).finish()
+}
+
+fn sarif_log(outcomes: &[Outcome<'_>]) -> SarifLog {
     let mut log = SarifLog::default();
     for (path, outcome) in outcomes {
         match outcome {
@@ -172,7 +179,7 @@ fn sarif(outcomes: &[Outcome<'_>]) -> String {
             Err(failure) => log.add_error(path, None, &failure.error()),
         }
     }
-    log.finish()
+    log
 }
 
 /// Returns the exit status for a definition, whose review already counts an outage as a defect

@@ -7,17 +7,17 @@ use std::{
 
 use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents, decode};
 
-use super::{problem, source::definition, text::plain};
+use super::{problem, source::definition};
 use crate::{
-    answer::{Problem, warn},
+    answer::Problem,
+    args::saga as args,
     input::{
         self,
-        folder::{self, Unreadable, has_extension, identity},
+        classify::Wanted,
+        folder::{self, Search, Unreadable, identity},
     },
+    several::SkippedFiles,
 };
-
-const EXTENSIONS: [&str; 9] =
-    ["json", "jsonc", "yaml", "yml", "asl", "template", "tftpl", "tpl", "tmpl"];
 
 /// A definition to check, or a path that must be reported.
 pub(crate) struct Found {
@@ -34,7 +34,7 @@ pub(crate) struct Found {
 }
 
 impl Found {
-    fn file(path: &Path) -> Self {
+    pub(crate) fn file(path: &Path) -> Self {
         let problem = path.to_str().is_none().then(|| {
             format!("the name of `{}` is not valid Unicode: rename the file", path.display())
         });
@@ -47,32 +47,60 @@ impl Found {
         }
     }
 
-    fn failed(path: &Path, problem: String) -> Self {
+    pub(crate) fn failed(path: &Path, problem: String) -> Self {
         Self { problem: Some(problem), ..Self::file(path) }
+    }
+
+    pub(crate) fn unreadable(Unreadable { path, why }: &Unreadable) -> Self {
+        Self::failed(path, format!("cannot read `{}`: {why}", path.display()))
     }
 }
 
 /// Returns each definition once, in the order of the arguments and then of the names in each
-/// folder.
-///
-/// `if_empty` returns the error for a folder without any definition, or `None` if that is allowed.
-pub(crate) fn find(
+/// folder. Also returns the files that only resemble one.
+pub(super) fn find(
     arguments: &[String],
-    if_empty: impl Fn(&Path) -> Option<String>,
-) -> Result<Vec<Found>, Problem> {
-    let mut found = Vec::new();
+    args: &args::Check,
+) -> Result<(Vec<Found>, SkippedFiles), Problem> {
+    let search = Search::new(Wanted::Sagas, &args.folders.exclude);
+    let (mut found, mut look_alikes) = (Vec::new(), Vec::new());
     for argument in arguments {
         let path = Path::new(argument);
-        if argument != "-" && path.is_dir() {
-            let inside = in_folder(path)?;
-            let problem = inside.is_empty().then(|| if_empty(path)).flatten();
-            found.extend(problem.map(|problem| Found::failed(path, problem)));
-            found.extend(inside);
+        if is_folder(argument) {
+            let listing = search.list(path)?;
+            if listing.inputs.is_empty() {
+                found.push(Found::failed(path, no_definition(path)));
+            }
+            for input in &listing.inputs {
+                found.push(input.as_ref().map_or_else(Found::unreadable, |it| Found::file(&it.0)));
+            }
+            look_alikes.extend(listing.look_alikes);
         } else if !is_assumptions_of(arguments, argument) {
             found.push(Found::file(path));
         }
     }
 
+    let found = connected(found, arguments)?;
+    let skipped = SkippedFiles::new(look_alikes, covered(&found), args.flags.bounds.strict);
+    Ok((found, skipped))
+}
+
+pub(super) fn is_folder(argument: &str) -> bool {
+    argument != "-" && Path::new(argument).is_dir()
+}
+
+/// Returns the paths of some definitions and of the files that they refer to. A template reports
+/// such a file itself if it is not checked.
+pub(crate) fn covered(found: &[Found]) -> impl Iterator<Item = PathBuf> {
+    found.iter().flat_map(|file| with_definitions(&file.path))
+}
+
+/// Removes the repeated definitions, marks those that an argument names, and connects templates to
+/// their definitions.
+pub(crate) fn connected(
+    mut found: Vec<Found>,
+    arguments: &[String],
+) -> Result<Vec<Found>, Problem> {
     let mut seen = BTreeSet::new();
     found.retain(|it| seen.insert(identity(Path::new(&it.path))));
     folder::require_few(found.len())?;
@@ -111,49 +139,9 @@ pub(crate) fn is_assumptions_of(arguments: &[String], path: &str) -> bool {
         .is_some_and(|it| arguments.iter().any(|other| other == it))
 }
 
-/// Returns the error of `saga check` for a folder without any definition.
-#[expect(clippy::unnecessary_wraps, reason = "it is an argument of `find`")]
-pub(super) fn no_definition(folder: &Path) -> Option<String> {
+fn no_definition(folder: &Path) -> String {
     let advice = "expected a YAML or JSON file with a saga or a state machine";
-    Some(format!("found no definition in `{}`: {advice}", folder.display()))
-}
-
-fn in_folder(folder: &Path) -> Result<Vec<Found>, Problem> {
-    let mut found = Vec::new();
-    for file in folder::files(folder)? {
-        match file {
-            Ok(path) => found.extend(is_definition(&path).then(|| Found::file(&path))),
-            Err(Unreadable { path, why }) => {
-                found
-                    .push(Found::failed(&path, format!("cannot read `{}`: {why}", path.display())));
-            }
-        }
-        folder::require_few(found.len())?;
-    }
-    Ok(found)
-}
-
-/// Returns whether a file in a folder is to be checked. One that cannot be read is, so that the
-/// check reports it.
-fn is_definition(path: &Path) -> bool {
-    let name = path.to_string_lossy();
-    if !has_extension(path, &EXTENSIONS) || name.ends_with(Assumptions::SUFFIX) {
-        return false;
-    }
-
-    let is_declared = has_extension(&path.with_extension(""), &["saga", "asl"])
-        || has_extension(path, &["asl"])
-        || Path::new(&format!("{name}{}", Assumptions::SUFFIX)).exists();
-    is_declared
-        || match contents_of(&name) {
-            Some(Contents::Other) => false,
-            Some(Contents::Embedded) => {
-                let reason = "seems to contain a state machine, but has an unknown format";
-                warn(format_args!("skipped `{}`, which {reason}", plain(&name)));
-                false
-            }
-            _ => true,
-        }
+    format!("found no definition in `{}`: {advice}", folder.display())
 }
 
 fn contents_of(path: &str) -> Option<Contents> {

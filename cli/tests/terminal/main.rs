@@ -12,6 +12,7 @@ mod dispatch;
 mod explain;
 mod export;
 mod fault_sentences;
+mod folders;
 mod heard;
 mod help;
 mod kits;

@@ -12,10 +12,10 @@ use crate::{
 const SCENARIO: &str = "protocol: 2pc\nparticipants: 1\n";
 
 /// A folder with the given files, in which commands run.
-struct Project(TempDir);
+pub(crate) struct Project(TempDir);
 
 impl Project {
-    fn new(files: &[(&str, &str)]) -> Self {
+    pub(crate) fn new(files: &[(&str, &str)]) -> Self {
         let folder = tempfile::tempdir().expect("the folder is created");
         for (name, text) in files {
             let path = folder.path().join(name);
@@ -25,7 +25,7 @@ impl Project {
         Self(folder)
     }
 
-    fn run(&self, line: &str) -> Heard {
+    pub(crate) fn run(&self, line: &str) -> Heard {
         program().current_dir(&self.0).args(line.split(' ')).output().expect(line).into()
     }
 }
@@ -126,8 +126,8 @@ fn a_folder_hides_no_file_that_fails_when_it_is_named() {
 
     let heard = project.run("check .").exits(1);
     assert!(heard.out.contains("saga.txt"), "{}", heard.out);
-    for skipped in ["skipped `chat.txt`", "skipped `typo.json`"] {
-        assert!(heard.err.contains(skipped), "{}", heard.err);
+    for skipped in ["\n  chat.txt: ", "\n  typo.json: "] {
+        assert!(heard.out.contains(skipped), "{}", heard.out);
     }
     project.run("check chat.txt").is_refused_with(&["line 1 may be part of the input"]);
 }

@@ -11,6 +11,7 @@ use serde::Serialize;
 use super::{Outcome, several::Skipped, verdict_of};
 use crate::{
     saga::source::Failure,
+    several::SkippedFiles,
     verdict::{self, CheckVerdict},
 };
 
@@ -19,6 +20,8 @@ struct Files<'a> {
     files: Vec<Entry<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     skipped: Option<&'a [Skipped<'a>]>,
+    #[serde(flatten)]
+    skipped_files: &'a SkippedFiles,
 }
 
 #[derive(Serialize)]
@@ -85,8 +88,10 @@ pub(super) fn several(
     outcomes: &[Outcome<'_>],
     verdict: CheckVerdict,
     skipped: Option<&[Skipped<'_>]>,
+    skipped_files: &SkippedFiles,
 ) -> String {
-    verdict::json(verdict, Files { files: outcomes.iter().map(file).collect(), skipped })
+    let files = outcomes.iter().map(file).collect();
+    verdict::json(verdict, Files { files, skipped, skipped_files })
 }
 
 fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {

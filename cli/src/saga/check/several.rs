@@ -4,7 +4,7 @@ use coordinator_core::workflow::{Role, Workflow};
 use coordinator_saga::{Format, Machine, Model, Question, TaskRole, without_rollback};
 use serde::Serialize;
 
-use super::{Checked, MEMORY_ADVICE, Outcome, Pending, json, sarif, text, verdict_of};
+use super::{Checked, MEMORY_ADVICE, Outcome, Pending, json, sarif_log, text, verdict_of};
 use crate::{
     answer::{Answer, Problem, note, print, tell},
     args::{check::Checker, saga as args},
@@ -15,7 +15,7 @@ use crate::{
         source::{Failure, SLICE, Source},
         text::{plain, summary},
     },
-    several::Entry,
+    several::{Entry, SkippedFiles},
     verdict::{self, CheckVerdict},
 };
 
@@ -37,13 +37,15 @@ pub(in crate::saga) struct Skipped<'a> {
 /// Checks every definition, even if some are invalid.
 pub(crate) fn check(
     found: &[Found],
+    skipped_files: &SkippedFiles,
     args: &args::CheckFlags,
     base: &BaseUrl,
 ) -> Result<Answer, Problem> {
     reject_flags_for_one_file(args)?;
     if found.iter().all(|file| file.problem.is_some()) {
-        let problems = found.iter().flat_map(|file| &file.problem);
-        return Err(Problem::several(problems.map(|problem| plain(problem))));
+        let problems = found.iter().flat_map(|file| file.problem.clone());
+        let messages = problems.chain(skipped_files.messages());
+        return Err(Problem::several(messages.map(|message| plain(&message))));
     }
 
     let mut outcomes = Vec::new();
@@ -91,7 +93,7 @@ pub(crate) fn check(
 
     let unprinted = reports(&outcomes[printed..], args).collect();
     outcomes.sort_by_cached_key(|(path, _)| found.iter().position(|it| it.path == *path));
-    Ok(answer(&outcomes, unprinted, &skipped, args))
+    Ok(answer(&outcomes, unprinted, &skipped, skipped_files, args))
 }
 
 /// Checks the definitions among inputs of other kinds, to which none of the flags for sagas
@@ -239,18 +241,29 @@ fn answer(
     outcomes: &[Outcome<'_>],
     reports: Vec<String>,
     skipped: &[Skipped<'_>],
+    skipped_files: &SkippedFiles,
     args: &args::CheckFlags,
 ) -> Answer {
-    let verdict = outcomes.iter().map(verdict_of).max().unwrap_or(CheckVerdict::Inconclusive);
+    let worst = outcomes.iter().map(verdict_of).max();
+    let verdict = worst.map_or(CheckVerdict::Inconclusive, |it| it.max(skipped_files.verdict()));
+
     let text = if args.json {
-        json::several(outcomes, verdict, args.only_sagas.then_some(skipped))
+        json::several(outcomes, verdict, args.only_sagas.then_some(skipped), skipped_files)
     } else if args.sarif {
-        // A result for each of them would become an alert.
+        // A result for each of these workflows would become an alert.
         tell(&summary::skipped(skipped));
-        sarif(outcomes)
+        tell(&skipped_files.text());
+
+        let mut log = sarif_log(outcomes);
+        for (path, sentence) in skipped_files.sentences() {
+            log.add_skipped_file(path, &sentence);
+        }
+        log.finish()
     } else {
-        summary::around(outcomes, verdict, reports.into_iter().chain([summary::skipped(skipped)]))
+        let reports = [skipped_files.text()].into_iter().chain(reports);
+        summary::around(outcomes, verdict, reports.chain([summary::skipped(skipped)]))
     };
+
     if outcomes.is_empty() {
         return Answer { text, ..Answer::inconclusive(NOTHING_CHECKED) };
     }
