@@ -115,8 +115,8 @@ pub(crate) fn classify(path: &Path, wanted: Wanted) -> Class {
         Wanted::Everything => other_class(&name, &text, is_text_format),
     };
     match (as_other, as_saga) {
-        (Class::Unrelated, class) | (Class::LookAlike(_), class @ Class::Input(_)) => class,
-        (class, _) => class,
+        (Class::Unrelated, _) | (Class::LookAlike(_), Class::Input(_)) => as_saga,
+        _ => as_other,
     }
 }
 

@@ -21,7 +21,7 @@ struct Files<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     skipped: Option<&'a [Skipped<'a>]>,
     #[serde(flatten)]
-    skipped_files: &'a SkippedFiles,
+    caveat: &'a SkippedFiles,
 }
 
 #[derive(Serialize)]
@@ -91,7 +91,7 @@ pub(super) fn several(
     skipped_files: &SkippedFiles,
 ) -> String {
     let files = outcomes.iter().map(file).collect();
-    verdict::json(verdict, Files { files, skipped, skipped_files })
+    verdict::json(verdict, Files { files, skipped, caveat: skipped_files })
 }
 
 fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {

@@ -43,7 +43,7 @@ pub(crate) fn check(
 ) -> Result<Answer, Problem> {
     reject_flags_for_one_file(args)?;
     if found.iter().all(|file| file.problem.is_some()) {
-        let problems = found.iter().flat_map(|file| file.problem.clone());
+        let problems = found.iter().filter_map(|file| file.problem.clone());
         let messages = problems.chain(skipped_files.messages());
         return Err(Problem::several(messages.map(|message| plain(&message))));
     }
