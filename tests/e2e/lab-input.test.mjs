@@ -66,6 +66,22 @@ suite('input in the wrong place or form', (test) => {
     await failures(page).getByRole('row', { name: /cards\.charge/ }).first().waitFor();
   }, STILL);
 
+  test('the editors name the lines outside a fence that they ignore', async ({ page, open }) => {
+    const notice = page.getByRole('alert').filter({ hasText: 'outside the Markdown fence' });
+    await open('lab.html#/design/inbox-marks-first');
+    await select(page, 0, (await source(page)).length);
+    await paste(editor(page), `Here it is:\n${fenced(DESIGN)}`);
+    await notice.getByText(/^In the pasted text, the editor ignored line 1, which/).waitFor();
+    await notice.getByRole('button', { name: 'Close' }).click();
+    await notice.waitFor({ state: 'detached' });
+
+    await open(SAGA);
+    const saga = 'version: 1\nsteps:\n  ReserveBike: { compensation: ReleaseBike }';
+    await paste(page.getByLabel(/^Paste a Step Functions/), `${fenced(saga)}\n  UnlockBike:`);
+    await showsSource(page, `\n${saga}\n\n`);
+    await notice.getByText(/ignored line 6, which/).waitFor();
+  }, STILL);
+
   test('Compare and an embed lead from the run of a Lab program to the Lab', async ({ page, open }) => {
     await open('lab.html#/lab/');
     const [, code] = (await sharedLink(page, /opens this program/)).split('#/lab/');

@@ -29,7 +29,7 @@ use crate::{
     run::model::labels,
     widgets::elsewhere,
 };
-use sorting::{Extent, Misplaced, cleaned, misplaced, repaired};
+use sorting::{Extent, Misplaced, cleaned, ignored_lines, misplaced, repaired};
 
 thread_local! {
     /// The mounted [`Intake`], for the controls that are outside it.
@@ -54,41 +54,55 @@ pub(crate) struct IntakeProps {
 #[component]
 pub(crate) fn Intake(props: &IntakeProps) -> Html {
     let (found, worker) = (use_state(|| None), use_worker());
+    let ignored = use_state_eq(|| None);
     let receiver = Receiver {
         home: props.home,
         on_open: props.on_open.clone(),
         send: props.send.clone(),
         set_found: found.setter(),
+        set_ignored: ignored.setter(),
     };
     let mounted = receiver.clone();
     use_effect_with((), move |()| mounted.mount());
     let repair = use_memo((props.home, props.invalid.clone()), |(home, text)| {
         let text = text.clone()?;
         let clean = repaired(*home, &text);
+        let set_ignored = ignored.setter();
         (clean != *text).then(|| {
-            Callback::from(move |_: MouseEvent| code_editor::replace(&text, 0..text.len(), &clean))
+            Callback::from(move |_: MouseEvent| {
+                set_ignored.set(ignored_lines("", &text, &clean));
+                code_editor::replace(&text, 0..text.len(), &clean);
+            })
         })
     });
 
-    let set_found = found.setter();
+    let (set_found, set_ignored) = (found.setter(), ignored.setter());
     html! {
-        if let Some(found) = &*found {
-            <div class="told lab-intake" role="alert">
-                <p>{ sentence(found) }</p>
-                { button(found, &worker, &props.send) }
-                if props.home.is_some() {
-                    <button type="button" onclick={receiver.keeping(found.clone())}>{ "Use it here anyway" }</button>
-                }
-                <button type="button" onclick={move |_| set_found.set(None)}>{ "Close" }</button>
-            </div>
-        } else if let Some(error) = props.invalid.as_deref().and_then(FenceError::of) {
-            { banner(&labels::sentence(&error.to_string()), Html::default()) }
-        } else if let Some(onclick) = (*repair).clone() {
-            { banner(
-                "The text has a Markdown fence or invisible characters, which may be the cause of the error.",
-                html! { <button type="button" {onclick}>{ "Remove them" }</button> },
-            ) }
-        }
+        <>
+            if let Some(words) = (*ignored).clone() {
+                <div class="told lab-intake" role="alert">
+                    <p>{ words }</p>
+                    <button type="button" onclick={move |_| set_ignored.set(None)}>{ "Close" }</button>
+                </div>
+            }
+            if let Some(found) = &*found {
+                <div class="told lab-intake" role="alert">
+                    <p>{ sentence(found) }</p>
+                    { button(found, &worker, &props.send) }
+                    if props.home.is_some() {
+                        <button type="button" onclick={receiver.keeping(found.clone())}>{ "Use it here anyway" }</button>
+                    }
+                    <button type="button" onclick={move |_| set_found.set(None)}>{ "Close" }</button>
+                </div>
+            } else if let Some(error) = props.invalid.as_deref().and_then(FenceError::of) {
+                { banner(&labels::sentence(&error.to_string()), Html::default()) }
+            } else if let Some(onclick) = (*repair).clone() {
+                { banner(
+                    "The text has a Markdown fence or invisible characters, which may be the cause of the error.",
+                    html! { <button type="button" {onclick}>{ "Remove them" }</button> },
+                ) }
+            }
+        </>
     }
 }
 
@@ -132,7 +146,7 @@ pub(crate) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Cal
 /// Returns a whole text in its clean form. If it belongs in another view, shows the notice and
 /// returns `None`.
 pub(crate) fn admit(name: &str, text: &str) -> Option<String> {
-    MOUNTED.with_borrow(Clone::clone)?.admit(name, text, Extent::Whole)
+    MOUNTED.with_borrow(Clone::clone)?.admit_whole(name, text)
 }
 
 /// Reads a file, and opens it if it belongs in the view.
@@ -154,6 +168,8 @@ struct Receiver {
     on_open: Callback<(String, String)>,
     send: Callback<Command>,
     set_found: UseStateSetter<Option<Misplaced>>,
+    /// Sets the notice about the lines that cleaning has removed from the last text.
+    set_ignored: UseStateSetter<Option<String>>,
 }
 
 impl Receiver {
@@ -197,8 +213,15 @@ impl Receiver {
         clean
     }
 
+    /// Like [`Self::admit`], for a text whose clean form replaces the document.
+    fn admit_whole(&self, name: &str, text: &str) -> Option<String> {
+        let clean = self.admit(name, text, Extent::Whole)?;
+        self.set_ignored.set(ignored_lines(name, text, &clean));
+        Some(clean)
+    }
+
     fn open(&self, name: &str, text: &str) {
-        if let Some(clean) = self.admit(name, text, Extent::Whole) {
+        if let Some(clean) = self.admit_whole(name, text) {
             self.on_open.emit((name.into(), clean));
         }
     }
@@ -209,6 +232,7 @@ impl Receiver {
         Callback::from(move |_| {
             self.set_found.set(None);
             let clean = cleaned(self.home, &found.name, &found.text);
+            self.set_ignored.set(ignored_lines(&found.name, &found.text, &clean));
             match found.extent {
                 Extent::Whole => self.on_open.emit((found.name.clone(), clean)),
                 Extent::Fragment => code_editor::replace_selection(&clean),
@@ -261,6 +285,9 @@ impl Receiver {
         let Some(clean) = self.admit("", text, extent) else { return true };
         // A single line may be pasted into a string, where every character counts.
         let is_cleaned = !is_drop && clean != text && (is_whole || text.contains('\n'));
+        if is_cleaned || is_whole {
+            self.set_ignored.set(ignored_lines("", text, &clean));
+        }
         if is_cleaned {
             code_editor::replace_selection(&clean);
         }

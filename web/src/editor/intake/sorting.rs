@@ -1,7 +1,7 @@
 //! Decides whether a text belongs in the open editor, and cleans it if it does.
 
 use coordinator_core::protocol::Program;
-use coordinator_input::{Kind, Language, clean, inside_fence};
+use coordinator_input::{IgnoredLines, Kind, Language, clean, inside_fence};
 use coordinator_worker::input::Destination;
 
 /// A text that belongs in another view.
@@ -73,6 +73,14 @@ pub(super) fn repaired(home: Option<Destination>, text: &str) -> String {
     clean(text, syntax(home, "", text), |_| false).into_owned()
 }
 
+/// Returns the notice about the lines of a text that its `clean` form lacks. `name` is that of its
+/// file, and may be empty.
+pub(super) fn ignored_lines(name: &str, text: &str, clean: &str) -> Option<String> {
+    let ignored = IgnoredLines::of(text).filter(|_| clean != text)?;
+    let place = if name.is_empty() { "the pasted text" } else { name };
+    Some(format!("In {place}, the editor {ignored}. Add any line that belongs to the input."))
+}
+
 /// Returns whether a definition has neither a fence nor an unusual space as its indentation.
 ///
 /// Anywhere else, such a space may belong to a YAML value without quotes. Only the parser knows,
@@ -137,6 +145,16 @@ mod tests {
         assert_eq!(repaired(home, valid), "name: Pay !\nsteps:\n");
         assert_eq!(cleaned(home, "", "steps:\n\u{a0} Pay: {}"), "steps:\n  Pay: {}");
         assert_eq!(cleaned(home, "", "```\nsteps:\n```"), "\nsteps:\n");
+    }
+
+    #[test]
+    fn the_notice_names_the_lines_that_cleaning_has_removed() {
+        let notice = |text: &str| {
+            ignored_lines("a.yaml", text, &cleaned(Some(Destination::Saga), "a.yaml", text))
+        };
+        let words = notice("```\nsteps:\n```\n  UnlockBike:\n").unwrap();
+        assert!(words.starts_with("In a.yaml, the editor ignored line 4, which"), "{words}");
+        assert_eq!(notice("```\nsteps:\n```\n"), None);
     }
 
     #[test]

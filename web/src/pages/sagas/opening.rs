@@ -2,7 +2,7 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use coordinator_input::Kind;
+use coordinator_input::{IgnoredLines, Kind};
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast as _;
 use web_sys::{DataTransfer, File, HtmlTextAreaElement};
@@ -59,12 +59,24 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
                 let Some(text) = text else { return };
                 read.borrow_mut().push(Draft::new(&name, &text));
                 if read.borrow().len() == count {
-                    dispatch.emit(opened(&read.take()));
+                    open_drafts(&read.take(), &dispatch);
                 }
             }
             Err(why) => say(&dispatch, &format!("Could not open {name}. {why}")),
         };
         files::read(file, Callback::from(done));
+    }
+}
+
+/// Opens files that have been read, and names the lines of the assumptions that the worker will
+/// ignore.
+fn open_drafts(files: &[Draft], dispatch: &Callback<Action>) {
+    dispatch.emit(opened(files));
+
+    for file in files.iter().filter(|file| file.name.contains(ASSUMPTIONS)) {
+        if let Some(ignored) = IgnoredLines::of(&file.source) {
+            say(dispatch, &format!("In {}, the check {ignored}.", file.name));
+        }
     }
 }
 
