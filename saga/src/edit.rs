@@ -8,7 +8,8 @@ use similar::TextDiff;
 
 use crate::{AssumptionRow, error::printable};
 
-/// An edit that was checked to remove findings without adding a defect or a question.
+/// An edit that was checked to remove findings without adding a defect, a question or a doubt
+/// about the data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Fix {

@@ -6,8 +6,8 @@ mod inputs;
 
 use coordinator_workflow::{Failure, Kind, Origin, State, StateId, Workflow};
 pub(crate) use inputs::{
-    Discarder, discard_note, discarded, empty_output_note, gate_name, gated_reader, starved_at,
-    starved_name, starved_reader,
+    Discarder, discard_note, discarded, empty_output, empty_output_note, ending_name, gate_name,
+    gated_reader, lacking, lacking_note, starved_at, starved_name, starved_reader,
 };
 
 use crate::error::quoted;

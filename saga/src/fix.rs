@@ -6,10 +6,10 @@
 mod loops;
 mod trial;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use similar::TextDiff;
-use trial::{Budget, Trials, Version};
+use trial::{Budget, Trials, Version, explain};
 
 use crate::{Assumptions, Checker, Error, Fix, Review, Settings, review::blame};
 
@@ -42,7 +42,7 @@ pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, revi
         return;
     }
 
-    let mut trials = Trials { saved, settings, budget: SUGGESTING };
+    let mut trials = Trials { saved, settings, budget: SUGGESTING, obstacles: BTreeMap::new() };
     let mut document = None;
     for own in &mut review.machines {
         own.fixes.clear();
@@ -65,6 +65,7 @@ pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, revi
                 own.fixes.push(fix);
             }
         }
+        explain(own, &std::mem::take(&mut trials.obstacles));
     }
 }
 
@@ -93,7 +94,8 @@ pub fn fix_all(
     let document = checker.document().clone();
     let mut fixed = Fixed { source: source.into(), applied: Vec::new(), review: checker.finish() };
 
-    let mut trials = Trials { saved, settings, budget: FIXING };
+    let mut trials = Trials { saved, settings, budget: FIXING, obstacles: BTreeMap::new() };
+    let mut obstacles = Vec::new();
     for (machine, own) in document.machines.iter().zip(&mut fixed.review.machines) {
         let first = if fixed.applied.is_empty() {
             Some(Version::new(source, document.format, machine, own))
@@ -106,12 +108,14 @@ pub fn fix_all(
             let last = trials.fix_repeatedly(first, &mut fixed.applied);
             (fixed.source, *own) = (last.source, last.review);
         }
+        obstacles.push(std::mem::take(&mut trials.obstacles));
     }
 
     // An edit moves the lines of the other state machines.
     if document.machines.len() > 1 && !fixed.applied.is_empty() {
         fixed.review = open(&fixed.source)?.finish();
     }
+    fixed.review.machines.iter_mut().zip(&obstacles).for_each(|(own, met)| explain(own, met));
     Ok(fixed)
 }
 

@@ -8,7 +8,9 @@ use std::collections::BTreeSet;
 use coordinator_workflow::Workflow;
 
 use crate::{
-    Assumptions, Document, Error, Format, MAX_MACHINES, Machine, code, error,
+    Assumptions, Document, Error, Format, MAX_MACHINES, Machine,
+    caveat::Reliance,
+    code, error,
     import::Imported,
     importer::Importer,
     native, readings, seata, step_functions, unsupported,
@@ -26,8 +28,8 @@ const IMPORTERS: &[&dyn Importer] = &[
 ];
 
 /// The answers that lead to each reading of a state machine, the claims that its importer has asked
-/// about, and the importer's warnings.
-pub(crate) type Asked = (Vec<readings::Answers>, BTreeSet<String>, Vec<Error>);
+/// about, the importer's warnings, and its doubts about the data.
+pub(crate) type Asked = (Vec<readings::Answers>, BTreeSet<String>, Vec<Error>, Reliance);
 
 fn detect(root: &Node) -> Option<&'static dyn Importer> {
     IMPORTERS.iter().copied().find(|it| it.detect(root))
@@ -81,8 +83,10 @@ pub(crate) fn read_with_answers(
         return Err(first.error("the file has no state machine"));
     }
 
-    let (mut machines, answers): (Vec<_>, _) =
-        machines.into_iter().map(|it| (it.machine, (it.answers, it.claims, it.warnings))).unzip();
+    let (mut machines, answers): (Vec<_>, _) = machines
+        .into_iter()
+        .map(|it| (it.machine, (it.answers, it.claims, it.warnings, it.reliance)))
+        .unzip();
     check_names(&mut machines)?;
     saved.note_unused(&mut machines);
     Ok((Document { format, machines }, answers))

@@ -6,6 +6,7 @@ use coordinator_workflow::{Definition, Kind, Origin, StateId, TaskId, Workflow};
 
 use crate::{
     Assumptions, Error, Machine, Model, TaskRole,
+    caveat::Reliance,
     encoding::UNCERTAIN,
     privacy::Lowered,
     readings::{self, Answers, Reading, Readings},
@@ -20,11 +21,13 @@ pub(crate) struct Imported {
     pub(crate) claims: BTreeSet<String>,
     /// The problems of the definition that do not affect its model.
     pub(crate) warnings: Vec<Error>,
+    pub(crate) reliance: Reliance,
 }
 
 impl From<Machine> for Imported {
     fn from(machine: Machine) -> Self {
-        Self { machine, answers: Vec::new(), claims: BTreeSet::new(), warnings: Vec::new() }
+        let (answers, claims, warnings, reliance) = Default::default();
+        Self { machine, answers, claims, warnings, reliance }
     }
 }
 
@@ -101,5 +104,5 @@ pub(crate) fn readings(
             Model::Saga(workflow)
         };
     }
-    Imported { machine, answers, claims, warnings: Vec::new() }
+    Imported { answers, claims, ..machine.into() }
 }

@@ -24,6 +24,7 @@
 mod account;
 mod assumptions;
 mod caution;
+mod caveat;
 mod code;
 mod discovery;
 mod edit;
@@ -59,6 +60,7 @@ mod yaml;
 pub use account::{Account, Fate};
 pub use assumptions::{Acceptance, Assumption, AssumptionRow, Assumptions, TaskRole};
 pub use caution::Caution;
+pub use caveat::{Caveat, CaveatKind};
 pub use code::{Code, CodeError, MAX_RECORDING};
 pub use coordinator_checker::CheckVerdict;
 pub use coordinator_workflow as workflow;

@@ -6,8 +6,8 @@ mod table;
 use escape::{code_block, prose, text};
 
 use crate::{
-    AcceptedFinding, AssumptionRow, Error, FindingReport, Fix, MachineReview, Question, Review,
-    error::with_visible_direction, table::ManualCheck,
+    AcceptedFinding, AssumptionRow, Caveat, Error, FindingReport, Fix, MachineReview, Question,
+    Review, error::with_visible_direction, table::ManualCheck,
 };
 
 /// Formats a review as GitHub Flavored Markdown. `file` is the name of the definition, and may be
@@ -34,6 +34,7 @@ fn machine(file: &str, review: &MachineReview) -> Vec<String> {
         format!("## {}", text(&review.headline)),
         format!("{}{place}: {}.", text(&report.name), prose(&report.summary)),
     ];
+    blocks.extend(review.assumed_fields.iter().map(|it| format!("{}.", prose(it))));
 
     let mut add = |title: &str, section: Vec<String>| {
         blocks.extend((!section.is_empty()).then(|| format!("### {title}")));
@@ -42,6 +43,8 @@ fn machine(file: &str, review: &MachineReview) -> Vec<String> {
     add("After each failure", review.table.iter().flat_map(table::failures).collect());
     add(ManualCheck::HEADING, table::manual_checks(&review.manual_checks));
     add("Defects", defects(review));
+    add("Caveats", list(review.caveats.iter().map(caveat)));
+    add("Accepted caveats", list(review.accepted_caveats.iter().map(caveat)));
     add("Accepted defects", list(review.accepted.iter().map(accepted)));
     let warnings = review.warnings.iter().map(|warning| format!("{}.", prose(warning)));
     let located = |warning: &Error| format!("{}{}.", prose(&warning.message), line(warning.line));
@@ -75,6 +78,13 @@ fn defects(review: &MachineReview) -> Vec<String> {
 fn accepted(AcceptedFinding { finding, acceptance, .. }: &AcceptedFinding) -> String {
     let label = if acceptance.reason.is_empty() { "" } else { " Reason: " };
     format!("{}{}.{label}{}", prose(&finding.message), line(finding.line), text(&acceptance.reason))
+}
+
+fn caveat(Caveat { line: number, message, fix, acceptance, .. }: &Caveat) -> String {
+    let reason = acceptance.as_ref().map(|it| &it.reason).filter(|it| !it.is_empty());
+    let end =
+        reason.map_or_else(|| format!("{}.", prose(fix)), |it| format!("Reason: {}", text(it)));
+    format!("{}{}. {end}", prose(message), line(*number))
 }
 
 fn finding(noun: &str, number: usize, finding: &FindingReport) -> String {

@@ -14,8 +14,8 @@ use coordinator_workflow::{Bounds, Finding, Search, SearchResult, Workflow};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Acceptance, AssumptionRow, Assumptions, Caution, Code, Document, Error, FindingReport, Fix,
-    Format, Machine, MachineReport, Model, Report, TaskRole, Verdict,
+    Acceptance, AssumptionRow, Assumptions, Caution, Caveat, Code, Document, Error, FindingReport,
+    Fix, Format, Machine, MachineReport, Model, Report, TaskRole, Verdict,
 };
 
 /// The failures that a check tries, and how it judges them.
@@ -84,6 +84,16 @@ pub struct MachineReview {
     /// fail a strict check.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cautions: Vec<Caution>,
+    /// The doubts about a definition and its data. They fail a strict check.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub caveats: Vec<Caveat>,
+    /// The caveats that the user has accepted. They do not fail the check.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accepted_caveats: Vec<Caveat>,
+    /// The sentence that lists the other fields which states read from the input, the context or a
+    /// reply, without a final full stop.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assumed_fields: Option<String>,
     /// Whether the saga passes only because the check is not [strict](Settings::strict): some
     /// reading has an outage that alerts nobody, and that the user has not accepted.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -137,7 +147,7 @@ impl MachineReview {
     /// Returns whether the saga has passed, but would not pass a strict check.
     pub fn has_caveats(&self) -> bool {
         self.report.verdict == Verdict::Passed
-            && (self.has_unwatched_outage || !self.cautions.is_empty())
+            && (self.has_unwatched_outage || !self.cautions.is_empty() || !self.caveats.is_empty())
     }
 
     /// Replaces the findings with the question [whether this is a saga](Question::IS_SAGA), unless
@@ -185,6 +195,7 @@ impl MachineReview {
         Some(Acceptance {
             kind,
             tasks: self.defect_tasks.get(defect)?.clone(),
+            field: None,
             reason: reason.trim().into(),
         })
         .filter(Acceptance::is_specific)

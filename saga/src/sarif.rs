@@ -10,8 +10,8 @@ use rules::Rule;
 use serde_json::{Value, json};
 
 use crate::{
-    AcceptedFinding, Error, FindingReport, MachineReport, MachineReview, Question, Report, Review,
-    Verdict, error::with_visible_direction,
+    AcceptedFinding, Caveat, Error, FindingReport, MachineReport, MachineReview, Question, Report,
+    Review, Verdict, error::with_visible_direction,
 };
 
 const SCHEMA: &str =
@@ -79,6 +79,7 @@ impl SarifLog {
             questions,
             gaps,
             cautions,
+            caveats,
             subjects,
             stopped_early,
             accepted,
@@ -103,6 +104,15 @@ impl SarifLog {
                     &file,
                     Entry { machine: &report.name, subject: &caution.message, ..entry },
                 );
+            }
+
+            for Caveat { line, message, fix, .. } in caveats {
+                let entry = Entry::new(
+                    rules::unchecked_data(),
+                    escape(&format!("{message}. {fix}")),
+                    *line,
+                );
+                self.add(&file, Entry { machine: &report.name, subject: message, ..entry });
             }
 
             self.add_findings(&file, report, subjects);

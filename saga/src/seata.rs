@@ -9,6 +9,7 @@ mod doubts;
 mod expression;
 mod failures;
 mod fix;
+mod inputs;
 mod lower;
 mod parse;
 mod roles;
@@ -169,9 +170,12 @@ fn import(root: &Node, saved: &Assumptions) -> Imported {
     let name = standard.as_ref().ok().and_then(|it| it.get("Name")?.as_str());
     let name = name.unwrap_or("StateMachine");
     match standard.and_then(parse::chart) {
-        Ok(chart) => import::readings((name, root.line), saved, |reading, machine| {
-            model(&chart, saved, reading, machine)
-        }),
+        Ok(chart) => {
+            let imported = import::readings((name, root.line), saved, |reading, machine| {
+                model(&chart, saved, reading, machine)
+            });
+            Imported { reliance: inputs::reliance(&chart), ..imported }
+        }
         Err(error) => Machine::new(name, root.line, Model::Invalid(error)).into(),
     }
 }

@@ -12,8 +12,8 @@ use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limi
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Acceptance, AssumptionRow, Assumptions, Caution, Checker, Error, FindingReport, Format,
-    MachineReview, Question, Settings, Verdict,
+    Acceptance, AssumptionRow, Assumptions, Caution, Caveat, CaveatKind, Checker, Error,
+    FindingReport, Format, MachineReview, Question, Settings, Verdict,
     error::printable,
     review::conclusion::{Conclusion, Coverage},
 };
@@ -50,6 +50,12 @@ pub struct Attachment {
     is_pasted: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     cautions: Vec<Caution>,
+    /// The kind and the line of each open caveat. Its text would reveal the definition's data.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    caveats: Vec<(CaveatKind, u32)>,
+    /// The number of caveats, if they were left out for lack of room.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    omitted_caveats: Option<usize>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,6 +98,8 @@ impl Attachment {
             is_abridged: false,
             is_pasted: review.table.as_ref().is_some_and(|table| table.is_pasted),
             cautions: review.cautions.clone(),
+            caveats: review.caveats.iter().map(|it| (it.kind, it.line)).collect(),
+            omitted_caveats: None,
             accepted: review
                 .accepted
                 .iter()
@@ -105,7 +113,7 @@ impl Attachment {
     }
 
     /// Returns the attachment as text for a URL. If that would be too long, it omits the
-    /// assumptions and questions.
+    /// assumptions and questions, and only counts the caveats.
     pub fn encode(&self) -> String {
         let encode = |it: &Self| {
             let json = serde_json::to_vec(it).ok().filter(|it| it.len() <= MAX_JSON)?;
@@ -119,6 +127,8 @@ impl Attachment {
             accepted: Vec::new(),
             answers: Vec::new(),
             questions: Vec::new(),
+            caveats: Vec::new(),
+            omitted_caveats: self.omitted_caveats.or(Some(self.caveats.len()).filter(|it| *it > 0)),
             ..without_rows()
         };
 
@@ -184,6 +194,10 @@ impl Attachment {
         review.cautions.retain(|found| self.cautions.iter().all(|own| own.line != found.line));
         review.cautions.splice(..0, self.cautions.iter().cloned());
         crate::review::table::manual::add_cautions(review);
+
+        let caveats =
+            self.caveats.iter().map(|&(kind, line)| Caveat::new(kind, line, kind.texts()[0]));
+        review.caveats = caveats.chain(self.omitted_caveats.map(Caveat::omitted)).collect();
 
         let notes = &mut review.report.bounds;
         notes.extend(self.is_abridged.then(|| "The link had no room for the assumptions".into()));

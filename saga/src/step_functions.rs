@@ -1,9 +1,11 @@
 //! Imports AWS Step Functions definitions, which are written in the Amazon States Language.
 //!
 //! `template` finds the definitions in a file, `parse` validates each, and `data` follows the
-//! values that it sets. For each reading, `roles` and `waits` then infer what its tasks do, and
-//! `lower` translates it into the workflow model.
+//! values that it reads and sets. For each reading, `roles` and `waits` then infer what its tasks
+//! do, `lower` translates it into the workflow model, and `caveats` judges the reads that are not
+//! established.
 
+mod caveats;
 mod choices;
 mod data;
 mod deployment;
@@ -17,6 +19,7 @@ mod lower;
 mod parse;
 mod resource;
 mod roles;
+mod specification;
 mod syntax;
 mod template;
 mod timing;
@@ -30,12 +33,13 @@ use syntax::StateMachine;
 use template::Source;
 use waits::Waits;
 
-use std::collections::BTreeSet;
+use std::{cell::RefCell, collections::BTreeSet};
 
 use coordinator_workflow::{Finding, Workflow};
 
 use crate::{
     Assumptions, Error, Format, MAX_MACHINES, Machine, Model,
+    caveat::Reliance,
     edit::{Case, Change, Hazard},
     import::{self, Imported},
     importer::{Importer, requirement_fix},
@@ -94,9 +98,11 @@ fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
 
 fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imported, Error> {
     let mut common = Vec::new();
-    let (machine, inputs) = state_machine(root, source, saved, &mut common)?;
+    let Analysed { machine, inputs, uses, reliance } =
+        state_machine(root, source, saved, &mut common)?;
+    let reliance = RefCell::new(reliance);
     let (names, loops) = (roles::names(&machine), loops::loops(&machine));
-    Ok(import::readings((&source.name, source.line), saved, |reading, result| {
+    let imported = import::readings((&source.name, source.line), saved, |reading, result| {
         let roles = Roles::new(&machine, &names, &|task| saved.get(&source.name, task), reading);
         result.assumptions = roles.table(&machine);
         roles.validate()?;
@@ -106,6 +112,7 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
 
         let (waits, mut notes) = (Waits::new(&machine, &loops, &roles, reading), common.clone());
         let definition = lower::definition(&source.name, &machine, (&roles, &waits), &mut notes)?;
+        caveats::add(&machine, &roles, &uses, &mut reliance.borrow_mut());
         if !reading.is_first() {
             return privacy::workflow(definition, &mut notes).map(Model::Saga);
         }
@@ -121,17 +128,26 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
         let workflow = privacy::workflow(definition, &mut notes);
         result.notes = notes;
         workflow.map(Model::Saga)
-    }))
+    });
+    Ok(Imported { reliance: reliance.into_inner(), ..imported })
 }
 
-/// Parses a definition, and applies the facts that its template and its data flow determine. Also
-/// returns each state's input fields.
+/// A state machine, with the facts about its data that do not depend on the roles of its tasks.
+struct Analysed {
+    machine: StateMachine,
+    /// The text of each state's input fields.
+    inputs: Vec<String>,
+    uses: BTreeSet<data::Use>,
+    reliance: Reliance,
+}
+
+/// Parses a definition, and applies the facts that its template and its data flow determine.
 fn state_machine(
     root: &Node,
     source: &Source<'_>,
     saved: &Assumptions,
     notes: &mut Vec<String>,
-) -> Result<(StateMachine, Vec<String>), Error> {
+) -> Result<Analysed, Error> {
     let definition = source.definition().map_err(|mut error| {
         if source.limit.is_some() && source.location().is_some() {
             error.message += ". This is an Express workflow, so to include its time limit, run `saga check` on both files, or give that file a top-level `TimeoutSeconds` of at most 300";
@@ -157,8 +173,13 @@ fn state_machine(
 
     functions::resolve(root, source, &mut machine);
     deployment::resolve_functions(saved, &mut machine);
-    data::specialise(&mut machine, &definition, &states, notes);
-    Ok((machine, states.into_iter().map(fix::input_text).collect()))
+    let uses = data::specialise(&mut machine, &definition, &states, notes);
+
+    let inputs: Vec<String> = states.iter().map(|it| fix::input_text(it)).collect();
+    let mut reliance = Reliance::default();
+    reliance.caveats.extend(specification::breaches(&machine, &definition, &states));
+    reliance.caveats.extend(caveats::placeholders(&machine, &inputs));
+    Ok(Analysed { machine, inputs, uses, reliance })
 }
 
 /// The importer of the Amazon States Language.

@@ -1,4 +1,4 @@
-//! The defects that a user has decided to keep.
+//! The defects and caveats that a user has decided to keep.
 
 use std::{collections::BTreeSet, fmt::Write};
 
@@ -15,15 +15,19 @@ use crate::{
 /// The maximum number of acceptances that a file or a recording may have for one state machine.
 pub(crate) const MAX_ACCEPTED: usize = 1_000;
 
-/// The decision to keep one defect.
+/// The decision to keep one defect, or one [caveat](crate::Caveat).
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Acceptance {
-    /// The kind of the defect.
+    /// The kind of the defect. It is [`FindingKind::LostInput`] for a caveat.
     pub kind: FindingKind,
     /// The state that the defect blames, if any, and then the steps that are missing or else stay
     /// applied, which may repeat it.
     pub tasks: Vec<String>,
+    /// The field of a caveat, as the only state in `tasks` writes it. An acceptance with a field
+    /// covers no defect.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub field: Option<String>,
     /// The user's reason. It is empty in a link.
     pub reason: String,
 }
@@ -31,6 +35,15 @@ pub struct Acceptance {
 impl Acceptance {
     /// Returns whether this accepts a defect. Only the blamed state's position matters.
     pub(crate) fn covers(&self, kind: FindingKind, tasks: &[String]) -> bool {
+        self.field.is_none() && self.names(kind, tasks)
+    }
+
+    /// Returns whether two acceptances are about the same defect or caveat.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        self.field == other.field && self.names(other.kind, &other.tasks)
+    }
+
+    fn names(&self, kind: FindingKind, tasks: &[String]) -> bool {
         let blamed =
             usize::from(!matches!(kind, FindingKind::Deadline | FindingKind::Cancellation));
         self.kind == kind
@@ -45,15 +58,17 @@ impl Acceptance {
         !self.tasks.is_empty() && !self.tasks.iter().any(|it| crate::privacy::is_hidden(it))
     }
 
-    /// Returns the kind and the tasks as YAML fields.
+    /// Returns the kind, the tasks and the field as YAML.
     pub(crate) fn identity(&self) -> String {
         let kind = serde_json::json!(self.kind);
-        format!("kind: {}, tasks: {}", kind.as_str().unwrap_or_default(), list(&self.tasks))
+        let field =
+            self.field.as_ref().map(|it| format!(", field: {}", scalar(it))).unwrap_or_default();
+        format!("kind: {}, tasks: {}{field}", kind.as_str().unwrap_or_default(), list(&self.tasks))
     }
 
     fn parse(node: &Node) -> Result<Self, Error> {
         let subject = "an accepted finding";
-        node.check_keys(subject, &["kind", "tasks", "reason"])?;
+        node.check_keys(subject, &["kind", "tasks", "field", "reason"])?;
         let kind = node.require("kind", subject)?;
         let kind = serde_json::from_value(kind.text("`kind`")?.into()).map_err(|_| {
             kind.expected("`kind`", "the kind of a finding, such as `no-compensation`")
@@ -63,10 +78,11 @@ impl Acceptance {
         let tasks =
             tasks.map(|it| it.name("`tasks`").map(String::from)).collect::<Result<_, _>>()?;
 
+        let field = node.get("field").map(|it| it.text("`field`").map(printable)).transpose()?;
         let reason = node.require("reason", subject)?;
         match reason.text("`reason`")?.trim() {
             "" => Err(reason.error("`reason` is empty: say why the finding is acceptable")),
-            reason => Ok(Self { kind, tasks, reason: reason.into() }),
+            reason => Ok(Self { kind, tasks, field, reason: reason.into() }),
         }
     }
 }
@@ -77,7 +93,7 @@ impl Assumptions {
         self.accepted.get(machine).map_or(&[], Vec::as_slice)
     }
 
-    /// Accepts a defect, or replaces the reason for it. An assumptions file needs a reason that is
+    /// Accepts a defect or a caveat, or replaces the reason for it. An assumptions file needs a reason that is
     /// not empty.
     pub fn accept(&mut self, machine: &str, mut acceptance: Acceptance) {
         self.revoke(machine, &acceptance);
@@ -86,10 +102,10 @@ impl Assumptions {
         all.insert(all.partition_point(|it| *it < acceptance), acceptance);
     }
 
-    /// Removes the acceptance of a defect, whatever its reason.
+    /// Removes the acceptance of a defect or a caveat, whatever its reason.
     pub fn revoke(&mut self, machine: &str, acceptance: &Acceptance) {
         let Some(all) = self.accepted.get_mut(machine) else { return };
-        all.retain(|it| !it.covers(acceptance.kind, &acceptance.tasks));
+        all.retain(|it| !it.is_like(acceptance));
         if all.is_empty() {
             self.accepted.remove(machine);
         }

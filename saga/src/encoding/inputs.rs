@@ -5,6 +5,7 @@ use coordinator_workflow::{Move, State, StateId, Workflow};
 use crate::error::quoted;
 
 const STARVED: &str = " lacks its input";
+const LACKS: &str = " finds no usable value at ";
 
 /// Returns the name of the added state that stands for a reader's failure to get its input.
 pub(crate) fn starved_name(reader: &str) -> String {
@@ -51,13 +52,35 @@ pub(crate) fn discard_note(discarder: Discarder, state: &str, reader: &str) -> S
     format!("{part} of {} replaces the input, so {} cannot read ", quoted(state), quoted(reader))
 }
 
-/// Returns the start of the note on a state whose `OutputPath` selects nothing. The path follows.
-pub(crate) fn empty_output_note(state: &str, next: &str) -> String {
-    format!(
-        "{} gets no input, because the `OutputPath` of {} finds nothing at ",
-        quoted(next),
-        quoted(state)
-    )
+/// Returns the name of the reader that stands for whatever follows a state which ends its branch.
+pub(crate) fn ending_name(state: &str) -> String {
+    format!("the state after {state}")
+}
+
+/// Returns the note on a field of a state, such as `OutputPath`, that reads a missing value on the
+/// way to the next state.
+pub(crate) fn empty_output_note(state: &str, key: &str, next: &str, path: &str) -> String {
+    let [state, key, next] = [state, key, next].map(quoted);
+    format!("{next} gets no input, because the {key} of {state} finds nothing at {path}")
+}
+
+/// Returns the [`empty_output_note`] on two states.
+pub(crate) fn empty_output<'a>(notes: &'a [String], state: &str, next: &str) -> Option<&'a String> {
+    let start = format!("{} gets no input, because the ", quoted(next));
+    let middle = format!(" of {} finds nothing at ", quoted(state));
+    notes.iter().find(|note| note.starts_with(&start) && note.contains(&middle))
+}
+
+/// Returns the note on a value that a state lacks although no state has discarded it.
+pub(crate) fn lacking_note(reader: &str, path: &str) -> String {
+    format!("{}{LACKS}{path}", quoted(reader))
+}
+
+/// Returns the [`lacking_note`]s on a reader, or else those on any state, which may be inside it.
+pub(crate) fn lacking<'a>(notes: &'a [String], reader: &str) -> Vec<&'a str> {
+    let all = notes.iter().map(String::as_str).filter(|note| note.contains(LACKS));
+    let (own, others): (Vec<_>, _) = all.partition(|note| note.starts_with(&quoted(reader)));
+    if own.is_empty() { others } else { own }
 }
 
 /// Returns the quoted path of each [`discard_note`] on two states.

@@ -1,16 +1,20 @@
 //! Tries edits, and accepts those after which a check finds nothing new.
 
-use std::{cell::OnceCell, collections::BTreeSet};
+use std::{
+    cell::OnceCell,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use coordinator_workflow::{FindingKind, Workflow};
 
 use super::loops::adds_loop;
 use crate::{
-    AssumptionRow, Assumptions, Checker, Fix, Format, Machine, MachineReview, Settings, TaskRole,
+    AssumptionRow, Assumptions, Caveat, CaveatKind, Checker, Fix, Format, Machine, MachineReview,
+    Settings, TaskRole,
     edit::{Case, Change},
     formats,
     lasting::adds_overrun,
-    review::blame::{self, Blames},
+    review::blame::{self, Blame, Blames},
     yaml,
 };
 
@@ -170,6 +174,23 @@ impl Version {
         new.possible.difference(&old.possible).chain(certain).cloned().collect()
     }
 
+    /// Returns a caveat that an earlier version did not have. The placeholder of a new alert does
+    /// not count, because its fix names it as a step that is left to do.
+    fn new_caveat(&self, earlier: &Self) -> Option<&Caveat> {
+        let read = |caveat: &Caveat| caveat.acceptance.clone().map(|it| (it.field, it.tasks));
+        let is_like = |old: &Caveat, new: &Caveat| match (read(old), read(new)) {
+            _ if old.kind != new.kind => false,
+            // Every state gets the same input, so another reader adds no risk.
+            (Some(old), Some(own)) if new.kind == CaveatKind::RollbackInput => old.0 == own.0,
+            (old, own) => old == own,
+        };
+
+        let known = || earlier.review.caveats.iter().chain(&earlier.review.accepted_caveats);
+        let mut open =
+            self.review.caveats.iter().filter(|it| it.kind != CaveatKind::PlaceholderTopic);
+        open.find(|new| !known().any(|old| is_like(old, new)))
+    }
+
     /// Returns whether the wanted findings of an earlier version are gone, and nothing else has
     /// become worse.
     fn improves_on(&self, earlier: &Self, wanted: &Blames) -> bool {
@@ -209,10 +230,26 @@ impl Version {
     }
 }
 
+/// Starts the advice for each defect that has no fix with the obstacle that its edit has met.
+pub(super) fn explain(review: &mut MachineReview, obstacles: &BTreeMap<Blame, Caveat>) {
+    let defects = review.evidence.defects.iter().zip(&mut review.report.defects);
+    for (index, ((blame, _), defect)) in defects.enumerate() {
+        let is_fixed = review.fixes.iter().any(|fix| fix.defects.contains(&index));
+        if let Some(Caveat { message, fix, .. }) = obstacles.get(blame).filter(|_| !is_fixed) {
+            let advice = format!("The usual edit is not enough, because {message}. {fix}");
+            if !defect.fix.starts_with(&advice) {
+                defect.fix = format!("{advice}. {}", defect.fix);
+            }
+        }
+    }
+}
+
 pub(super) struct Trials<'a> {
     pub(super) saved: &'a Assumptions,
     pub(super) settings: Settings,
     pub(super) budget: Budget,
+    /// The caveat that an otherwise successful edit would have added, by the finding that stays.
+    pub(super) obstacles: BTreeMap<Blame, Caveat>,
 }
 
 impl Trials<'_> {
@@ -319,8 +356,14 @@ impl Trials<'_> {
             versions.push((next, changes.len()));
         }
 
-        let (version, count) =
-            versions.into_iter().rfind(|(version, _)| version.improves_on(first, wanted))?;
+        let (version, count) = versions.into_iter().rfind(|(version, _)| {
+            let (is_better, obstacle) =
+                (version.improves_on(first, wanted), version.new_caveat(first));
+            if let Some(caveat) = obstacle.filter(|_| is_better) {
+                self.obstacles.extend(wanted.iter().map(|blame| (blame.clone(), caveat.clone())));
+            }
+            is_better && obstacle.is_none()
+        })?;
 
         changes.truncate(count);
         Some((version, changes))

@@ -104,6 +104,7 @@ fn assess(
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
 
     let pass = Pass::new(machine, workflow, &requirements, decisions.waivers.as_deref());
+    decisions.add_caveats(&mut review);
     decisions.warn_of_unused(&mut review, workflow, &requirements);
     judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
     review
@@ -223,6 +224,9 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         questions: Vec::new(),
         gaps: Vec::new(),
         cautions: Vec::new(),
+        caveats: Vec::new(),
+        accepted_caveats: Vec::new(),
+        assumed_fields: None,
         has_unwatched_outage: false,
         services: Vec::new(),
         stopped_early: machine.workflow().is_some(),

@@ -10,6 +10,7 @@ use coordinator_workflow::{Finding, FindingKind, Search, SearchResult, TaskSet, 
 use super::MachineReview;
 use crate::{
     Acceptance, Assumptions, Document, Format, Machine, Model, TaskRole,
+    caveat::Reliance,
     encoding::source_name,
     error::{printable, quoted, suggestion},
     formats::{self, Asked},
@@ -25,6 +26,9 @@ pub(crate) struct Decisions {
     /// The answers that lead to each reading.
     pub(super) answers: Vec<Answers>,
     pub(super) accepted: Vec<Acceptance>,
+    /// The acceptances that name a field, and so are about caveats.
+    pub(super) accepted_reads: Vec<Acceptance>,
+    pub(super) reliance: Reliance,
     pub(super) warnings: Vec<String>,
     pub(super) source_warnings: Vec<crate::Error>,
     /// The first claim whose answer contradicts the model.
@@ -38,7 +42,7 @@ impl Decisions {
         document: &Document,
         machine: &Machine,
         saved: &Assumptions,
-        (answers, claims, source_warnings): Asked,
+        (answers, claims, source_warnings, reliance): Asked,
     ) -> Self {
         let names = || document.machines.iter().map(|machine| &*machine.name);
         let keys: BTreeSet<_> = saved.answers.keys().chain(saved.accepted.keys()).collect();
@@ -49,10 +53,13 @@ impl Decisions {
             format!("The answers and acceptances for {name} are not used: the file has no such state machine{hint}")
         });
 
-        let accepted = saved.acceptances(&machine.name).into();
+        let acceptances = saved.acceptances(&machine.name).iter().cloned();
+        let (accepted_reads, accepted) = acceptances.partition(|it| it.field.is_some());
         let mut decisions = Self {
             answers,
             accepted,
+            accepted_reads,
+            reliance,
             warnings: warnings.collect(),
             source_warnings,
             ..Self::default()
@@ -116,6 +123,20 @@ impl Decisions {
             }
         }
         result
+    }
+
+    /// Adds the doubts about the data, and warns of the acceptances that match none.
+    pub(super) fn add_caveats(&self, review: &mut MachineReview) {
+        (review.caveats, review.accepted_caveats) = self.reliance.settle(&self.accepted_reads);
+        review.assumed_fields = self.reliance.assumption();
+
+        let used = || review.accepted_caveats.iter().filter_map(|it| it.acceptance.as_ref());
+        for unused in self.accepted_reads.iter().filter(|own| used().all(|it| it != *own)) {
+            let identity = printable(&unused.identity());
+            review.warnings.push(format!(
+                "The acceptance `{identity}` matches no caveat: correct or remove it"
+            ));
+        }
     }
 
     /// Warns of the acceptances that a complete search has not needed, and that a strict one would

@@ -65,6 +65,15 @@ pub(super) fn skipped_file() -> Rule {
     Rule { id: "skipped-file".into(), level: "warning", texts }
 }
 
+pub(super) fn unchecked_data() -> Rule {
+    let texts = [
+        "A pass depends on something that the definition does not establish",
+        "A state reads a value that may be missing or wrong, or the definition is not ready to deploy.",
+        "Follow the advice in the message, or accept the caveat in the assumptions file.",
+    ];
+    Rule { id: "unchecked-data".into(), level: "warning", texts }
+}
+
 pub(super) fn not_a_saga() -> Rule {
     let texts = [
         "The workflow does not look like a saga",

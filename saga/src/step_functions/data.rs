@@ -1,78 +1,83 @@
-//! Follows the values that a definition itself sets, to find the branches that a run cannot take
-//! and the states that cannot read their input.
+//! Follows the data of a definition, to find the branches that a run cannot take and the reads that
+//! can fail.
 //!
-//! A state on the successful path is analysed once, with the values that all its runs share. A
-//! state of the recovery is analysed for each distinct input, and is copied where two inputs lead
-//! it to different continuations.
+//! `routes` follows each route with its own data, and `evaluator` records every read on it. `groups`
+//! combines those visits into the states of the model. A step has one group. A state of the
+//! recovery is copied where two inputs lead it to different continuations.
 
 mod conditions;
+mod evaluator;
+mod groups;
 mod missing;
 mod paths;
+mod program;
+mod routes;
 mod transfer;
 mod value;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use transfer::{Program, Scope};
+pub(super) use evaluator::{Need, Outcome};
+use groups::{Exit, Flow, Group};
+use program::Program;
+pub(super) use value::{Key, Source};
 
 use super::{
     roles,
-    syntax::{Body, Loss, LossAt, Missing, Origin, State, StateMachine, States},
+    syntax::{Body, LossAt, Origin, State, StateMachine, States},
 };
 use crate::{encoding::starved_name, yaml::Node};
 
-/// The maximum number of combinations of a state and an input. With more, each state is analysed
-/// once.
-const MAX_VISITS: usize = 5_000;
-/// The maximum number of copies of states. With more, each state is analysed once.
+/// The maximum number of groups. With more, each state has one.
+const MAX_GROUPS: usize = 5_000;
+/// The maximum number of copies of states. With more, each state has one group.
 const MAX_COPIES: usize = 60;
 
-/// A state with one input.
-struct Visit {
-    state: usize,
-    scope: Scope,
-    /// The destination of each branch, successor and catcher, in that order.
-    exits: Vec<Exit>,
-    /// Whether no rule of a Choice may match.
-    may_miss: bool,
-    /// The values that the next state lacks, each with the index of its exit.
-    missing: BTreeSet<(usize, Missing)>,
+/// The result of a read on some route, unless it is a failure that the model contains.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Use {
+    pub(super) state: usize,
+    /// The reference as it is written.
+    pub(super) text: String,
+    pub(super) line: u32,
+    /// The state that a failure keeps from running, if any.
+    pub(super) before: Option<usize>,
+    /// Whether a catcher gets the failure.
+    pub(super) is_caught: bool,
+    pub(super) need: Need,
+    pub(super) outcome: Outcome,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Exit {
-    /// Leads to the visit with this index.
-    To(usize),
-    /// Leads to the state with this index, which lacks its input.
-    Starved(usize),
-    Impossible,
-}
-
-/// Removes the impossible branches of a machine, and marks the transitions to a state that then
-/// lacks its input. `sources` has the source of each state.
+/// Removes the impossible branches of a machine, and marks the transitions on which a value is
+/// certainly missing. Returns the other reads. `sources` has the source of each state.
 pub(super) fn specialise(
     machine: &mut StateMachine,
     root: &Node,
     sources: &[&Node],
     notes: &mut Vec<String>,
-) {
+) -> BTreeSet<Use> {
     let program = Program::new(machine, root, sources);
-    let count = machine.states.len();
-    // If there are too many visits or copies, the second attempt shares every state.
-    let plan = [shared(machine), (0..count).collect()].into_iter().find_map(|shared| {
-        let mut visits = explore(machine, &program, &shared)?;
-        let discards = missing::mark(machine, &program, &mut visits);
-        let classes = classes(&visits);
-        let kept: BTreeSet<_> =
-            classes.iter().map(|(visit, class)| (visits[*visit].state, *class)).collect();
-        let states: States = kept.iter().map(|(state, _)| *state).collect();
-        (kept.len() - states.len() <= MAX_COPIES).then_some((visits, classes, discards))
-    });
-    let Some((visits, classes, discards)) = plan else { return };
+    let mut visits = routes::follow(&program);
+    let causes = missing::settle(&program, &mut visits);
+    let flow = Flow { program: &program, visits: &visits };
 
-    let losses = losses(&program, &visits, &classes);
-    let mut exits = classes.keys().flat_map(|it| &visits[*it].exits);
-    let is_decided = exits.any(|it| !matches!(it, Exit::To(_)));
+    let plan = |shared: &States, limit: usize| {
+        let groups = flow.groups(shared, limit)?;
+        let classes = classes(&groups);
+        let kept: BTreeSet<_> =
+            classes.iter().map(|(it, class)| (groups[*it].state, *class)).collect();
+        let states: States = kept.iter().map(|(state, _)| *state).collect();
+        (kept.len() - states.len() <= MAX_COPIES).then_some((groups, classes))
+    };
+    let all = || plan(&(0..sources.len()).collect(), usize::MAX);
+    let (groups, classes) =
+        plan(&shared(machine), MAX_GROUPS).or_else(all).expect("shared states have no copies");
+
+    let reached = || classes.keys().map(|it| &groups[*it]);
+    let uses = flow.uses(&reached().flat_map(|it| it.exceptions.iter().copied()).collect());
+    let losses: Vec<_> = classes.keys().flat_map(|it| flow.losses(*it, &groups[*it])).collect();
+
+    let is_decided = reached().flat_map(|it| &it.exits).any(|it| !matches!(it, Exit::To(_)));
     if is_decided {
         notes.push(
             "Values that the definition sets decide some branches and inputs. The execution's input is assumed \
@@ -80,37 +85,16 @@ pub(super) fn specialise(
                 .into(),
         );
     }
-    notes.extend(discards);
+    notes.extend(causes);
 
-    let lacks_values = visits.iter().any(|visit| !visit.missing.is_empty());
-    let places = (is_decided || lacks_values).then(|| rebuild(machine, &visits, &classes));
+    let lacks_values = reached().any(|group| !group.missing.is_empty());
+    let places = (is_decided || lacks_values).then(|| rebuild(machine, &groups, &classes));
     let place =
-        |visit: usize| places.as_ref().map_or(visits[visit].state, |it| it[&classes[&visit]]);
-    for (visit, loss) in losses {
-        machine.states[place(visit)].losses.push(LossAt { next: place(loss.next), ..loss });
+        |group: usize| places.as_ref().map_or(groups[group].state, |it| it[&classes[&group]]);
+    for (group, loss) in losses {
+        machine.states[place(group)].losses.push(LossAt { next: place(loss.next), ..loss });
     }
-}
-
-/// Returns each loss with the visit that precedes it. Its `next` is the index of a visit too.
-fn losses(
-    program: &Program<'_>,
-    visits: &[Visit],
-    classes: &BTreeMap<usize, usize>,
-) -> Vec<(usize, LossAt)> {
-    let mut all = Vec::new();
-    for &index in classes.keys() {
-        let visit = &visits[index];
-        if program.cannot_store_result(visit.state, &visit.scope) {
-            all.push((index, LossAt { next: index, task: visit.state, loss: Loss::Result }));
-        }
-        for (exit, scope) in visit.exits.iter().zip(program.exits(visit.state, &visit.scope).0) {
-            if let (&Exit::To(next), Some(scope)) = (exit, scope) {
-                let losses = program.losses(visits[next].state, &scope).into_iter();
-                all.extend(losses.map(|(task, loss)| (index, LossAt { next, task, loss })));
-            }
-        }
-    }
-    all
+    uses
 }
 
 /// Returns the states that must not be copied: those that contain others, and the tasks that may be
@@ -125,61 +109,13 @@ fn shared(machine: &StateMachine) -> States {
     (0..machine.states.len()).filter(is_shared).collect()
 }
 
-/// Returns every visit, starting with that of the first state, unless there are too many.
-fn explore(machine: &StateMachine, program: &Program<'_>, shared: &States) -> Option<Vec<Visit>> {
-    let mut visits: Vec<Visit> = Vec::new();
-    let mut known: BTreeMap<(usize, Option<Scope>), usize> = BTreeMap::new();
-    let mut pending = BTreeSet::new();
-    let mut enter =
-        |visits: &mut Vec<Visit>, pending: &mut BTreeSet<usize>, state: usize, scope: Scope| {
-            let key = (state, (!shared.contains(&state)).then(|| scope.clone()));
-            let index = *known.entry(key).or_insert(visits.len());
-            if let Some(visit) = visits.get_mut(index) {
-                let joined = visit.scope.join(&scope);
-                pending.extend((joined != visit.scope).then_some(index));
-                visit.scope = joined;
-            } else {
-                visits.push(Visit {
-                    state,
-                    scope,
-                    exits: Vec::new(),
-                    may_miss: true,
-                    missing: BTreeSet::new(),
-                });
-                pending.insert(index);
-            }
-            index
-        };
-
-    enter(&mut visits, &mut pending, machine.start, program.initial());
-    while let Some(index) = pending.pop_first() {
-        let state = &machine.states[visits[index].state];
-        let (scopes, may_miss) = program.exits(visits[index].state, &visits[index].scope);
-        let (id, input) = (visits[index].state, visits[index].scope.clone());
-        let exit = |(exit, (next, scope)): (usize, (usize, Option<Scope>))| match scope {
-            None => Exit::Impossible,
-            Some(_) if program.cannot_store(id, exit, &input) => Exit::Starved(next),
-            Some(scope) if program.is_starved(next, &scope) => Exit::Starved(next),
-            Some(scope) => Exit::To(enter(&mut visits, &mut pending, next, scope)),
-        };
-        let exits =
-            state.onward().chain(state.handlers()).zip(scopes).enumerate().map(exit).collect();
-        (visits[index].exits, visits[index].may_miss) = (exits, may_miss);
-
-        if visits.len() > MAX_VISITS {
-            return None;
-        }
-    }
-    Some(visits)
-}
-
-/// Returns a class for each reachable visit. Visits of one state are in the same class if their
+/// Returns a class for each reachable group. Groups of one state are in the same class if their
 /// continuations are equal.
-fn classes(visits: &[Visit]) -> BTreeMap<usize, usize> {
+fn classes(groups: &[Group]) -> BTreeMap<usize, usize> {
     let (mut classes, mut pending) = (BTreeMap::new(), vec![0]);
     while let Some(index) = pending.pop() {
-        if classes.insert(index, visits[index].state).is_none() {
-            let exits = visits[index].exits.iter();
+        if classes.insert(index, groups[index].state).is_none() {
+            let exits = groups[index].exits.iter();
             pending.extend(
                 exits.filter_map(|it| if let Exit::To(next) = it { Some(*next) } else { None }),
             );
@@ -193,9 +129,9 @@ fn classes(visits: &[Visit]) -> BTreeMap<usize, usize> {
         let refine = |(&index, &class): (&usize, &usize)| {
             let exit =
                 |it: &Exit| if let Exit::To(next) = it { Exit::To(classes[next]) } else { *it };
-            let exits: Vec<Exit> = visits[index].exits.iter().map(exit).collect();
+            let exits: Vec<Exit> = groups[index].exits.iter().map(exit).collect();
             let unused = numbers.len();
-            let Visit { may_miss, missing, .. } = &visits[index];
+            let Group { may_miss, missing, .. } = &groups[index];
             (index, *numbers.entry((class, exits, may_miss, missing)).or_insert(unused))
         };
         classes = classes.iter().map(refine).collect();
@@ -205,31 +141,31 @@ fn classes(visits: &[Visit]) -> BTreeMap<usize, usize> {
     }
 }
 
-/// Gives each class a state. The first class of a state keeps its index, and a state without visits
+/// Gives each class a state. The first class of a state keeps its index, and a state without groups
 /// stays as it is. Returns the state of each class.
 fn rebuild(
     machine: &mut StateMachine,
-    visits: &[Visit],
+    groups: &[Group],
     classes: &BTreeMap<usize, usize>,
 ) -> BTreeMap<usize, usize> {
     let states = &mut machine.states;
     let (mut places, mut copies) = (BTreeMap::new(), vec![0; states.len()]);
-    for (visit, class) in classes.iter().map(|(index, class)| (&visits[*index], *class)) {
+    for (group, class) in classes.iter().map(|(index, class)| (&groups[*index], *class)) {
         places.entry(class).or_insert_with(|| {
-            copies[visit.state] += 1;
-            if copies[visit.state] == 1 {
-                return (visit, visit.state);
+            copies[group.state] += 1;
+            if copies[group.state] == 1 {
+                return (group, group.state);
             }
             states.push(State {
-                origin: Origin::Copy(copies[visit.state]),
-                ..states[visit.state].clone()
+                origin: Origin::Copy(copies[group.state]),
+                ..states[group.state].clone()
             });
-            (visit, states.len() - 1)
+            (group, states.len() - 1)
         });
     }
 
     let mut guards = BTreeMap::new();
-    for (visit, id) in places.values() {
+    for (group, id) in places.values() {
         let target = |exit: &Exit| match *exit {
             Exit::To(next) => Some(places[&classes[&next]].1),
             Exit::Starved(next) => Some(*guards.entry(next).or_insert_with(|| {
@@ -238,12 +174,12 @@ fn rebuild(
             })),
             Exit::Impossible => None,
         };
-        let targets: Vec<Option<usize>> = visit.exits.iter().map(target).collect();
-        redirect(&mut states[*id], &targets, visit.may_miss);
+        let targets: Vec<Option<usize>> = group.exits.iter().map(target).collect();
+        redirect(&mut states[*id], &targets, group.may_miss);
 
-        let missing = visit.missing.iter();
+        let missing = group.missing.iter().cloned();
         states[*id].missing =
-            missing.filter_map(|(exit, it)| Some((targets[*exit]?, it.clone()))).collect();
+            missing.map(|(exit, it)| (exit.and_then(|it| targets[it]), it)).collect();
     }
     places.into_iter().map(|(class, (_, id))| (class, id)).collect()
 }

@@ -18,6 +18,7 @@ mod rollback;
 pub(crate) use advice::fix;
 use coordinator_workflow::{Finding, TaskSet, Workflow};
 pub(crate) use edit::edit;
+pub(super) use handover::TOPIC;
 pub(super) use hazards::hazards;
 pub(super) use notes::{input_text, notes};
 

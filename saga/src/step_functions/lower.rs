@@ -122,8 +122,8 @@ struct Lowering<'a> {
     tested: BTreeMap<usize, usize>,
     hidden_failures: choices::Exits,
     added: Vec<State>,
-    /// The gate before each state that can lack its input.
-    gates: BTreeMap<Instance, StateId>,
+    /// The gate before each state that can lack its input, for each error that it raises then.
+    gates: BTreeMap<(Instance, &'static str), StateId>,
 }
 
 impl Lowering<'_> {
@@ -211,24 +211,15 @@ impl Lowering<'_> {
             idempotent: assumption.idempotent.or(state.task()?.accumulation.map(|_| false)),
             service,
             role,
-            is_check: self.is_check(*id),
+            is_check: self.roles.is_check(self.machine, *id),
             interruptible,
         })
     }
 
-    /// Returns whether a task has no effect, but the saga must roll back if it fails.
-    fn is_check(&self, id: usize) -> bool {
-        let state = &self.machine.states[id];
-        self.roles.role(id) == Some(TaskRole::NoEffect)
-            && self.roles.forward.contains(&id)
-            && !Name::new(&state.name).only_reports()
-            && state.task().is_some_and(|task| !task.resource.is_message())
-    }
-
     fn state(&mut self, instance: &Instance) -> State {
-        let (id, path) = instance;
+        let (id, _) = instance;
         let state = &self.machine.states[*id];
-        let next = self.follow(instance, state.next);
+        let next = self.follow(instance, state.next).or_else(|| self.gated_end(instance));
         let next = self.store_result(state, next);
         let retry = state.retry.iter().map(retrier).collect();
         let catch = state.catch.iter().map(|it| self.catcher(it, instance)).collect();
@@ -246,7 +237,9 @@ impl Lowering<'_> {
                 let lanes = branches.iter().map(|it| lane(self.gated(instance, *it))).collect();
                 Kind::Parallel { lanes, retry, catch, next }
             }
-            Body::Map(map) => Kind::Parallel { lanes: self.items(map, path), retry, catch, next },
+            Body::Map(map) => {
+                Kind::Parallel { lanes: self.items(map, instance), retry, catch, next }
+            }
             Body::Fail(error, _) => self.raise(*id, error),
         };
         State { name: self.name(instance), line: state.line, kind }
@@ -336,7 +329,7 @@ impl Lowering<'_> {
     }
 
     /// Returns a lane for each item of a Map state, and for its reader and its writer.
-    fn items(&mut self, map: &Map, path: &[u8]) -> Vec<Lane> {
+    fn items(&mut self, map: &Map, (id, path): &Instance) -> Vec<Lane> {
         let mut lanes = Vec::new();
         let all = |lanes: &[Lane]| (0..=u8::MAX).take(lanes.len()).collect::<Vec<u8>>();
         if map.has_reader {
@@ -345,9 +338,11 @@ impl Lowering<'_> {
 
         let reader = all(&lanes);
         for item in 1..=2 {
-            let Some(&start) = self.states.get(&(map.start, [path, &[item]].concat())) else {
+            let path = [path, &[item][..]].concat();
+            if !self.states.contains_key(&(map.start, path.clone())) {
                 break;
-            };
+            }
+            let start = self.gated(&(*id, path), map.start);
             let handler = match map.tolerance {
                 Tolerance::Inline => None,
                 Tolerance::None => Some(self.fail(EXCEEDED)),

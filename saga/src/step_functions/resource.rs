@@ -11,6 +11,10 @@ use crate::{
 const JOBS: &str = "startExecution submitJob runTask startJobRun startBuild startQueryExecution \
     createTrainingJob createTransformJob createProcessingJob addStep";
 
+/// The actions that wait for their work, but report its failure in an ordinary reply.
+const FAILING_IN_REPLY: &str = "startSyncExecution deleteObjects batchWriteItem batchExecuteStatement \
+    sendMessageBatch deleteMessageBatch publishBatch putRecords putRecordBatch";
+
 /// The target and the arguments of a call.
 #[derive(Clone, Default)]
 pub(super) struct Resource {
@@ -216,6 +220,12 @@ impl Resource {
     pub(super) fn only_starts(&self) -> bool {
         self.pattern == Pattern::Response
             && (self.is_event || JOBS.split_whitespace().any(|it| it == self.action))
+    }
+
+    /// Returns whether the call succeeds even if its work, or a part of its batch, has failed.
+    pub(super) fn fails_in_reply(&self) -> bool {
+        // The action of this name in the RDS Data API fails as a whole.
+        self.service != "rdsdata" && FAILING_IN_REPLY.split_whitespace().any(|it| it == self.action)
     }
 
     /// Returns whether both call the same function or action with the same arguments.

@@ -46,7 +46,7 @@ pub(super) struct Roles {
     /// The transitions to a compensation that cannot work, because an error has replaced its data.
     pub(super) starved: Exits,
     /// The value that is missing after each transition, given as its source and its target.
-    pub(super) missing: BTreeMap<(usize, usize), Missing>,
+    pub(super) missing: BTreeMap<(usize, Option<usize>), Missing>,
 }
 
 /// Returns the name that describes each state. If only the name of its function is clear, that name
@@ -75,7 +75,10 @@ fn descriptive_name(machine: &StateMachine, state: &State) -> Name {
 
 /// Returns the values that are missing in a reading. It asks only about transitions that lack
 /// nothing else.
-fn missing(machine: &StateMachine, reading: &Reading<'_>) -> BTreeMap<(usize, usize), Missing> {
+fn missing(
+    machine: &StateMachine,
+    reading: &Reading<'_>,
+) -> BTreeMap<(usize, Option<usize>), Missing> {
     let is_missing = |reader: usize, value: &Missing| {
         let Some(field) = &value.unless else { return true };
         let reason = format!(
@@ -90,7 +93,7 @@ fn missing(machine: &StateMachine, reading: &Reading<'_>) -> BTreeMap<(usize, us
     for (id, state) in machine.states.iter().enumerate() {
         for (reader, value) in &state.missing {
             if let Entry::Vacant(entry) = all.entry((id, *reader))
-                && is_missing(*reader, value)
+                && is_missing(reader.unwrap_or(id), value)
             {
                 entry.insert(value.clone());
             }
@@ -145,6 +148,27 @@ impl Roles {
 
     pub(super) fn is_step(&self, id: usize) -> bool {
         self.role(id).is_some_and(TaskRole::is_step)
+    }
+
+    /// Returns whether a task has no effect, but the saga must roll back if it fails.
+    pub(super) fn is_check(&self, machine: &StateMachine, id: usize) -> bool {
+        let state = &machine.states[id];
+        self.role(id) == Some(TaskRole::NoEffect)
+            && self.forward.contains(&id)
+            && !Name::new(&state.name).only_reports()
+            && state.task().is_some_and(|task| !task.resource.is_message())
+    }
+
+    /// Returns whether the saga is complete even if the execution fails at a state.
+    pub(super) fn is_complete_at(&self, machine: &StateMachine, id: usize) -> bool {
+        let is_dispensable = |later: usize| {
+            self.forward.contains(&later)
+                && !self.is_check(machine, later)
+                && matches!(self.role(later), None | Some(TaskRole::NoEffect | TaskRole::Optional))
+        };
+        // A failure in a branch also stops the other branches.
+        let outermost = machine.scopes(id).last().unwrap_or(id);
+        machine.onward(outermost).into_iter().all(is_dispensable)
     }
 
     pub(super) fn with(&self, roles: &[TaskRole]) -> States {

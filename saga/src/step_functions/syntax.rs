@@ -34,8 +34,8 @@ pub(super) struct State {
     /// The tasks that can get an error instead of their data when this state is left.
     pub(super) losses: Vec<LossAt>,
     /// The values that are missing in the states to which this one leads, by the index of the
-    /// reader.
-    pub(super) missing: Vec<(usize, Missing)>,
+    /// reader, or under `None` in the output with which it ends its branch.
+    pub(super) missing: Vec<(Option<usize>, Missing)>,
 }
 
 /// A value that a state needs, and that its input lacks.

@@ -91,8 +91,7 @@ impl Context<'_> {
             Some(TaskRole::Step | TaskRole::Pivot | TaskRole::Compensation)
         );
 
-        // This action waits, but reports the failure of the child execution as an ordinary result.
-        if matters && resource.action == "startSyncExecution" {
+        if matters && resource.fails_in_reply() {
             return choices::following(machine, id).is_none();
         }
         if !matters || !(resource.only_starts() || is_command) {

@@ -61,8 +61,11 @@ fn every_sample_ends_in_a_pass_a_question_or_a_step_that_only_the_user_can_take(
             let is_manual =
                 matches!(defect.kind, FindingKind::NoCompensation | FindingKind::EndlessLoop);
             // No edit adds the Choice that tests the status of a child execution.
+            let lacks_choice = name == "start-sync-execution.json";
+            // Keeping the input would not show that it has the fields which only the rollback tests.
+            let needs_input = name == "and-choice.json" && defect.fix.contains("reads `$.amount`");
             assert!(
-                is_manual || name == "start-sync-execution.json",
+                is_manual || lacks_choice || needs_input,
                 "{name}: {}\n{}",
                 defect.message,
                 result.source

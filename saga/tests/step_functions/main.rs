@@ -1,6 +1,7 @@
 //! Tests of the Step Functions importer.
 #![cfg(test)]
 
+mod caveats;
 mod data;
 mod doubts;
 mod endings;
@@ -11,6 +12,7 @@ mod missing_inputs;
 mod outages;
 mod preserving_fixes;
 mod questions;
+mod reads;
 mod resources;
 mod roles;
 mod safe_fixes;

@@ -176,14 +176,14 @@ fn a_null_input_path_leaves_an_empty_object() {
 }
 
 #[test]
-fn a_choice_needs_the_values_of_the_rules_that_it_certainly_evaluates() {
+fn a_choice_needs_the_values_of_the_rules_that_it_can_evaluate() {
     let present = |path| json!({ "Variable": path, "IsPresent": true });
     let equal = json!({ "Variable": "$.amount", "NumericEquals": 1 });
     for (mut rules, expected) in [
         (vec![present("$.x"), equal.clone()], &[LostInput][..]),
         (vec![json!({ "Or": [present("$.x"), equal] })], &[LostInput]),
         (vec![json!({ "And": [present("$.amount"), equal] })], &[]),
-        (vec![present("$.Attributes"), equal], &[]),
+        (vec![present("$.Attributes"), equal], &[LostInput]),
     ] {
         for rule in &mut rules {
             rule["Next"] = json!("ChargeCard");

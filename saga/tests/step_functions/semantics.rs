@@ -158,7 +158,7 @@ fn a_choice_without_a_default_can_fail() {
 
 /// Returns a saga whose second branch runs `Stop`, and whose Parallel state has these catchers.
 fn stopped(stop: &Value, catchers: &Value) -> Value {
-    let rule = json!({ "Condition": "{% $stop %}", "Next": "Stop" });
+    let rule = json!({ "Condition": "{% $states.input.stop %}", "Next": "Stop" });
     let watchdog = json!({ "StartAt": "Watch", "States": {
         "Watch": { "Type": "Choice", "Choices": [rule], "Default": "Idle" },
         "Idle": { "Type": "Succeed" },

@@ -1,178 +1,188 @@
-//! Finds the transitions to a state whose input lacks a value, and the states that have discarded
-//! that value.
+//! Decides which missing values are defects, and finds the states that have discarded them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Exit, Visit, paths::Reference, transfer::Program};
+use super::{
+    evaluator::{Need, Outcome, Read, Stage},
+    paths::{self, Reference, Root},
+    program::Program,
+    routes::Visit,
+    value::Key,
+};
 use crate::{
-    encoding::{Discarder, discard_note, empty_output_note},
+    encoding::{Discarder, discard_note, empty_output_note, ending_name, lacking_note},
     privacy::quoted_field,
-    step_functions::syntax::{Body, StateMachine, States},
+    step_functions::syntax::{Body, States},
 };
 
-/// The index of a visit, and that of one of its exits.
-type Transition = (usize, usize);
+impl Read {
+    pub(super) fn fails(&self) -> bool {
+        matches!(self.outcome, Outcome::Starved | Outcome::Missing)
+    }
+}
 
-/// Records the missing values in the visits that lead to their readers. Returns notes on where each
-/// was discarded.
-pub(super) fn mark(
-    machine: &StateMachine,
-    program: &Program<'_>,
-    visits: &mut [Visit],
-) -> BTreeSet<String> {
+/// A place where a state reads a value that it lacks on some routes.
+struct Site<'a> {
+    program: &'a Program<'a>,
+    reader: usize,
+    read: Read,
+    /// The visits that lack the value.
+    failing: BTreeSet<usize>,
+}
+
+/// Downgrades the missing values that a Choice may keep from their readers. Returns a note on the
+/// cause of each other one.
+pub(super) fn settle(program: &Program<'_>, visits: &mut [Visit]) -> BTreeSet<String> {
+    let mut sites: BTreeMap<(usize, Stage, String), Site<'_>> = BTreeMap::new();
     let mut entries = vec![Vec::new(); visits.len()];
-    let mut unmet = BTreeMap::<_, Vec<_>>::new();
+    let mut satisfied = BTreeSet::new();
     for (index, visit) in visits.iter().enumerate() {
-        let scopes = program.exits(visit.state, &visit.scope).0;
-        for (number, (exit, scope)) in visit.exits.iter().zip(scopes).enumerate() {
-            let reader = match *exit {
-                Exit::To(next) => {
-                    entries[next].push((index, number));
-                    visits[next].state
-                }
-                Exit::Starved(reader) => reader,
-                Exit::Impossible => continue,
-            };
-            let Some(scope) = scope else { continue };
-            for need in program.needs(reader, &scope) {
-                if let Some(missing) = program.missing(reader, &need, &scope) {
-                    unmet.entry((reader, need)).or_default().push(((index, number), missing));
-                }
+        let exits = visit.next.iter().enumerate();
+        exits.for_each(|(exit, next)| next.iter().for_each(|it| entries[*it].push((index, exit))));
+
+        for read in &visit.reads {
+            let (reader, key) = (visit.state, (visit.state, read.stage, read.text.clone()));
+            if read.fails() {
+                let new = || Site { program, reader, read: read.clone(), failing: BTreeSet::new() };
+                sites.entry(key).or_insert_with(new).failing.insert(index);
+            } else {
+                satisfied.insert(key);
             }
         }
     }
 
-    let mut notes: BTreeSet<_> = (0..machine.states.len())
-        .filter_map(|id| mark_output(machine, program, id, visits))
-        .collect();
-    for ((reader, reference), mut found) in unmet {
-        let need = Need { machine, program, reader, reference: &reference };
-        let failing = found.iter().filter(|(_, missing)| missing.unless.is_none());
-        if need.may_be_guarded(visits, &failing.map(|(transition, _)| *transition).collect()) {
-            found.retain(|((index, exit), missing)| {
-                missing.unless.is_some() || matches!(visits[*index].exits[*exit], Exit::Starved(_))
+    let mut notes = BTreeSet::new();
+    for (key, mut site) in sites {
+        if satisfied.contains(&key) && site.may_be_guarded(visits) {
+            site.failing.retain(|index| {
+                let own = visits[*index]
+                    .reads
+                    .iter_mut()
+                    .filter(|it| (it.stage, &it.text) == (key.1, &key.2));
+                let missing = own.filter(|it| it.outcome == Outcome::Missing);
+                missing.map(|it| it.outcome = Outcome::PossiblyMissing).count() == 0
             });
         }
-
-        let certain =
-            found.iter().filter(|(_, missing)| missing.unless.is_none() && !reference.is_variable);
-        notes.extend(need.notes(
-            visits,
-            &entries,
-            certain.map(|(transition, _)| *transition).collect(),
-        ));
-        for ((index, exit), missing) in found {
-            if matches!(visits[index].exits[exit], Exit::To(_)) {
-                visits[index].missing.insert((exit, missing));
-            }
+        if !site.failing.is_empty() {
+            notes.extend(site.notes(visits, &entries));
         }
     }
     notes
 }
 
-/// Records that the successor of a state gets no input, if the `OutputPath` fails in every visit.
-/// Returns a note on the cause, if the failure is certain.
-fn mark_output(
-    machine: &StateMachine,
-    program: &Program<'_>,
-    id: usize,
-    visits: &mut [Visit],
-) -> Option<String> {
-    let state = &machine.states[id];
-    let (next, exit) = (&machine.states[state.next?], state.branches().len());
-    let own = visits.iter_mut().filter(|visit| visit.state == id);
-    let failures: Option<Vec<_>> =
-        own.map(|visit| Some((program.missing_output(id, &visit.scope)?, visit))).collect();
-
-    let mut note = None;
-    for ((reference, missing), visit) in failures? {
-        if missing.unless.is_none() {
-            let path = quoted_field(&program.spell(id, &reference), &reference.path);
-            note = Some(empty_output_note(&state.name, &next.name) + &path);
-        }
-        if matches!(visit.exits[exit], Exit::To(_)) {
-            visit.missing.insert((exit, missing));
-        }
-    }
-    note
-}
-
-/// A value that a state needs.
-struct Need<'a> {
-    machine: &'a StateMachine,
-    program: &'a Program<'a>,
-    reader: usize,
-    reference: &'a Reference,
-}
-
-impl Need<'_> {
-    fn is_unmet(&self, visit: &Visit) -> bool {
-        self.program.is_unmet(self.reader, self.reference, &visit.scope)
+impl Site<'_> {
+    /// Returns the reference from the state's whole input or a variable, if it reads one at its start.
+    fn reference(&self) -> Option<Reference> {
+        let own = self.read.reference.clone().filter(|_| self.read.stage == Stage::Start)?;
+        let base = self.program.nodes[self.reader].get("InputPath");
+        let Some(base) = base.filter(|_| own.root == Root::Input && self.read.key != "InputPath")
+        else {
+            return Some(own);
+        };
+        let base = paths::reference(base.as_str()?, false)?;
+        Some(Reference { root: base.root, path: [base.path, own.path].concat() })
     }
 
-    /// Returns whether runs with and without the value meet at an earlier Choice, which may keep
-    /// the latter from the `failing` transitions.
-    fn may_be_guarded(&self, visits: &[Visit], failing: &BTreeSet<Transition>) -> bool {
-        let is_choice = |id: &usize| matches!(self.machine.states[*id].body, Body::Choice(_));
-        let met = visits.iter().filter(|visit| !self.is_unmet(visit));
+    /// Returns whether runs with and without the value meet at a Choice, which may keep the latter
+    /// from the reader.
+    fn may_be_guarded(&self, visits: &[Visit]) -> bool {
+        let Some(reference) = self.reference().filter(|_| self.read.need == Need::Certain) else {
+            return true;
+        };
+
+        let machine = self.program.machine;
+        let is_choice = |id: &usize| matches!(machine.states[*id].body, Body::Choice(_));
+        let met = visits.iter().filter(|visit| !lacks(visit, &reference));
         let mut choices: States = met.map(|visit| visit.state).filter(is_choice).collect();
-        choices.retain(|id| *id != self.reader && self.machine.onward(*id).contains(&self.reader));
+        choices.retain(|id| *id != self.reader && machine.onward(*id).contains(&self.reader));
 
-        let mut pending: Vec<usize> = (0..visits.len())
-            .filter(|index| {
-                choices.contains(&visits[*index].state) && self.is_unmet(&visits[*index])
-            })
-            .collect();
+        let is_start = |it: &Visit| choices.contains(&it.state) && lacks(it, &reference);
+        let mut pending: Vec<usize> =
+            (0..visits.len()).filter(|it| is_start(&visits[*it])).collect();
         let mut seen = BTreeSet::new();
         while let Some(index) = pending.pop() {
             let visit = &visits[index];
-            let state = &self.machine.states[visit.state];
-            let fails = |exit: usize| failing.contains(&(index, exit));
-            let successors = state.branches().len()..state.onward().count();
-            if !seen.insert(index) || (0..successors.start).any(fails) {
+            let state = &machine.states[visit.state];
+            let (branches, successors) = visit.next.split_at(state.branches().len());
+            let mut own = branches.iter().flatten().chain([&index]);
+            if !seen.insert(index) || own.any(|it| self.failing.contains(it)) {
                 continue;
             }
-            if visit.state == self.reader || successors.is_empty() {
+            if visit.state == self.reader || visit.is_starved || state.successors().is_empty() {
                 return true;
             }
-            for exit in successors.filter(|exit| !fails(*exit)) {
-                match visit.exits[exit] {
-                    Exit::To(next) => pending.push(next),
-                    Exit::Starved(_) => return true,
-                    Exit::Impossible => {}
-                }
-            }
+            pending.extend(successors.iter().take(state.successors().len()).flatten());
         }
         false
     }
 
-    /// Follows some transitions back to those that discard the value. `entries` has the transitions
-    /// to each visit.
-    fn notes(
-        &self,
-        visits: &[Visit],
-        entries: &[Vec<Transition>],
-        mut pending: Vec<Transition>,
-    ) -> Vec<String> {
-        let reader = &self.machine.states[self.reader].name;
-        let path =
-            quoted_field(&self.program.spell(self.reader, self.reference), &self.reference.path);
+    /// Describes the cause. `entries` has the transitions to each visit.
+    fn notes(&self, visits: &[Visit], entries: &[Vec<(usize, usize)>]) -> Vec<String> {
+        let states = &self.program.machine.states;
+        let (state, Read { key, text, stage, .. }) = (&states[self.reader], &self.read);
+        let keys = self.read.reference.iter().flat_map(|it| &it.path);
+        let path = if self.read.reference.is_some() {
+            quoted_path(text, keys)
+        } else {
+            quoted_field(text, std::slice::from_ref(text))
+        };
 
-        let mut notes = Vec::new();
-        let mut seen = BTreeSet::new();
-        while let Some((index, exit)) = pending.pop() {
-            let state = &self.machine.states[visits[index].state];
-            if !self.is_unmet(&visits[index]) {
+        let next = match *stage {
+            Stage::Start => None,
+            Stage::Exit(exit) => {
+                state.onward().chain(state.handlers()).nth(exit).map(|it| states[it].name.clone())
+            }
+            Stage::End => Some(ending_name(&state.name)),
+        };
+        if let Some(next) = next {
+            return vec![empty_output_note(&state.name, key, &next, &path)];
+        }
+
+        let discards = self.reference().filter(|it| it.root == Root::Input);
+        let discards = discards.map(|it| self.discards(&it, visits, entries)).unwrap_or_default();
+        if discards.is_empty() { vec![lacking_note(&state.name, &path)] } else { discards }
+    }
+
+    /// Follows the failing visits back to the transitions that discard the value.
+    fn discards(
+        &self,
+        reference: &Reference,
+        visits: &[Visit],
+        entries: &[Vec<(usize, usize)>],
+    ) -> Vec<String> {
+        let states = &self.program.machine.states;
+        let root = if self.program.is_jsonata(self.reader) { "$states.input" } else { "$" };
+        let text = reference.path.iter().fold(root.to_owned(), |text, key| format!("{text}{key}"));
+        let path = quoted_path(&text, &reference.path);
+
+        let failing = self.failing.iter().filter(|it| lacks(&visits[**it], reference));
+        let mut pending: Vec<_> = failing.flat_map(|it| &entries[*it]).collect();
+        let (mut notes, mut seen) = (Vec::new(), BTreeSet::new());
+        while let Some(&(index, exit)) = pending.pop() {
+            let state = &states[visits[index].state];
+            if !lacks(&visits[index], reference) {
                 let discarder = match exit {
                     _ if exit < state.branches().len() => continue,
                     _ if exit < state.onward().count() => Discarder::Output,
                     _ => Discarder::Catcher,
                 };
-                notes.push(discard_note(discarder, &state.name, reader) + &path);
+                notes.push(discard_note(discarder, &state.name, &states[self.reader].name) + &path);
             } else if seen.insert(index) {
                 pending.extend(&entries[index]);
             }
         }
         notes
     }
+}
+
+fn lacks(visit: &Visit, Reference { root, path }: &Reference) -> bool {
+    let value = if *root == Root::Variables { &visit.scope.variables } else { &visit.scope.input };
+    *root != Root::States && value.get(path, false).exists() == Some(false)
+}
+
+fn quoted_path<'a>(text: &str, keys: impl IntoIterator<Item = &'a Key>) -> String {
+    let names = keys
+        .into_iter()
+        .filter_map(|it| if let Key::Name(name) = it { Some(name.clone()) } else { None });
+    quoted_field(text, &names.collect::<Vec<_>>())
 }

@@ -1,51 +1,82 @@
-//! Finds the references to data in the fields of a state, in JSONPath and in JSONata.
+//! The syntax of paths, intrinsic functions and JSONata expressions, as far as they are evaluated.
 
-use crate::{step_functions::fields::is_computed, yaml::Node};
+use super::value::{Key, MAX_DEPTH, Value};
+use crate::yaml::Node;
 
-/// The number of names at the start of a path that are followed.
-const MAX_NAMES: usize = 16;
+/// The length of the longest expression that is parsed, in bytes.
+pub(super) const MAX_LENGTH: usize = 20_000;
 
-/// A reference to the input of a state or to a variable.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Reference {
-    pub(super) is_variable: bool,
-    /// The names that lead to the value. For a variable, the first is its own.
-    pub(super) path: Vec<String>,
+/// The value at which a path starts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Root {
+    /// `$` or `$states.input`.
+    Input,
+    /// An object with a field for each variable.
+    Variables,
+    /// `$states`, whose field `context` is `$$`.
+    States,
 }
 
-/// Parses the reference at the start of a text, up to the first index, filter or operator, and
-/// returns the rest too.
-fn prefix(text: &str, is_jsonata: bool) -> Option<(Reference, &str)> {
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Reference {
+    pub(super) root: Root,
+    pub(super) path: Vec<Key>,
+}
+
+/// Splits a text after the name at its start.
+fn word(text: &str, is_jsonata: bool) -> (&str, &str) {
     let is_letter = |it: char| it.is_alphanumeric() || it == '_' || (it == '-' && !is_jsonata);
-    let word = |text: &str| text.find(|it| !is_letter(it)).unwrap_or(text.len());
-    let text = text.strip_prefix('$')?;
-    let (head, mut rest) = text.split_at(word(text));
+    text.split_at(text.find(|it| !is_letter(it)).unwrap_or(text.len()))
+}
+
+/// Parses the step at the start of the rest of a path.
+fn key(text: &str, is_jsonata: bool) -> Option<(Key, &str)> {
+    let dotted = text.strip_prefix('.');
+    if let Some((name, rest)) = dotted.map(|it| word(it, is_jsonata)).filter(|it| !it.0.is_empty())
+    {
+        return Some((name.into(), rest));
+    }
+    if is_jsonata {
+        let (index, rest) = text.strip_prefix('[')?.split_once(']')?;
+        return Some((Key::Index(index.parse().ok()?), rest));
+    }
+    if let Some(rest) = text.strip_prefix(".*") {
+        return Some((Key::Any, rest));
+    }
+
+    let (inner, rest) = dotted.unwrap_or(text).strip_prefix('[')?.split_once(']')?;
+    match (constant(inner), inner.parse()) {
+        (Some(Value::Text(name)), _) => Some((Key::Name(name), rest)),
+        (_, Ok(index)) => Some((Key::Index(index), rest)),
+        _ => (!inner.contains('[')).then_some((Key::Any, rest)),
+    }
+}
+
+/// Parses the reference at the start of a text, and returns the rest too.
+pub(super) fn prefix(text: &str, is_jsonata: bool) -> Option<(Reference, &str)> {
+    let (head, mut rest) = match text.strip_prefix("$$").filter(|_| !is_jsonata) {
+        Some(rest) => ("$", rest),
+        None => word(text.strip_prefix('$')?, is_jsonata),
+    };
+    if rest.starts_with(['(', '$', '{']) {
+        return None;
+    }
 
     let mut path = Vec::new();
-    while path.len() < MAX_NAMES {
-        let dotted =
-            rest.strip_prefix('.').filter(|it| word(it) > 0).map(|it| it.split_at(word(it)));
-        let quoted = rest.strip_prefix("['").and_then(|it| it.split_once("']"));
-        let quoted = quoted.filter(|(name, _)| !is_jsonata && !name.contains(['\'', '\\']));
-        let Some((name, tail)) = dotted.or(quoted) else { break };
-        path.push(name.to_owned());
+    while let Some((next, tail)) = key(rest, is_jsonata).filter(|_| path.len() <= MAX_DEPTH) {
+        path.push(next);
         rest = tail;
     }
 
-    let is_variable = match head {
-        _ if rest.starts_with(['(', '$', '{']) => return None,
-        "" if !is_jsonata => false,
-        "states" if path.first().is_some_and(|it| it == "input") => {
-            path.remove(0);
-            false
-        }
-        "" | "states" => return None,
-        _ => {
-            path.insert(0, head.into());
-            true
-        }
+    let (root, path) = match head {
+        "" if is_jsonata => return None,
+        "" => (Root::Input, path),
+        "$" => (Root::States, [vec!["context".into()], path].concat()),
+        "states" if path.first() == Some(&"input".into()) => (Root::Input, path.split_off(1)),
+        "states" => (Root::States, path),
+        _ => (Root::Variables, [vec![head.into()], path].concat()),
     };
-    Some((Reference { is_variable, path }, rest))
+    Some((Reference { root, path }, rest))
 }
 
 /// Parses a text that is one reference and nothing else.
@@ -53,115 +84,81 @@ pub(super) fn reference(text: &str, is_jsonata: bool) -> Option<Reference> {
     prefix(text.trim(), is_jsonata).filter(|(_, rest)| rest.is_empty()).map(|(it, _)| it)
 }
 
-/// Returns every reference in a path, an intrinsic function or an expression.
-pub(super) fn references(text: &str, is_jsonata: bool) -> impl Iterator<Item = Reference> {
-    // `$$` is the context object.
-    let starts = text.match_indices('$').filter(move |(at, _)| !text[..*at].ends_with('$'));
-    starts.filter_map(move |(at, _)| prefix(&text[at..], is_jsonata).map(|(it, _)| it))
+/// Returns the characters outside string literals, with their offsets.
+pub(super) fn code(text: &str) -> impl Iterator<Item = (usize, char)> {
+    let (mut quote, mut is_escaped) = (None, false);
+    text.char_indices().filter(move |&(_, letter)| {
+        let Some(open) = quote else {
+            quote = Some(letter).filter(|it| "'\"`".contains(*it));
+            return quote.is_none();
+        };
+        quote = (is_escaped || letter != open).then_some(open);
+        is_escaped = !is_escaped && letter == '\\';
+        false
+    })
+}
+
+/// Returns every reference in a path, an intrinsic function or an expression, with its text and the
+/// text after it.
+pub(super) fn references(
+    text: &str,
+    is_jsonata: bool,
+) -> impl Iterator<Item = (Reference, &str, &str)> {
+    let text = if text.len() > MAX_LENGTH { "" } else { text };
+    let starts = code(text).filter(move |&(at, it)| it == '$' && !text[..at].ends_with('$'));
+    starts.filter_map(move |(at, _)| {
+        let (reference, rest) = prefix(&text[at..], is_jsonata)?;
+        Some((reference, &text[at..text.len() - rest.len()], rest))
+    })
+}
+
+/// Splits a text at the separators outside strings and brackets, unless it closes a bracket that it
+/// has not opened.
+pub(super) fn split(text: &str, separator: char) -> Option<Vec<&str>> {
+    let (mut parts, mut start, mut depth) = (Vec::new(), 0, 0_usize);
+    for (at, letter) in code(text) {
+        match letter {
+            '(' | '[' | '{' => depth += 1,
+            ')' | ']' | '}' => depth = depth.checked_sub(1)?,
+            _ if letter == separator && depth == 0 => {
+                parts.push(text[start..at].trim());
+                start = at + 1;
+            }
+            _ => {}
+        }
+    }
+    parts.extend(Some(text[start..].trim()).filter(|it| !it.is_empty()));
+    Some(parts)
+}
+
+/// Parses a text that is one call, array or object. Returns the text up to and including its opening
+/// bracket, and its items.
+pub(super) fn call(text: &str) -> Option<(&str, Vec<&str>)> {
+    let (head, rest) = text.split_at(text.find(['(', '[', '{'])? + 1);
+    Some((head, split(rest.strip_suffix([')', ']', '}'])?, ',')?))
+}
+
+/// Parses a string, a Boolean, a number or null.
+pub(super) fn constant(text: &str) -> Option<Value> {
+    let text = text.trim();
+    let quoted = |quote| text.strip_prefix(quote)?.strip_suffix(quote);
+    match quoted('\'').or_else(|| quoted('"')) {
+        Some(inner) => (!inner.contains(['\'', '"', '\\'])).then(|| Value::Text(inner.into())),
+        None if ["true", "false", "null"].contains(&text) => Some(Value::Literal(text.into())),
+        None => {
+            let number = text.parse::<f64>().ok().filter(|it| it.is_finite())?;
+            Some(Value::Literal(number.to_string()))
+        }
+    }
 }
 
 /// Returns the JSONata expression in a value, without its delimiters.
 pub(super) fn expression(node: &Node) -> Option<&str> {
-    node.as_str()?.trim().strip_prefix("{%")?.strip_suffix("%}")
+    Some(node.as_str()?.trim().strip_prefix("{%")?.strip_suffix("%}")?.trim())
 }
 
-/// Returns the names and expressions that a value like `{% $merge([$states.input, {'a': 1}]) %}`
-/// adds to the input.
-pub(super) fn merged(node: &Node) -> Option<Vec<(&str, &str)>> {
-    let rest = ["$merge(", "[", "$states.input", ",", "{"]
-        .iter()
-        .try_fold(expression(node)?, |rest, it| rest.trim_start().strip_prefix(it))?;
-    let fields =
-        [")", "]", "}"].iter().try_fold(rest, |rest, it| rest.trim_end().strip_suffix(it))?;
-    // Without brackets, a comma is either between fields or inside a string, where the name's test
-    // fails.
-    let fields = Some(fields).filter(|it| !it.contains(['(', '[', '{', '}']))?;
-    fields
-        .split(',')
-        .map(|field| {
-            let (name, value) = field.split_once(':')?;
-            let name = name.trim().strip_prefix(['\'', '"'])?.strip_suffix(['\'', '"'])?;
-            Some((name, value))
-        })
-        .collect()
-}
-
-/// Returns the text of a JSONPath field, unless it has a placeholder.
-pub(super) fn json_path(node: &Node) -> Option<&str> {
-    node.as_str().filter(|_| !is_computed(node))
-}
-
-fn without_strings(text: &str) -> String {
-    let mut quote = None;
-    let is_code = |letter: &char| {
-        if let Some(open) = quote {
-            quote = (open != *letter).then_some(open);
-            false
-        } else {
-            quote = Some(*letter).filter(|it| ['\'', '"'].contains(it));
-            quote.is_none()
-        }
-    };
-    text.chars().filter(is_code).collect()
-}
-
-/// Adds the references whose absence certainly raises an error. Many JSONata operators accept a
-/// missing operand, and a JSONPath wildcard may select nothing, so those are left out.
-pub(super) fn indispensable(node: &Node, is_jsonata: bool, all: &mut Vec<Reference>) {
-    if let Some(text) = expression(node).filter(|_| is_jsonata) {
-        let argument = |call: &&str| text.trim().strip_prefix(*call)?.strip_suffix(')');
-        all.extend(reference(
-            ["$string(", "$number("].iter().find_map(argument).unwrap_or(text),
-            true,
-        ));
-    }
-    node.as_sequence().unwrap_or_default().iter().for_each(|it| indispensable(it, is_jsonata, all));
-
-    let definite = |text: &str| {
-        let (reference, rest) = prefix(text.trim(), false)?;
-        let is_indexed = rest.starts_with('[') && !rest.contains(['*', '?', ':', ',']);
-        (rest.is_empty() || is_indexed).then_some(reference)
-    };
-    for entry in node.as_mapping().unwrap_or_default() {
-        match json_path(&entry.value).filter(|_| !is_jsonata && entry.key.ends_with(".$")) {
-            Some(call) if call.starts_with("States.") => {
-                all.extend(without_strings(call).split(['(', ',', ')']).filter_map(definite));
-            }
-            Some(path) => all.extend(definite(path)),
-            None => indispensable(&entry.value, is_jsonata, all),
-        }
-    }
-}
-
-/// Adds the references without which a payload template or a JSONata value cannot do its work.
-pub(super) fn required(node: &Node, is_jsonata: bool, all: &mut Vec<Reference>) {
-    if let Some(text) = expression(node).filter(|_| is_jsonata) {
-        let text = &without_strings(text);
-        // Such an expression may deal with a missing value, or define a variable of its own.
-        if !["$exists", "?", ":=", "function", "$merge"].iter().any(|it| text.contains(it)) {
-            all.extend(references(text, true));
-        }
-    }
-
-    node.as_sequence().unwrap_or_default().iter().for_each(|it| required(it, is_jsonata, all));
-    for entry in node.as_mapping().unwrap_or_default() {
-        match json_path(&entry.value).filter(|_| !is_jsonata && entry.key.ends_with(".$")) {
-            Some(text) => all.extend(references(text, false)),
-            None => required(&entry.value, is_jsonata, all),
-        }
-    }
-}
-
-/// Adds every reference anywhere in a state, except in the states inside it and in the paths that
-/// it writes.
-pub(super) fn mentioned(node: &Node, is_jsonata: bool, all: &mut Vec<Reference>) {
-    all.extend(node.as_str().into_iter().flat_map(|it| references(it, is_jsonata)));
-    node.as_sequence().unwrap_or_default().iter().for_each(|it| mentioned(it, is_jsonata, all));
-    for entry in node.as_mapping().unwrap_or_default() {
-        if !["ResultPath", "ResultSelector", "Branches", "ItemProcessor", "Iterator", "Comment"]
-            .contains(&&*entry.key)
-        {
-            mentioned(&entry.value, is_jsonata, all);
-        }
-    }
+/// Returns the path in the `ResultPath` of a state or a catcher.
+pub(super) fn result_path(node: &Node) -> Option<Vec<Key>> {
+    let Reference { root, path } = reference(node.str("ResultPath")?, false)?;
+    (root == Root::Input && !path.contains(&Key::Any)).then_some(path)
 }

@@ -1,353 +1,350 @@
 //! The data that leaves a state, given the data that enters it.
 
-mod losses;
-mod needs;
-
-use std::collections::BTreeSet;
-
 use super::{
-    conditions,
-    paths::{self, Reference},
-    value::Value,
+    evaluator::{Evaluator, Need, Read, Scope, Stage},
+    paths::{self, Root, result_path},
+    program::Program,
+    value::{Key, Known, Shape, Source, Value},
 };
 use crate::{
     step_functions::{
-        fields::is_computed,
-        syntax::{Body, Catcher, StateMachine, Task},
+        errors::{self, TIMEOUT},
+        syntax::{Body, Catcher, Loss, Map, State, Task, Tolerance},
     },
     yaml::Node,
 };
 
-/// The data that a state can read.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Scope {
-    input: Value,
-    variables: Value,
-    /// Whether every run with this data has passed a catcher.
-    is_recovering: bool,
+/// The fields of a state that have their own place in the flow of its data, or no data at all.
+const PLACED: &str = "InputPath Parameters Arguments Result ResultSelector ResultPath OutputPath \
+    Output Assign Items ItemsPath ItemSelector Branches ItemProcessor Iterator Choices Catch Comment";
+
+/// The effect of a state on one input.
+#[derive(Default)]
+pub(super) struct Step {
+    /// The data for each successor and catcher, or `None` for a branch that a Choice cannot take.
+    pub(super) exits: Vec<Option<Scope>>,
+    /// The output, if the state ends its branch.
+    pub(super) output: Option<Value>,
+    /// Whether no rule of a Choice may match.
+    pub(super) may_miss: bool,
+    pub(super) reads: Vec<Read>,
+    /// The data that a task gets an error in place of.
+    pub(super) loss: Option<Loss>,
 }
 
-impl Scope {
-    pub(super) fn join(&self, other: &Self) -> Self {
-        Self {
-            input: self.input.join(&other.input),
-            variables: self.variables.join(&other.variables),
-            is_recovering: self.is_recovering && other.is_recovering,
-        }
-    }
+/// Follows a branch from a state with some data, and returns its output.
+pub(super) type RunBranch<'a> = dyn FnMut(usize, Scope) -> Value + 'a;
 
-    fn get(&self, reference: &Reference) -> Value {
-        if reference.is_variable { &self.variables } else { &self.input }.get(&reference.path)
-    }
-
-    fn with_input(&self, input: Value) -> Self {
-        Self { input, variables: self.variables.clone(), is_recovering: self.is_recovering }
-    }
-}
-
-/// A state machine with the source of its states.
-pub(super) struct Program<'a> {
-    machine: &'a StateMachine,
-    states: Vec<Source<'a>>,
-    /// The names of all fields and variables that some state reads.
-    read: BTreeSet<String>,
-}
-
-struct Source<'a> {
+struct Transfer<'a> {
+    program: &'a Program<'a>,
+    id: usize,
+    state: &'a State,
     node: &'a Node,
-    is_jsonata: bool,
-    mentioned: Vec<Reference>,
+    scope: &'a Scope,
+    evaluator: Evaluator,
+    /// The result before the `ResultSelector`, until the state has stored its result.
+    unselected: Option<Value>,
 }
 
-fn items<'a>(node: &'a Node, key: &str) -> &'a [Node] {
-    node.get(key).and_then(Node::as_sequence).unwrap_or_default()
+/// Returns whether the `ResultPath` of a state or a catcher leads through something other than an
+/// object. AWS then raises `States.ResultPathMatchFailure`.
+pub(super) fn cannot_store(writer: &Node, scope: &Scope) -> bool {
+    let path = result_path(writer).unwrap_or_default();
+    let is_blocked = |(depth, key): (usize, &Key)| {
+        scope.input.get(&path[..depth], false).alternatives().iter().any(|it| match it {
+            Value::Tree(Shape::Array, _) => matches!(key, Key::Name(_)),
+            Value::Text(_) => true,
+            Value::Literal(text) => text != "null",
+            _ => false,
+        })
+    };
+    path.iter().enumerate().any(is_blocked)
 }
 
-fn result_path(node: &Node) -> Option<Vec<String>> {
-    let reference = paths::reference(paths::json_path(node.get("ResultPath")?)?, false)?;
-    (!reference.is_variable).then_some(reference.path)
+pub(super) fn step(
+    program: &Program<'_>,
+    id: usize,
+    scope: &Scope,
+    run: &mut RunBranch<'_>,
+) -> Step {
+    let (state, node) = (&program.machine.states[id], program.nodes[id]);
+    // No catcher sees the failure of a top-level Fail state, whatever its error is.
+    if matches!(state.body, Body::Fail(..)) && state.parent.is_none() {
+        return Step::default();
+    }
+
+    let evaluator = Evaluator::new(program.is_jsonata(id), context(program, id));
+    let mut transfer = Transfer { program, id, state, node, scope, evaluator, unselected: None };
+    let selected = transfer.evaluator.field(node, "InputPath", scope);
+    let effective = selected.map_or_else(|| scope.clone(), |it| scope.with_input(it));
+    transfer.settings(node, &effective);
+
+    let step = match &state.body {
+        Body::Fail(..) => Step::default(),
+        Body::Choice(_) => transfer.choose(effective),
+        _ => transfer.work(&effective, run),
+    };
+    Step { reads: transfer.evaluator.reads, ..step }
 }
 
-impl<'a> Program<'a> {
-    pub(super) fn new(machine: &'a StateMachine, root: &Node, nodes: &[&'a Node]) -> Self {
-        let source = |node: &&'a Node| {
-            let language = node.get("QueryLanguage").or_else(|| root.get("QueryLanguage"));
-            let is_jsonata = language.and_then(Node::as_str) == Some("JSONata");
-            let mut mentioned = Vec::new();
-            paths::mentioned(node, is_jsonata, &mut mentioned);
-            Source { node, is_jsonata, mentioned }
-        };
+/// Returns the context object of a state. The item of a Map state is not part of it.
+fn context(program: &Program<'_>, id: usize) -> Value {
+    let machine = program.machine;
+    let part =
+        |name: &str| Value::from(Shape::Unknown(Source::Context, vec![name.into()], Known::Exists));
+    let context =
+        Value::object(["Execution", "State", "StateMachine", "Task"].map(|it| (it, part(it))));
 
-        let states: Vec<Source<'_>> = nodes.iter().map(source).collect();
-        // `Cause` identifies a caught error, so it is never forgotten.
-        let read = states
-            .iter()
-            .flat_map(|it| &it.mentioned)
-            .flat_map(|it| it.path.clone())
-            .chain(["Cause".into()])
-            .collect();
-        Self { machine, states, read }
+    // Each item of a distributed Map is an execution of its own.
+    let is_child = machine.scopes(id).skip(1).any(|outer| {
+        matches!(&machine.states[outer].body, Body::Map(map) if map.tolerance != Tolerance::Inline)
+    });
+    if is_child {
+        return context;
     }
+    context.with(&["Execution".into(), "Input".into()], &Source::Input.into())
+}
 
-    /// Returns the data of a new execution. It lacks the variables, and the fields that are written
-    /// before they are read.
-    pub(super) fn initial(&self) -> Scope {
-        let (machine, mut input, mut variables) = (self.machine, Value::PRESENT, Value::PRESENT);
-        let normal = machine.onward(machine.start);
-
-        for (id, Source { node, .. }) in self.states.iter().enumerate() {
-            let rules = items(node, "Catch").iter().chain(items(node, "Choices"));
-            for (place, writer) in [*node].into_iter().chain(rules).enumerate() {
-                for entry in writer.get("Assign").and_then(Node::as_mapping).unwrap_or_default() {
-                    variables =
-                        variables.with(&[entry.key.trim_end_matches(".$").into()], Value::Absent);
-                }
-
-                let is_normal = place == 0 && normal.contains(&id);
-                let merged = writer.get("Output").filter(|_| !is_normal).and_then(paths::merged);
-                let merged = merged.into_iter().flatten().map(|(name, _)| vec![name.to_owned()]);
-                for path in result_path(writer).into_iter().chain(merged) {
-                    let is_read = path.last().is_some_and(|it| self.read.contains(it));
-                    if is_read && !self.is_read_first(&path, is_normal) {
-                        input = input.with(&path, Value::Absent);
-                    }
-                }
+impl Transfer<'_> {
+    /// Evaluates the fields that only configure a state, such as its timeout.
+    fn settings(&mut self, node: &Node, effective: &Scope) {
+        let is_state = std::ptr::eq(node, self.node);
+        for entry in node.as_mapping().unwrap_or_default() {
+            let key = &*entry.key;
+            if is_state && PLACED.split_whitespace().any(|it| it == key) {
+                continue;
             }
-        }
-        Scope { input, variables, is_recovering: false }
-    }
 
-    /// Returns whether a run without errors can read a field before a state has written it. If only
-    /// the recovery writes the field, a Choice that tests it does not count, because that is how a
-    /// Choice detects an error.
-    fn is_read_first(&self, path: &[String], counts_choices: bool) -> bool {
-        let machine = self.machine;
-        let writes = |id: usize| result_path(self.states[id].node).is_some_and(|it| it == path);
-        let early = machine.reach([machine.start], |id, state| {
-            if writes(id) { state.branches().to_vec() } else { state.onward().collect() }
-        });
-        let counts =
-            |id: &usize| counts_choices || !matches!(machine.states[*id].body, Body::Choice(_));
-        let mut references =
-            early.into_iter().filter(counts).flat_map(|it| &self.states[it].mentioned);
-        references.any(|it| !it.is_variable && it.path.starts_with(path))
-    }
-
-    /// Returns whether a state of the recovery fails at once, because it reads a value that no
-    /// longer exists.
-    pub(super) fn is_starved(&self, id: usize, scope: &Scope) -> bool {
-        if !scope.is_recovering {
-            return false;
-        }
-
-        let (source, state) = (&self.states[id], &self.machine.states[id]);
-        let scope = source.effective(scope);
-        let required = self.inputs(id, &scope, paths::required);
-        scope.input == Value::Absent
-            || required.iter().any(|it| scope.get(it) == Value::Absent)
-            || (matches!(state.body, Body::Parallel { .. })
-                && state
-                    .branches()
-                    .iter()
-                    .any(|it| self.is_starved(*it, &source.arguments(&scope))))
-    }
-
-    /// Returns whether a catcher has stored its error in a field of the execution's input that the
-    /// steps read.
-    fn is_overwritten(&self, reference: &Reference, scope: &Scope) -> bool {
-        let mut catchers = self.states.iter().flat_map(|it| items(it.node, "Catch"));
-        !reference.is_variable
-            && !reference.path.is_empty()
-            && matches!(scope.get(reference), Value::Partial { is_closed: true, .. })
-            && catchers.any(|it| result_path(it).is_some_and(|it| it == reference.path))
-            && self.is_read_first(&reference.path, false)
-    }
-
-    /// Returns the result of a state other than a Choice, or `None` if its input passes through.
-    fn result(&self, id: usize, arguments: Scope) -> Option<Value> {
-        let (source, state) = (&self.states[id], &self.machine.states[id]);
-        match (&state.body, source.node.get("Result")) {
-            (Body::Pass { .. }, _) if source.is_jsonata => None,
-            (Body::Pass { .. }, Some(result)) => Some(source.template(result, None)),
-            (Body::Pass { .. }, None) => Some(arguments.input),
-            (Body::Parallel { .. } | Body::Map(_), _)
-                if ["ResultSelector", "ResultWriter"]
-                    .iter()
-                    .all(|it| source.node.get(it).is_none()) =>
-            {
-                Some(Value::Array)
-            }
-            _ => Some(self.unknown_reply(id).unwrap_or_else(|| source.selected(state.task()))),
-        }
-    }
-
-    /// Returns the data for each branch, successor and catcher of a state, or `None` for a branch
-    /// that a Choice cannot take. Also returns whether it is possible that no rule matches.
-    pub(super) fn exits(&self, id: usize, scope: &Scope) -> (Vec<Option<Scope>>, bool) {
-        let (source, state) = (&self.states[id], &self.machine.states[id]);
-        let (effective, mut exits, mut may_miss) = (source.effective(scope), Vec::new(), true);
-        if let Body::Choice(choice) = &state.body {
-            let rules = items(source.node, "Choices");
-            for rule in rules {
-                let result = conditions::matches(rule, &|it| effective.get(it));
-                exits.push(
-                    (may_miss && result != Some(false)).then(|| source.finish(rule, scope, None)),
-                );
-                may_miss &= result != Some(true);
-            }
-            let default = may_miss.then(|| source.finish(source.node, scope, None));
-            exits.extend((choice.targets.len() > rules.len()).then_some(default));
-        } else {
-            let arguments = source.arguments(&effective);
-            let inner = if matches!(state.body, Body::Map(_)) {
-                scope.with_input(Value::PRESENT)
+            let is_template =
+                ["Credentials", "Parameters", "Arguments", "BatchInput"].contains(&key);
+            if is_template || key.ends_with("Path") || paths::expression(&entry.value).is_some() {
+                self.evaluator.field(node, key, effective);
             } else {
-                arguments.clone()
-            };
-            exits.extend(state.branches().iter().map(|_| Some(inner.clone())));
-            let result = self.result(id, arguments);
-            exits.extend(state.next.map(|_| Some(source.finish(source.node, scope, result))));
-            let catchers = items(source.node, "Catch").iter().zip(&state.catch);
-            exits.extend(catchers.map(|(node, catcher)| Some(source.caught(node, catcher, scope))));
-        }
-
-        let restrict = |it: Scope| Scope {
-            input: it.input.simplified(&self.read),
-            variables: it.variables.simplified(&self.read),
-            ..it
-        };
-        (exits.into_iter().map(|it| it.map(restrict)).collect(), may_miss)
-    }
-}
-
-impl Source<'_> {
-    /// Applies `InputPath` or `OutputPath`.
-    fn filter(&self, key: &str, scope: &Scope) -> Value {
-        match self.node.get(key) {
-            None => scope.input.clone(),
-            Some(path) if path.is_null() => Value::object([]),
-            Some(path) => {
-                let reference = paths::json_path(path).and_then(|it| paths::reference(it, false));
-                reference.map_or(Value::PRESENT, |it| scope.get(&it))
+                self.settings(&entry.value, effective);
             }
         }
     }
 
-    fn effective(&self, scope: &Scope) -> Scope {
-        scope.with_input(self.filter("InputPath", scope))
-    }
+    fn choose(&mut self, effective: Scope) -> Step {
+        let (mut open, mut need, mut exits) = (Some(effective), Need::Certain, Vec::new());
+        for rule in self.node.items("Choices") {
+            self.evaluator.stage = Stage::Start;
+            let split = open.map(|it| self.evaluator.rule(rule, &it, &mut need));
+            let [fails, holds] = split.unwrap_or_default();
 
-    fn arguments(&self, effective: &Scope) -> Scope {
-        match self.node.get("Parameters").or_else(|| self.node.get("Arguments")) {
-            Some(template) => effective.with_input(self.template(template, Some(effective))),
-            None => effective.clone(),
+            self.evaluator.stage = Stage::Exit(exits.len());
+            exits.push(holds.map(|it| self.finish(rule, &it, &it.input)));
+            open = fails;
         }
-    }
 
-    /// Returns the result of a task, a Parallel state or a Map state.
-    fn selected(&self, task: Option<&Task>) -> Value {
-        let selector = self.node.get("ResultSelector");
-        match (selector, task.and_then(|it| it.resource.result_fields())) {
-            (Some(selector), _) => self.template(selector, None),
-            (None, Some(fields)) => Value::object(fields.map(|it| (it.into(), Value::UNKNOWN))),
-            (None, None) => Value::PRESENT,
+        let may_miss = open.is_some();
+        if self.node.get("Default").is_some() {
+            self.evaluator.stage = Stage::Exit(exits.len());
+            exits.push(open.map(|it| self.finish(self.node, &it, &it.input)));
         }
+        Step { exits, may_miss, ..Step::default() }
     }
 
-    /// Evaluates a payload template or a JSONata value. Without a scope, each reference has an
-    /// unknown value.
-    fn template(&self, node: &Node, scope: Option<&Scope>) -> Value {
-        // A state that reads a missing value fails, so whatever it has read exists afterwards.
-        let read = |text: &str| {
-            let value = scope
-                .zip(paths::reference(text, self.is_jsonata))
-                .map(|(scope, it)| scope.get(&it));
-            value.filter(|it| it.exists() == Some(true)).unwrap_or(Value::PRESENT)
+    fn work(&mut self, effective: &Scope, run: &mut RunBranch<'_>) -> Step {
+        let (state, node) = (self.state, self.node);
+        let mut result = match &state.body {
+            Body::Map(map) => self.map(map, effective, run),
+            Body::Task(task) => {
+                let payload = self.payload(effective);
+                self.evaluator.pass_on(&payload);
+                reply(self.id, task)
+            }
+            Body::Parallel { branches } => {
+                let inner = effective.with_input(self.payload(effective));
+                Value::array(branches.iter().map(|it| run(*it, inner.clone())).collect())
+            }
+            _ => {
+                let payload = self.payload(effective);
+                self.evaluator.field(node, "Result", effective).unwrap_or(payload)
+            }
+        };
+        let loss = state.task().and_then(|task| self.loss(task, effective));
+
+        // A state without an effect fails in the same way at any moment.
+        let first = state.branches().len();
+        if !matches!(state.body, Body::Pass { .. }) {
+            self.evaluator.stage = state.next.map_or(Stage::End, |_| Stage::Exit(first));
+        }
+        let raw = effective.with_input(result.clone());
+        if let Some(selected) = self.evaluator.field(node, "ResultSelector", &raw) {
+            (self.unselected, result) = (Some(raw.input), selected);
+        }
+        let before = self.evaluator.states.clone();
+        self.evaluator.states = before.with(&["result".into()], &result);
+        let after = self.finish(node, self.scope, &result);
+
+        let output = state.next.is_none().then(|| after.input.clone());
+        let mut exits = Vec::from_iter(state.next.map(|_| Some(after)));
+        for (rule, catcher) in node.items("Catch").iter().zip(&state.catch) {
+            let error = self.error(catcher);
+            self.evaluator.stage = Stage::Exit(first + exits.len());
+            self.evaluator.states = before.with(&["errorOutput".into()], &error);
+            exits.push(Some(Scope { is_recovering: true, ..self.leave(rule, self.scope, &error) }));
+        }
+        Step { exits, output, loss, ..Step::default() }
+    }
+
+    fn first_of(&mut self, keys: [&str; 2], scope: &Scope) -> Option<Value> {
+        keys.into_iter().find_map(|key| self.evaluator.field(self.node, key, scope))
+    }
+
+    fn payload(&mut self, effective: &Scope) -> Value {
+        self.first_of(["Parameters", "Arguments"], effective)
+            .unwrap_or_else(|| effective.input.clone())
+    }
+
+    /// Follows one item through a Map state, and returns the state's result.
+    fn map(&mut self, map: &Map, effective: &Scope, run: &mut RunBranch<'_>) -> Value {
+        let items = if map.has_reader {
+            Source::Reply(self.id).into()
+        } else {
+            let items = self.first_of(["ItemsPath", "Items"], effective);
+            self.iterable(&items.unwrap_or_else(|| effective.input.clone()), effective)
         };
 
-        if let Some((scope, fields)) = scope.zip(paths::merged(node)).filter(|_| self.is_jsonata) {
-            let value = |text: &str| match conditions::constant(text) {
-                Some(constant) => constant,
-                None if text.trim() == "$states.errorOutput" => Value::PRESENT,
-                None => Value::UNKNOWN,
-            };
-            return fields.into_iter().fold(scope.input.clone(), |all, (name, text)| {
-                all.with(&[name.into()], value(text))
-            });
+        let scalars = ["Index", "Key", "Source"].map(|name| (name, Shape::Scalar.into()));
+        let item = items.get(&[Key::Any], false).found();
+        let current = Value::object(scalars.into_iter().chain([("Value", item.clone())]));
+        let outside = self.evaluator.states.clone();
+        self.evaluator.states = outside.with(&["context", "Map", "Item"].map(Key::from), &current);
+        let mut input = self.first_of(["ItemSelector", "Parameters"], effective).unwrap_or(item);
+        self.evaluator.states = outside;
+
+        if let Some(batcher) = self.node.get("ItemBatcher") {
+            let shared = self.evaluator.field(batcher, "BatchInput", effective);
+            let shared = ("BatchInput", shared.unwrap_or(Value::Absent));
+            input = Value::object([("Items", Value::list(input)), shared]);
         }
 
-        if let Some(text) = paths::expression(node).filter(|_| self.is_jsonata) {
-            return conditions::constant(text).unwrap_or_else(|| read(text));
-        }
-
-        match node.as_mapping() {
-            _ if is_computed(node) => Value::PRESENT,
-            Some(entries) => {
-                Value::object(entries.iter().map(|entry| match entry.key.strip_suffix(".$") {
-                    Some(key) => {
-                        (key.into(), paths::json_path(&entry.value).map_or(Value::PRESENT, read))
-                    }
-                    None => (entry.key.clone(), self.template(&entry.value, scope)),
-                }))
-            }
-            None => Value::constant(node),
-        }
+        let output = run(map.start, effective.with_input(input));
+        if map.has_writer { Source::Reply(self.id).into() } else { Value::list(output) }
     }
 
-    /// Returns the variables after the `Assign` of a state or a rule. In JSONPath, its paths refer
-    /// to the result.
-    fn assign(&self, node: &Node, scope: &Scope) -> Value {
-        let scope_of_paths = self.is_jsonata.then_some(scope);
-        match node.get("Assign").map(|it| self.template(it, scope_of_paths)) {
+    /// Records whether the items of a Map state are an array. A selector that reads the item's key
+    /// expects an object.
+    fn iterable(&mut self, items: &Value, effective: &Scope) -> Value {
+        let selector = self.node.get("ItemSelector").or_else(|| self.node.get("Parameters"));
+        let reads_key = selector
+            .is_some_and(|it| crate::step_functions::canonical(it).contains("Map.Item.Key"));
+        if self.evaluator.is_jsonata || reads_key {
+            return items.clone();
+        }
+
+        let arrays = Value::any_of(items.alternatives().iter().map(|it| match it {
+            Value::Tree(Shape::Array | Shape::Unknown(_, _, Known::Nothing | Known::Exists), _) => {
+                it.found()
+            }
+            _ => Value::Absent,
+        }));
+        let text = format!("{}[*]", self.node.str("ItemsPath").unwrap_or("$"));
+        self.evaluator.locate("ItemsPath", self.node.get("ItemsPath").unwrap_or(self.node));
+        self.evaluator.classify(&text, None, &arrays, effective, Need::Certain)
+    }
+
+    /// Returns the data after a state, a rule or a catcher has stored its result, before any
+    /// `OutputPath`.
+    fn leave(&mut self, writer: &Node, scope: &Scope, result: &Value) -> Scope {
+        // In JSONPath, `$` is the result here. AWS does not say whether a selector applies first.
+        let results = self.unselected.take().into_iter().chain([result.clone()]);
+        let data =
+            if self.evaluator.is_jsonata { scope.input.clone() } else { Value::any_of(results) };
+        let variables = match self.evaluator.field(writer, "Assign", &scope.with_input(data)) {
             None => scope.variables.clone(),
-            Some(Value::Partial { fields, is_closed: true, .. }) => fields
-                .into_iter()
-                .fold(scope.variables.clone(), |all, (name, value)| all.with(&[name], value)),
-            Some(_) => Value::PRESENT,
-        }
+            Some(Value::Tree(Shape::Object, assigned)) => (assigned.iter())
+                .fold(scope.variables.clone(), |all, (key, it)| {
+                    all.with(std::slice::from_ref(key), it)
+                }),
+            Some(_) => Source::Expression.into(),
+        };
+
+        let input = match (self.evaluator.field(writer, "Output", scope), writer.get("ResultPath"))
+        {
+            (Some(output), _) => output,
+            (None, None) => result.clone(),
+            (None, Some(path)) if path.is_null() => scope.input.clone(),
+            (None, Some(_)) if cannot_store(writer, scope) => Source::Failure.into(),
+            (None, Some(_)) => result_path(writer)
+                .map_or(Source::Expression.into(), |path| scope.input.with(&path, result)),
+        };
+        Scope { input, variables, ..*scope }
     }
 
-    /// Returns the output of a state, a rule or a catcher before `OutputPath`. Without a result,
-    /// the input passes through.
-    fn output(&self, node: &Node, scope: &Scope, result: Option<Value>) -> Value {
-        match (node.get("Output"), node.get("ResultPath"), result) {
-            (Some(output), _, Some(result))
-                if paths::expression(output).is_some_and(|it| {
-                    ["$states.errorOutput", "$states.result"].contains(&it.trim())
-                }) =>
-            {
-                result
-            }
-            (Some(output), ..) => self.template(output, Some(scope)),
-            (None, _, None) => self.effective(scope).input,
-            (None, None, Some(result)) => result,
-            (None, Some(path), Some(_)) if path.is_null() => scope.input.clone(),
-            (None, Some(_), Some(result)) => {
-                result_path(node).map_or(Value::PRESENT, |path| scope.input.with(&path, result))
-            }
+    /// Returns the data after a state or one of its rules.
+    fn finish(&mut self, writer: &Node, scope: &Scope, result: &Value) -> Scope {
+        let mut after = self.leave(writer, scope, result);
+        let is_unknown = self.state.task().is_some_and(|it| it.resource.has_unknown_reply());
+        if is_unknown && after.input == Source::Reply(self.id).into() {
+            after.input = Source::Replacement(self.id).into();
         }
+
+        let output = scope.with_input(after.input);
+        after.input =
+            self.evaluator.field(self.node, "OutputPath", &output).unwrap_or(output.input);
+        after
     }
 
-    fn finish(&self, node: &Node, scope: &Scope, result: Option<Value>) -> Scope {
-        let output = scope.with_input(self.output(node, scope, result));
-        let input = Some(self.filter("OutputPath", &output)).filter(|it| it.exists() == Some(true));
-        Scope {
-            input: input.unwrap_or(Value::PRESENT),
-            variables: self.assign(node, scope),
-            ..output
-        }
-    }
-
-    fn caught(&self, node: &Node, catcher: &Catcher, scope: &Scope) -> Scope {
+    fn error(&self, catcher: &Catcher) -> Value {
         let name = match &catcher.errors[..] {
             [only] if !only.starts_with("States.") => Value::Text(only.clone()),
-            _ => Value::PRESENT,
+            _ => Shape::Scalar.into(),
         };
-        let error = Value::object([("Error".into(), name), ("Cause".into(), Value::PRESENT)]);
-        Scope {
-            input: self.output(node, scope, Some(error)),
-            variables: self.assign(node, scope),
-            is_recovering: true,
+
+        // Only the error of the user's own code has JSON as its cause.
+        let machine = self.program.machine;
+        let mut tasks =
+            machine.tasks().filter(|(id, _)| machine.scopes(*id).any(|it| it == self.id));
+        let cause = if !catcher.errors.iter().any(|it| it.starts_with("States.")) {
+            Shape::Scalar.into()
+        } else if !self.program.tests_errors
+            && errors::matched(&catcher.errors).contains(TIMEOUT)
+            && tasks.any(|(_, task)| task.timeout.is_some())
+        {
+            Shape::Prose.into()
+        } else {
+            Value::any_of([Shape::Scalar.into(), Shape::Prose.into()])
+        };
+        Value::object([("Error", name), ("Cause", cause)])
+    }
+
+    /// Returns the data that a task gets an error in place of, given the reads of its payload.
+    fn loss(&self, task: &Task, effective: &Scope) -> Option<Loss> {
+        // A catcher has stored its error in a field of the execution's input that the steps read.
+        let is_overwritten = |reference: &paths::Reference| {
+            let mut catchers = self.program.nodes.iter().flat_map(|it| it.items("Catch"));
+            reference.root == Root::Input
+                && !reference.path.is_empty()
+                && effective
+                    .input
+                    .get(&reference.path, false)
+                    .alternatives()
+                    .iter()
+                    .all(Value::is_error)
+                && catchers.any(|it| result_path(it).is_some_and(|it| it == reference.path))
+                && self.program.is_read_first(&reference.path, false)
+        };
+        let reads = self.evaluator.reads.iter().filter(|it| it.need != Need::Guarded);
+        let passes_input = task.resource.passes_input || task.resource.is_bare();
+
+        if !effective.is_recovering {
+            None
+        } else if reads.filter_map(|it| it.reference.as_ref()).any(is_overwritten) {
+            Some(Loss::Field)
+        } else {
+            (passes_input && effective.input.is_error()).then_some(Loss::Input)
         }
     }
+}
+
+fn reply(id: usize, task: &Task) -> Value {
+    let Some(names) = task.resource.result_fields() else { return Source::Reply(id).into() };
+    let field = |name: &'static str| {
+        let known = if name == "Payload" { Known::Exists } else { Known::Nothing };
+        (name, Shape::Unknown(Source::Reply(id), vec![name.into()], known).into())
+    };
+    Value::object(names.map(field))
 }

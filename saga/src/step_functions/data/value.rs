@@ -1,55 +1,137 @@
-//! Partial knowledge of a JSON value.
+//! Partial knowledge of a JSON value, with the source of each unknown part.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{collections::BTreeMap, fmt, rc::Rc};
 
-use crate::{
-    step_functions::syntax::ReplyField,
-    yaml::{self, Node},
-};
+use crate::yaml::{self, Node};
 
 /// The depth below which nothing is known about a value. It keeps the number of values in a loop
 /// finite.
-const MAX_DEPTH: usize = 6;
-/// The number of known fields, at any depth, above which nothing is known about a value.
-const MAX_FIELDS: usize = 128;
+pub(super) const MAX_DEPTH: usize = 16;
+/// The maximum number of fields of one value that are followed, at any depth.
+pub(super) const MAX_FIELDS: usize = 1_000;
+/// The length above which the items of an array are not told apart.
+const MAX_ITEMS: usize = 100;
+
+/// One step of a path.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in super::super) enum Key {
+    Name(String),
+    Index(usize),
+    /// A wildcard, a slice or a filter. In an array, it holds the items that have no index.
+    Any,
+    /// The result of a Choice's test on the value, which a later Choice repeats.
+    Test(String),
+}
+
+/// The supplier of a value that the definition does not set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in super::super) enum Source {
+    Input,
+    Context,
+    /// The reply of the state with this index.
+    Reply(usize),
+    /// An unknown reply of an AWS API that has taken the place of the input.
+    Replacement(usize),
+    /// One of several unknown objects that an expression has merged.
+    Merge,
+    /// An expression or a placeholder that is not evaluated.
+    Expression,
+    /// A value that exceeds a limit of the analysis.
+    Limit,
+    /// A read that has failed, and has been recorded. The route goes on to find later defects.
+    Failure,
+}
+
+/// The extent to which an unknown value is established.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Known {
+    Nothing,
+    Exists,
+    IsObject,
+}
+
+/// The kind of a value, which decides the fields that are not listed.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Shape {
+    Object,
+    Array,
+    Scalar,
+    /// A string that is not JSON.
+    Prose,
+    /// The value at a path of a source.
+    Unknown(Source, Vec<Key>, Known),
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Value {
     Absent,
-    /// A value that, in at least one run, exists only if a reply has this field.
-    Doubtful(ReplyField),
-    /// An array, in at least one run. Nothing is known about its content.
-    Array,
+    /// A field of the input that is only assumed to be absent, or that a test has found absent.
+    Unset,
     Text(String),
     /// A number, a Boolean or null, as JSON.
     Literal(String),
-    /// Any value, of which some fields are known.
-    Partial {
-        fields: BTreeMap<String, Self>,
-        /// Whether every other field is absent.
-        is_closed: bool,
-        /// Whether the value itself is known to exist.
-        exists: bool,
-    },
+    Tree(Shape, Rc<BTreeMap<Key, Self>>),
+    /// One of several values, none of which has alternatives itself.
+    Either(Vec<Self>),
+}
+
+impl fmt::Display for Key {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Name(name) => write!(f, ".{name}"),
+            Self::Index(index) => write!(f, "[{index}]"),
+            Self::Any | Self::Test(_) => f.write_str("[*]"),
+        }
+    }
+}
+
+impl From<&str> for Key {
+    fn from(name: &str) -> Self {
+        Self::Name(name.into())
+    }
+}
+
+impl From<Shape> for Value {
+    fn from(shape: Shape) -> Self {
+        Self::Tree(shape, Rc::default())
+    }
+}
+
+/// The whole value of a source, which exists.
+impl From<Source> for Value {
+    fn from(source: Source) -> Self {
+        Shape::Unknown(source, Vec::new(), Known::Exists).into()
+    }
 }
 
 impl Value {
-    pub(super) const UNKNOWN: Self =
-        Self::Partial { fields: BTreeMap::new(), is_closed: false, exists: false };
-    pub(super) const PRESENT: Self =
-        Self::Partial { fields: BTreeMap::new(), is_closed: false, exists: true };
-
     /// Returns an object with exactly these fields.
-    pub(super) fn object(fields: impl IntoIterator<Item = (String, Self)>) -> Self {
-        Self::Partial { fields: fields.into_iter().collect(), is_closed: true, exists: true }
+    pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Self)>) -> Self {
+        let fields = fields.into_iter().map(|(name, value)| (name.into(), value));
+        Self::Tree(Shape::Object, Rc::new(fields.collect()))
     }
 
-    /// Returns the value of an array or a scalar that is neither a placeholder nor an expression.
-    pub(super) fn constant(node: &Node) -> Self {
-        if node.as_sequence().is_some() {
-            return Self::Array;
+    /// Returns an array with exactly these items.
+    pub(super) fn array(items: Vec<Self>) -> Self {
+        if items.len() > MAX_ITEMS {
+            return Self::list(Self::any_of(items));
         }
-        let yaml::Value::Scalar(scalar) = &node.value else { return Self::PRESENT };
+        Self::Tree(Shape::Array, Rc::new((0..).map(Key::Index).zip(items).collect()))
+    }
+
+    /// Returns an array with any number of items like this one.
+    pub(super) fn list(item: Self) -> Self {
+        Self::Tree(Shape::Array, Rc::new([(Key::Any, item)].into()))
+    }
+
+    /// Returns a value of a source that may not exist.
+    pub(super) fn doubtful(source: Source) -> Self {
+        Shape::Unknown(source, Vec::new(), Known::Nothing).into()
+    }
+
+    /// Returns the value of a scalar that is neither a placeholder nor an expression.
+    pub(super) fn constant(node: &Node) -> Self {
+        let yaml::Value::Scalar(scalar) = &node.value else { return Source::Expression.into() };
         let number = scalar.text.parse::<f64>().ok().filter(|it| it.is_finite());
         match (node.as_bool(), number) {
             _ if !scalar.is_plain => Self::Text(scalar.text.clone()),
@@ -60,113 +142,158 @@ impl Value {
         }
     }
 
+    pub(super) fn alternatives(&self) -> &[Self] {
+        if let Self::Either(all) = self { all } else { std::slice::from_ref(self) }
+    }
+
     /// Returns whether the value exists, if that is known.
     pub(super) fn exists(&self) -> Option<bool> {
         match self {
-            Self::Absent => Some(false),
-            Self::Doubtful(_) | Self::Partial { exists: false, .. } => None,
+            Self::Absent | Self::Unset => Some(false),
+            Self::Tree(Shape::Unknown(_, _, Known::Nothing), _) => None,
+            Self::Either(all) => {
+                all.iter().map(Self::exists).reduce(|a, b| a.filter(|_| a == b))?
+            }
             _ => Some(true),
         }
     }
 
-    /// Returns whether this has only the fields of a caught error.
-    pub(super) fn is_error(&self) -> bool {
-        let Self::Partial { fields, is_closed: true, .. } = self else { return false };
-        fields.contains_key("Cause") && fields.keys().all(|it| it == "Cause" || it == "Error")
+    /// Returns what is known about the value after a read or a test has found it.
+    pub(super) fn found(&self) -> Self {
+        let present = self.alternatives().iter().filter(|it| it.exists() != Some(false));
+        Self::any_of(present.map(|value| match value {
+            Self::Tree(Shape::Unknown(source, path, Known::Nothing), fields) => {
+                let source = match *source {
+                    Source::Replacement(task) => Source::Reply(task),
+                    other => other,
+                };
+                Self::Tree(Shape::Unknown(source, path.clone(), Known::Exists), fields.clone())
+            }
+            _ => value.clone(),
+        }))
     }
 
-    fn field(&self, name: &str) -> Self {
-        match self {
-            Self::Partial { fields, .. } if fields.contains_key(name) => fields[name].clone(),
-            Self::Array | Self::Partial { is_closed: false, .. } => Self::UNKNOWN,
-            Self::Doubtful(_) => self.clone(),
+    /// Returns whether this has only the fields of a caught error.
+    pub(super) fn is_error(&self) -> bool {
+        let Self::Tree(Shape::Object, fields) = self else { return false };
+        let [cause, error] = ["Cause", "Error"].map(Key::from);
+        fields.contains_key(&cause) && fields.keys().all(|it| *it == cause || *it == error)
+    }
+
+    /// Returns the value at a path. JSONata looks for a name in the items of an array, and takes
+    /// any other value for an array of one.
+    pub(super) fn get(&self, path: &[Key], is_jsonata: bool) -> Self {
+        path.iter().fold(self.clone(), |value, key| value.field(key, is_jsonata))
+    }
+
+    fn field(&self, key: &Key, is_jsonata: bool) -> Self {
+        match (self, key) {
+            (Self::Either(all), _) => Self::any_of(all.iter().map(|it| it.field(key, is_jsonata))),
+            (Self::Tree(_, fields), _) if fields.contains_key(key) => fields[key].clone(),
+            (Self::Absent | Self::Unset, _) => self.clone(),
+            (_, Key::Test(_)) => Self::Absent,
+            (Self::Tree(Shape::Unknown(source, path, _), _), _) => match source {
+                Source::Expression | Source::Limit | Source::Failure => Self::doubtful(*source),
+                _ if path.len() >= MAX_DEPTH => Self::doubtful(Source::Limit),
+                _ => {
+                    let key = if let Key::Index(_) = key { Key::Any } else { key.clone() };
+                    Shape::Unknown(*source, [&path[..], &[key]].concat(), Known::Nothing).into()
+                }
+            },
+            (Self::Tree(Shape::Array, items), Key::Index(_)) => {
+                items.get(&Key::Any).cloned().unwrap_or(Self::Absent)
+            }
+            (Self::Tree(Shape::Array, items), Key::Any) => Self::any_of(items.values().cloned()),
+            (Self::Tree(Shape::Array, _), _) if is_jsonata => Self::doubtful(Source::Expression),
+            (Self::Tree(Shape::Object, _), Key::Any) => Source::Expression.into(),
+            (_, Key::Index(_)) if is_jsonata => self.clone(),
             _ => Self::Absent,
         }
     }
 
-    pub(super) fn get(&self, path: &[String]) -> Self {
-        path.split_first().map_or_else(|| self.clone(), |(name, rest)| self.field(name).get(rest))
-    }
-
-    /// Returns whether a path selects nothing, whatever the execution's input is. JSONata looks for
-    /// a field in the items of an array, but JSONPath does not.
-    pub(super) fn lacks(&self, path: &[String], is_jsonata: bool) -> bool {
-        let Some((name, rest)) = path.split_first() else { return false };
-        match (self, self.field(name)) {
-            (Self::Array, _) => !is_jsonata,
-            (Self::Partial { is_closed, .. }, Self::Absent) => *is_closed,
-            (_, Self::Absent) => true,
-            (_, field) => field.lacks(rest, is_jsonata),
-        }
-    }
-
-    /// Returns this value with another at a path. Setting a field to [`Self::Absent`] creates no
-    /// parent for it.
-    pub(super) fn with(&self, path: &[String], value: Self) -> Self {
-        let Some((name, rest)) = path.split_first() else { return value };
-        let (mut fields, is_closed, exists) = match self {
-            Self::Partial { fields, is_closed, exists } => (fields.clone(), *is_closed, *exists),
-            Self::Absent if value == Self::Absent => return value,
-            _ => (BTreeMap::new(), *self == Self::Absent, false),
+    /// Returns this value with another at a path. An absent value creates no parent.
+    pub(super) fn with(&self, path: &[Key], value: &Self) -> Self {
+        let Some((key, rest)) = path.split_first() else { return value.clone() };
+        let is_absent = value.exists() == Some(false);
+        let (mut shape, mut fields) = match self {
+            Self::Either(all) => return Self::any_of(all.iter().map(|it| it.with(path, value))),
+            Self::Tree(shape, fields) => (shape.clone(), fields.clone()),
+            _ if is_absent => return self.clone(),
+            _ => (Shape::Object, Rc::default()),
         };
-        let exists = exists || value != Self::Absent;
-        fields.insert(name.clone(), self.field(name).with(rest, value));
-        Self::Partial { fields, is_closed, exists }
+
+        if let (Shape::Unknown(_, _, known), false) = (&mut shape, is_absent) {
+            let shown = if let Key::Name(_) = key { Known::IsObject } else { Known::Exists };
+            *known = shown.max(*known);
+        }
+        Rc::make_mut(&mut fields).insert(key.clone(), self.field(key, false).with(rest, value));
+        Self::Tree(shape, fields)
     }
 
-    /// Returns what is known about a value that is either this one or another.
-    pub(super) fn join(&self, other: &Self) -> Self {
-        if self == other {
-            return self.clone();
-        }
-        if let Some(doubtful) = [self, other].into_iter().find(|it| matches!(it, Self::Doubtful(_)))
-        {
-            return doubtful.clone();
-        }
-        if [self, other].contains(&&Self::Array) {
-            return if self.exists() == other.exists() { Self::Array } else { Self::UNKNOWN };
-        }
-
-        let parts = |value: &Self| match value {
-            Self::Partial { fields, is_closed, .. } => {
-                (fields.keys().cloned().collect(), *is_closed)
+    /// Returns a value that is one of several. Without any, no run gets here.
+    pub(super) fn any_of(values: impl IntoIterator<Item = Self>) -> Self {
+        let mut all: Vec<Self> = Vec::new();
+        for value in values {
+            for new in value.alternatives() {
+                match all.iter_mut().find_map(|old| Some((old.combined(new)?, old))) {
+                    Some((both, old)) => *old = both,
+                    None => all.push(new.clone()),
+                }
             }
-            _ => (BTreeSet::new(), true),
+        }
+
+        all.sort();
+        match &all[..] {
+            [] => Source::Failure.into(),
+            [only] => only.clone(),
+            _ if all.len() > MAX_ITEMS => Self::doubtful(Source::Limit),
+            _ => Self::Either(all),
+        }
+    }
+
+    /// Returns one value that stands for two of the same shape.
+    fn combined(&self, other: &Self) -> Option<Self> {
+        let is_scalar = |it: &Self| {
+            matches!(it, Self::Text(_) | Self::Literal(_) | Self::Tree(Shape::Scalar, _))
         };
-        let ((one, is_closed), (another, is_also_closed)) = (parts(self), parts(other));
-        let field = |name: &String| (name.clone(), self.field(name).join(&other.field(name)));
-        Self::Partial {
-            fields: one.union(&another).map(field).collect(),
-            is_closed: is_closed && is_also_closed,
-            exists: self.exists() == Some(true) && other.exists() == Some(true),
+        match (self, other) {
+            _ if self == other => Some(self.clone()),
+            _ if is_scalar(self) && is_scalar(other) => Some(Shape::Scalar.into()),
+            (Self::Tree(shape, own), Self::Tree(same, others)) if shape == same => {
+                let both = |key: &Key| Self::any_of([self, other].map(|it| it.field(key, false)));
+                let keys = own.keys().chain(others.keys().filter(|key| !own.contains_key(key)));
+                let fields = keys.map(|key| (key.clone(), both(key)));
+                Some(Self::Tree(shape.clone(), Rc::new(fields.collect())))
+            }
+            _ => None,
         }
     }
 
-    /// Forgets the fields that no state reads, so that runs which differ only in those are analysed
-    /// together.
-    pub(super) fn simplified(self, names: &BTreeSet<String>) -> Self {
-        Some(self.restricted(names, 0))
-            .filter(|it| it.size() <= MAX_FIELDS)
-            .unwrap_or(Self::PRESENT)
-    }
+    /// Forgets the fields that no later state reads, so that runs which differ only in those are
+    /// followed together. Each field that stays takes one unit of `room`.
+    pub(super) fn restricted(
+        &self,
+        is_read: &dyn Fn(&Key) -> bool,
+        depth: usize,
+        room: &mut usize,
+    ) -> Self {
+        let (shape, fields) = match self {
+            Self::Either(all) => {
+                return Self::any_of(all.iter().map(|it| it.restricted(is_read, depth, room)));
+            }
+            Self::Tree(shape, fields) if !fields.is_empty() => (shape, fields),
+            _ => return self.clone(),
+        };
 
-    fn size(&self) -> usize {
-        let Self::Partial { fields, .. } = self else { return 0 };
-        fields.values().map(|it| 1 + it.size()).sum()
-    }
+        let kept: Vec<_> = fields.iter().filter(|(key, _)| is_read(key)).collect();
+        let Some(left) = room.checked_sub(kept.len()).filter(|_| depth < MAX_DEPTH) else {
+            return Self::doubtful(Source::Limit);
+        };
+        *room = left;
 
-    fn restricted(self, names: &BTreeSet<String>, depth: usize) -> Self {
-        let Self::Partial { fields, is_closed, exists } = self else { return self };
-        if depth >= MAX_DEPTH {
-            return if exists { Self::PRESENT } else { Self::UNKNOWN };
-        }
-        let default = if is_closed { Self::Absent } else { Self::UNKNOWN };
-        let read = fields.into_iter().filter(|(name, _)| names.contains(name));
-        let fields = read.map(|(name, value)| (name, value.restricted(names, depth + 1)));
-        Self::Partial {
-            fields: fields.filter(|(_, it)| *it != default).collect(),
-            is_closed,
-            exists,
-        }
+        let kept = kept
+            .into_iter()
+            .map(|(key, it)| (key.clone(), it.restricted(is_read, depth + 1, room)));
+        Self::Tree(shape.clone(), Rc::new(kept.collect()))
     }
 }

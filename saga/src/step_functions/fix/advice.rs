@@ -65,7 +65,8 @@ fn change(graph: &Graph<'_>, finding: &Finding) -> String {
             "Make `{name}` wait for its work: end the Resource of a job with `.sync`, invoke a function without \
              `\"InvocationType\": \"Event\"`, or send a task token with `.waitForTaskToken`. \
              An Express workflow cannot wait for a job or a token. \
-             After `startSyncExecution`, test the `Status` of the result in a Choice"
+             After `startSyncExecution`, test the `Status` of the result in a Choice, \
+             and after a batch call such as `deleteObjects` its list of failed items"
         ),
         FindingKind::EndlessLoop => format!(
             "Count the iterations of the loop through `{name}`, and add a rule to its Choice that leads to the \

@@ -5,12 +5,14 @@ use coordinator_workflow::{Event, Finding, Move, StateId};
 use super::{advice::KEEP_INPUT, graph::Graph};
 use crate::{
     encoding::{
-        Discarder, discard_note, discarded, empty_output_note, gated_reader, reads_result,
+        Discarder, discard_note, discarded, empty_output, gated_reader, lacking, reads_result,
         starved_reader,
     },
     words::listed,
 };
 
+/// The maximum number of missing values that the advice names.
+const MAX_CAUSES: usize = 3;
 const KEEP_BESIDE_RESULT: &str = "a `ResultPath` such as `\"$.result\"` in JSONPath, or an `Output` that includes \
     `$states.input` in JSONata";
 const ARRAY: &str =
@@ -26,10 +28,15 @@ impl Graph<'_> {
         let remedy = |reader: &str| {
             entered.iter().rev().find_map(|state| self.keep(finding, *state, reader, notes))
         };
+        let with_cause = |reader: Option<&str>, advice: String| {
+            let causes = reader.map(|it| lacking(notes, it)).unwrap_or_default();
+            causes.into_iter().take(MAX_CAUSES).chain([&*advice]).collect::<Vec<_>>().join(". ")
+        };
 
         if let Some(reader) = finding.state.and_then(|it| gated_reader(self.workflow, it)) {
             return remedy(reader).unwrap_or_else(|| {
-                format!("Make the states before `{reader}` pass on every field and variable that it reads, and check that its `InputPath` keeps them")
+                let advice = format!("Make the states before `{reader}` pass on every field and variable that it reads, and check that its `InputPath` keeps them");
+                with_cause(Some(reader), advice)
             });
         }
 
@@ -45,11 +52,12 @@ impl Graph<'_> {
         }
 
         let remedy = remedy.unwrap_or_else(|| {
-            format!(
+            let advice = format!(
                 "Check that each state on the way to the compensations keeps its input. A catcher does so with \
                  {KEEP_INPUT}, and a task with {KEEP_BESIDE_RESULT}. {ARRAY}. If a compensation reads the result of a \
                  step that may have failed, pass it an id from the input instead"
-            )
+            );
+            with_cause(reader, advice)
         });
         let first = self.open_refusals(finding).into_iter().chain(self.cautions(finding, notes));
         first.chain([remedy]).collect::<Vec<_>>().join(". ")
@@ -67,12 +75,9 @@ impl Graph<'_> {
         let name = self.name(state);
         let discarder =
             if self.has_failed(finding, state) { Discarder::Catcher } else { Discarder::Output };
-        let empty = empty_output_note(name, reader);
-        if let Some(cause) = notes.iter().find(|note| note.starts_with(&empty))
-            && matches!(discarder, Discarder::Output)
-        {
+        if let Some(cause) = empty_output(notes, name, reader) {
             return Some(format!(
-                "{cause}. Correct that path, or keep the input with a `ResultPath` such as `\"$.result\"`"
+                "{cause}. Correct that path, or make the earlier states pass on its value"
             ));
         }
 

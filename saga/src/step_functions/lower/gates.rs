@@ -9,8 +9,7 @@ use coordinator_workflow::{Kind, StateId};
 
 use super::{Instance, Lowering, branch, lane};
 use crate::{
-    TaskRole,
-    encoding::{Discarder, discard_note, gate_name, starved_name},
+    encoding::{Discarder, discard_note, ending_name, gate_name, starved_name},
     privacy::quoted_field,
     step_functions::{errors, roles::Roles, syntax::StateMachine},
 };
@@ -18,10 +17,10 @@ use crate::{
 /// Returns a note on each field that a reply lacks according to the user's answers.
 pub(super) fn notes(machine: &StateMachine, roles: &Roles) -> BTreeSet<String> {
     let name = |id: usize| &machine.states[id].name;
-    let notes = roles.missing.iter().filter_map(|((_, reader), missing)| {
+    let notes = roles.missing.iter().filter_map(|((id, reader), missing)| {
         let field = missing.unless.as_ref()?;
         let path = quoted_field(&field.name, std::slice::from_ref(&field.name));
-        Some(discard_note(Discarder::Output, name(field.task), name(*reader)) + &path)
+        Some(discard_note(Discarder::Output, name(field.task), name(reader.unwrap_or(*id))) + &path)
     });
     notes.collect()
 }
@@ -29,28 +28,25 @@ pub(super) fn notes(machine: &StateMachine, roles: &Roles) -> BTreeSet<String> {
 impl Lowering<'_> {
     /// Returns the target of a transition, or its gate if it lacks its input.
     pub(super) fn gated(&mut self, (id, path): &Instance, next: usize) -> StateId {
-        let missing = self.roles.missing.get(&(*id, next)).filter(|_| !self.is_complete_at(next));
+        let missing = self.roles.missing.get(&(*id, Some(next)));
+        let missing = missing.filter(|_| !self.roles.is_complete_at(self.machine, next));
         let gate = missing.and_then(|it| self.gate(&(next, path.clone()), it.error));
         gate.unwrap_or_else(|| self.id(next, path))
     }
 
-    /// Returns whether the saga is complete even if the execution fails at a state.
-    fn is_complete_at(&self, id: usize) -> bool {
-        let is_dispensable = |later: usize| {
-            self.roles.forward.contains(&later)
-                && !self.is_check(later)
-                && matches!(
-                    self.roles.role(later),
-                    None | Some(TaskRole::NoEffect | TaskRole::Optional)
-                )
-        };
-        // A failure in a branch also stops the other branches.
-        let outermost = self.machine.scopes(id).last().unwrap_or(id);
-        self.machine.onward(outermost).into_iter().all(is_dispensable)
+    /// Returns the successor of a state that ends its branch, which is a gate if its output is
+    /// missing.
+    pub(super) fn gated_end(&mut self, (id, _): &Instance) -> Option<StateId> {
+        let error = self.roles.missing.get(&(*id, None))?.error;
+        let state = &self.machine.states[*id];
+        let reader = ending_name(&state.name);
+        let end = self.add("Continue", Kind::Pass { next: None });
+        let failure = self.add(starved_name(&reader), Kind::Fail { error: error.into() });
+        self.add_gate((&reader, state.line), [end, failure])
     }
 
-    fn gate(&mut self, reader @ (id, path): &Instance, error: &str) -> Option<StateId> {
-        if let Some(gate) = self.gates.get(reader) {
+    fn gate(&mut self, reader @ (id, path): &Instance, error: &'static str) -> Option<StateId> {
+        if let Some(gate) = self.gates.get(&(reader.clone(), error)) {
             return Some(*gate);
         }
 
@@ -73,10 +69,15 @@ impl Lowering<'_> {
                 self.add(name, Kind::Parallel { lanes, retry: Vec::new(), catch, next: None });
         }
 
-        let branches = [self.id(*id, path), failure].map(branch).into();
-        let gate = self.add(gate_name(&state.name), Kind::Choice { branches });
-        self.added.last_mut()?.line = state.line;
-        self.gates.insert(reader.clone(), gate);
+        let gate = self.add_gate(state.place(), [self.id(*id, path), failure])?;
+        self.gates.insert((reader.clone(), error), gate);
+        Some(gate)
+    }
+
+    fn add_gate(&mut self, (reader, line): (&str, u32), targets: [StateId; 2]) -> Option<StateId> {
+        let gate =
+            self.add(gate_name(reader), Kind::Choice { branches: targets.map(branch).into() });
+        self.added.last_mut()?.line = line;
         Some(gate)
     }
 }

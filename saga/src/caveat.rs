@@ -1,0 +1,168 @@
+//! The doubts about a definition's data that keep it from a strict pass.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use coordinator_workflow::FindingKind;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Acceptance,
+    error::{printable, quoted},
+    words::listed,
+};
+
+/// The maximum number of open caveats that a review lists.
+const MAX_CAVEATS: usize = 100;
+/// The maximum number of fields that an assumption lists for one source.
+const MAX_FIELDS: usize = 50;
+
+/// The reason for a [`Caveat`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum CaveatKind {
+    /// The definition breaks the specification of its language.
+    InvalidDefinition,
+    /// A value exceeds a limit of the check.
+    Limit,
+    /// A value is missing in some runs, or is read by an expression that may go on without it.
+    PossiblyMissing,
+    /// A path is written as a constant.
+    ConstantPath,
+    /// A value comes from an expression that is not evaluated.
+    Unevaluated,
+    /// Only the rollback reads a field of the execution's input.
+    RollbackInput,
+    /// An alert goes to the placeholder that a fix has written.
+    PlaceholderTopic,
+    /// A report or a link has no room for further caveats.
+    Omitted,
+}
+
+/// A condition of a pass that the definition does not establish.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Caveat {
+    /// The line that the caveat is about, or 0 if it has none.
+    pub line: u32,
+    /// The reason.
+    pub kind: CaveatKind,
+    /// The doubt, without a final full stop. Code is in backticks.
+    pub message: String,
+    /// The change that settles it, without a final full stop.
+    pub fix: String,
+    /// The entry for [`Assumptions::accept`](crate::Assumptions::accept), or `None` if the caveat
+    /// cannot be accepted. Its reason is empty until it has been.
+    pub acceptance: Option<Acceptance>,
+}
+
+impl CaveatKind {
+    /// Returns the doubt in general words, and the change that settles it.
+    pub(crate) const fn texts(self) -> [&'static str; 2] {
+        match self {
+            Self::InvalidDefinition => [
+                "The definition breaks the specification",
+                "Correct it, because the check may not read it as the engine does",
+            ],
+            Self::Limit => [
+                "A value is too deep or too large for the check to follow",
+                "Pass on less data, or check a part of the definition",
+            ],
+            Self::PossiblyMissing => [
+                "A state reads a value that may be missing",
+                "Set the value on every route to that state, or test whether it exists",
+            ],
+            Self::ConstantPath => [
+                "A path is written as a constant",
+                "End its key with `.$` in a JSONPath template such as `Parameters`, or write `{% … %}` in JSONata",
+            ],
+            Self::Unevaluated => [
+                "A state reads a value that the check cannot compute",
+                "Build the value with a template or an object literal, or confirm that it exists",
+            ],
+            Self::RollbackInput => [
+                "Only the rollback reads a field of the execution's input",
+                "Pass it an id that the steps read too, or confirm that every input has this field",
+            ],
+            Self::PlaceholderTopic => [
+                "An alert goes to a placeholder, so it reaches nobody",
+                "Replace it with the ARN of an SNS topic that reaches an operator",
+            ],
+            Self::Omitted => [
+                "Further caveats are not listed",
+                "Check the definition for the full list, and settle the first ones",
+            ],
+        }
+    }
+}
+
+impl Caveat {
+    /// Creates a caveat that cannot be accepted.
+    pub(crate) fn new(kind: CaveatKind, line: u32, message: &str) -> Self {
+        Self {
+            line,
+            kind,
+            message: printable(message),
+            fix: kind.texts()[1].into(),
+            acceptance: None,
+        }
+    }
+
+    /// Lets the user accept the caveat for the state that reads a field.
+    pub(crate) fn of_read(self, state: &str, field: &str) -> Self {
+        let (tasks, field) = (vec![state.into()], Some(printable(field)));
+        let acceptance =
+            Acceptance { kind: FindingKind::LostInput, tasks, field, reason: String::new() };
+        Self { acceptance: Some(acceptance), ..self }
+    }
+
+    pub(crate) fn omitted(count: usize) -> Self {
+        let message = match count {
+            1 => "1 caveat is not listed".into(),
+            _ => format!("{count} caveats are not listed"),
+        };
+        Self::new(CaveatKind::Omitted, 0, &message)
+    }
+}
+
+/// The facts about its data that the verdict of a state machine relies on.
+#[derive(Default)]
+pub(crate) struct Reliance {
+    pub(crate) caveats: BTreeSet<Caveat>,
+    /// The fields that each source, such as `the execution's input`, is assumed to have.
+    pub(crate) fields: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl Reliance {
+    /// Returns the open caveats, and those that have an acceptance.
+    pub(crate) fn settle(&self, accepted: &[Acceptance]) -> (Vec<Caveat>, Vec<Caveat>) {
+        let (mut open, mut settled) = (Vec::new(), Vec::new());
+        for caveat in &self.caveats {
+            let own = caveat.acceptance.as_ref();
+            match accepted.iter().find(|it| own.is_some_and(|own| own.is_like(it))) {
+                Some(it) => settled.push(Caveat { acceptance: Some(it.clone()), ..caveat.clone() }),
+                None => open.push(caveat.clone()),
+            }
+        }
+
+        let omitted = open.len().saturating_sub(MAX_CAVEATS);
+        open.truncate(MAX_CAVEATS);
+        open.extend((omitted > 0).then(|| Caveat::omitted(omitted)));
+        (open, settled)
+    }
+
+    /// Returns the sentence that lists the assumed fields, if there are any.
+    pub(crate) fn assumption(&self) -> Option<String> {
+        let clause = |(source, fields): (&String, &BTreeSet<String>)| {
+            let mut names: Vec<String> =
+                fields.iter().take(MAX_FIELDS).map(|it| quoted(it)).collect();
+            names.extend(
+                (fields.len() > MAX_FIELDS).then(|| format!("{} more", fields.len() - MAX_FIELDS)),
+            );
+            format!("{} in {}", listed(&names, "and"), printable(source))
+        };
+        let clauses: Vec<String> = self.fields.iter().map(clause).collect();
+        (!clauses.is_empty())
+            .then(|| format!("These fields are assumed to exist: {}", clauses.join("; ")))
+    }
+}

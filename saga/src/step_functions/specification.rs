@@ -1,0 +1,117 @@
+//! Finds the breaches of the States Language specification that leave the control flow readable.
+
+use super::syntax::StateMachine;
+use crate::{
+    Caveat, CaveatKind,
+    error::{nearest, quoted},
+    yaml::Node,
+};
+
+/// The fields that only JSONata has.
+const JSONATA_KEYS: &str = "Arguments Output Items Condition";
+/// The fields that only JSONPath has, apart from those whose names end in `Path`.
+const JSON_PATH_KEYS: &str = "Parameters Result ResultSelector Variable And Or Not";
+/// The types of state that each data field belongs to.
+const OWNERS: [(&str, &str); 7] = [
+    ("InputPath OutputPath Output", "Task Parallel Map Pass Choice Wait Succeed"),
+    ("Assign", "Task Parallel Map Pass Choice Wait"),
+    ("Parameters", "Task Parallel Map Pass"),
+    ("ResultPath", "Task Parallel Map Pass"),
+    ("ResultSelector", "Task Parallel Map"),
+    ("Arguments", "Task Parallel"),
+    ("Result", "Pass"),
+];
+const TYPE_TESTS: &str = "IsNull IsPresent IsNumeric IsString IsBoolean IsTimestamp StringMatches";
+const ORDERS: &str = "Equals LessThan GreaterThan LessThanEquals GreaterThanEquals";
+/// The errors that a rule commonly names, after `States.`.
+const ERRORS: &str = "ALL TaskFailed Timeout HeartbeatTimeout Permissions Runtime DataLimitExceeded \
+    QueryEvaluationError NoChoiceMatched BranchFailed IntrinsicFailure ParameterPathFailure \
+    ResultPathMatchFailure ExceedToleratedFailureThreshold ItemReaderFailed ResultWriterFailed";
+
+fn has(words: &str, word: &str) -> bool {
+    words.split_whitespace().any(|it| it == word)
+}
+
+pub(super) fn is_jsonata(state: &Node, root: &Node) -> bool {
+    state.str("QueryLanguage").or_else(|| root.str("QueryLanguage")) == Some("JSONata")
+}
+
+/// Returns whether a key of a Choice rule is one of the comparison operators.
+pub(super) fn is_operator(key: &str) -> bool {
+    let base = key.strip_suffix("Path").unwrap_or(key);
+    let order = ["String", "Numeric", "Timestamp"].iter().find_map(|it| base.strip_prefix(it));
+    has(TYPE_TESTS, key) || base == "BooleanEquals" || order.is_some_and(|it| has(ORDERS, it))
+}
+
+/// Returns a caveat for each breach. `nodes` has the source of each state.
+pub(super) fn breaches(machine: &StateMachine, root: &Node, nodes: &[&Node]) -> Vec<Caveat> {
+    let mut all = Vec::new();
+    for (state, node) in machine.states.iter().zip(nodes) {
+        let mut found = Vec::new();
+        check_state(node, root, &mut found);
+        all.extend(found.into_iter().map(|(line, problem)| {
+            let message = format!("{} breaks the specification: {problem}", quoted(&state.name));
+            Caveat::new(CaveatKind::InvalidDefinition, line, &message)
+        }));
+    }
+    all
+}
+
+fn check_state(state: &Node, root: &Node, found: &mut Vec<(u32, String)>) {
+    let (kind, is_jsonata) = (state.str("Type").unwrap_or_default(), is_jsonata(state, root));
+    if !is_jsonata && root.str("QueryLanguage") == Some("JSONata") {
+        found.push((
+            state.line,
+            "a state of a JSONata state machine cannot use another language".into(),
+        ));
+    }
+
+    for entry in state.as_mapping().unwrap_or_default() {
+        if OWNERS.iter().any(|(keys, kinds)| has(keys, &entry.key) && !has(kinds, kind)) {
+            found.push((entry.line, format!("a {kind} state has no {}", quoted(&entry.key))));
+        }
+    }
+    for part in [state].into_iter().chain(state.items("Catch")).chain(state.items("Choices")) {
+        check_language(part, is_jsonata, found);
+    }
+    state.items("Choices").iter().for_each(|rule| check_rule(rule, found));
+
+    let rules = state.items("Retry").iter().chain(state.items("Catch"));
+    for error in rules.flat_map(|rule| rule.items("ErrorEquals")) {
+        let name = error.as_str().and_then(|it| it.strip_prefix("States."));
+        let meant = name
+            .filter(|it| !has(ERRORS, it))
+            .and_then(|it| nearest(it, ERRORS.split_whitespace()));
+        found.extend(meant.map(|it| (error.line, format!("the error is spelt `States.{it}`"))));
+    }
+}
+
+fn check_language(node: &Node, is_jsonata: bool, found: &mut Vec<(u32, String)>) {
+    for entry in node.as_mapping().unwrap_or_default() {
+        let problem = match &*entry.key {
+            key if is_jsonata && (key.ends_with("Path") || has(JSON_PATH_KEYS, key)) => {
+                "does not exist in JSONata"
+            }
+            key if !is_jsonata && has(JSONATA_KEYS, key) => "needs `QueryLanguage: JSONata`",
+            _ => continue,
+        };
+        found.push((entry.line, format!("{} {problem}", quoted(&entry.key))));
+    }
+}
+
+fn check_rule(rule: &Node, found: &mut Vec<(u32, String)>) {
+    let entries = rule.as_mapping().unwrap_or_default().iter();
+    let tests: Vec<_> =
+        entries.filter(|it| !has("Variable Next Comment Assign Output", &it.key)).collect();
+    match tests[..] {
+        [only] if has("And Or Not", &only.key) => {
+            only.value.one_or_many().iter().for_each(|inner| check_rule(inner, found));
+        }
+        [only] if only.key == "Condition" => {}
+        [only] if !is_operator(&only.key) => {
+            found.push((only.line, format!("{} is not a comparison operator", quoted(&only.key))));
+        }
+        [_] if rule.get("Variable").is_some() => {}
+        _ => found.push((rule.line, "a rule needs a `Variable` and exactly one operator".into())),
+    }
+}

@@ -1,0 +1,284 @@
+//! Caveats about data: their acceptances, their limits, and their way through fixes and links.
+
+use coordinator_saga::{
+    Assumptions, Attachment, CaveatKind, Format, MachineReview, SarifLog, Settings, Verdict,
+    fix_all, markdown, read, review, suggest_fixes,
+};
+use serde_json::{Value, json};
+
+use crate::{reads::sample, reviewed};
+
+fn parsed(name: &str) -> Value {
+    serde_json::from_str(&sample(name)).unwrap()
+}
+
+fn checked(definition: &Value) -> MachineReview {
+    reviewed(definition, &Assumptions::default())
+}
+
+/// Returns the kinds of the open caveats of a saga that passes.
+#[track_caller]
+fn kinds(definition: &Value) -> Vec<CaveatKind> {
+    let own = checked(definition);
+    assert_eq!(own.report.verdict, Verdict::Passed, "{:?}", own.report);
+    own.caveats.iter().map(|it| it.kind).collect()
+}
+
+fn payload<'a>(definition: &'a mut Value, state: &str) -> &'a mut Value {
+    let state = &mut definition["States"][state];
+    let key = if state.get("Arguments").is_some() { "Arguments" } else { "Parameters" };
+    &mut state[key]["Payload"]
+}
+
+/// Puts some states between `ReserveSeat` and `ChargeCard`.
+fn insert(definition: &mut Value, states: impl IntoIterator<Item = Value>) {
+    let mut previous = "ReserveSeat".to_owned();
+    for (index, state) in states.into_iter().enumerate() {
+        let name = format!("Between{index}");
+        definition["States"][&previous]["Next"] = json!(name);
+        definition["States"][&name] = state;
+        previous = name;
+    }
+    definition["States"][&previous]["Next"] = json!("ChargeCard");
+}
+
+fn accepting(state: &str, field: &str) -> Assumptions {
+    let entry =
+        json!({ "kind": "lost-input", "tasks": [state], "field": field, "reason": "Checked" });
+    Assumptions::parse(
+        &json!({ "version": 1, "accepted": { "StateMachine": [entry] } }).to_string(),
+    )
+    .unwrap()
+}
+
+#[test]
+fn an_acceptance_covers_one_field_of_one_state() {
+    let mut definition = parsed("misspelt-input");
+    let saved = accepting("RefundCard", "$.ticketID");
+    let own = reviewed(&definition, &saved);
+    assert!(!own.has_caveats() && own.warnings.is_empty(), "{own:?}");
+    assert_eq!(own.accepted_caveats[0].acceptance.as_ref().unwrap().reason, "Checked");
+
+    payload(&mut definition, "RefundCard")["card.$"] = json!("$.card");
+    payload(&mut definition, "ReleaseSeat")["ticketId.$"] = json!("$.ticketID");
+    let open = reviewed(&definition, &saved).caveats;
+    let open: Vec<_> = open.iter().map(|it| it.message.split(" from").next().unwrap()).collect();
+    assert_eq!(open, ["`RefundCard` reads `$.card`", "`ReleaseSeat` reads `$.ticketID`"]);
+
+    let unused = reviewed(&parsed("sound"), &saved).warnings;
+    assert!(unused[0].contains("field: \"$.ticketID\"` matches no caveat"), "{unused:?}");
+}
+
+#[test]
+fn the_acceptance_of_a_caveat_is_saved_and_revoked_and_hides_no_defect() {
+    let mut acceptance = checked(&parsed("misspelt-input")).caveats.remove(0).acceptance.unwrap();
+    acceptance.reason = "Checked".into();
+    let mut saved = Assumptions::default();
+    saved.accept("StateMachine", acceptance.clone());
+    assert_eq!(saved, accepting("RefundCard", "$.ticketID"));
+    assert_eq!(Assumptions::parse(&saved.to_yaml()).unwrap(), saved);
+    assert_eq!(serde_json::from_value::<Assumptions>(json!(saved)).unwrap(), saved);
+    saved.revoke("StateMachine", &acceptance);
+    assert!(saved.is_empty());
+
+    let broken = parsed("branch-result");
+    let mut disguised = checked(&broken).acceptance(0, "Checked").unwrap();
+    disguised.field = Some("$.first[0].seat".into());
+    saved.accept("StateMachine", disguised);
+    assert_eq!(reviewed(&broken, &saved).report.verdict, Verdict::Defects);
+}
+
+#[test]
+fn a_reached_limit_cannot_be_accepted() {
+    let mut definition = parsed("sound");
+    let wrap = json!({ "Type": "Pass", "Parameters": { "a.$": "$.a" }, "ResultPath": "$.a" });
+    let start = json!({ "Type": "Pass", "Result": { "b": 1 }, "ResultPath": "$.a" });
+    insert(&mut definition, [start].into_iter().chain(std::iter::repeat_n(wrap, 20)));
+    let deep = format!("${}", ".a".repeat(17));
+    payload(&mut definition, "ChargeCard")["deep.$"] = json!(deep);
+
+    let own = reviewed(&definition, &accepting("ChargeCard", &deep));
+    assert!(own.has_caveats(), "{own:?}");
+    assert!(own.caveats.iter().all(|it| it.kind == CaveatKind::Limit && it.acceptance.is_none()));
+}
+
+#[test]
+fn a_read_matters_only_if_its_failure_can_leave_a_step_applied() {
+    let mut definition = parsed("sound");
+    let query = |next| json!({ "Type": "Pass", "InputPath": "$.unknown", "ResultPath": "$.copy", "Next": next });
+    definition["States"]["ReleaseSeat"]["Next"] = json!("Report");
+    definition["States"]["Report"] = query("Failed");
+    let own = checked(&definition);
+    assert!(own.caveats.is_empty() && own.assumed_fields.unwrap().contains("`$.unknown`"));
+
+    definition["States"]["RefundCard"]["Next"] = json!("Early");
+    definition["States"]["Early"] = query("ReleaseSeat");
+    assert_eq!(kinds(&definition), [CaveatKind::RollbackInput]);
+}
+
+#[test]
+fn a_test_for_presence_establishes_a_field_on_its_branch_only() {
+    let mut definition = parsed("sound");
+    let rule = json!({ "Variable": "$.note", "IsPresent": true, "Next": "Copy" });
+    definition["States"]["RefundCard"]["Next"] = json!("HasNote");
+    definition["States"]["HasNote"] =
+        json!({ "Type": "Choice", "Choices": [rule], "Default": "ReleaseSeat" });
+    definition["States"]["Copy"] = json!({ "Type": "Pass", "InputPath": "$.note", "ResultPath": "$.copy", "Next": "ReleaseSeat" });
+    assert_eq!(kinds(&definition), []);
+
+    definition["States"]["HasNote"]["Choices"][0]["IsPresent"] = json!(false);
+    assert_eq!(checked(&definition).report.verdict, Verdict::Defects);
+}
+
+#[test]
+fn many_optional_fields_reach_no_limit() {
+    let mut definition = parsed("sound");
+    definition["States"]["ReserveSeat"]["Next"] = json!("Has0");
+    for index in 0..20 {
+        let (field, default) = (format!("$.option{index}"), format!("Default{index}"));
+        let next = if index == 19 { "ChargeCard".into() } else { format!("Has{}", index + 1) };
+        let rule = json!({ "Variable": field, "IsPresent": true, "Next": next });
+        definition["States"][format!("Has{index}")] =
+            json!({ "Type": "Choice", "Choices": [rule], "Default": default });
+        definition["States"][&default] =
+            json!({ "Type": "Pass", "Result": 1, "ResultPath": field, "Next": next });
+        payload(&mut definition, "ChargeCard")[format!("option{index}.$")] = json!(field);
+    }
+    assert_eq!(kinds(&definition), []);
+}
+
+#[test]
+fn jsonata_may_guard_a_missing_value_and_define_its_own_variables() {
+    use CaveatKind::{ConstantPath, PossiblyMissing};
+    for (expression, expected) in [
+        ("{% $exists($states.input.price) ? $states.input.price : 0 %}", &[][..]),
+        ("{% $states.input.price ?? 0 %}", &[]),
+        ("{% $map([1], function($item) { $item + 1 }) %}", &[]),
+        ("{% $map([1], $string) %}", &[]),
+        ("{% 'see $states.input.price' & $states.input.ticketId %}", &[]),
+        ("{% $states.input.ticketId ? $states.input.price : 0 %}", &[PossiblyMissing]),
+        ("{% {'price': $states.input.price} %}", &[PossiblyMissing]),
+        ("$states.input.ticketId", &[ConstantPath]),
+    ] {
+        let mut definition = parsed("jsonata-sum");
+        definition["States"]["Prepare"]["Assign"]["total"] = json!(expression);
+        assert_eq!(kinds(&definition), expected, "{expression}");
+    }
+}
+
+#[test]
+fn a_field_of_an_unevaluated_expression_is_a_caveat() {
+    let with_output = |expression: &str| {
+        let mut definition = parsed("sound-jsonata");
+        definition["States"]["ReserveSeat"]["Output"] = json!(expression);
+        kinds(&definition)
+    };
+    assert_eq!(with_output("{% $merge([$states.input, {'seat': $states.result.Payload}]) %}"), []);
+    assert_eq!(with_output("{% $merge([$states.input, $states.result.Payload]) %}"), []);
+    let sifted = with_output("{% $sift($states.input, function($value) { $value }) %}");
+    assert_eq!(sifted, [CaveatKind::Unevaluated; 2]);
+}
+
+#[test]
+fn each_breach_of_the_specification_is_a_caveat_that_cannot_be_accepted() {
+    let edits: [(&str, &str, Value, &str); 4] = [
+        ("ChargeCard", "Result", json!(1), "a Task state has no `Result`"),
+        ("Failed", "Assign", json!({}), "a Fail state has no `Assign`"),
+        ("ChargeCard", "Retry", json!([{ "ErrorEquals": ["States.All"] }]), "spelt `States.ALL`"),
+        ("Failed", "QueryLanguage", json!("JSONPath"), "cannot use another language"),
+    ];
+    for (state, key, value, text) in edits {
+        let mut definition = parsed(if key == "QueryLanguage" { "sound-jsonata" } else { "sound" });
+        definition["States"][state][key] = value;
+        let caveats = checked(&definition).caveats;
+        assert!(
+            caveats.iter().any(|it| it.message.contains(text) && it.acceptance.is_none()),
+            "{caveats:?}"
+        );
+    }
+}
+
+#[test]
+fn a_fix_does_not_lead_to_a_compensation_that_needs_the_failed_step() {
+    let (source, saved) = (sample("fix-needs-result"), Assumptions::default());
+    let mut suggested = review(&source, &saved, Settings::default()).unwrap();
+    suggest_fixes(&source, &saved, Settings::default(), &mut suggested);
+    let fixed = fix_all(&source, &saved, Settings::default(), None).unwrap();
+    assert_eq!(fixed.source, source);
+
+    for own in [&suggested.machines[0], &fixed.review.machines[0]] {
+        let advice = &own.report.defects[0].fix;
+        assert!(
+            own.fixes.is_empty() && advice.contains("`ReleaseSeat` reads `$.seat.Payload.code`"),
+            "{advice}"
+        );
+    }
+}
+
+#[test]
+fn the_alert_of_a_fix_is_a_caveat_until_it_has_a_topic() {
+    let source = format!("{:#}", crate::order(json!({})));
+    let fixed = fix_all(&source, &Assumptions::default(), Settings::default(), None).unwrap();
+    let own = &fixed.review.machines[0];
+    assert!(own.has_caveats() && !own.has_unwatched_outage);
+    assert!(
+        own.caveats
+            .iter()
+            .all(|it| it.kind == CaveatKind::PlaceholderTopic && it.acceptance.is_none())
+    );
+
+    let deployed = fixed.source.replace("REPLACE_WITH_YOUR_TOPIC_ARN", "operators");
+    assert_eq!(kinds(&serde_json::from_str(&deployed).unwrap()), []);
+}
+
+/// Returns the review that the recipient of a link sees, after changing the sender's.
+fn received(
+    definition: &Value,
+    saved: &Assumptions,
+    change: impl Fn(&mut MachineReview),
+) -> (String, MachineReview) {
+    let machine = read(&format!("{definition:#}"), saved).unwrap().machines.remove(0);
+    let (workflow, settings) = (machine.workflow().unwrap(), Settings::default());
+    let mut sent = reviewed(definition, saved);
+    change(&mut sent);
+
+    let code = Attachment::new(Format::StepFunctions, workflow, &sent, saved, settings).encode();
+    let attachment = Attachment::decode(&code).unwrap();
+    let checker = attachment.checker(workflow.clone(), machine.notes.clone(), settings);
+    let mut own = checker.finish().machines.remove(0);
+    attachment.qualify(&mut own, settings);
+    (format!("{attachment:?} {:?}", machine.notes), own)
+}
+
+#[test]
+fn a_link_carries_the_kind_and_the_line_of_a_caveat_but_no_field() {
+    let mut definition = parsed("misspelt-input");
+    payload(&mut definition, "RefundCard")["card.$"] = json!("$.secretCard");
+    let saved = accepting("RefundCard", "$.secretCard");
+    let sent = reviewed(&definition, &saved).caveats.remove(0);
+
+    let (content, own) = received(&definition, &saved, |_| ());
+    assert!(own.has_caveats());
+    assert_eq!((own.caveats[0].kind, own.caveats[0].line), (sent.kind, sent.line));
+    assert!(!content.contains("ticketI") && !content.contains("secretCard"), "{content}");
+}
+
+#[test]
+fn a_link_without_room_counts_its_caveats() {
+    let (_, own) = received(&parsed("misspelt-input"), &Assumptions::default(), |sent| {
+        sent.caveats = vec![sent.caveats[0].clone(); 20_000];
+    });
+    assert!(own.has_caveats());
+    assert_eq!(own.caveats[0].message, "20000 caveats are not listed");
+}
+
+#[test]
+fn markdown_and_sarif_list_the_caveats() {
+    let source = sample("misspelt-input");
+    let checked = review(&source, &Assumptions::default(), Settings::default()).unwrap();
+    let mut log = SarifLog::default();
+    log.add_review("seat.json", &source, &checked);
+    for report in [markdown("seat.json", &checked), log.finish()] {
+        assert!(report.contains("`RefundCard` reads `$.ticketID`"), "{report}");
+    }
+}

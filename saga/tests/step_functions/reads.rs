@@ -1,0 +1,116 @@
+//! The verdict on each kind of read, in variations of one saga that books a seat.
+
+use std::fs;
+
+use coordinator_saga::{
+    Assumptions, CaveatKind, MachineReview, Settings, Verdict, review, workflow::FindingKind,
+};
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/reads");
+
+/// A verdict, and a text that its report must contain.
+#[derive(Clone, Copy, Debug)]
+enum Expected {
+    Defect(FindingKind, &'static str),
+    Caveat(CaveatKind, &'static str),
+    /// A plain pass, with a text of its assumption.
+    Pass(&'static str),
+}
+
+const fn lost(text: &'static str) -> Expected {
+    Expected::Defect(FindingKind::LostInput, text)
+}
+
+const fn possibly_missing(text: &'static str) -> Expected {
+    Expected::Caveat(CaveatKind::PossiblyMissing, text)
+}
+
+const fn invalid(text: &'static str) -> Expected {
+    Expected::Caveat(CaveatKind::InvalidDefinition, text)
+}
+
+const SOUND: Expected = Expected::Pass("`$.ticketId`");
+
+const SAMPLES: &[(&str, Expected)] = &[
+    ("assign", lost("the `Assign` of `ReserveSeat` finds nothing at `$.seat`")),
+    ("batch-delete", Expected::Defect(FindingKind::NotAwaited, "`deleteObjects`")),
+    ("branch-output-path", lost("`$.payload`")),
+    ("branch-result", lost("`$.first[0].seat`")),
+    ("cause-path", lost("`$.error.cause`")),
+    ("dropped-result", Expected::Pass("`$.first.Payload.ref`")),
+    ("fix-needs-result", Expected::Defect(FindingKind::UncaughtError, "")),
+    ("function-replaces-input", Expected::Pass("`$.Payload.ticketId` in the reply of RefundCard")),
+    ("item-selector", lost("`$.second`")),
+    ("jsonata-catcher", lost("`$states.errorOutput.cause`")),
+    ("jsonata-object", lost("`$states.input.price`")),
+    ("jsonata-sum", possibly_missing("`$states.input.price`")),
+    ("jsonata-wait", lost("`$states.input.pause`")),
+    ("map-context", lost("`$$.Map.Item.Value`")),
+    ("map-item", lost("`$.ticketId`")),
+    ("map-over-object", lost("`$.first[*]`")),
+    ("max-concurrency-path", lost("`$.first.width`")),
+    (
+        "misspelt-input",
+        Expected::Caveat(CaveatKind::RollbackInput, "`RefundCard` reads `$.ticketID`"),
+    ),
+    ("mixed-languages", invalid("`ResultPath` does not exist in JSONata")),
+    ("no-dollar", Expected::Caveat(CaveatKind::ConstantPath, "the text `$.ticketId`")),
+    ("no-query-language", invalid("`Arguments` needs `QueryLanguage: JSONata`")),
+    ("one-route", possibly_missing("`ChargeCard` reads `$.rate`")),
+    ("other-items", Expected::Caveat(CaveatKind::RollbackInput, "`$.extras`")),
+    ("parse-cause", lost("`States.StringToJson($.error.Cause)`")),
+    ("result-selector", lost("the `ResultSelector` of `ReserveSeat` finds nothing at `$.seat`")),
+    ("seata-own-output", possibly_missing("`RefundCard` reads `$.[second]`")),
+    ("seata-sound", Expected::Pass("`ticketId` in the start parameters")),
+    ("second-rule", lost("`$.first.size`")),
+    ("sound", SOUND),
+    ("sound-format", SOUND),
+    ("sound-is-present", SOUND),
+    ("sound-jsonata", SOUND),
+    ("sound-map", SOUND),
+    ("sound-same-test-twice", SOUND),
+    ("sound-selector", Expected::Pass("`$.Payload.seat` in the reply of ReserveSeat")),
+    ("static-result", lost("`$.ticketId`")),
+    ("unassigned-variable", lost("`$seats`")),
+    ("unknown-operator", invalid("`BoolEquals` is not a comparison operator")),
+    ("wildcard", possibly_missing("`$.first.items[*].id`")),
+];
+
+pub(crate) fn sample(name: &str) -> String {
+    fs::read_to_string(format!("{FOLDER}/{name}.json")).unwrap()
+}
+
+fn is_met(expected: Expected, review: &MachineReview) -> bool {
+    let has_passed = review.report.verdict == Verdict::Passed;
+    match expected {
+        Expected::Defect(kind, text) => {
+            review.report.defects.iter().any(|it| it.kind == kind && it.fix.contains(text))
+        }
+        Expected::Caveat(kind, text) => {
+            let is_listed =
+                review.caveats.iter().any(|it| it.kind == kind && it.message.contains(text));
+            review.has_caveats() && is_listed
+        }
+        Expected::Pass(text) => {
+            let assumption = review.assumed_fields.as_deref().unwrap_or_default();
+            has_passed && !review.has_caveats() && assumption.contains(text)
+        }
+    }
+}
+
+#[test]
+fn each_kind_of_read_gets_its_verdict_and_is_named() {
+    assert_eq!(fs::read_dir(FOLDER).unwrap().count(), SAMPLES.len());
+
+    let wrong = SAMPLES.iter().filter_map(|&(name, expected)| {
+        let checked = review(&sample(name), &Assumptions::default(), Settings::default());
+        let own = checked.unwrap().machines.remove(0);
+        let defects: Vec<_> =
+            own.report.defects.iter().map(|it| (it.kind, &it.message, &it.fix)).collect();
+        let found = (&own.report.summary, defects, &own.caveats, &own.assumed_fields);
+        (!is_met(expected, &own))
+            .then(|| format!("{name}: expected {expected:?}, but got {found:?}"))
+    });
+    let wrong: Vec<String> = wrong.collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
