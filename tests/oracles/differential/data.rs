@@ -1,7 +1,8 @@
 //! Tests the importer's conclusions about data against runs of the reference interpreter.
 //!
 //! The model must allow every transition of a run, and a state that lacks its input in the model must raise
-//! `States.Runtime` in the run. The importer may know less than the run shows. The reference has no JSONata.
+//! `States.Runtime` in the run. The importer may know less than the run shows, which `mutants` measures. The reference
+//! has no JSONata.
 
 mod generator;
 
@@ -103,7 +104,10 @@ fn follow(
     for (place, visit) in run.iter().enumerate() {
         let (name, error) = (&visit.state, visit.error.as_deref());
         let is_gate = state.name == format!("the input of {name}");
-        if is_gate || raises(state, RUNTIME) {
+        // An earlier rule of a Choice may match before the one that lacks its value.
+        if is_gate && error != Some(RUNTIME) && definition["States"][name]["Type"] == "Choice" {
+            state = workflow.state(state.kind.successors()[0]);
+        } else if is_gate || raises(state, RUNTIME) {
             confirmed.gates += usize::from(is_gate);
             confirmed.lost_inputs += usize::from(!is_gate);
             return if error == Some(RUNTIME) {

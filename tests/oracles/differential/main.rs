@@ -10,6 +10,7 @@ mod case;
 mod data;
 mod disagreements;
 mod generator;
+mod mutants;
 mod node;
 mod random;
 

@@ -1,0 +1,120 @@
+//! Compares our verdicts on one-edit mutants of six sound sagas with their runs in the reference
+//! interpreter, against services in memory.
+//!
+//! `SAGA_MUTANT_SEEDS=5,6` checks other seeds. Add `--nocapture` for the counts.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    env,
+};
+
+use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict, review};
+use serde::Deserialize;
+use serde_json::json;
+
+use crate::node::node;
+
+/// The number of mutants that one seed draws from each saga.
+const COUNT: usize = 25;
+
+#[derive(Deserialize)]
+struct Mutant {
+    saga: String,
+    /// The description of the edit, or `None` for the sound saga itself.
+    edit: Option<String>,
+    source: String,
+    truth: Truth,
+    /// The path that the first harmful run could not read.
+    missing_path: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Truth {
+    /// Some run ends half done without an alert.
+    Harmful,
+    /// The saga never completes or never rolls back, but leaves nothing behind unnoticed.
+    Broken,
+    Sound,
+}
+
+#[derive(Debug, Default)]
+struct Tally {
+    harmful: usize,
+    /// The harmful mutants that pass a strict check, which only lists their field.
+    missed: usize,
+    sound: usize,
+    /// The sound mutants that fail a strict check.
+    doubted: usize,
+}
+
+fn strict_review(source: &str) -> MachineReview {
+    let mut settings = Settings::default();
+    settings.strict = true;
+    review(source, &Assumptions::default(), settings).unwrap().machines.remove(0)
+}
+
+fn passes(review: &MachineReview) -> bool {
+    review.report.verdict == Verdict::Passed && !review.has_caveats()
+}
+
+/// Checks the mutants of some seeds, except those that have been `seen`.
+fn check(seeds: &[u32], seen: &mut BTreeSet<String>) -> Tally {
+    let samples: Vec<_> =
+        seeds.iter().map(|seed| json!({ "seed": seed, "count": COUNT })).collect();
+    let samples: Vec<Vec<Mutant>> = node("mutants.mjs", &samples);
+
+    let (mut tally, mut assumptions) = (Tally::default(), BTreeMap::new());
+    for mutant in samples
+        .iter()
+        .flatten()
+        .filter(|it| it.edit.is_none() || seen.insert(format!("{} {:?}", it.saga, it.edit)))
+    {
+        let review = strict_review(&mutant.source);
+        let label = format!("{}, {:?}: {:?}", mutant.saga, mutant.edit, review.report.summary);
+        match mutant.truth {
+            truth if mutant.edit.is_none() => {
+                assert!(truth == Truth::Sound && passes(&review), "{label}");
+                assumptions.insert(&mutant.saga, review.assumed_fields);
+            }
+            Truth::Sound => {
+                assert!(review.report.defects.is_empty(), "{label}");
+                tally.sound += 1;
+                tally.doubted += usize::from(!passes(&review));
+            }
+            Truth::Harmful => {
+                tally.harmful += 1;
+                if passes(&review) {
+                    assert_names_field(mutant, &review, assumptions[&mutant.saga].as_ref());
+                    tally.missed += 1;
+                }
+            }
+            Truth::Broken => {}
+        }
+    }
+
+    println!("seeds {seeds:?}: {tally:?}");
+    tally
+}
+
+/// Checks that a pass lists the field that the reference could not read, which the pass of the sound
+/// saga does not rely on in the same way.
+fn assert_names_field(mutant: &Mutant, review: &MachineReview, sound: Option<&String>) {
+    let name = mutant.missing_path.as_ref().and_then(|path| path.rsplit('.').next());
+    let assumption = review.assumed_fields.as_ref().filter(|it| Some(*it) != sound);
+    let is_named =
+        assumption.zip(name).is_some_and(|(text, name)| text.contains(&format!(".{name}`")));
+    assert!(is_named, "{}, {:?}: {name:?} is not in {assumption:?}", mutant.saga, mutant.edit);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_harmful_edit_fails_a_strict_check_or_has_its_field_named() {
+    // The rules for caveats were chosen with these seeds.
+    let mut seen = BTreeSet::new();
+    let tuned = check(&[1, 2], &mut seen);
+    assert!(tuned.harmful == 165 && tuned.missed <= 21, "{tuned:?}");
+
+    let others = env::var("SAGA_MUTANT_SEEDS").unwrap_or_else(|_| "3,4".into());
+    check(&others.split(',').map(|seed| seed.parse().unwrap()).collect::<Vec<_>>(), &mut seen);
+}
