@@ -131,6 +131,7 @@ fn report(source: &Source<'_>, args: &args::Fix, fixed: &Fixed) -> String {
             (1..).zip(&machine.report.defects).map(|(number, it)| text.defect(number, it, true)),
         );
         paragraphs.extend(text.questions(machine));
+        paragraphs.push(text.caveats(machine));
     }
 
     join(&paragraphs)

@@ -2,6 +2,7 @@
 
 mod accepted;
 mod brief;
+mod caveats;
 mod code;
 mod failures;
 pub(super) mod summary;
@@ -108,7 +109,9 @@ impl<'a> Text<'a> {
         };
 
         let caveat = review.machines.iter().find(|machine| machine.has_caveats()).map(|machine| {
-            machine.cautions.first().map_or(UNWATCHED_OUTAGE, |caution| &caution.message)
+            let cautions = machine.cautions.iter().map(|caution| &*caution.message);
+            let mut all = cautions.chain(machine.caveats.iter().map(|caveat| &*caveat.message));
+            all.next().unwrap_or(UNWATCHED_OUTAGE)
         });
         match caveat.and_then(|caveat| verdict.rejection(&plain(caveat))) {
             Some(headline) => format!("{headline}.\n{text}"),
@@ -139,6 +142,7 @@ impl<'a> Text<'a> {
 
         // Defects and questions are more urgent than the conditions of a pass.
         let has_passed = report.verdict == Verdict::Passed;
+        paragraphs.extend(has_passed.then(|| self.caveats(review)));
         paragraphs.extend(has_passed.then(|| self.manual_checks(review)));
 
         for (indices, edit) in review.defect_groups() {
@@ -154,6 +158,7 @@ impl<'a> Text<'a> {
         paragraphs.extend((!of_defects.is_empty()).then(how_to_apply));
 
         paragraphs.extend(self.questions(review));
+        paragraphs.extend((!has_passed).then(|| self.caveats(review)));
         paragraphs.extend(self.accepted_and_warnings(review));
         paragraphs.push(self.how_to_accept(review));
         paragraphs.extend((!has_passed).then(|| self.manual_checks(review)));
@@ -312,12 +317,15 @@ impl<'a> Text<'a> {
     }
 }
 
-/// Returns the lines below the conclusion: the caveats, and the roles on which a pass of pasted
-/// code relies.
+/// Returns the lines below the conclusion: the caveats, and the fields and roles on which a pass
+/// relies.
 fn conditions(review: &MachineReview) -> Paragraph {
     let mut lines = Vec::new();
     if review.has_unwatched_outage {
         lines.push(format!("  Caveat: {UNWATCHED_OUTAGE}. Add --strict for details."));
+    }
+    if review.report.verdict != Verdict::Defects {
+        lines.extend(review.assumed_fields.iter().map(|sentence| format!("  {sentence}.")));
     }
     if !review.cautions.is_empty() && review.report.verdict != Verdict::Defects {
         let cautions = count(review.cautions.len(), "caution", "cautions");

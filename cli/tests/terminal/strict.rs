@@ -30,6 +30,12 @@ const LINK: &str = include_str!("sources/defect-link.txt");
 const RELEASES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compatibility");
 const VACUOUS: &str =
     r#"design 1 "T" role A { saved n = 0 once "go" { n = 1 } } always "R": A.n <= 1"#;
+const ACCEPTED_FIELD: &str = "version: 1
+accepted:
+  StateMachine:
+    - { kind: lost-input, tasks: [ReleaseStock], field: $.id, reason: The function evaluates it }
+";
+
 const OUTAGE: &str = "StartAt: ReserveStock
 States:
   ReserveStock:
@@ -100,6 +106,11 @@ fn inputs() -> TempDir {
         ("outage.yaml", OUTAGE),
         ("broken.yaml", &OUTAGE.replace("    Retry: [{ ErrorEquals: [States.ALL] }]\n", "")),
         ("accepted.yaml", ACCEPTED),
+        (
+            "constant.yaml",
+            &OUTAGE.replace("    Next: Failed", "    Parameters: { id: $.id }\n    Next: Failed"),
+        ),
+        ("accepted-field.yaml", ACCEPTED_FIELD),
         ("starter.json", &released("recordings/python/main.py.json")),
         ("cautions.json", &released("recordings/python/cautions.py.json")),
         ("pasted.json", &released("recordings/javascript/pasted.mjs.json")),
@@ -155,6 +166,8 @@ fn a_pass_has_caveats_exactly_if_strict_rejects_it() {
         ("saga check", "outage.yaml", CAVEAT),
         ("saga check", "outage.yaml --no-outage", SOUND),
         ("saga check", "outage.yaml --assumptions accepted.yaml", SOUND),
+        ("saga check", "constant.yaml --no-outage", CAVEAT),
+        ("saga check", "constant.yaml --no-outage --assumptions accepted-field.yaml", SOUND),
         ("saga check", "broken.yaml", BROKEN),
         ("saga check", "broken.yaml --assumptions accepted.yaml", SOUND),
         ("saga check", "sound.yaml outage.yaml", CAVEAT),
@@ -169,6 +182,30 @@ fn a_pass_has_caveats_exactly_if_strict_rejects_it() {
             run(&folder, &format!("{check} {flags} {arguments}"))
         });
     }
+}
+
+#[test]
+fn a_caveat_about_data_has_its_line_and_an_entry_that_accepts_it() {
+    let folder = inputs();
+    let text = run(&folder, "saga check constant.yaml --no-outage --verbose").stdout;
+    assert!(
+        text.contains("constant.yaml:13: caveat 1: `ReleaseStock` passes on the text `$.id`"),
+        "{text}"
+    );
+
+    let entry = text.lines().skip_while(|line| !line.starts_with("To accept a caveat")).skip(1);
+    let entry: Vec<_> = entry.take_while(|line| !line.is_empty()).collect();
+    let saved = entry.join("\n").replace("reason: \"\"", "reason: Intended");
+    fs::write(folder.path().join("constant.yaml.assumptions.yaml"), saved).unwrap();
+    let text = run(&folder, "saga check constant.yaml --no-outage --strict").stdout;
+    assert!(text.starts_with("Pass. ") && text.contains("constant.yaml:13: accepted: "), "{text}");
+}
+
+#[test]
+fn a_strict_fix_fails_while_its_alert_has_no_topic() {
+    let heard = run(&inputs(), "saga fix outage.yaml --write --strict");
+    assert!(heard.stdout.contains("caveat 1: `AlertOperator` publishes to"), "{}", heard.stdout);
+    assert_eq!(heard.status, 1);
 }
 
 #[test]

@@ -2,8 +2,8 @@
 //! review.
 
 use coordinator_saga::{
-    AcceptedFinding, Caution, Code, Error, Fix, Format, MachineReport, MachineReview, Question,
-    Review, ServiceRequirements,
+    AcceptedFinding, Caution, Caveat, Code, Error, Fix, Format, MachineReport, MachineReview,
+    Question, Review, ServiceRequirements,
     table::{FailureTable, ManualCheck},
 };
 use serde::Serialize;
@@ -67,6 +67,9 @@ struct Machine<'a> {
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     source_warnings: &'a [Error],
     cautions: &'a [Caution],
+    caveats: &'a [Caveat],
+    accepted_caveats: &'a [Caveat],
+    assumed_fields: Option<&'a str>,
     manual_checks: &'a [ManualCheck],
     table: Option<&'a FailureTable>,
 }
@@ -126,6 +129,9 @@ fn machine(review: &MachineReview) -> Machine<'_> {
         warnings: &review.warnings,
         source_warnings: &review.source_warnings,
         cautions: &review.cautions,
+        caveats: &review.caveats,
+        accepted_caveats: &review.accepted_caveats,
+        assumed_fields: review.assumed_fields.as_deref(),
         manual_checks: &review.manual_checks,
         table: review.table.as_ref(),
     }

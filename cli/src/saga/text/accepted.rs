@@ -1,17 +1,22 @@
-//! The text of accepted defects and of warnings.
+//! The text of accepted defects and caveats, and of warnings.
 
-use coordinator_saga::MachineReview;
+use coordinator_saga::{Acceptance, MachineReview};
 use serde_json::json;
 
 use super::{Paragraph, Text, section};
 
 impl Text<'_> {
-    /// Lists the accepted defects, and the warnings about the definition and its saved entries.
+    /// Lists the accepted defects and caveats, and the warnings about the definition and its saved entries.
     pub(in crate::saga) fn accepted_and_warnings(&self, review: &MachineReview) -> [Paragraph; 2] {
-        let accepted = review.accepted.iter().flat_map(|it| {
+        let defects = review.accepted.iter();
+        let defects = defects.map(|it| (it.finding.line, &it.finding.message, &it.acceptance));
+        let caveats = review.accepted_caveats.iter();
+        let caveats =
+            caveats.filter_map(|it| Some((it.line, &it.message, it.acceptance.as_ref()?)));
+        let accepted = defects.chain(caveats).flat_map(|(line, message, acceptance)| {
             [
-                format!("{}: accepted: {}.", self.place(it.finding.line), it.finding.message),
-                format!("  Reason: {}", it.acceptance.reason),
+                format!("{}: accepted: {message}.", self.place(line)),
+                format!("  Reason: {}", acceptance.reason),
             ]
         });
 
@@ -26,26 +31,44 @@ impl Text<'_> {
         [accepted.collect(), of_source.chain(warnings).collect()]
     }
 
-    /// Returns the entry of an assumptions file that accepts each defect, once it has a reason.
+    /// Returns the entry of an assumptions file that accepts each defect and caveat, once it has a reason.
     pub(super) fn how_to_accept(&self, review: &MachineReview) -> Paragraph {
-        let entry = |index: usize| {
-            let acceptance = review.acceptance(index, "")?;
-            // JSON is valid YAML, whatever the names contain.
-            let (kind, tasks) = (json!(acceptance.kind), json!(acceptance.tasks));
-            Some(format!(
-                "      - {{ kind: {kind}, tasks: {tasks}, reason: \"\" }} # {}",
-                index + 1
-            ))
-        };
-        let entries: Paragraph = (0..review.report.defects.len()).filter_map(entry).collect();
+        let defect =
+            |index: usize| Some(entry(&review.acceptance(index, "")?, &(index + 1).to_string()));
+        let caveats = (1..).zip(&review.caveats).filter_map(|(number, caveat)| {
+            Some(entry(caveat.acceptance.as_ref()?, &format!("caveat {number}")))
+        });
+        let entries: Paragraph =
+            (0..review.report.defects.len()).filter_map(defect).chain(caveats).collect();
         if entries.is_empty() {
             return entries;
         }
 
         let file = self.assumptions.unwrap_or("the assumptions file");
-        let heading = format!("To accept a defect, put its entry in {file}, and give a reason:");
+        let heading = format!(
+            "To accept {}, put its entry in {file}, and give a reason:",
+            acceptable(review)
+        );
         let version = self.assumptions.is_none().then(|| "  version: 1".into());
         let keys = ["  accepted:".into(), format!("    {}:", json!(review.report.name))];
         section(&heading, version.into_iter().chain(keys).chain(entries))
     }
+}
+
+/// Names the kinds of finding that a review lets the user accept.
+pub(super) fn acceptable(review: &MachineReview) -> &'static str {
+    let has_caveat = review.caveats.iter().any(|caveat| caveat.acceptance.is_some());
+    match (review.report.defects.is_empty(), has_caveat) {
+        (_, false) => "a defect",
+        (true, true) => "a caveat",
+        (false, true) => "a defect or a caveat",
+    }
+}
+
+fn entry(acceptance: &Acceptance, comment: &str) -> String {
+    // JSON is valid YAML, whatever the names contain.
+    let (kind, tasks) = (json!(acceptance.kind), json!(acceptance.tasks));
+    let field = acceptance.field.as_ref().map(|it| format!(" field: {},", json!(it)));
+    let field = field.unwrap_or_default();
+    format!("      - {{ kind: {kind}, tasks: {tasks},{field} reason: \"\" }} # {comment}")
 }

@@ -2,7 +2,10 @@
 
 use coordinator_saga::{FindingReport, Fix, MachineReview, Verdict};
 
-use super::{Paragraph, Text, bounds, conditions, count, failures, links, section, shortened};
+use super::{
+    Paragraph, Text, accepted::acceptable, bounds, conditions, count, failures, links, section,
+    shortened,
+};
 
 /// The width at which a list of findings is wrapped.
 const WIDTH: usize = 100;
@@ -30,6 +33,7 @@ impl Text<'_> {
 
         paragraphs.extend(self.gaps(review));
         paragraphs.extend(self.questions(review));
+        paragraphs.push(self.caveats(review));
         paragraphs.extend(self.accepted_and_warnings(review));
         paragraphs.push(self.cautions(review));
         paragraphs.push(self.requirement_groups(review, &requirements));
@@ -97,7 +101,7 @@ impl Text<'_> {
             review.table.is_some().then(|| "the failure table".into()),
             (!shows_roles && roles > 0).then(|| count(roles, "assumed role", "assumed roles")),
             (!shows_bounds && bounds > 0).then(|| count(bounds, "bound", "bounds and notes")),
-            can_accept.then(|| "how to accept a defect".into()),
+            can_accept.then(|| format!("how to accept {}", acceptable(review))),
         ];
 
         let parts: Vec<String> = parts.into_iter().flatten().collect();
