@@ -1,5 +1,6 @@
-// Check my saga: accepted defects, and warnings about saved assumptions.
+// Check my saga: accepted defects and caveats, and warnings about saved assumptions.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
@@ -12,6 +13,7 @@ import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
+const MISSPELT = readFileSync(new URL('../../saga/tests/samples/reads/misspelt-input.json', import.meta.url), 'utf8');
 const REASON = 'Holds <b>expire</b>: "nightly" #1';
 /** @param {Page} page */
 const accepted = (page) => page.getByRole('list', { name: 'Accepted defects' });
@@ -76,6 +78,30 @@ suite('accepted defects', (test) => {
     await warnings(page).getByText(/BookHotel/).waitFor();
     await button(warnings(page), /^Withdraw/).click();
     await warnings(page).waitFor({ state: 'detached' });
+  }, STILL);
+
+  test('a caveat about data stays in a link without its field, and can be accepted', async ({ page, open }) => {
+    const caveats = page.getByRole('list', { name: 'Caveats' });
+    await open(SAGA);
+    await pick(page, file('seat.json', MISSPELT));
+    await verdict(page, /with caveats/);
+    await caveats.getByText('$.ticketID').waitFor();
+    await page.getByText('These fields are assumed to exist').waitFor();
+    await assertAccessible(page);
+    const link = await sharedLink(page);
+
+    await button(caveats, 'Accept this risk…').click();
+    await field(page).fill(REASON);
+    await button(caveats, 'Accept').click();
+    await caveats.getByText(REASON).waitFor();
+    await verdict(page, /^No run within/);
+    await button(caveats, 'Withdraw').click();
+    await verdict(page, /with caveats/);
+
+    await page.goto(link);
+    await caveats.getByText('Only the rollback reads a field').waitFor();
+    await verdict(page, /with caveats/);
+    assert.doesNotMatch(await caveats.innerText(), /ticketID|Accept/);
   }, STILL);
 
   test('a phone accepts a defect, and plays its run', async ({ page, open }) => {

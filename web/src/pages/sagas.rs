@@ -6,6 +6,7 @@ mod annotations;
 mod assumptions;
 mod calls;
 mod card;
+mod caveats;
 mod check;
 mod code;
 mod details;

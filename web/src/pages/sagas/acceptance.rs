@@ -1,4 +1,4 @@
-//! The form that accepts a defect, and the list of accepted defects.
+//! The form that accepts a defect or a caveat, and the list of accepted defects.
 
 use coordinator_saga::AcceptedFinding;
 use web_sys::HtmlInputElement;
@@ -16,24 +16,27 @@ const MAX_REASON: usize = 300;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct AcceptProps {
-    /// The position of the defect.
-    pub(super) finding: usize,
-    pub(super) dispatch: Callback<Action>,
+    /// The name of the form, which is unique in the page.
+    pub(super) id: AttrValue,
+    /// Takes the reason.
+    pub(super) onaccept: Callback<String>,
 }
 
 /// Renders a button that opens the form for the reason.
 #[component]
 pub(super) fn Accept(props: &AcceptProps) -> Html {
     let (is_open, input) = (use_state(|| false), use_node_ref());
-    use_effect_with(*is_open, |is_open| {
+    let id = &props.id;
+    let (field, button) = (format!("#{id}"), format!("#{id}-button"));
+    use_effect_with(*is_open, move |is_open| {
         if *is_open {
-            focus::give_first("#saga-reason");
+            focus::give_first(&field);
         }
     });
 
     let open = is_open.clone();
     let toggle = Callback::from(move |()| {
-        focus::give_first(".saga-accept");
+        focus::give_first(&button);
         open.set(!*open);
     });
     let onclick = toggle.reform(|_: MouseEvent| ());
@@ -43,24 +46,23 @@ pub(super) fn Accept(props: &AcceptProps) -> Html {
         }
     };
 
-    let (field, finding) = (input.clone(), props.finding);
-    let onsubmit = props.dispatch.reform(move |event: SubmitEvent| {
+    let field = input.clone();
+    let onsubmit = props.onaccept.reform(move |event: SubmitEvent| {
         event.prevent_default();
-        let reason = field.cast::<HtmlInputElement>().map(|it| it.value());
-        Action::Accept(finding, reason.unwrap_or_default())
+        field.cast::<HtmlInputElement>().map(|it| it.value()).unwrap_or_default()
     });
 
     html! {
         <>
-            <button type="button" class="plain saga-accept" aria-expanded={is_open.to_string()} onclick={&onclick}>
+            <button type="button" id={format!("{id}-button")} class="plain saga-accept" aria-expanded={is_open.to_string()} onclick={&onclick}>
                 { "Accept this risk…" }
             </button>
             if *is_open {
                 <form class="saga-reason" {onsubmit} {onkeydown}>
-                    <label for="saga-reason">{ "Why is this risk acceptable?" }</label>
-                    <input id="saga-reason" ref={input} type="text" required=true pattern={r".*\S.*"}
+                    <label for={id}>{ "Why is this risk acceptable?" }</label>
+                    <input {id} ref={input} type="text" required=true pattern={r".*\S.*"}
                         maxlength={MAX_REASON.to_string()} autocomplete="off" />
-                    <p class="about">{ "The defect stays listed, but no longer fails the check. The reason is saved with your file, and links omit it." }</p>
+                    <p class="about">{ "It stays listed, but no longer fails the check. The reason is saved with your file, and links omit it." }</p>
                     <div class="saga-actions">
                         <button type="submit">{ "Accept" }</button>
                         <button type="button" {onclick}>{ "Cancel" }</button>
@@ -106,7 +108,9 @@ pub(super) fn warnings(props: &FindingsProps, machine: &Machine) -> Html {
     let saved = props.check.saved.iter().filter(|_| props.has_assumptions());
     let saved = saved.flat_map(|it| it.acceptances(&review.report.name));
     let saved = saved.chain(props.pasted().into_iter().flat_map(|it| &it.roles.accepted));
-    let unmatched = saved.filter(|it| review.accepted.iter().all(|used| used.acceptance != **it));
+    let caveats = review.accepted_caveats.iter().filter_map(|it| it.acceptance.as_ref());
+    let used: Vec<_> = review.accepted.iter().map(|it| &it.acceptance).chain(caveats).collect();
+    let unmatched = saved.filter(|it| !used.contains(it));
     let buttons = unmatched.map(|it| {
         let name = format!("Withdraw “{}”", it.reason);
         props.button(&name, "", Action::Withdraw(it.clone()))

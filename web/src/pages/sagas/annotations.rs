@@ -31,6 +31,8 @@ impl Annotations {
         let defects = machine.report().defects.iter();
         let mut lines: Vec<Mark> = defects.map(|it| (it.line, "has-remark", None)).collect();
         let gaps = machine.review.gaps.iter().map(|it| it.line).filter(|it| *it > 0);
+        let caveats = machine.review.caveats.iter().map(|it| it.line).filter(|it| *it > 0);
+        lines.extend(caveats.map(|it| (it, "has-remark", None)));
         lines.extend(gaps.clone().map(|it| (it, "has-remark", None)));
 
         let question = machine.review.questions.iter().map(|it| it.line).chain(gaps).next();

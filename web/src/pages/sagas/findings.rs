@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::{
     acceptance, calls,
     card::card,
+    caveats,
     check::{Check, Machine, Problem},
     code, details, emit, languages, manual_checks,
     pasted::Pasted,
@@ -53,6 +54,11 @@ impl FindingsProps {
     /// Returns whether the page has somewhere to save an acceptance.
     pub(super) fn can_accept(&self) -> bool {
         self.has_assumptions() || self.pasted().is_some()
+    }
+
+    /// Returns the callback that accepts the defect at a position, for a reason.
+    pub(super) fn on_accept(&self, finding: usize) -> Callback<String> {
+        self.dispatch.reform(move |reason| Action::Accept(finding, reason))
     }
 
     pub(super) fn button(&self, name: &str, class: &'static str, action: Action) -> Html {
@@ -261,7 +267,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let crashed = machine.crash().filter(|_| report.verdict == Verdict::Passed);
     let checks = manual_checks::view(props, machine, crashed.map(|(index, _)| index));
     // Without a defect, the verdict rests on these, so they come first.
-    let caveats = html! { <>{ gaps }{ checks }</> };
+    let caveats = html! { <>{ gaps }{ caveats::view(props, &machine.review) }{ checks }</> };
     let is_secondary = has_findings || !questions.is_empty();
     let (above, below) = if is_secondary { (None, Some(caveats)) } else { (Some(caveats), None) };
 

@@ -281,6 +281,7 @@ impl State {
             Action::Assume(task, assumption) => self.assume(|it| it.assume(&task, assumption)),
             Action::Answer(claim, answer) => self.answer(&claim, answer),
             Action::Accept(finding, reason) => self.accept(finding, &reason),
+            Action::AcceptCaveat(acceptance, reason) => self.accept_caveat(acceptance, &reason),
             Action::Withdraw(acceptance) => self.withdraw(&acceptance),
             Action::ApplyFix(finding) => self.apply_fix(finding),
             Action::NextFinding => self.next_finding(),

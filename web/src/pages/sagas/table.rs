@@ -211,7 +211,7 @@ fn details(props: &FindingsProps, machine: &Machine, index: usize, row: &Row) ->
             <div class="saga-actions">
                 { props.button("Watch it", "primary", Action::WatchRow(index)) }
                 if let Some(finding) = defect {
-                    <Accept {finding} dispatch={&props.dispatch} />
+                    <Accept id="saga-reason" onaccept={props.on_accept(finding)} />
                 }
                 { props.line(if row.line > 0 { row.line } else { row.caller.line }) }
             </div>

@@ -35,6 +35,8 @@ pub(in super::super) enum Action {
     Answer(String, Option<bool>),
     /// Accepts the defect at this position, for a reason.
     Accept(usize, String),
+    /// Accepts a caveat, for a reason.
+    AcceptCaveat(Acceptance, String),
     Withdraw(Acceptance),
     /// Applies the edit that removes a finding.
     ApplyFix(usize),

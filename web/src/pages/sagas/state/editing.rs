@@ -94,6 +94,15 @@ impl State {
         self.refocus();
     }
 
+    /// Accepts a caveat, unless the reason is blank.
+    pub(super) fn accept_caveat(&mut self, mut acceptance: Acceptance, reason: &str) {
+        acceptance.reason = reason.trim().into();
+        if !acceptance.reason.is_empty() {
+            self.assume(|check| check.save(|saved, name| saved.accept(name, acceptance)));
+            self.refocus();
+        }
+    }
+
     pub(super) fn withdraw(&mut self, acceptance: &Acceptance) {
         if self.is_pasted() {
             self.change_roles(|roles, _| {
