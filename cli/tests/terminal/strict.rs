@@ -187,7 +187,7 @@ fn a_pass_has_caveats_exactly_if_strict_rejects_it() {
 #[test]
 fn a_caveat_about_data_has_its_line_and_an_entry_that_accepts_it() {
     let folder = inputs();
-    let text = run(&folder, "saga check constant.yaml --no-outage --verbose").stdout;
+    let text = run(&folder, "saga check constant.yaml --no-outage --verbose").out;
     assert!(
         text.contains("constant.yaml:13: caveat 1: `ReleaseStock` passes on the text `$.id`"),
         "{text}"
@@ -197,14 +197,14 @@ fn a_caveat_about_data_has_its_line_and_an_entry_that_accepts_it() {
     let entry: Vec<_> = entry.take_while(|line| !line.is_empty()).collect();
     let saved = entry.join("\n").replace("reason: \"\"", "reason: Intended");
     fs::write(folder.path().join("constant.yaml.assumptions.yaml"), saved).unwrap();
-    let text = run(&folder, "saga check constant.yaml --no-outage --strict").stdout;
+    let text = run(&folder, "saga check constant.yaml --no-outage --strict").out;
     assert!(text.starts_with("Pass. ") && text.contains("constant.yaml:13: accepted: "), "{text}");
 }
 
 #[test]
 fn a_strict_fix_fails_while_its_alert_has_no_topic() {
     let heard = run(&inputs(), "saga fix outage.yaml --write --strict");
-    assert!(heard.stdout.contains("caveat 1: `AlertOperator` publishes to"), "{}", heard.stdout);
+    assert!(heard.out.contains("caveat 1: `AlertOperator` publishes to"), "{}", heard.out);
     assert_eq!(heard.status, 1);
 }
 
