@@ -1,8 +1,6 @@
 //! Writes the verdict of a check as the first fields of its JSON.
 
-#[allow(unused_imports, reason = "only a command with caveats of its own names a certainty")]
-pub(crate) use coordinator_core::checker::Certainty;
-pub(crate) use coordinator_core::checker::CheckVerdict;
+pub(crate) use coordinator_core::checker::{Certainty, CheckVerdict};
 use serde::{Serialize, Serializer};
 
 use crate::answer::{self, Answer};

@@ -182,12 +182,6 @@ fn sarif_log(outcomes: &[Outcome<'_>]) -> SarifLog {
     log
 }
 
-/// Returns the exit status for a definition, whose review already counts an outage as a defect
-/// under `--strict`.
-pub(super) fn status(review: &Review) -> Status {
-    review.check_verdict(false).status()
-}
-
 pub(super) fn verdict_of((_, outcome): &Outcome<'_>) -> CheckVerdict {
     outcome.as_ref().map_or(CheckVerdict::Error, |checked| checked.verdict)
 }

@@ -6,11 +6,11 @@ mod replace;
 
 use std::io::{self, IsTerminal};
 
-use coordinator_saga::{Fixed, MAX_BYTES, Settings, Verdict, fix_all};
+use coordinator_saga::{Fixed, MAX_BYTES, Review, Settings, Verdict, fix_all};
 use encoding::Encoding;
 
 use super::{
-    check::{MEMORY_ADVICE, status},
+    check::MEMORY_ADVICE,
     problem,
     source::{Source, definition, errors, located, search},
     text::{Text, count, join, plain, section},
@@ -50,6 +50,7 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     let (report, is_changed) = (report(&source, args, &fixed), fixed.source != source.text);
     let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
 
+    let status = |review: &Review| review.check_verdict(settings.strict).status();
     if args.write {
         if is_changed {
             write(&source, &encoding.encode(&edited))?;

@@ -94,7 +94,7 @@ fn fold(hidden: &[Harm]) -> String {
 /// Names the pasted functions that did not run, because the table shows their calls as working.
 pub(super) fn replaced(table: &FailureTable) -> Option<Html> {
     let sentence = table.note_on_replaced()?;
-    Some(html! { <p class="saga-caveat">{ prose(&sentence) }</p> })
+    Some(html! { <p class="saga-caveat"><span>{ prose(&sentence) }</span></p> })
 }
 
 fn footnote(table: &FailureTable) -> String {
