@@ -16,12 +16,12 @@ use crate::{
 };
 
 #[derive(Serialize)]
-struct Files<'a> {
+struct Several<'a> {
     files: Vec<Entry<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     skipped: Option<&'a [Skipped<'a>]>,
     #[serde(flatten)]
-    caveat: &'a SkippedFiles,
+    skipped_files: &'a SkippedFiles,
 }
 
 #[derive(Serialize)]
@@ -94,7 +94,7 @@ pub(super) fn several(
     skipped_files: &SkippedFiles,
 ) -> String {
     let files = outcomes.iter().map(file).collect();
-    verdict::json(verdict, Files { files, skipped, caveat: skipped_files })
+    verdict::json(verdict, Several { files, skipped, skipped_files })
 }
 
 fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {
