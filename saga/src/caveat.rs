@@ -110,9 +110,14 @@ impl Caveat {
 
     /// Lets the user accept the caveat for the state that reads a field.
     pub(crate) fn of_read(self, state: &str, field: &str) -> Self {
-        let (tasks, field) = (vec![state.into()], Some(printable(field)));
-        let acceptance =
-            Acceptance { kind: FindingKind::LostInput, tasks, field, reason: String::new() };
+        let (tasks, field, caveat) = (vec![state.into()], Some(printable(field)), Some(self.kind));
+        let acceptance = Acceptance {
+            kind: FindingKind::LostInput,
+            tasks,
+            caveat,
+            field,
+            reason: String::new(),
+        };
         Self { acceptance: Some(acceptance), ..self }
     }
 

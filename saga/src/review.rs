@@ -195,6 +195,7 @@ impl MachineReview {
         Some(Acceptance {
             kind,
             tasks: self.defect_tasks.get(defect)?.clone(),
+            caveat: None,
             field: None,
             reason: reason.trim().into(),
         })

@@ -128,7 +128,9 @@ impl Attachment {
             answers: Vec::new(),
             questions: Vec::new(),
             caveats: Vec::new(),
-            omitted_caveats: self.omitted_caveats.or(Some(self.caveats.len()).filter(|it| *it > 0)),
+            omitted_caveats: self
+                .omitted_caveats
+                .or_else(|| Some(self.caveats.len()).filter(|it| *it > 0)),
             ..without_rows()
         };
 

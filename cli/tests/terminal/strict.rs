@@ -33,7 +33,7 @@ const VACUOUS: &str =
 const ACCEPTED_FIELD: &str = "version: 1
 accepted:
   StateMachine:
-    - { kind: lost-input, tasks: [ReleaseStock], field: $.id, reason: The function evaluates it }
+    - { kind: constant-path, tasks: [ReleaseStock], field: $.id, reason: The function evaluates it }
 ";
 
 const OUTAGE: &str = "StartAt: ReserveStock

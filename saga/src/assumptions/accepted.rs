@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Assumptions, entries, key, list, scalar};
 use crate::{
-    Error,
+    CaveatKind, Error,
     error::{printable, quoted},
     yaml::Node,
 };
@@ -24,6 +24,9 @@ pub struct Acceptance {
     /// The state that the defect blames, if any, and then the steps that are missing or else stay
     /// applied, which may repeat it.
     pub tasks: Vec<String>,
+    /// The kind of a caveat, which an assumptions file writes as `kind`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub caveat: Option<CaveatKind>,
     /// The field of a caveat, as the only state in `tasks` writes it. An acceptance with a field
     /// covers no defect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -40,7 +43,8 @@ impl Acceptance {
 
     /// Returns whether two acceptances are about the same defect or caveat.
     pub(crate) fn is_like(&self, other: &Self) -> bool {
-        self.field == other.field && self.names(other.kind, &other.tasks)
+        (self.caveat, &self.field) == (other.caveat, &other.field)
+            && self.names(other.kind, &other.tasks)
     }
 
     fn names(&self, kind: FindingKind, tasks: &[String]) -> bool {
@@ -60,7 +64,8 @@ impl Acceptance {
 
     /// Returns the kind, the tasks and the field as YAML.
     pub(crate) fn identity(&self) -> String {
-        let kind = serde_json::json!(self.kind);
+        let kind =
+            self.caveat.map_or_else(|| serde_json::json!(self.kind), |it| serde_json::json!(it));
         let field =
             self.field.as_ref().map(|it| format!(", field: {}", scalar(it))).unwrap_or_default();
         format!("kind: {}, tasks: {}{field}", kind.as_str().unwrap_or_default(), list(&self.tasks))
@@ -69,20 +74,27 @@ impl Acceptance {
     fn parse(node: &Node) -> Result<Self, Error> {
         let subject = "an accepted finding";
         node.check_keys(subject, &["kind", "tasks", "field", "reason"])?;
+        let field = node.get("field").map(|it| it.text("`field`").map(printable)).transpose()?;
         let kind = node.require("kind", subject)?;
-        let kind = serde_json::from_value(kind.text("`kind`")?.into()).map_err(|_| {
-            kind.expected("`kind`", "the kind of a finding, such as `no-compensation`")
-        })?;
+        let name = serde_json::Value::from(kind.text("`kind`")?);
+        let (kind, caveat) = if field.is_some() {
+            let expected =
+                |_| kind.expected("`kind`", "the kind of a caveat, such as `rollback-input`");
+            (FindingKind::LostInput, Some(serde_json::from_value(name).map_err(expected)?))
+        } else {
+            let expected =
+                |_| kind.expected("`kind`", "the kind of a finding, such as `no-compensation`");
+            (serde_json::from_value(name).map_err(expected)?, None)
+        };
 
         let tasks = node.require("tasks", subject)?.one_or_many().iter();
         let tasks =
             tasks.map(|it| it.name("`tasks`").map(String::from)).collect::<Result<_, _>>()?;
 
-        let field = node.get("field").map(|it| it.text("`field`").map(printable)).transpose()?;
         let reason = node.require("reason", subject)?;
         match reason.text("`reason`")?.trim() {
             "" => Err(reason.error("`reason` is empty: say why the finding is acceptable")),
-            reason => Ok(Self { kind, tasks, field, reason: reason.into() }),
+            reason => Ok(Self { kind, tasks, caveat, field, reason: reason.into() }),
         }
     }
 }

@@ -236,7 +236,7 @@ pub(super) fn explain(review: &mut MachineReview, obstacles: &BTreeMap<Blame, Ca
     for (index, ((blame, _), defect)) in defects.enumerate() {
         let is_fixed = review.fixes.iter().any(|fix| fix.defects.contains(&index));
         if let Some(Caveat { message, fix, .. }) = obstacles.get(blame).filter(|_| !is_fixed) {
-            let advice = format!("The usual edit is not enough, because {message}. {fix}");
+            let advice = format!("No edit is offered, because after it {message}. {fix}");
             if !defect.fix.starts_with(&advice) {
                 defect.fix = format!("{advice}. {}", defect.fix);
             }

@@ -49,6 +49,7 @@ fn caution(
     }
 
     let acceptance = own.next().map(|defect| Acceptance {
+        caveat: None,
         field: None,
         kind: defect.kind,
         tasks: tasks(workflow, defect),

@@ -1,61 +1,75 @@
 //! Finds the variables that the `Input` of a task reads.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Chart, State};
 use crate::{Caveat, CaveatKind, caveat::Reliance, error::quoted};
 
-/// Returns the names in the expressions `$.[name]` and `$.['name']` of a task's `Input`.
-fn read_by(state: &State) -> BTreeSet<&str> {
+/// The names of the states that read or set each variable.
+type Users<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
+
+/// Returns the names in the expressions `$.[name]` and `$.['name']` of a task's `Input`. The
+/// engine's own variables start with an underscore.
+fn read_by(state: &State) -> impl Iterator<Item = &str> {
     let input = state.task().and_then(|task| task.input.as_deref()).unwrap_or_default();
     let names = input.split("$.[").skip(1).filter_map(|rest| Some(rest.split_once(']')?.0));
-    names.map(|it| it.trim_matches(['\'', '"', ' '])).collect()
+    names.map(|it| it.trim_matches(['\'', '"', ' '])).filter(|it| !it.starts_with('_'))
 }
 
 /// Returns the variables that a compensation may lack, and those that the caller must supply.
 pub(super) fn reliance(chart: &Chart) -> Reliance {
-    let states = &chart.states;
-    let sets = |state: &State, name: &str| {
-        state.task().is_some_and(|task| task.output.iter().any(|(own, _)| own == name))
+    let (mut readers, mut setters) = (Users::new(), Users::new());
+    for state in chart.routed().into_iter().map(|index| &chart.states[index]) {
+        for name in read_by(state) {
+            readers.entry(name).or_default().insert(&state.name);
+        }
+        for (name, _) in state.task().into_iter().flat_map(|task| &task.output) {
+            setters.entry(name).or_default().insert(&state.name);
+        }
+    }
+    let has = |users: &Users<'_>, name: &str, state: &State| {
+        users.get(name).is_some_and(|it| it.contains(&*state.name))
     };
-    let exits = |state: &State| state.successors().into_iter().chain(state.handlers()).collect();
+
+    // A variable that a task reads before any sets it is a start parameter, which a run has tried.
+    let mut lacking = BTreeMap::new();
+    let reach = |name: &str| {
+        chart.reach([chart.start], |state| {
+            let successors = state.successors().into_iter().filter(|_| !has(&setters, name, state));
+            successors.chain(state.handlers()).filter(|_| !has(&readers, name, state)).collect()
+        })
+    };
+
     let mut all = Reliance::default();
-
-    for (index, step) in states.iter().enumerate() {
-        let Some(undo) = step.task().and_then(|task| task.compensation).map(|it| &states[it])
-        else {
-            continue;
-        };
-        let before = chart
-            .reach([chart.start], |it| if it.name == step.name { Vec::new() } else { exits(it) });
-        let is_earlier =
-            |other: usize| before.contains(&other) && chart.reach([other], exits).contains(&index);
-
-        for name in read_by(undo) {
-            // A variable that the step or an earlier task reads is a start parameter too.
-            let exists = |(other, it): (usize, &State)| {
-                ((other != index && sets(it, name)) || read_by(it).contains(name))
-                    && is_earlier(other)
-            };
-            if states.iter().any(|it| sets(it, name)) && !states.iter().enumerate().any(exists) {
-                let (reader, field, step) =
-                    (quoted(&undo.name), format!("$.[{name}]"), quoted(&step.name));
-                let message = format!(
-                    "{reader} reads {}, which no task has set if {step} times out",
-                    quoted(&field)
-                );
-                let caveat = Caveat::new(CaveatKind::PossiblyMissing, undo.line, &message);
-                let fix =
-                    "Pass it an id that exists before the step, such as the business key".into();
-                all.caveats.insert(Caveat { fix, ..caveat.of_read(&undo.name, &field) });
+    for (index, step) in chart.states.iter().enumerate() {
+        let Some(undo) = step.task().and_then(|task| task.compensation) else { continue };
+        let undo = &chart.states[undo];
+        for name in read_by(undo).filter(|name| !has(&readers, name, step)) {
+            if !setters.contains_key(name) && !readers.contains_key(name) {
+                all.caveats.insert(caveat(
+                    CaveatKind::RollbackInput,
+                    undo,
+                    name,
+                    "which no step reads or sets",
+                ));
+            } else if setters.contains_key(name)
+                && lacking.entry(name).or_insert_with(|| reach(name)).contains(&index)
+            {
+                let clause = format!("which may not be set when {} times out", quoted(&step.name));
+                all.caveats.insert(caveat(CaveatKind::PossiblyMissing, undo, name, &clause));
             }
         }
     }
 
-    let names =
-        states.iter().flat_map(read_by).filter(|name| !states.iter().any(|it| sets(it, name)));
-    for name in names {
+    for name in readers.into_keys().filter(|name| !setters.contains_key(name)) {
         all.fields.entry("the start parameters".into()).or_default().insert(name.into());
     }
     all
+}
+
+fn caveat(kind: CaveatKind, reader: &State, name: &str, clause: &str) -> Caveat {
+    let field = format!("$.[{name}]");
+    let message = format!("{} reads {}, {clause}", quoted(&reader.name), quoted(&field));
+    let fix = "Pass it an id that exists before the step, and that the step reads too".into();
+    Caveat { fix, ..Caveat::new(kind, reader.line, &message).of_read(&reader.name, &field) }
 }

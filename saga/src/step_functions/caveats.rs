@@ -8,7 +8,7 @@ use super::{
     roles::Roles,
     syntax::{State, StateMachine, States},
 };
-use crate::{Caveat, CaveatKind, TaskRole, caveat::Reliance, error::quoted};
+use crate::{Caveat, CaveatKind, TaskRole, caveat::Reliance, error::quoted, names::Name};
 
 /// Adds the caveats and the assumed fields of one reading.
 pub(super) fn add(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>, all: &mut Reliance) {
@@ -18,23 +18,15 @@ pub(super) fn add(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>, a
 
     for read in uses {
         let name = &machine.states[read.state].name;
-        match judge.doubt(read).filter(|kind| judge.matters(read, *kind, &exposed)) {
-            Some(CaveatKind::Limit) => {
-                all.caveats.insert(Caveat::new(
-                    CaveatKind::Limit,
-                    read.line,
-                    &describe(CaveatKind::Limit, name, &read.text),
-                ));
-            }
-            Some(kind) => {
-                let caveat = Caveat::new(kind, read.line, &describe(kind, name, &read.text));
-                all.caveats.insert(caveat.of_read(name, &read.text));
-            }
-            None => {
-                if let Some((source, field)) = assumed(machine, read) {
-                    all.fields.entry(source).or_default().insert(field);
-                }
-            }
+        if let Some(kind) = judge.doubt(read).filter(|kind| judge.matters(read, *kind, &exposed)) {
+            let caveat = Caveat::new(kind, read.line, &describe(kind, name, &read.text));
+            all.caveats.insert(if kind == CaveatKind::Limit {
+                caveat
+            } else {
+                caveat.of_read(name, &read.text)
+            });
+        } else if let Some((source, field)) = assumed(machine, read) {
+            all.fields.entry(source).or_default().insert(field);
         }
     }
 }
@@ -77,7 +69,7 @@ fn assumed(machine: &StateMachine, read: &Use) -> Option<(String, String)> {
             (format!("the reply of {}", machine.states[*task].name), spell("$", path))
         }
         Outcome::PossiblyMissing
-        | Outcome::Owed(Source::Merge | Source::Expression | Source::Limit, _) => {
+        | Outcome::Owed(Source::Indirect | Source::Expression | Source::Limit, _) => {
             (format!("the data of {}", machine.states[read.state].name), read.text.clone())
         }
         _ => return None,
@@ -150,8 +142,12 @@ impl<'a> Judge<'a> {
     /// Returns whether a read could leave a step applied.
     fn matters(&self, read: &Use, kind: CaveatKind, exposed: &BTreeSet<&str>) -> bool {
         let Self { machine, roles, .. } = *self;
+        let state = &machine.states[read.state];
+        let is_report = Name::new(&state.name).only_reports()
+            || state.task().is_some_and(|it| it.resource.is_message());
+        let role = roles.role(read.state);
         let only_reports =
-            matches!(roles.role(read.state), Some(TaskRole::NoEffect | TaskRole::Handover));
+            role == Some(TaskRole::Handover) || (role == Some(TaskRole::NoEffect) && is_report);
         let acts =
             |id: &usize| roles.is_step(*id) || roles.role(*id) == Some(TaskRole::Compensation);
 

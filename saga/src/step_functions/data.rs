@@ -58,7 +58,7 @@ pub(super) fn specialise(
 ) -> BTreeSet<Use> {
     let program = Program::new(machine, root, sources);
     let mut visits = routes::follow(&program);
-    let causes = missing::settle(&program, &mut visits);
+    let sites = missing::settle(&program, &mut visits);
     let flow = Flow { program: &program, visits: &visits };
 
     let plan = |shared: &States, limit: usize| {
@@ -74,7 +74,8 @@ pub(super) fn specialise(
         plan(&shared(machine), MAX_GROUPS).or_else(all).expect("shared states have no copies");
 
     let reached = || classes.keys().map(|it| &groups[*it]);
-    let uses = flow.uses(&reached().flat_map(|it| it.exceptions.iter().copied()).collect());
+    let exceptions = reached().flat_map(|it| it.exceptions.iter().copied()).collect();
+    let uses = flow.uses(&exceptions);
     let losses: Vec<_> = classes.keys().flat_map(|it| flow.losses(*it, &groups[*it])).collect();
 
     let is_decided = reached().flat_map(|it| &it.exits).any(|it| !matches!(it, Exit::To(_)));
@@ -85,7 +86,7 @@ pub(super) fn specialise(
                 .into(),
         );
     }
-    notes.extend(causes);
+    notes.extend(missing::causes(&sites, &visits, &exceptions));
 
     let lacks_values = reached().any(|group| !group.missing.is_empty());
     let places = (is_decided || lacks_values).then(|| rebuild(machine, &groups, &classes));

@@ -122,8 +122,8 @@ struct Lowering<'a> {
     tested: BTreeMap<usize, usize>,
     hidden_failures: choices::Exits,
     added: Vec<State>,
-    /// The gate before each state that can lack its input, for each error that it raises then.
-    gates: BTreeMap<(Instance, &'static str), StateId>,
+    /// The gate before each state that can lack its input, for each way in which it fails then.
+    gates: BTreeMap<(Instance, syntax::Missing), StateId>,
 }
 
 impl Lowering<'_> {

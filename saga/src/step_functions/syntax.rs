@@ -43,6 +43,8 @@ pub(super) struct State {
 pub(super) struct Missing {
     /// The error that AWS raises instead of running the state.
     pub(super) error: &'static str,
+    /// Whether the previous state raises the error, so that the reader's catchers do not get it.
+    pub(super) is_late: bool,
     /// The part of an unknown reply that would hold the value, or `None` if the value is certainly
     /// missing.
     pub(super) unless: Option<ReplyField>,

@@ -39,8 +39,7 @@ pub(super) fn is_template(root: &Node) -> bool {
     is_serverless
         || ["stepFunctions", "stateMachines"].into_iter().any(|key| root.get(key).is_some())
         || entries(root.get("Resources")).iter().any(is_aws)
-        || fragments(root).next().is_some()
-        || has_definition(root)
+        || sources(root).is_ok()
 }
 
 fn entries(node: Option<&Node>) -> &[Entry] {

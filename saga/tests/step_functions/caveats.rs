@@ -44,7 +44,7 @@ fn insert(definition: &mut Value, states: impl IntoIterator<Item = Value>) {
 
 fn accepting(state: &str, field: &str) -> Assumptions {
     let entry =
-        json!({ "kind": "lost-input", "tasks": [state], "field": field, "reason": "Checked" });
+        json!({ "kind": "rollback-input", "tasks": [state], "field": field, "reason": "Checked" });
     Assumptions::parse(
         &json!({ "version": 1, "accepted": { "StateMachine": [entry] } }).to_string(),
     )
@@ -64,6 +64,10 @@ fn an_acceptance_covers_one_field_of_one_state() {
     let open = reviewed(&definition, &saved).caveats;
     let open: Vec<_> = open.iter().map(|it| it.message.split(" from").next().unwrap()).collect();
     assert_eq!(open, ["`RefundCard` reads `$.card`", "`ReleaseSeat` reads `$.ticketID`"]);
+
+    let mut constant = parsed("sound");
+    *payload(&mut constant, "RefundCard") = json!({ "ticketId": "$.ticketID" });
+    assert!(reviewed(&constant, &saved).has_caveats());
 
     let unused = reviewed(&parsed("sound"), &saved).warnings;
     assert!(unused[0].contains("field: \"$.ticketID\"` matches no caveat"), "{unused:?}");

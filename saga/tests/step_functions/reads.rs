@@ -15,6 +15,7 @@ enum Expected {
     Caveat(CaveatKind, &'static str),
     /// A plain pass, with a text of its assumption.
     Pass(&'static str),
+    Question(&'static str),
 }
 
 const fn lost(text: &'static str) -> Expected {
@@ -36,15 +37,21 @@ const SAMPLES: &[(&str, Expected)] = &[
     ("batch-delete", Expected::Defect(FindingKind::NotAwaited, "`deleteObjects`")),
     ("branch-output-path", lost("`$.payload`")),
     ("branch-result", lost("`$.first[0].seat`")),
+    ("catcher-in-parallel", Expected::Defect(FindingKind::SkippedCompensation, "")),
     ("cause-path", lost("`$.error.cause`")),
+    ("compensation-output", possibly_missing("`$states.result.body`")),
+    ("constant-variable", Expected::Caveat(CaveatKind::ConstantPath, "`$tid`")),
     ("dropped-result", Expected::Pass("`$.first.Payload.ref`")),
     ("fix-needs-result", Expected::Defect(FindingKind::UncaughtError, "")),
     ("function-replaces-input", Expected::Pass("`$.Payload.ticketId` in the reply of RefundCard")),
     ("item-selector", lost("`$.second`")),
     ("jsonata-catcher", lost("`$states.errorOutput.cause`")),
+    ("jsonata-equality", possibly_missing("`$states.input.paymentStatus`")),
     ("jsonata-object", lost("`$states.input.price`")),
     ("jsonata-sum", possibly_missing("`$states.input.price`")),
     ("jsonata-wait", lost("`$states.input.pause`")),
+    ("lookup-constant", Expected::Caveat(CaveatKind::ConstantPath, "`GetCharge`")),
+    ("many-inputs", Expected::Question("RefundCard needs its input")),
     ("map-context", lost("`$$.Map.Item.Value`")),
     ("map-item", lost("`$.ticketId`")),
     ("map-over-object", lost("`$.first[*]`")),
@@ -59,11 +66,15 @@ const SAMPLES: &[(&str, Expected)] = &[
     ("one-route", possibly_missing("`ChargeCard` reads `$.rate`")),
     ("other-items", Expected::Caveat(CaveatKind::RollbackInput, "`$.extras`")),
     ("parse-cause", lost("`States.StringToJson($.error.Cause)`")),
+    ("quoted-name", lost("`$states.input.ticket-id`")),
     ("result-selector", lost("the `ResultSelector` of `ReserveSeat` finds nothing at `$.seat`")),
+    ("seata-misspelt", Expected::Caveat(CaveatKind::RollbackInput, "`$.[ticketID]`")),
+    ("seata-one-route", possibly_missing("`$.[account]`")),
     ("seata-own-output", possibly_missing("`RefundCard` reads `$.[second]`")),
     ("seata-sound", Expected::Pass("`ticketId` in the start parameters")),
     ("second-rule", lost("`$.first.size`")),
     ("sound", SOUND),
+    ("sound-comment", SOUND),
     ("sound-format", SOUND),
     ("sound-is-present", SOUND),
     ("sound-jsonata", SOUND),
@@ -71,8 +82,11 @@ const SAMPLES: &[(&str, Expected)] = &[
     ("sound-same-test-twice", SOUND),
     ("sound-selector", Expected::Pass("`$.Payload.seat` in the reply of ReserveSeat")),
     ("static-result", lost("`$.ticketId`")),
+    ("timeout-first", possibly_missing("`States.StringToJson($.error.Cause)`")),
     ("unassigned-variable", lost("`$seats`")),
     ("unknown-operator", invalid("`BoolEquals` is not a comparison operator")),
+    ("variable-beside-function", possibly_missing("`$seats`")),
+    ("variable-like-function", lost("It now reads the step's result")),
     ("wildcard", possibly_missing("`$.first.items[*].id`")),
 ];
 
@@ -91,6 +105,7 @@ fn is_met(expected: Expected, review: &MachineReview) -> bool {
                 review.caveats.iter().any(|it| it.kind == kind && it.message.contains(text));
             review.has_caveats() && is_listed
         }
+        Expected::Question(claim) => review.questions.iter().any(|it| it.claim == claim),
         Expected::Pass(text) => {
             let assumption = review.assumed_fields.as_deref().unwrap_or_default();
             has_passed && !review.has_caveats() && assumption.contains(text)

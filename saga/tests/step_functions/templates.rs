@@ -1,6 +1,7 @@
 //! Definitions inside SAM, CloudFormation and Serverless Framework templates.
 
 use coordinator_saga::{Assumptions, MachineReport, Verdict, check, read, workflow::Bounds};
+use serde_json::json;
 
 use crate::error;
 
@@ -113,4 +114,17 @@ fn a_template_without_a_state_machine_says_so() {
             .1
             .contains("has no state machine")
     );
+}
+
+#[test]
+fn a_state_machine_is_found_without_any_other_sign_of_a_template() {
+    let properties = json!({ "Definition": crate::order(json!({})) });
+    let machine = json!({ "Order": { "Type": "AWS::StepFunctions::StateMachine", "Properties": properties } });
+    for template in [
+        json!({ "service": "shop", "resources": { "Resources": machine } }),
+        json!({ "Resources": { "Fn::ForEach::Shops": ["Shop", ["a"], machine] } }),
+    ] {
+        let document = read(&template.to_string(), &Assumptions::default()).unwrap();
+        assert_eq!(document.machines[0].name, "Order");
+    }
 }

@@ -67,7 +67,8 @@ pub(super) fn acceptable(review: &MachineReview) -> &'static str {
 
 fn entry(acceptance: &Acceptance, comment: &str) -> String {
     // JSON is valid YAML, whatever the names contain.
-    let (kind, tasks) = (json!(acceptance.kind), json!(acceptance.tasks));
+    let kind = acceptance.caveat.map_or_else(|| json!(acceptance.kind), |caveat| json!(caveat));
+    let tasks = json!(acceptance.tasks);
     let field = acceptance.field.as_ref().map(|it| format!(" field: {},", json!(it)));
     let field = field.unwrap_or_default();
     format!("      - {{ kind: {kind}, tasks: {tasks},{field} reason: \"\" }} # {comment}")

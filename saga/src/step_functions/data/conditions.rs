@@ -21,7 +21,7 @@ fn operator(rule: &Node) -> Option<&Entry> {
 /// Returns the key under which a value remembers the result of a rule's comparison with a constant.
 pub(super) fn test_key(rule: &Node) -> Option<Key> {
     let test = operator(rule).filter(|it| !it.key.ends_with("Path"))?;
-    Some(Key::Test(format!("{} {}", test.key, test.value.as_str()?)))
+    Some(Key::Test(format!("{} {}", test.key, test.value.as_str()?).into()))
 }
 
 fn decided(result: Option<bool>, scope: &Scope) -> Split {
@@ -138,13 +138,20 @@ impl Evaluator {
         let reference = |text: &str| paths::reference(text, true);
         let equality = |operator| {
             let (left, right) = text.split_once(operator)?;
-            Some(equals(&self.look_up(&reference(left)?, scope), &paths::constant(right)?))
+            Some((left.trim(), reference(left)?, paths::constant(right)?, operator == "="))
         };
         let mut split = if let Some(tested) = argument(text, "$exists(").and_then(reference) {
             self.presence(&tested, scope)
-        } else if let Some(result) = equality("=").or_else(|| Some(equality("!=")?.map(|it| !it))) {
-            // JSONata compares a missing value without an error.
-            decided(result, scope)
+        } else if let Some((left, compared, constant, wanted)) =
+            equality("=").or_else(|| equality("!="))
+        {
+            // JSONata compares a missing value without an error, which is how a Choice may test a
+            // field that only a catcher writes.
+            let value = self.look_up(&compared, scope);
+            if value != Value::Unset {
+                self.read(left, &compared, scope, Need::Guarded);
+            }
+            decided(equals(&value, &constant).map(|it| it == wanted), scope)
         } else {
             let need = if reference(text).is_some() && !is_negated { need } else { Need::Guarded };
             decided(equals(&self.expression(text, scope, need, 0), &flag(true)), scope)
@@ -158,5 +165,5 @@ impl Evaluator {
 }
 
 fn flag(value: bool) -> Value {
-    Value::Literal(value.to_string())
+    Value::Literal(value.to_string().into())
 }

@@ -1,10 +1,15 @@
 //! Evaluates paths, payload templates and expressions, and records every read.
 
+use std::{collections::BTreeSet, rc::Rc};
+
 use super::{
     paths::{self, MAX_LENGTH, Reference, Root},
     value::{Key, Known, MAX_DEPTH, MAX_FIELDS, Shape, Source, Value},
 };
-use crate::{step_functions::fields::is_computed, yaml::Node};
+use crate::{
+    step_functions::{canonical, fields::is_computed},
+    yaml::Node,
+};
 
 /// The JSONata functions that an expression commonly passes on, which look like variables.
 const FUNCTIONS: &str =
@@ -12,7 +17,7 @@ const FUNCTIONS: &str =
 /// The operators and functions with which a JSONata expression may deal with a missing value.
 const GUARDS: [&str; 3] = ["$exists", "?", "$merge"];
 /// The syntax with which a JSONata expression defines variables of its own.
-const BINDINGS: [&str; 4] = [":=", "function", "@$", "#$"];
+const BINDINGS: [&str; 5] = [":=", "function(", "function ", "@$", "#$"];
 
 /// The data that a state can read.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -100,14 +105,16 @@ pub(super) struct Evaluator {
     pub(super) states: Value,
     pub(super) stage: Stage,
     pub(super) reads: Vec<Read>,
+    /// The names of the variables that any state assigns.
+    assigned: Rc<BTreeSet<Key>>,
     key: String,
     line: u32,
 }
 
 impl Evaluator {
-    pub(super) fn new(is_jsonata: bool, context: Value) -> Self {
+    pub(super) fn new(is_jsonata: bool, context: Value, assigned: Rc<BTreeSet<Key>>) -> Self {
         let (states, key) = (Value::object([("context", context)]), String::new());
-        Self { is_jsonata, states, stage: Stage::Start, reads: Vec::new(), key, line: 0 }
+        Self { is_jsonata, states, stage: Stage::Start, reads: Vec::new(), assigned, key, line: 0 }
     }
 
     /// Evaluates a field of a state, a rule or a catcher, if it has that field.
@@ -129,7 +136,7 @@ impl Evaluator {
     /// Evaluates a path or an intrinsic function.
     pub(super) fn path(&mut self, node: &Node, scope: &Scope, need: Need) -> Value {
         self.line = node.line;
-        self.expression(node.as_str().unwrap_or("a placeholder"), scope, need, 0)
+        self.expression(&canonical(node), scope, need, 0)
     }
 
     fn template(&mut self, node: &Node, scope: &Scope) -> Value {
@@ -137,7 +144,7 @@ impl Evaluator {
         if let Some(text) = paths::expression(node).filter(|_| self.is_jsonata) {
             return self.expression(text, scope, Need::Certain, 0);
         }
-        if let Some(text) = node.as_str().filter(|it| looks_like_path(it)) {
+        if let Some(text) = node.as_str().filter(|it| self.looks_like_path(it)) {
             self.record(text, None, Need::Operand, Outcome::Constant);
         }
         if is_computed(node) {
@@ -168,7 +175,7 @@ impl Evaluator {
             return self.classify(text, None, &Value::doubtful(Source::Limit), scope, need);
         }
         if let Some(reference) = paths::reference(text, self.is_jsonata) {
-            return self.read(text, reference, scope, need);
+            return self.read(text, &reference, scope, need);
         }
         if let Some(value) = paths::constant(text).filter(|_| !text.contains("${")) {
             return value;
@@ -195,7 +202,7 @@ impl Evaluator {
                 Value::Tree(Shape::Array, items) if !items.contains_key(&Key::Any) => {
                     items.values().fold(Value::object([]), |all, next| merged(&all, next))
                 }
-                _ => Source::Merge.into(),
+                _ => Source::Indirect.into(),
             },
             ("[", _) => Value::array(items.iter().map(|it| inner(it, operand)).collect()),
             ("{", _) if let Some(members) = members(&items) => {
@@ -227,13 +234,18 @@ impl Evaluator {
 
         for (reference, written, _) in &references {
             let is_own = reference.root == Root::Variables
-                && scope.variables.get(&reference.path[..1], true) == Value::Absent
+                && !self.assigned.contains(&reference.path[0])
                 && (binds || FUNCTIONS.split(' ').any(|it| it == &written[1..]));
             let covers =
                 |it: &&Reference| it.root == reference.root && reference.path.starts_with(&it.path);
             if !is_own && !tested.iter().any(covers) {
-                self.read(written, reference.clone(), scope, need);
+                self.read(written, reference, scope, need);
             }
+        }
+
+        let selects = |(_, _, rest): &(Reference, &str, &str)| rest.starts_with(['.', '[']);
+        if references.iter().any(selects) || has_any(text, &["$lookup("]) {
+            self.record(text, None, need, Outcome::Owed(Source::Indirect, Vec::new()));
         }
         Source::Expression.into()
     }
@@ -248,13 +260,19 @@ impl Evaluator {
         root.get(&reference.path, self.is_jsonata)
     }
 
-    fn read(&mut self, text: &str, reference: Reference, scope: &Scope, need: Need) -> Value {
-        let value = self.look_up(&reference, scope);
+    pub(super) fn read(
+        &mut self,
+        text: &str,
+        reference: &Reference,
+        scope: &Scope,
+        need: Need,
+    ) -> Value {
+        let value = self.look_up(reference, scope);
         if reference.path.contains(&Key::Any) {
             let need = need.max(Need::Operand);
-            return Value::list(self.classify(text, Some(&reference), &value, scope, need).found());
+            return Value::list(self.classify(text, Some(reference), &value, scope, need).found());
         }
-        self.classify(text, Some(&reference), &value, scope, need)
+        self.classify(text, Some(reference), &value, scope, need)
     }
 
     /// Records the read of a value, and returns what is known about the value afterwards.
@@ -314,6 +332,17 @@ impl Evaluator {
         }
     }
 
+    fn looks_like_path(&self, text: &str) -> bool {
+        let is_call = text.starts_with("States.") && text.ends_with(')');
+        let is_path = ["$.", "$$.", "$[", "$states.", "{%"].iter().any(|it| text.starts_with(it));
+        let variable =
+            paths::reference(text, self.is_jsonata).filter(|it| it.root == Root::Variables);
+        text == "$"
+            || is_path
+            || is_call
+            || variable.is_some_and(|it| self.assigned.contains(&it.path[0]))
+    }
+
     fn record(&mut self, text: &str, reference: Option<&Reference>, need: Need, outcome: Outcome) {
         let (key, line, stage) = (self.key.clone(), self.line, self.stage);
         let (text, reference) = (text.into(), reference.cloned());
@@ -326,14 +355,8 @@ fn has_any(text: &str, parts: &[&str]) -> bool {
     paths::code(text).any(|(at, _)| parts.iter().any(|it| text[at..].starts_with(it)))
 }
 
-fn looks_like_path(text: &str) -> bool {
-    let is_call = text.starts_with("States.") && text.ends_with(')');
-    let is_path = ["$.", "$$.", "$[", "$states.", "{%"].iter().any(|it| text.starts_with(it));
-    text == "$" || is_path || is_call
-}
-
 /// Returns the names and the expressions of an object's members, if every name is a constant.
-fn members<'a>(items: &[&'a str]) -> Option<Vec<(String, &'a str)>> {
+fn members<'a>(items: &[&'a str]) -> Option<Vec<(Rc<str>, &'a str)>> {
     let member = |item: &&'a str| {
         let (colon, _) = paths::code(item).find(|(_, letter)| *letter == ':')?;
         let Value::Text(name) = paths::constant(&item[..colon])? else { return None };
@@ -356,10 +379,7 @@ fn merged(one: &Value, other: &Value) -> Value {
     match other {
         _ if other.exists() == Some(false) => one.clone(),
         _ if *one == Value::object([]) => other.clone(),
-        Value::Tree(Shape::Object, fields) => {
-            let present = fields.iter().filter(|(_, value)| value.exists() != Some(false));
-            present.fold(one.clone(), |all, (key, it)| all.with(std::slice::from_ref(key), it))
-        }
-        _ => Source::Merge.into(),
+        Value::Tree(Shape::Object, fields) => one.with_fields(fields),
+        _ => Source::Indirect.into(),
     }
 }

@@ -136,41 +136,41 @@ impl Flow<'_> {
         exceptions: &mut Vec<(usize, Stage)>,
     ) -> Vec<Missing> {
         let Some(id) = members.first().map(|it| self.visits[*it].state) else { return Vec::new() };
-        let error = match stage {
-            Stage::Start if self.program.is_jsonata(id) => QUERY_FAILED,
-            // This is a failure after the effect, which every task has anyway.
-            _ if self.is_caught(id, stage) => return Vec::new(),
-            _ => RUNTIME,
-        };
+        let error = if self.program.is_jsonata(id) { QUERY_FAILED } else { RUNTIME };
+        let is_late = stage != Stage::Start;
+        // A failure after the effect, which a catcher gets, is one that every task has anyway.
+        let is_ordinary = is_late && self.is_caught(id, stage);
 
         let reads = |visit: &usize| self.visits[*visit].reads.iter().filter(|it| it.stage == stage);
         let failing: Vec<usize> =
             members.iter().copied().filter(|it| reads(it).any(Read::fails)).collect();
-        let is_certain = failing.len() == members.len();
+        let is_certain = failing.len() == members.len() && !is_ordinary;
         exceptions.extend(failing.into_iter().filter(|_| !is_certain).map(|it| (it, stage)));
 
-        let needed = members.iter().flat_map(reads).filter(|it| it.need == Need::Certain);
+        let needed =
+            members.iter().flat_map(reads).filter(|it| it.need == Need::Certain && !is_ordinary);
         let doubtful = needed.filter_map(|read| match &read.outcome {
             Outcome::Owed(Source::Replacement(task), path)
                 if let Some(Key::Name(name)) = path.first() =>
             {
-                Some(Some(ReplyField { task: *task, name: name.clone() }))
+                Some(Some(ReplyField { task: *task, name: name.to_string() }))
             }
             _ => None,
         });
-        doubtful.chain(is_certain.then_some(None)).map(|unless| Missing { error, unless }).collect()
+        doubtful
+            .chain(is_certain.then_some(None))
+            .map(|unless| Missing { error, is_late, unless })
+            .collect()
     }
 
-    /// Returns whether a catcher gets the error of a read. Only JSONata raises such an error, and the
-    /// failure of a catcher leaves its state.
+    /// Returns whether one of a state's own catchers gets the error of a read. Only JSONata raises
+    /// such an error, and the failure of a catcher leaves its state.
     fn is_caught(self, id: usize, stage: Stage) -> bool {
-        let machine = self.program.machine;
-        let in_catcher =
-            matches!(stage, Stage::Exit(exit) if exit >= machine.states[id].onward().count());
-        let mut catchers =
-            machine.scopes(id).skip(in_catcher.into()).flat_map(|it| &machine.states[it].catch);
+        let reader = &self.program.machine.states[id];
+        let in_catcher = matches!(stage, Stage::Exit(exit) if exit >= reader.onward().count());
         self.program.is_jsonata(id)
-            && catchers.any(|it| errors::matched(&it.errors).contains(QUERY_FAILED))
+            && !in_catcher
+            && reader.catch.iter().any(|it| errors::matched(&it.errors).contains(QUERY_FAILED))
     }
 
     /// Returns the losses at the exits of a group, each with the index of the group. Its `next` is

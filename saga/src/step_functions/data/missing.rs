@@ -22,7 +22,7 @@ impl Read {
 }
 
 /// A place where a state reads a value that it lacks on some routes.
-struct Site<'a> {
+pub(super) struct Site<'a> {
     program: &'a Program<'a>,
     reader: usize,
     read: Read,
@@ -30,16 +30,11 @@ struct Site<'a> {
     failing: BTreeSet<usize>,
 }
 
-/// Downgrades the missing values that a Choice may keep from their readers. Returns a note on the
-/// cause of each other one.
-pub(super) fn settle(program: &Program<'_>, visits: &mut [Visit]) -> BTreeSet<String> {
+/// Downgrades the missing values that a Choice may keep from their readers, and returns the others.
+pub(super) fn settle<'a>(program: &'a Program<'a>, visits: &mut [Visit]) -> Vec<Site<'a>> {
     let mut sites: BTreeMap<(usize, Stage, String), Site<'_>> = BTreeMap::new();
-    let mut entries = vec![Vec::new(); visits.len()];
     let mut satisfied = BTreeSet::new();
     for (index, visit) in visits.iter().enumerate() {
-        let exits = visit.next.iter().enumerate();
-        exits.for_each(|(exit, next)| next.iter().for_each(|it| entries[*it].push((index, exit))));
-
         for read in &visit.reads {
             let (reader, key) = (visit.state, (visit.state, read.stage, read.text.clone()));
             if read.fails() {
@@ -51,23 +46,40 @@ pub(super) fn settle(program: &Program<'_>, visits: &mut [Visit]) -> BTreeSet<St
         }
     }
 
-    let mut notes = BTreeSet::new();
-    for (key, mut site) in sites {
-        if satisfied.contains(&key) && site.may_be_guarded(visits) {
+    for (key @ (_, stage, text), site) in &mut sites {
+        if satisfied.contains(key) && site.may_be_guarded(visits) {
             site.failing.retain(|index| {
                 let own = visits[*index]
                     .reads
                     .iter_mut()
-                    .filter(|it| (it.stage, &it.text) == (key.1, &key.2));
+                    .filter(|it| (it.stage, &it.text) == (*stage, text));
                 let missing = own.filter(|it| it.outcome == Outcome::Missing);
                 missing.map(|it| it.outcome = Outcome::PossiblyMissing).count() == 0
             });
         }
-        if !site.failing.is_empty() {
-            notes.extend(site.notes(visits, &entries));
+    }
+    sites.into_values().collect()
+}
+
+/// Returns a note on the cause of each failure, except those that are only `exceptions`.
+pub(super) fn causes(
+    sites: &[Site<'_>],
+    visits: &[Visit],
+    exceptions: &BTreeSet<(usize, Stage)>,
+) -> BTreeSet<String> {
+    let mut entries = vec![Vec::new(); visits.len()];
+    for (index, visit) in visits.iter().enumerate() {
+        for (exit, next) in visit.next.iter().enumerate() {
+            if let Some(next) = next {
+                entries[*next].push((index, exit));
+            }
         }
     }
-    notes
+
+    let is_certain = |site: &&Site<'_>| {
+        site.failing.iter().any(|it| !exceptions.contains(&(*it, site.read.stage)))
+    };
+    sites.iter().filter(is_certain).flat_map(|site| site.notes(visits, &entries)).collect()
 }
 
 impl Site<'_> {
@@ -183,6 +195,6 @@ fn lacks(visit: &Visit, Reference { root, path }: &Reference) -> bool {
 fn quoted_path<'a>(text: &str, keys: impl IntoIterator<Item = &'a Key>) -> String {
     let names = keys
         .into_iter()
-        .filter_map(|it| if let Key::Name(name) = it { Some(name.clone()) } else { None });
+        .filter_map(|it| if let Key::Name(name) = it { Some(name.to_string()) } else { None });
     quoted_field(text, &names.collect::<Vec<_>>())
 }

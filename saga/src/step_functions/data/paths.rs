@@ -37,6 +37,10 @@ fn key(text: &str, is_jsonata: bool) -> Option<(Key, &str)> {
         return Some((name.into(), rest));
     }
     if is_jsonata {
+        let quoted = |quote| dotted?.strip_prefix(quote)?.split_once(quote);
+        if let Some((name, rest)) = ['`', '"', '\''].into_iter().find_map(quoted) {
+            return Some((name.into(), rest));
+        }
         let (index, rest) = text.strip_prefix('[')?.split_once(']')?;
         return Some((Key::Index(index.parse().ok()?), rest));
     }
@@ -147,7 +151,7 @@ pub(super) fn constant(text: &str) -> Option<Value> {
         None if ["true", "false", "null"].contains(&text) => Some(Value::Literal(text.into())),
         None => {
             let number = text.parse::<f64>().ok().filter(|it| it.is_finite())?;
-            Some(Value::Literal(number.to_string()))
+            Some(Value::Literal(number.to_string().into()))
         }
     }
 }

@@ -1,6 +1,9 @@
 //! The facts about the data of a state machine that do not depend on a route.
 
-use std::collections::BTreeMap;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+};
 
 use super::{
     conditions::test_key,
@@ -30,6 +33,15 @@ pub(super) struct Program<'a> {
     needed_at: BTreeMap<Key, States>,
     /// Whether a Choice tests a caught error, and so may keep some errors from a state.
     pub(super) tests_errors: bool,
+    /// The names of the variables that any state assigns.
+    pub(super) assigned: Rc<BTreeSet<Key>>,
+    /// The fields of the execution's input that the steps read, and that a catcher overwrites.
+    pub(super) overwritten: BTreeSet<Vec<Key>>,
+}
+
+/// Returns a state, its catchers and its rules.
+fn writers(state: &Node) -> impl Iterator<Item = &Node> {
+    [state].into_iter().chain(state.items("Catch")).chain(state.items("Choices"))
 }
 
 /// Adds the references and the tests anywhere in a part of a state.
@@ -38,8 +50,9 @@ fn scan(node: &Node, is_jsonata: bool, references: &mut Vec<Reference>, tests: &
     references.extend(paths::references(text, is_jsonata).map(|(reference, ..)| reference));
     tests.extend(test_key(node));
 
-    let entries =
-        node.as_mapping().unwrap_or_default().iter().filter(|it| !UNREAD.contains(&&*it.key));
+    // A payload may have the keys that mean something else in a rule.
+    let is_read = |key: &str| node.get("Next").is_none() || !UNREAD.contains(&key);
+    let entries = node.as_mapping().unwrap_or_default().iter().filter(|it| is_read(&it.key));
     for part in entries.map(|it| &it.value).chain(node.as_sequence().unwrap_or_default()) {
         scan(part, is_jsonata, references, tests);
     }
@@ -85,7 +98,30 @@ impl<'a> Program<'a> {
                 |states: &States| machine.reach(states.clone(), |id, _| sources[id].clone());
             (key, reached.entry(states).or_insert_with_key(earlier).clone())
         });
-        Self { machine, nodes, root, mentioned, needed_at: needed_at.collect(), tests_errors }
+        let needed_at = needed_at.collect();
+
+        let assignments = nodes
+            .iter()
+            .flat_map(|node| writers(node))
+            .filter_map(|it| it.get("Assign")?.as_mapping());
+        let assigned =
+            Rc::new(assignments.flatten().map(|it| it.key.trim_end_matches(".$").into()).collect());
+        let overwritten = BTreeSet::new();
+        let program = Self {
+            machine,
+            nodes,
+            root,
+            mentioned,
+            needed_at,
+            tests_errors,
+            assigned,
+            overwritten,
+        };
+
+        let catchers = nodes.iter().flat_map(|node| node.items("Catch"));
+        let mut overwritten: BTreeSet<_> = catchers.filter_map(result_path).collect();
+        overwritten.retain(|path| !path.is_empty() && program.is_read_first(path, false));
+        Self { overwritten, ..program }
     }
 
     pub(super) fn is_jsonata(&self, id: usize) -> bool {
@@ -97,7 +133,7 @@ impl<'a> Program<'a> {
         let is_read = |key: &Key| match key {
             Key::Index(_) | Key::Any => true,
             // `Cause` identifies a caught error.
-            Key::Name(name) if name == "Cause" => true,
+            Key::Name(name) if &**name == "Cause" => true,
             _ => self.needed_at.get(key).is_some_and(|states| states.contains(&id)),
         };
         let mut room = MAX_FIELDS;
@@ -118,8 +154,7 @@ impl<'a> Program<'a> {
 
         let mut input = unknown.input.clone();
         for (id, node) in self.nodes.iter().enumerate() {
-            let rules = node.items("Catch").iter().chain(node.items("Choices"));
-            for (place, writer) in [*node].into_iter().chain(rules).enumerate() {
+            for (place, writer) in writers(node).enumerate() {
                 let is_normal = place == 0 && normal.contains(&id);
                 let merged = if is_normal { Vec::new() } else { merged_fields(writer, &unknown) };
                 for path in result_path(writer).into_iter().chain(merged) {
@@ -136,7 +171,7 @@ impl<'a> Program<'a> {
     /// Returns whether a run without errors can read a field before a state has written it. If only
     /// the recovery writes the field, a Choice that tests it does not count, because that is how a
     /// Choice detects an error.
-    pub(super) fn is_read_first(&self, path: &[Key], counts_choices: bool) -> bool {
+    fn is_read_first(&self, path: &[Key], counts_choices: bool) -> bool {
         let machine = self.machine;
         let writes = |id: usize| result_path(self.nodes[id]).is_some_and(|it| it == path);
         let early = machine.reach([machine.start], |id, state| {
@@ -154,7 +189,7 @@ impl<'a> Program<'a> {
 
 /// Returns the path of each field that the `Output` of a state or a rule adds to an unknown input.
 fn merged_fields(writer: &Node, unknown: &Scope) -> Vec<Vec<Key>> {
-    let mut evaluator = Evaluator::new(true, Source::Context.into());
+    let mut evaluator = Evaluator::new(true, Source::Context.into(), Rc::default());
     evaluator.states = Source::Context.into();
     match evaluator.field(writer, "Output", unknown) {
         Some(Value::Tree(Shape::Unknown(Source::Input, path, _), fields)) if path.is_empty() => {

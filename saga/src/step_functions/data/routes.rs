@@ -11,7 +11,7 @@ use super::{
 use crate::step_functions::syntax::{Body, Loss};
 
 /// The number of inputs of one state that are followed separately. Further ones are followed
-/// together, which loses only the connections between their fields.
+/// together, which loses the connections between their fields, but no missing value.
 const MAX_INPUTS: usize = 64;
 /// The number of visits and their fields, after which nothing is known about a new input.
 const MAX_WORK: usize = 500_000;
@@ -32,11 +32,19 @@ pub(super) struct Visit {
     output: Option<Value>,
 }
 
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Input {
+    Separate(Scope),
+    /// The further inputs that have an error in the same places: as a whole, and in each field that
+    /// a catcher overwrites.
+    Joined(Vec<bool>),
+}
+
 struct Routes<'a> {
     program: &'a Program<'a>,
     visits: Vec<Visit>,
-    /// For each state, the visit of each separate input, and under `None` that of the others.
-    known: Vec<BTreeMap<Option<Scope>, usize>>,
+    /// For each state, the visit of each input.
+    known: Vec<BTreeMap<Input, usize>>,
     work: usize,
 }
 
@@ -66,8 +74,13 @@ impl Routes<'_> {
         }
 
         let known = &mut self.known[state];
-        let key = Some(scope.clone());
-        let key = if known.len() < MAX_INPUTS || known.contains_key(&key) { key } else { None };
+        let mut key = Input::Separate(scope.clone());
+        if known.len() >= MAX_INPUTS && !known.contains_key(&key) {
+            let places =
+                [&[][..]].into_iter().chain(self.program.overwritten.iter().map(Vec::as_slice));
+            key =
+                Input::Joined(places.map(|path| scope.input.get(path, false).is_error()).collect());
+        }
         let index = *known.entry(key).or_insert(self.visits.len());
 
         if let Some(visit) = self.visits.get_mut(index) {
@@ -108,7 +121,7 @@ impl Routes<'_> {
             firsts.push(first);
             self.output(first)
         });
-        self.work += 1 + size + step.reads.len();
+        self.work += 1 + size + step.reads.iter().map(|it| 1 + it.text.len() / 100).sum::<usize>();
 
         let inner = || firsts.iter().map(|it| &self.visits[*it]);
         let is_starved = step.reads.iter().any(|it| it.outcome == Outcome::Starved)

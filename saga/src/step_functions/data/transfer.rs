@@ -54,7 +54,7 @@ pub(super) fn cannot_store(writer: &Node, scope: &Scope) -> bool {
         scope.input.get(&path[..depth], false).alternatives().iter().any(|it| match it {
             Value::Tree(Shape::Array, _) => matches!(key, Key::Name(_)),
             Value::Text(_) => true,
-            Value::Literal(text) => text != "null",
+            Value::Literal(text) => &**text != "null",
             _ => false,
         })
     };
@@ -73,7 +73,8 @@ pub(super) fn step(
         return Step::default();
     }
 
-    let evaluator = Evaluator::new(program.is_jsonata(id), context(program, id));
+    let evaluator =
+        Evaluator::new(program.is_jsonata(id), context(program, id), program.assigned.clone());
     let mut transfer = Transfer { program, id, state, node, scope, evaluator, unselected: None };
     let selected = transfer.evaluator.field(node, "InputPath", scope);
     let effective = selected.map_or_else(|| scope.clone(), |it| scope.with_input(it));
@@ -255,10 +256,7 @@ impl Transfer<'_> {
             if self.evaluator.is_jsonata { scope.input.clone() } else { Value::any_of(results) };
         let variables = match self.evaluator.field(writer, "Assign", &scope.with_input(data)) {
             None => scope.variables.clone(),
-            Some(Value::Tree(Shape::Object, assigned)) => (assigned.iter())
-                .fold(scope.variables.clone(), |all, (key, it)| {
-                    all.with(std::slice::from_ref(key), it)
-                }),
+            Some(Value::Tree(Shape::Object, assigned)) => scope.variables.with_fields(&assigned),
             Some(_) => Source::Expression.into(),
         };
 
@@ -269,7 +267,7 @@ impl Transfer<'_> {
             (None, Some(path)) if path.is_null() => scope.input.clone(),
             (None, Some(_)) if cannot_store(writer, scope) => Source::Failure.into(),
             (None, Some(_)) => result_path(writer)
-                .map_or(Source::Expression.into(), |path| scope.input.with(&path, result)),
+                .map_or_else(|| Source::Expression.into(), |path| scope.input.with(&path, result)),
         };
         Scope { input, variables, ..*scope }
     }
@@ -290,7 +288,7 @@ impl Transfer<'_> {
 
     fn error(&self, catcher: &Catcher) -> Value {
         let name = match &catcher.errors[..] {
-            [only] if !only.starts_with("States.") => Value::Text(only.clone()),
+            [only] if !only.starts_with("States.") => Value::Text(only.as_str().into()),
             _ => Shape::Scalar.into(),
         };
 
@@ -298,10 +296,12 @@ impl Transfer<'_> {
         let machine = self.program.machine;
         let mut tasks =
             machine.tasks().filter(|(id, _)| machine.scopes(*id).any(|it| it == self.id));
+        let for_timeout =
+            self.state.catch.iter().find(|it| errors::matched(&it.errors).contains(TIMEOUT));
         let cause = if !catcher.errors.iter().any(|it| it.starts_with("States.")) {
             Shape::Scalar.into()
         } else if !self.program.tests_errors
-            && errors::matched(&catcher.errors).contains(TIMEOUT)
+            && for_timeout.is_some_and(|it| std::ptr::eq(it, catcher))
             && tasks.any(|(_, task)| task.timeout.is_some())
         {
             Shape::Prose.into()
@@ -313,19 +313,10 @@ impl Transfer<'_> {
 
     /// Returns the data that a task gets an error in place of, given the reads of its payload.
     fn loss(&self, task: &Task, effective: &Scope) -> Option<Loss> {
-        // A catcher has stored its error in a field of the execution's input that the steps read.
-        let is_overwritten = |reference: &paths::Reference| {
-            let mut catchers = self.program.nodes.iter().flat_map(|it| it.items("Catch"));
-            reference.root == Root::Input
-                && !reference.path.is_empty()
-                && effective
-                    .input
-                    .get(&reference.path, false)
-                    .alternatives()
-                    .iter()
-                    .all(Value::is_error)
-                && catchers.any(|it| result_path(it).is_some_and(|it| it == reference.path))
-                && self.program.is_read_first(&reference.path, false)
+        let is_overwritten = |paths::Reference { root, path }: &paths::Reference| {
+            *root == Root::Input
+                && self.program.overwritten.contains(path)
+                && effective.input.get(path, false).is_error()
         };
         let reads = self.evaluator.reads.iter().filter(|it| it.need != Need::Guarded);
         let passes_input = task.resource.passes_input || task.resource.is_bare();

@@ -15,12 +15,12 @@ const MAX_ITEMS: usize = 100;
 /// One step of a path.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(in super::super) enum Key {
-    Name(String),
+    Name(Rc<str>),
     Index(usize),
     /// A wildcard, a slice or a filter. In an array, it holds the items that have no index.
     Any,
     /// The result of a Choice's test on the value, which a later Choice repeats.
-    Test(String),
+    Test(Rc<str>),
 }
 
 /// The supplier of a value that the definition does not set.
@@ -32,8 +32,8 @@ pub(in super::super) enum Source {
     Reply(usize),
     /// An unknown reply of an AWS API that has taken the place of the input.
     Replacement(usize),
-    /// One of several unknown objects that an expression has merged.
-    Merge,
+    /// Data whose supplier an expression hides, by merging unknown objects or by a filter.
+    Indirect,
     /// An expression or a placeholder that is not evaluated.
     Expression,
     /// A value that exceeds a limit of the analysis.
@@ -67,9 +67,9 @@ pub(super) enum Value {
     Absent,
     /// A field of the input that is only assumed to be absent, or that a test has found absent.
     Unset,
-    Text(String),
+    Text(Rc<str>),
     /// A number, a Boolean or null, as JSON.
-    Literal(String),
+    Literal(Rc<str>),
     Tree(Shape, Rc<BTreeMap<Key, Self>>),
     /// One of several values, none of which has alternatives itself.
     Either(Vec<Self>),
@@ -134,11 +134,11 @@ impl Value {
         let yaml::Value::Scalar(scalar) = &node.value else { return Source::Expression.into() };
         let number = scalar.text.parse::<f64>().ok().filter(|it| it.is_finite());
         match (node.as_bool(), number) {
-            _ if !scalar.is_plain => Self::Text(scalar.text.clone()),
+            _ if !scalar.is_plain => Self::Text(scalar.text.as_str().into()),
             _ if node.is_null() => Self::Literal("null".into()),
-            (Some(flag), _) => Self::Literal(flag.to_string()),
-            (_, Some(number)) => Self::Literal(number.to_string()),
-            _ => Self::Text(scalar.text.clone()),
+            (Some(flag), _) => Self::Literal(flag.to_string().into()),
+            (_, Some(number)) => Self::Literal(number.to_string().into()),
+            _ => Self::Text(scalar.text.as_str().into()),
         }
     }
 
@@ -228,6 +228,21 @@ impl Value {
         }
         Rc::make_mut(&mut fields).insert(key.clone(), self.field(key, false).with(rest, value));
         Self::Tree(shape, fields)
+    }
+
+    /// Returns this value with the fields of an object that exist, in place of its own.
+    pub(super) fn with_fields(&self, fields: &BTreeMap<Key, Self>) -> Self {
+        let present = || fields.iter().filter(|(_, value)| value.exists() != Some(false));
+        let Some((key, value)) = present().next() else { return self.clone() };
+
+        // The first field makes each alternative an object.
+        let objects = self.with(std::slice::from_ref(key), value);
+        Self::any_of(objects.alternatives().iter().cloned().map(|mut object| {
+            if let Self::Tree(_, own) = &mut object {
+                Rc::make_mut(own).extend(present().map(|(key, it)| (key.clone(), it.clone())));
+            }
+            object
+        }))
     }
 
     /// Returns a value that is one of several. Without any, no run gets here.

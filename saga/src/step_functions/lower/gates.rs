@@ -11,7 +11,11 @@ use super::{Instance, Lowering, branch, lane};
 use crate::{
     encoding::{Discarder, discard_note, ending_name, gate_name, starved_name},
     privacy::quoted_field,
-    step_functions::{errors, roles::Roles, syntax::StateMachine},
+    step_functions::{
+        errors,
+        roles::Roles,
+        syntax::{Missing, StateMachine},
+    },
 };
 
 /// Returns a note on each field that a reply lacks according to the user's answers.
@@ -30,7 +34,7 @@ impl Lowering<'_> {
     pub(super) fn gated(&mut self, (id, path): &Instance, next: usize) -> StateId {
         let missing = self.roles.missing.get(&(*id, Some(next)));
         let missing = missing.filter(|_| !self.roles.is_complete_at(self.machine, next));
-        let gate = missing.and_then(|it| self.gate(&(next, path.clone()), it.error));
+        let gate = missing.and_then(|it| self.gate(&(next, path.clone()), it));
         gate.unwrap_or_else(|| self.id(next, path))
     }
 
@@ -45,14 +49,17 @@ impl Lowering<'_> {
         self.add_gate((&reader, state.line), [end, failure])
     }
 
-    fn gate(&mut self, reader @ (id, path): &Instance, error: &'static str) -> Option<StateId> {
-        if let Some(gate) = self.gates.get(&(reader.clone(), error)) {
+    fn gate(&mut self, reader @ (id, path): &Instance, missing: &Missing) -> Option<StateId> {
+        let key = (reader.clone(), Missing { unless: None, ..*missing });
+        if let Some(gate) = self.gates.get(&key) {
             return Some(*gate);
         }
 
         // If a catcher lets the saga go on, this is one of the failures that every task has anyway.
         let state = &self.machine.states[*id];
-        let catcher = state.catch.iter().find(|it| errors::matched(&it.errors).contains(error));
+        let Missing { error, is_late, .. } = *missing;
+        let mut catchers = state.catch.iter().filter(|_| !is_late);
+        let catcher = catchers.find(|it| errors::matched(&it.errors).contains(error));
         let goes_on = |handler: usize| {
             let mut later = self.machine.onward(handler).into_iter();
             self.machine.after(*id).contains(id) || later.any(|it| self.roles.is_step(it))
@@ -70,7 +77,7 @@ impl Lowering<'_> {
         }
 
         let gate = self.add_gate(state.place(), [self.id(*id, path), failure])?;
-        self.gates.insert((reader.clone(), error), gate);
+        self.gates.insert(key, gate);
         Some(gate)
     }
 

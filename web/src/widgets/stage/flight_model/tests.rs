@@ -179,7 +179,7 @@ fn labels_keep_to_their_wires_after_random_faults() {
 
 #[test]
 fn no_fault_moves_a_card() {
-    let mut moves = Vec::new();
+    let mut failures = Vec::new();
     for runs in random_runs() {
         for room in ROOMS.into_iter().take(3) {
             let places = |run: &Run| {
@@ -189,10 +189,11 @@ fn no_fault_moves_a_card() {
             };
             let before = places(&runs[0]);
             let moved = runs[1..].iter().find(|run| places(run) != before);
-            moves.extend(moved.map(|run| format!("in {room:?} of\n{}", run.scenario().to_text())));
+            failures
+                .extend(moved.map(|run| format!("in {room:?} of\n{}", run.scenario().to_text())));
         }
     }
-    assert!(moves.is_empty(), "{}", moves.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 #[test]
