@@ -6,7 +6,7 @@ use coordinator_workflow::FindingKind;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Acceptance,
+    Acceptance, CaveatKind,
     error::{printable, quoted},
     words::listed,
 };
@@ -15,29 +15,6 @@ use crate::{
 const MAX_CAVEATS: usize = 100;
 /// The maximum number of fields that an assumption lists for one source.
 const MAX_FIELDS: usize = 50;
-
-/// The reason for a [`Caveat`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum CaveatKind {
-    /// The definition breaks the specification of its language.
-    InvalidDefinition,
-    /// A value exceeds a limit of the check.
-    Limit,
-    /// A value is missing in some runs, or is read by an expression that may go on without it.
-    PossiblyMissing,
-    /// A path is written as a constant.
-    ConstantPath,
-    /// A value comes from an expression that is not evaluated.
-    Unevaluated,
-    /// Only the rollback reads a field of the execution's input.
-    RollbackInput,
-    /// An alert goes to the placeholder that a fix has written.
-    PlaceholderTopic,
-    /// A report or a link has no room for further caveats.
-    Omitted,
-}
 
 /// A condition of a pass that the definition does not establish.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -54,46 +31,6 @@ pub struct Caveat {
     /// The entry for [`Assumptions::accept`](crate::Assumptions::accept), or `None` if the caveat
     /// cannot be accepted. Its reason is empty until it has been.
     pub acceptance: Option<Acceptance>,
-}
-
-impl CaveatKind {
-    /// Returns the doubt in general words, and the change that settles it.
-    pub(crate) const fn texts(self) -> [&'static str; 2] {
-        match self {
-            Self::InvalidDefinition => [
-                "The definition breaks the specification",
-                "Correct it, because the check may not read it as the engine does",
-            ],
-            Self::Limit => [
-                "A value is too deep or too large for the check to follow",
-                "Pass on less data, or check a part of the definition",
-            ],
-            Self::PossiblyMissing => [
-                "A state reads a value that may be missing",
-                "Set the value on every route to that state, or test whether it exists",
-            ],
-            Self::ConstantPath => [
-                "A path is written as a constant",
-                "End its key with `.$` in a JSONPath template such as `Parameters`, or write `{% … %}` in JSONata",
-            ],
-            Self::Unevaluated => [
-                "A state reads a value that the check cannot compute",
-                "Build the value with a template or an object literal, or confirm that it exists",
-            ],
-            Self::RollbackInput => [
-                "Only the rollback reads a field of the execution's input",
-                "Pass it an id that the steps read too, or confirm that every input has this field",
-            ],
-            Self::PlaceholderTopic => [
-                "An alert goes to a placeholder, so it reaches nobody",
-                "Replace it with the ARN of an SNS topic that reaches an operator",
-            ],
-            Self::Omitted => [
-                "Further caveats are not listed",
-                "Check the definition for the full list, and settle the first ones",
-            ],
-        }
-    }
 }
 
 impl Caveat {
