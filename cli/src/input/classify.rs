@@ -21,17 +21,37 @@ const SAGA_EXTENSIONS: [&str; 9] =
     ["json", "jsonc", "yaml", "yml", "asl", "template", "tftpl", "tpl", "tmpl"];
 /// The extensions of the files that `check` searches for the other kinds.
 const TEXT_EXTENSIONS: [&str; 2] = ["txt", "json"];
-/// The extensions of documents, which quote inputs.
-const DOCUMENTS: [&str; 7] = ["md", "markdown", "mdx", "rst", "adoc", "html", "htm"];
-/// The extensions of source code, which a check never runs unasked.
-const SOURCE_CODE: [&str; 45] = [
-    "bash", "bat", "c", "cc", "cjs", "clj", "cpp", "cs", "cts", "dart", "erl", "ex", "exs", "fs",
-    "go", "gradle", "groovy", "h", "hpp", "hs", "ipynb", "java", "js", "jsx", "kt", "kts", "lua",
-    "map", "mjs", "mts", "php", "pl", "ps1", "py", "pyi", "rb", "rs", "scala", "sh", "sql",
-    "svelte", "swift", "ts", "tsx", "vue",
+/// The extensions of the other files that may hold an input: deployment formats and templates.
+const CONTAINERS: [&str; 16] = [
+    "tf",
+    "tfvars",
+    "hcl",
+    "j2",
+    "jinja",
+    "jinja2",
+    "erb",
+    "hbs",
+    "mustache",
+    "liquid",
+    "jsonnet",
+    "libsonnet",
+    "json5",
+    "cue",
+    "toml",
+    "in",
 ];
-/// The number of bytes that tell a text from a binary file.
-const HEAD_BYTES: u64 = 1024;
+/// The parts of a name, after a dot, that say which input the file is.
+const DECLARATIONS: [(&str, Kind); 5] = [
+    ("saga", Kind::SagaDefinition),
+    ("asl", Kind::SagaDefinition),
+    ("scenario", Kind::Scenario),
+    ("design", Kind::Design),
+    ("lab", Kind::Lab),
+];
+/// The words that a definition has, in the part of a large file that no reader takes.
+const LATE_MARKERS: [&str; 3] = ["StartAt", "StartState", "::StateMachine"];
+/// A number of bytes that holds any of those words, even in UTF-16.
+const OVERLAP: usize = 32;
 
 /// The inputs that a command searches a folder for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,10 +108,7 @@ impl Evidence {
 /// Classifies a regular file, or a link that leads nowhere.
 pub(crate) fn classify(path: &Path, wanted: Wanted) -> Class {
     let name = path.to_string_lossy();
-    if has_extension(path, &DOCUMENTS)
-        || has_extension(path, &SOURCE_CODE)
-        || name.ends_with(Assumptions::SUFFIX)
-    {
+    if name.ends_with(Assumptions::SUFFIX) {
         return Class::Unrelated;
     }
     if wanted == Wanted::Everything && has_extension(path, &["design", "lab"]) {
@@ -100,42 +117,74 @@ pub(crate) fn classify(path: &Path, wanted: Wanted) -> Class {
 
     let is_saga_format = has_extension(path, &SAGA_EXTENSIONS);
     let is_text_format = wanted == Wanted::Everything && has_extension(path, &TEXT_EXTENSIONS);
-    let text = match read(path, is_saga_format || is_text_format) {
-        Ok(Some(text)) => text,
+    let is_searched = is_saga_format || is_text_format;
+    let declared = declared_kind(path)
+        .filter(|kind| wanted == Wanted::Everything || *kind == Kind::SagaDefinition);
+    let by_name =
+        declared.map_or(Class::Unrelated, |kind| Class::LookAlike(Doubt::Resembles(kind)));
+    if !is_examined(path) {
+        return by_name;
+    }
+
+    let (text, has_more) = match read(path) {
+        Ok(contents) => contents,
         // The check reports why it cannot read the file.
         Err(_) if is_saga_format => return Class::Input(Kind::SagaDefinition),
         Err(_) if is_text_format => return Class::LookAlike(Doubt::Unreadable),
-        Ok(None) | Err(_) => return Class::Unrelated,
+        Err(_) => return by_name,
     };
 
-    let as_saga = saga_evidence(path, &text, is_text_format)
-        .class(Kind::SagaDefinition, is_saga_format || is_text_format);
-    let as_other = match wanted {
-        Wanted::Sagas => Class::Unrelated,
-        Wanted::Everything => other_class(&name, &text, is_text_format),
-    };
+    let evidence = saga_evidence(path, &text, is_text_format);
+    let as_saga = evidence
+        .max(if has_more { Evidence::Weak } else { Evidence::Absent })
+        .class(Kind::SagaDefinition, is_searched);
+    let as_other = if is_text_format { other_class(&name, &text) } else { Class::Unrelated };
     match (as_other, as_saga) {
+        (Class::Unrelated, Class::Unrelated) => by_name,
         (Class::Unrelated, _) | (Class::LookAlike(_), Class::Input(_)) => as_saga,
         _ => as_other,
     }
 }
 
-/// Reads as much of a file as any reader takes. Returns `None` for a binary file or a script,
-/// unless files with its extension are searched.
-fn read(path: &Path, is_searched: bool) -> io::Result<Option<String>> {
-    let (file, mut bytes) = (File::open(path)?, Vec::new());
-    (&file).take(HEAD_BYTES).read_to_end(&mut bytes)?;
-
-    // UTF-16 has single NULs.
-    let is_binary = bytes.windows(2).any(|pair| pair == [0, 0]);
-    if !is_searched && (is_binary || bytes.starts_with(b"#!")) {
-        return Ok(None);
+/// Returns the kind that a name such as `order.saga` or `order.asl.json.j2` declares, or that a file
+/// of assumptions beside it does. Code such as `order.saga.ts` declares none.
+fn declared_kind(path: &Path) -> Option<Kind> {
+    let mut rest = path.to_path_buf();
+    while is_examined(&rest) && !has_extension(&rest, &["asl"]) {
+        rest.set_extension("");
     }
 
-    file.take(MAX_BYTES as u64).read_to_end(&mut bytes)?;
+    let named = DECLARATIONS.into_iter().find(|(extension, _)| has_extension(&rest, &[extension]));
+    named.map(|(_, kind)| kind).or_else(|| has_assumptions(path).then_some(Kind::SagaDefinition))
+}
+
+/// Returns whether a file has an extension whose files are read.
+fn is_examined(path: &Path) -> bool {
+    [&SAGA_EXTENSIONS[..], &TEXT_EXTENSIONS, &CONTAINERS].iter().any(|it| has_extension(path, it))
+}
+
+fn has_assumptions(path: &Path) -> bool {
+    Path::new(&format!("{}{}", path.display(), Assumptions::SUFFIX)).exists()
+}
+
+/// Reads as much of a file as any reader takes. Also returns whether the rest of it seems to have a
+/// definition.
+fn read(path: &Path) -> io::Result<(String, bool)> {
+    let (file, mut bytes) = (File::open(path)?, Vec::new());
+    (&file).take(MAX_BYTES as u64).read_to_end(&mut bytes)?;
+
+    // Each part starts with the end of the previous one, so that no word is split.
+    let mut part = bytes[bytes.len().saturating_sub(OVERLAP)..].to_vec();
+    let mut has_more = false;
+    while !has_more && (&file).take(MAX_BYTES as u64).read_to_end(&mut part)? > 0 {
+        let text = String::from_utf8_lossy(&part).replace('\0', "");
+        has_more = LATE_MARKERS.iter().any(|word| text.contains(word));
+        part.drain(..part.len().saturating_sub(OVERLAP));
+    }
+
     // Without its NULs, damaged UTF-16 still shows its keys.
     let text = decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).replace('\0', ""));
-    Ok(Some(if text.contains('\n') { text } else { text.replace('\r', "\n") }))
+    Ok((if text.contains('\n') { text } else { text.replace('\r', "\n") }, has_more))
 }
 
 fn saga_evidence(path: &Path, text: &str, is_text_format: bool) -> Evidence {
@@ -146,14 +195,17 @@ fn saga_evidence(path: &Path, text: &str, is_text_format: bool) -> Evidence {
 
     let cleaned = clean(text, Kind::SagaDefinition, |_| false);
     let is_detected = || is_text_format && Kind::of("", text) == Kind::SagaDefinition;
+    let has_steps = cleaned.lines().any(|line| line.trim_end() == "steps:");
     match contents(cleaned.as_bytes()) {
+        // A note would write its heading with a capital.
+        Contents::Other if !is_saga_format && has_steps && is_detected() => Evidence::Weak,
         Contents::Other => Evidence::Absent,
         Contents::Definition { .. } if is_saga_format => Evidence::Strong,
         // A patch only quotes a definition, and so does a saved report with its fixes.
-        _ if text.contains("@@ -") => Evidence::Absent,
+        _ if text.lines().any(|line| line.trim_start().starts_with("@@ -")) => Evidence::Absent,
         // In any other file, a syntax error is normal, and one word is not enough.
         Contents::Definition { .. } => match (resembles_definition(&cleaned), is_detected()) {
-            (true, true) => Evidence::Strong,
+            (true, true) if has_steps || !cleaned.contains("steps:") => Evidence::Strong,
             (false, false) => Evidence::Absent,
             _ => Evidence::Weak,
         },
@@ -165,14 +217,14 @@ fn saga_evidence(path: &Path, text: &str, is_text_format: bool) -> Evidence {
 fn is_declared_saga(path: &Path) -> bool {
     has_extension(path, &["asl"])
         || has_extension(&path.with_extension(""), &["saga", "asl"])
-        || Path::new(&format!("{}{}", path.display(), Assumptions::SUFFIX)).exists()
+        || has_assumptions(path)
 }
 
 /// Classifies a text as a design, a Lab program, a scenario or a script.
-fn other_class(name: &str, text: &str, is_searched: bool) -> Class {
+fn other_class(name: &str, text: &str) -> Class {
     let kind = kind_of(name, text);
     if scenario(text).is_ok() {
-        return Evidence::Strong.class(kind, is_searched);
+        return Class::Input(kind);
     }
 
     let cleaned = clean(text, kind, |_| false);
@@ -184,8 +236,6 @@ fn other_class(name: &str, text: &str, is_searched: bool) -> Class {
         (kind @ (Kind::Design | Kind::Lab), _) | (_, Some(kind)) if has_role => {
             (kind, Evidence::Weak)
         }
-        // Many configuration files have a key `protocol`.
-        _ if !is_searched => (kind, Evidence::Absent),
         (Kind::Script, _) => (kind, Evidence::Weak),
         (Kind::Scenario, _) => (kind, scenario_evidence(&cleaned)),
         _ if FenceError::of(text).is_some() => {
@@ -193,10 +243,11 @@ fn other_class(name: &str, text: &str, is_searched: bool) -> Class {
         }
         _ => (kind, Evidence::Absent),
     };
-    evidence.class(kind, is_searched)
+    evidence.class(kind, true)
 }
 
-/// Returns the kind that the first exact header names, such as `design 1`.
+/// Returns the kind that the first exact header names, such as `design 1`. A text without a block
+/// is a note.
 fn header(text: &str) -> Option<Kind> {
     let has_block = text.contains('{');
     text.lines().find_map(|line| {
@@ -208,8 +259,7 @@ fn header(text: &str) -> Option<Kind> {
         };
 
         let has_version = words.next()?.starts_with(|first: char| first.is_ascii_digit());
-        let is_sentence = words.next().is_some_and(|word| word.starts_with(char::is_alphabetic));
-        (has_version && (has_block || !is_sentence)).then_some(kind)
+        (has_version && has_block).then_some(kind)
     })
 }
 

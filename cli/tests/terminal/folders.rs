@@ -47,7 +47,13 @@ fn a_skipped_saga_is_a_caveat_in_every_format() {
         let text = project.run(&format!("{check} .")).exits(0).out;
         assert!(text.starts_with("Pass, with caveats. Checked 1 file"), "{text}");
         assert!(files.iter().all(|(name, _)| text.contains(&format!("\n  {name}: "))), "{text}");
-        assert!(project.run(&format!("{check} . --strict")).exits(1).out.starts_with("Fail."));
+        assert!(
+            project
+                .run(&format!("{check} . --strict"))
+                .exits(1)
+                .out
+                .starts_with("Fail. With --strict")
+        );
 
         let heard = project.run(&format!("{check} . --json")).exits(0);
         assert_eq!(heard.json()["has_caveats"], true);
@@ -61,10 +67,26 @@ fn a_skipped_saga_is_a_caveat_in_every_format() {
 }
 
 #[test]
+fn a_name_a_heading_or_a_late_definition_is_enough_for_a_caveat() {
+    let misspelt = "steps:\n  Reserve:\n    compensate: Release\n";
+    let large = format!(r#"{{ "Padding": "{}", "Machine": {MACHINE} }}"#, "x".repeat(3 << 20));
+    for file in [
+        ("a.txt", misspelt),
+        ("a.saga", misspelt),
+        ("a.asl.json.j2", "{% include 'states.j2' %}"),
+        ("a.scenario", "protocol: 2pc\nvotes: maybe"),
+        ("a.tf", &format!("# @@ -1\ndefinition = <<EOF\n{MACHINE}\nEOF")),
+        ("a.template.json", &large),
+    ] {
+        assert_eq!(skipped(&beside_a_saga(&[file]).run("check . --json").exits(0)), [file.0]);
+    }
+}
+
+#[test]
 fn check_reports_the_look_alikes_of_every_kind_and_saga_check_only_those_of_sagas() {
     let project = beside_a_saga(&[
         ("capital.txt", "Design 1\nrole A {}\n"),
-        ("mine.design.old", &design()),
+        ("mine.design.j2", &design()),
         ("misspelt.txt", "protocol: 2cp\n"),
         ("run.scenario", SCENARIO),
         ("run.txt", SCENARIO),
@@ -73,7 +95,7 @@ fn check_reports_the_look_alikes_of_every_kind_and_saga_check_only_those_of_saga
     ]);
 
     let heard = project.run("check . --json").exits(0);
-    let expected = ["capital.txt", "mine.design.old", "misspelt.txt", "run.scenario", "script.txt"];
+    let expected = ["capital.txt", "mine.design.j2", "misspelt.txt", "run.scenario", "script.txt"];
     assert_eq!(skipped(&heard), expected);
     assert_eq!(heard.json()["has_caveats"], true);
     assert!(project.run("check .").out.starts_with("Pass, with caveats. Checked 3 files"));
@@ -87,16 +109,20 @@ fn documents_code_and_ordinary_notes_are_neither_errors_nor_caveats() {
     let outdated = SOUND.replace("steps:", "compensate: completed\nsteps:");
     let project = beside_a_saga(&[
         ("README.MD", &format!("```\n{SAGA}```\n")),
+        ("README", SAGA),
         ("app.json", r#"{ "StartAtLogin": true, "Country": "United States" }"#),
         ("build.txt", "Run:\n```\nmake\n```\nThen:\n```\nmake test\n```\n"),
         ("cluster.json", r#"{"coordinator": "node1"}"#),
         ("deploy", &format!("#!/bin/sh\necho '{MACHINE}'\n")),
+        ("homework.txt", "lab 2\nMeasure the latency and write it up.\n"),
         ("ideas.txt", "Design notes for the bike shop\n"),
         ("image.png", &format!("\0\0{MACHINE}")),
         ("lab.txt", "Lab 1\nWe measured the latency.\n"),
         ("meeting.txt", "Protocol: we meet on Mondays\n"),
         ("old.assumptions.yaml", "version: 1\nmachines: {}\n"),
         ("release.txt", "How we release\n\nSteps:\n1. tag\n2. push\n"),
+        ("order.saga.ts", "export const steps = {};\n"),
+        ("rent.yaml.bak", SAGA),
         ("report.json", &piped("check - --json", &outdated).exits(1).out),
         ("report.log", &piped("check -", &outdated).exits(1).out),
         ("schema.json", include_str!("../../../docs/saga.schema.json")),
@@ -120,7 +146,7 @@ fn a_damaged_input_with_its_header_is_still_an_error() {
         ("a.txt", "protocol: 2PC # Mine\nvotes: maybe"),
         ("a.txt", "protocol: kv-read-commited"),
         ("a.txt", "version: 1\nsteps:\n  A: ["),
-        ("a.txt", "```\ndesign 1\n```\nOr:\n```\ndesign 1\n```"),
+        ("a.txt", "```\ndesign 1\nrole A {}\n```\nOr:\n```\ndesign 1\n```"),
         ("a.json", r#"{ "coordinator": 1, "protocol": "2cp", "#),
     ] {
         beside_a_saga(&[file]).run("check .").exits(2);

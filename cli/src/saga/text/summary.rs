@@ -8,6 +8,7 @@ use super::{Paragraph, count, join, section, table};
 use crate::{
     answer::Status,
     saga::check::{Checked, Outcome, several::Skipped, verdict_of},
+    several,
     verdict::CheckVerdict,
 };
 
@@ -75,10 +76,7 @@ pub(in crate::saga) fn around(
     verdict: CheckVerdict,
     reports: impl Iterator<Item = String>,
 ) -> String {
-    let mut first = verdict.headline(&totals(outcomes)) + "\n";
-    if verdict == CheckVerdict::RejectedCaveat {
-        first += "With --strict, a check passes only if it has no caveat.\n";
-    }
+    let first = several::headline(verdict, &totals(outcomes));
 
     let rows = outcomes.iter().map(|(path, outcome)| {
         [outcome.as_ref().map_or_else(|_| "error".into(), result), (*path).into()]
