@@ -280,7 +280,7 @@ fn done(checked: &Checked, id: &str, chosen: &UseStateHandle<ChosenRun>) -> Html
 
     html! {
         <div class="answered">
-            <p role="status"><strong>{ &report.sentence }</strong></p>
+            <p role="status"><strong>{ checked.headline() }</strong></p>
             if let Some(why) = explanation(checked) {
                 <p>{ why }</p>
             }

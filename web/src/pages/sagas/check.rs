@@ -190,8 +190,9 @@ impl Check {
             Verdict::Defects => 1,
             Verdict::Invalid => 2,
             Verdict::Inconclusive => 3,
-            Verdict::Passed => 4,
-            Verdict::NotASaga => 5,
+            Verdict::Passed if machine.review.has_caveats() => 4,
+            Verdict::Passed => 5,
+            Verdict::NotASaga => 6,
         };
         self.machines.iter().min_by_key(rank)
     }

@@ -60,7 +60,7 @@ pub(super) fn EverySchedule(props: &EveryScheduleProps) -> Html {
             Stage::Done(checked) => html! {
                 <>
                     <p role="status">
-                        { &checked.report.sentence }
+                        { checked.headline() }
                         if let Some(link) = &checked.report.link {
                             { " " }<a href={link.clone()}>{ "Open the run" }</a>
                         }

@@ -171,6 +171,21 @@ fn a_pass_says_with_caveats_exactly_if_a_strict_check_fails() {
 }
 
 #[test]
+fn a_template_opens_at_the_state_machine_that_has_a_caveat() {
+    let resource = |name: &str, definition: &str| {
+        format!(
+            r#""{name}": {{ "Type": "AWS::StepFunctions::StateMachine", "Properties": {{ "Definition": {definition} }} }}"#
+        )
+    };
+    let sound = include_str!("../../../../../saga/tests/samples/reads/sound.json");
+    let doubtful = sound.replace(r#""Message": "A rollback failed""#, r#""Message.$": "$.note""#);
+    let resources = [resource("Sound", sound), resource("Doubtful", &doubtful)].join(",\n");
+
+    let state = opened(&format!(r#"{{ "Resources": {{ {resources} }} }}"#));
+    assert!(headline::of(&state).1.starts_with("Pass, with caveats."));
+}
+
+#[test]
 fn a_link_under_an_open_question_is_never_a_plain_pass() {
     let url = opened(OPEN).share().unwrap().0;
     assert_eq!(verdict(&received(&url)), Verdict::Inconclusive);
