@@ -117,7 +117,7 @@ suite('the faults of side by side', (test) => {
     await open(`${CRASH}?at=999`);
     const acceptor = pane(page, 2).locator('.node.acceptor').nth(1);
     await acceptor.waitFor();
-    assert.equal(await button(page, 'Crash Acceptor 2').count(), 0);
+    assert.equal(await button(page, 'Crash Acceptor 2').count(), 1);
     await acceptor.click();
     await menu(page).getByRole('menuitem', { name: /crash/i }).first().click();
 

@@ -132,7 +132,7 @@ for (const [size, options] of Object.entries(SIZES)) {
 
       for (const name of ['a2', 'p1', 'p2', 'L2']) {
         await page.keyboard.press('ArrowRight');
-        await choose(page, card(first, name, '.*'), /^Crash/);
+        await choose(page, card(first, name, '.*'), 'Crash here');
         await card(first, name, 'Crashed').waitFor();
         assert.deepEqual(await picture(), before, `after the crash of ${name}`);
       }
