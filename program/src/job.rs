@@ -10,7 +10,7 @@ mod task_run;
 
 use coordinator_core::{
     explore::{Query, SearchSettings},
-    job::{self, JobBuilder},
+    job::{self, JobBuilder, ScriptCaveat},
     report::{CheckReport, NoteReport},
     scenario::{Draft, Link, Notes, Scenario},
     simulate::recorded,
@@ -88,8 +88,9 @@ pub struct Job {
     work: Work,
     /// The results of the task, once its checks have finished.
     report: Option<Box<TaskReport>>,
-    /// The notes of a finished search, for which [`Outcome`] has no room.
+    /// The notes and the caveats of a finished search, for which [`Outcome`] has no room.
     notes: Vec<NoteReport>,
+    caveats: Vec<ScriptCaveat>,
 }
 
 enum Work {
@@ -121,14 +122,26 @@ impl Job {
         };
 
         session.check()?;
-        Ok(Self { session: session.clone(), work: work?, report: None, notes: Vec::new() })
+        Ok(Self {
+            session: session.clone(),
+            work: work?,
+            report: None,
+            notes: Vec::new(),
+            caveats: Vec::new(),
+        })
     }
 
     /// Starts the checks of a task. If the program is the task's `baseline`, only the baseline
     /// checks run.
     pub fn of_task(session: &Session, task: &Task, baseline: bool) -> Self {
         let work = Work::Task(TaskRun::new(session, task, baseline).map(Box::new));
-        Self { session: session.clone(), work, report: None, notes: Vec::new() }
+        Self {
+            session: session.clone(),
+            work,
+            report: None,
+            notes: Vec::new(),
+            caveats: Vec::new(),
+        }
     }
 
     /// Works for a short time. Returns `None` once the job has finished.
@@ -139,7 +152,7 @@ impl Job {
         let step = match &mut self.work {
             Work::Check(job) => {
                 let outcome = job.advance(SLICE).then(|| job.report()).map(|report| {
-                    self.notes = report.notes;
+                    (self.notes, self.caveats) = (report.notes, report.caveats);
                     Outcome::Check(report.check.into())
                 });
                 Ok((JobProgress { states: job.progress().states, check: None }, outcome))

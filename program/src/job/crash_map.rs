@@ -134,6 +134,7 @@ impl JsonJob {
                 outcome @ Outcome::Check(_) => {
                     let mut reply = json!(outcome);
                     reply["check"]["notes"] = json!(job.notes);
+                    reply["check"]["caveats"] = json!(job.caveats);
                     serde_json::to_string(&reply)
                 }
                 outcome => serde_json::to_string(&outcome),
