@@ -202,7 +202,9 @@ fn saga_evidence(path: &Path, text: &str, is_text_format: bool) -> Evidence {
         Contents::Other => Evidence::Absent,
         Contents::Definition { .. } if is_saga_format => Evidence::Strong,
         // A patch only quotes a definition, and so does a saved report with its fixes.
-        _ if text.lines().any(|line| line.trim_start().starts_with("@@ -")) => Evidence::Absent,
+        _ if text.split(['\n', '"']).any(|it| it.trim_start().starts_with("@@ -")) => {
+            Evidence::Absent
+        }
         // In any other file, a syntax error is normal, and one word is not enough.
         Contents::Definition { .. } => match (resembles_definition(&cleaned), is_detected()) {
             (true, true) if has_steps || !cleaned.contains("steps:") => Evidence::Strong,

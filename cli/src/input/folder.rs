@@ -9,6 +9,7 @@ use coordinator_input::Kind;
 use walkdir::{DirEntry, WalkDir};
 
 use super::classify::{Class, Doubt, Wanted, classify};
+use super::file;
 use crate::answer::{Problem, warn};
 
 /// The maximum number of inputs in one check.
@@ -75,7 +76,9 @@ impl Search {
     /// Returns whether a path is a file that may be an input, or a folder with such a file.
     pub(crate) fn finds_anything(&self, path: &Path) -> Result<bool, Problem> {
         if !path.is_dir() {
-            return Ok(path.is_file() && classify(path, self.wanted) != Class::Unrelated);
+            // A file that is named is read, whatever its extension.
+            let text = path.is_file().then(|| file::text(&path.to_string_lossy()).ok()).flatten();
+            return Ok(text.is_some_and(|text| super::kind_of("", &text) != Kind::Unknown));
         }
         let Listing { inputs, look_alikes } = self.list(path)?;
         Ok(!inputs.is_empty() || !look_alikes.is_empty())

@@ -189,7 +189,7 @@ fn a_caveat_about_data_has_its_line_and_an_entry_that_accepts_it() {
     let folder = inputs();
     let text = run(&folder, "saga check constant.yaml --no-outage --verbose").out;
     assert!(
-        text.contains("constant.yaml:13: caveat 1: `ReleaseStock` passes on the text `$.id`"),
+        text.contains("constant.yaml:14: caveat 1: `ReleaseStock` passes on the text `$.id`"),
         "{text}"
     );
 
@@ -198,7 +198,7 @@ fn a_caveat_about_data_has_its_line_and_an_entry_that_accepts_it() {
     let saved = entry.join("\n").replace("reason: \"\"", "reason: Intended");
     fs::write(folder.path().join("constant.yaml.assumptions.yaml"), saved).unwrap();
     let text = run(&folder, "saga check constant.yaml --no-outage --strict").out;
-    assert!(text.starts_with("Pass. ") && text.contains("constant.yaml:13: accepted: "), "{text}");
+    assert!(text.starts_with("Pass. ") && text.contains("constant.yaml:14: accepted: "), "{text}");
 }
 
 #[test]

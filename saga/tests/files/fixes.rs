@@ -43,11 +43,9 @@ fn suggested(source: &str) -> Review {
 
 /// Returns the name and the text of each sample.
 fn samples() -> impl Iterator<Item = (String, String)> {
-    let folders = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples")).unwrap();
-    let files = folders
-        .filter_map(|it| fs::read_dir(it.unwrap().path()).ok())
-        .flatten()
-        .map(Result::unwrap);
+    let folders =
+        ["broken", "sound"].map(|it| format!("{}/tests/samples/{it}", env!("CARGO_MANIFEST_DIR")));
+    let files = folders.into_iter().flat_map(|it| fs::read_dir(it).unwrap()).map(Result::unwrap);
     files.map(|it| (it.file_name().into_string().unwrap(), fs::read_to_string(it.path()).unwrap()))
 }
 
