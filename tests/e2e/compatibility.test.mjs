@@ -328,7 +328,7 @@ suite('data saved by 0.1.6', (test) => {
     const databases = page.getByRole('slider', { name: 'Databases' });
     await becomes(() => databases.inputValue(), '3');
     await databases.fill('4');
-    await becomes(() => page.url(), url + links.cost.replace('n=3', 'n=4'));
+    await becomes(() => page.url(), `${url}compare.html${links.cost.replace('n=3', 'n=4')}`);
 
     await page.goto(url + links.cautions);
     for (const { message } of attachments.cautions.cautions) await shows(page, message.replaceAll('`', ''));
